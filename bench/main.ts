@@ -1,6 +1,7 @@
 /**
  * `npm run bench [NAME…] [-- OPTION…]`: each file of this folder is a program that measures one thing beside its baseline; all, or those
- * named. Its output replaces bench/results/NAME.md. The words after `failover` and `bgp` are their rows; both run only by name.
+ * named. Its output replaces bench/results/NAME.md. The words after `failover`, `bgp` and `connections` are their rows;
+ * these run only by name.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -12,7 +13,7 @@ import { measuredOn } from './results/measured-on.ts'
 
 const given = process.argv.slice(2)
 /** They store their results themselves, row by row. */
-const ALONE = ['failover', 'bgp']
+const ALONE = ['failover', 'bgp', 'connections']
 const first = ALONE.includes(given[0] ?? '') ? 1 : given.findIndex((word) => word.startsWith('-'))
 const wanted = first < 0 ? given : given.slice(0, first)
 const options = first < 0 ? [] : given.slice(first)

@@ -40,8 +40,16 @@ export interface KubeCluster extends ControlPlane {
   memory(): number
 }
 
-/** Resolves when three nodes are Ready and have the images. `isDualStack`: nodes and pods have IPv6 addresses too. */
-export async function openCluster(mode: ProxyMode, isDualStack = false): Promise<KubeCluster> {
+interface ClusterOptions {
+  /** Nodes and pods have IPv6 addresses too. */
+  readonly isDualStack?: boolean
+  /** Kubernetes gives up a silent node after its default of 50 s, instead of 8 s. */
+  readonly hasDefaultTimers?: boolean
+}
+
+/** Resolves when three nodes are Ready and have the images. */
+export async function openCluster(mode: ProxyMode, options: ClusterOptions = {}): Promise<KubeCluster> {
+  const { isDualStack = false, hasDefaultTimers = false } = options
   const { folder: programs } = await kubernetesBinaries(console.log, FULL)
   removeCgroupsLeft()
   const lifetime = openLifetime()
@@ -60,7 +68,7 @@ export async function openCluster(mode: ProxyMode, isDualStack = false): Promise
       return made
     }
     const [control, ...machines] = await Promise.all([
-      startControlPlane({ host, nodes: lan.nodes, folder, programs }, lifetime),
+      startControlPlane({ host, nodes: lan.nodes, folder, programs, hasDefaultTimers }, lifetime),
       ...lan.nodes.map((node, i) => machine(node, i + 1, makeCgroup(`${PREFIX}-${process.pid}-${node.name}`, lifetime))),
     ])
     const proxy = { command: join(programs, 'kube-proxy'), kubeconfig: control.kubeconfig('system:kube-proxy'), mode }
@@ -69,6 +77,7 @@ export async function openCluster(mode: ProxyMode, isDualStack = false): Promise
         command: join(programs, 'kubelet'),
         kubeconfig: control.kubeconfig(`system:node:${one.name}`),
         isDualStack,
+        hasDefaultTimers,
       })
     const nodes = machines.map(
       (one): KubeNode => ({ machine: one, host: one.host, proxy: startKubeProxy(one, proxy), kubelet: kubelet(one) }),

@@ -12,6 +12,9 @@ const PORT = 6443
 const READY_WITHIN = 90_000 // ms
 const STOPPED_WITHIN = 2_000 // ms; by itself it waits a long time for its watches to end
 export const SERVICE_RANGES = '10.96.0.0/16,fd96::/112'
+/** By default a node is not ready after 50 s of silence, and its pods are evicted five minutes later. */
+const SHORT_GRACE_PERIOD = ['--node-monitor-grace-period=8s', '--node-monitor-period=1s']
+const SHORT_TOLERATIONS = ['--default-not-ready-toleration-seconds=5', '--default-unreachable-toleration-seconds=5']
 
 export interface ControlPlane {
   readonly kubectl: Kubectl
@@ -38,9 +41,11 @@ interface Options {
   readonly folder: string
   /** The folder of the programs. */
   readonly programs: string
+  readonly hasDefaultTimers: boolean
 }
 
-export async function startControlPlane({ host, nodes, folder, programs }: Options, lifetime: Lifetime): Promise<ControlPlane> {
+export async function startControlPlane(options: Options, lifetime: Lifetime): Promise<ControlPlane> {
+  const { host, nodes, folder, programs, hasDefaultTimers } = options
   const url = `https://${host.ip}:${PORT}`
   const certificates = join(folder, 'certs')
   const certificate = join(certificates, 'apiserver.crt')
@@ -83,9 +88,7 @@ export async function startControlPlane({ host, nodes, folder, programs }: Optio
       `--service-cluster-ip-range=${SERVICE_RANGES}`,
       '--enable-aggregator-routing', // webhooks are called at their pods: there is no kube-proxy on this host
       '--kubelet-preferred-address-types=InternalIP',
-      // How long a node is unreachable before its pods are moved: five minutes by default.
-      '--default-not-ready-toleration-seconds=5',
-      '--default-unreachable-toleration-seconds=5',
+      ...(hasDefaultTimers ? [] : SHORT_TOLERATIONS),
     ])
   let server = startServer()
   const kubectl = openKubectl(host, fileOf(folder, 'admin'))
@@ -102,8 +105,7 @@ export async function startControlPlane({ host, nodes, folder, programs }: Optio
       '--use-service-account-credentials',
       `--service-account-private-key-file=${key}`,
       `--root-ca-file=${certificate}`,
-      '--node-monitor-grace-period=8s', // 50 s by default
-      '--node-monitor-period=1s',
+      ...(hasDefaultTimers ? [] : SHORT_GRACE_PERIOD),
     ]),
     program('kube-scheduler', [`--kubeconfig=${fileOf(folder, 'system:kube-scheduler')}`, '--leader-elect=false']),
   ]

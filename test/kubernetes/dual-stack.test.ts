@@ -62,7 +62,7 @@ describe('a dual-stack Service', { skip: whyNoKubelets() ?? whyNoMetalLB() ?? fa
 
   before(async () => {
     module = await metallbModule((line) => console.log(`  ${line}`))
-    cluster = await openCluster('iptables', true)
+    cluster = await openCluster('iptables', { isDualStack: true })
     await installMetalLB(cluster, module)
     await cluster.kubectl.run(['-n', NAMESPACE, 'delete', 'ipaddresspool', 'lan'])
     await cluster.kubectl.apply(MANIFEST)

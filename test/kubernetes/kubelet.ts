@@ -10,11 +10,14 @@ interface Options {
   readonly command: string
   readonly kubeconfig: string
   readonly isDualStack: boolean
+  readonly hasDefaultTimers: boolean
 }
 
-export function startKubelet(machine: NodeMachine, { command, kubeconfig, isDualStack }: Options): Program {
+const SHORT_TIMERS = { nodeStatusUpdateFrequency: '2s', nodeLeaseDurationSeconds: 8 }
+
+export function startKubelet(machine: NodeMachine, { command, kubeconfig, isDualStack, hasDefaultTimers }: Options): Program {
   const config = join(machine.folder, 'kubelet.json')
-  writeFileSync(config, JSON.stringify(configOf(machine)))
+  writeFileSync(config, JSON.stringify({ ...configOf(machine), ...(hasDefaultTimers ? {} : SHORT_TIMERS) }))
   return machine.start({
     name: `kubelet ${machine.name}`,
     command,
@@ -44,6 +47,4 @@ const configOf = ({ folder, cgroup }: NodeMachine) => ({
   evictionHard: { 'memory.available': '50Mi' },
   authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
   authorization: { mode: 'AlwaysAllow' },
-  nodeStatusUpdateFrequency: '2s',
-  nodeLeaseDurationSeconds: 8,
 })

@@ -1,0 +1,39 @@
+/** The table in bench/results/connections.md. A new measurement replaces the line of its event and subject. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
+import { measuredOn } from '../results/measured-on.ts'
+
+const FILE = join(import.meta.dirname, '..', 'results', 'connections.md')
+const HEAD = `# Connections
+
+\`npm run bench -- connections [SUBJECT…] [EVENT…]\` measures rows again. Three kubelets run with Kubernetes' default timers, kube-proxy in
+iptables mode, and one echo pod each. A client behind a Linux router uses three addresses: IPv4, IPv6, and IPv4 with policy Local. To each it
+holds ${HELD_PER_ADDRESS} connections, and opens ${NEW_PER_SECOND} new ones a second, with a deadline of 1 s. Every attempt has a fresh source port: a client that
+soon reuses the port of a failed attempt can fail again later than the table says.
+
+- Subjects: \`on\` is Clarion with stand-in, early marking and no return. \`off\` has the chart's defaults. \`metallb\` is MetalLB's chart without FRR.
+- \`death\`: the node that owns the addresses loses power.
+- \`drain\`: that node is drained and uncordoned. It is not rebooted, and its echo pod stays.
+- \`update\`: the speakers are replaced one by one.
+
+A run is watched for 60 s. If a drain or an update has moved addresses, it is also watched until they return, for up to 100 s after its end.
+Cells have one figure for each run. The goals for \`on\`: the last failed connection starts ≤ 3 s after a death, and an update breaks none.
+
+| event | subject | new connections failed, worst address | last one started after (s) | open connections broken | times each, at most | measured |
+|---|---|---|---|---|---|---|
+`
+
+export function keepRow(event: string, subject: string, runs: readonly Harm[]): void {
+  const key = `| \`${event}\` | \`${subject}\` |`
+  const columns = [
+    runs.map(({ failed }) => failed),
+    runs.map(({ failed, lastFailureMs }) => (failed === 0 ? '–' : (lastFailureMs / 1_000).toFixed(1))),
+    runs.map(({ broken }) => broken),
+    runs.map(({ breaksEach }) => breaksEach),
+  ]
+  const row = `${key} ${columns.map((figures) => figures.join(', ')).join(' | ')} | ${measuredOn()} |`
+  const lines = existsSync(FILE) ? readFileSync(FILE, 'utf8').split('\n') : []
+  const others = lines.filter((line) => line.startsWith('| `') && !line.startsWith(key))
+  writeFileSync(FILE, `${HEAD}${[...others, row].sort().join('\n')}\n`)
+}

@@ -1,0 +1,70 @@
+/** The connections of a client, and the harm that an action on the cluster does to them. */
+import { join } from 'node:path'
+import { epoch } from '../../lab/epoch.ts'
+import { eventually } from '../../lab/eventually.ts'
+import type { LogLine } from '../../lab/log-lines.ts'
+import { nodeProgram, start } from '../../lab/processes.ts'
+import type { KubeCluster } from '../cluster.ts'
+
+export const HELD_PER_ADDRESS = 20
+export const NEW_PER_SECOND = 20
+/** kube-proxy writes its rules once a second at most, and a failure shows a second after the attempt. */
+const CALM_MS = 3_000
+const CALM_WITHIN_MS = 90_000
+
+export interface Harm {
+  /** The number of held connections that broke. */
+  readonly broken: number
+  /** How often the most affected held connection broke. */
+  readonly breaksEach: number
+  /** The number of new connections that failed at the most affected address. */
+  readonly failed: number
+  /** The time from the start of the action to the start of the last new connection that failed, or 0. */
+  readonly lastFailureMs: number
+}
+
+export interface Traffic {
+  /** Resolves when no connection has failed or broken for three seconds from now. */
+  waitForCalm(): Promise<void>
+  /** Waits for calm, runs the action, and counts until its end. */
+  measureHarm(act: () => Promise<unknown>): Promise<Harm>
+  stop(): Promise<unknown>
+}
+
+export function startTraffic({ lan, lifetime }: KubeCluster, addresses: readonly string[]): Traffic {
+  const program = nodeProgram(join(import.meta.dirname, 'client.ts'), [`${HELD_PER_ADDRESS}`, `${NEW_PER_SECOND}`, ...addresses])
+  const { log, tell, kill } = start({ name: 'client', host: lan.client, urgent: true, ...program }, lifetime)
+  const checkConnections = () => {
+    tell('check')
+    return log.message('checked', { within: CALM_WITHIN_MS, since: log.mark() })
+  }
+  const waitForCalm = async () => {
+    await checkConnections()
+    await eventually('all connections to work', async () => epoch() - (log.lines.at(-1)?.at ?? 0) > CALM_MS, CALM_WITHIN_MS)
+  }
+  return {
+    waitForCalm,
+    async measureHarm(act) {
+      await waitForCalm()
+      const [since, startedAt] = [log.mark(), epoch()]
+      await act()
+      await checkConnections()
+      return countHarm(log.lines.slice(since), startedAt)
+    },
+    stop: kill,
+  }
+}
+
+function countHarm(lines: readonly LogLine[], startedAt: number): Harm {
+  const { failed = [], broken = [] } = Object.groupBy(lines, ({ fields }) => String(fields.msg))
+  const breaks = countBy(broken, 'slot')
+  return {
+    broken: breaks.length,
+    breaksEach: Math.max(0, ...breaks),
+    failed: Math.max(0, ...countBy(failed, 'address')),
+    lastFailureMs: Math.max(0, ...failed.map(({ fields }) => Math.round(Number(fields.at) - startedAt))),
+  }
+}
+
+const countBy = (lines: readonly LogLine[], field: string): readonly number[] =>
+  [...Map.groupBy(lines, ({ fields }) => fields[field]).values()].map(({ length }) => length)
