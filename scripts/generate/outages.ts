@@ -1,4 +1,4 @@
-/** The picture of outages in README: the results of `npm run bench -- failover`, a bar for each contender. */
+/** The picture of outages in docs/performance.md: the results of `npm run bench -- failover`, a bar for each contender. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../tools.ts'

@@ -1,4 +1,4 @@
-/** The picture in README shows the measured values, and no others. */
+/** The picture of outages shows the measured values, and no others. */
 import { expect, test } from '@jest/globals'
 import { drawOutages, readOutages } from '../../scripts/generate/outages.ts'
 

@@ -64,8 +64,7 @@ Manifests of MetalLB can contain these flags and variables. Both programs accept
 ${table(['flag', 'variable', 'reason'], silentRows({ ...COMMON_FLAGS, ...CONTROLLER, ...SPEAKER }))}
 ## Values of the chart
 
-Names and defaults are those of MetalLB's chart. Objects such as \`affinity\` have the format of Kubernetes. The chart refuses values that it does not
-know.
+Names and defaults are those of MetalLB's chart. Objects such as \`affinity\` have the format of Kubernetes.
 
 ${table(
   ['value', 'default', 'meaning'],
