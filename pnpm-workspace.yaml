@@ -13,6 +13,7 @@ catalog:
   '@peculiar/x509': 2.2.0
   '@types/node': ^24.0.0
   '@types/ws': 8.18.2
+  axe-core: 4.14.1
   commander: 15.1.0
   esbuild: 0.28.2
   fast-check: 4.10.2
@@ -22,6 +23,8 @@ catalog:
   mitata: 1.0.34
   picocolors: 1.1.1
   pino: 10.4.0
+  playwright-core: 1.66.1
+  preact: 11.3.0
   prom-client: 15.1.3
   raw-socket: 1.8.1
   re2js: 2.10.0

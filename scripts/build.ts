@@ -96,8 +96,15 @@ const DEMO = {
 /** Also writes a list of the bundled packages there: packages.json. */
 export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<void> {
   mkdirSync(folder, { recursive: true })
+  const page = await bundlePage()
   const outputs = {
-    ...(await buildInto(folder, withDemo ? { ...COMMAND_LINE, ...DEMO } : COMMAND_LINE, [onlyKubeConfig, rawSocketBeside])),
+    ...page.outputs,
+    ...(await buildInto(
+      folder,
+      withDemo ? { ...COMMAND_LINE, ...DEMO } : COMMAND_LINE,
+      [onlyKubeConfig, rawSocketBeside],
+      page.define,
+    )),
     ...(await buildInto(folder, PROGRAMS, [onlyKubeConfig, lazyBuiltins, loadedOnDemand])),
   }
   const rawSocket = rawSocketAddon()
@@ -108,7 +115,28 @@ export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<
   else copyAddon(rawSocket, folder, 'raw-socket.node')
 }
 
-async function buildInto(outdir: string, entryPoints: Record<string, string>, plugins: Plugin[]): Promise<Metafile['outputs']> {
+/** The page of `clarion ui` becomes two strings in the command line (packages/ui/src/files.ts). */
+async function bundlePage(): Promise<{ readonly define: Record<string, string>; readonly outputs: Metafile['outputs'] }> {
+  const { metafile, outputFiles } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: ['packages/ui/src/page/main.tsx', 'packages/ui/src/page/style.css'],
+    outdir: 'page',
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    metafile: true,
+    write: false,
+  })
+  const quote = (name: string) => JSON.stringify(outputFiles.find(({ path }) => path.endsWith(name))?.text)
+  return { define: { PAGE_SCRIPT: quote('main.js'), PAGE_STYLE: quote('style.css') }, outputs: metafile.outputs }
+}
+
+async function buildInto(
+  outdir: string,
+  entryPoints: Record<string, string>,
+  plugins: Plugin[],
+  define: Record<string, string> = {},
+): Promise<Metafile['outputs']> {
   const { metafile, outputFiles } = await build({
     absWorkingDir: ROOT,
     entryPoints,
@@ -125,6 +153,7 @@ async function buildInto(outdir: string, entryPoints: Record<string, string>, pl
     metafile: true,
     write: false,
     plugins,
+    define,
   })
   for (const { path, contents, text } of outputFiles) replaceFile(path, contents, text.startsWith('#!') ? 0o777 : 0o666)
   return metafile.outputs

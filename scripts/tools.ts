@@ -19,6 +19,7 @@ export function runTool(tool: string, args: readonly string[], env: NodeJS.Proce
 export const jest = (args: readonly string[] = [], env: NodeJS.ProcessEnv = {}): number =>
   runTool('jest', args, { ...JEST_ENV, ...env })
 
-export const types = (): number => runTool('tsc', ['-p', 'tsconfig.pure.json']) || runTool('tsc', ['-p', 'tsconfig.json'])
+export const types = (): number =>
+  runTool('tsc', ['-p', 'tsconfig.pure.json']) || runTool('tsc', ['-p', 'packages/ui']) || runTool('tsc', ['-p', 'tsconfig.json'])
 
 export const lint = (): number => runTool('biome', ['check', '.'])

@@ -1,0 +1,106 @@
+/** Follows an API server for a person: it never writes, and it makes do with the rights that the account has. */
+import { systemClock as clock } from '@clarion/program/clock'
+import { pause } from '../client/backoff.ts'
+import type { ApiClient } from '../client/client.ts'
+import { answered } from '../client/failure.ts'
+import type { Change, ClusterFacts } from '../cluster.ts'
+import { collectionOf, isBgpKind, OPTIONAL_KINDS, type WatchedKind } from '../kinds/kinds.ts'
+import { Reflector, TIMING } from '../watch/reflector.ts'
+import { ApiFacts } from './api-facts.ts'
+import { SliceLookUps } from './look-ups.ts'
+import type { ReadApiOptions, Unread } from './read-api.ts'
+
+const LIST_EVERY_MS = 10_000
+
+export interface FollowedFacts {
+  readonly facts: ClusterFacts
+  /** The kinds that cannot be read now. Their last objects stay among the facts. */
+  readonly unread: ReadonlyMap<string, Unread>
+  /** The kinds that may not be watched, and are listed again and again. */
+  readonly polled: ReadonlySet<string>
+  close(): void
+}
+
+/** Resolves when each kind was read or has failed once. A change of `unread` or `polled` is reported as `health`. */
+export async function followApi(options: ReadApiOptions, changed: (change: Change) => void): Promise<FollowedFacts> {
+  const { client, kinds, namespace, speakerSelector } = options
+  const reflectors = new Map<WatchedKind, Reflector>()
+  const unread = new Map<string, Unread>()
+  const polled = new Set<string>()
+  const slices = new SliceLookUps({
+    client,
+    clock,
+    store: () => facts.stores.EndpointSlice,
+    relist: () => reflectors.get('EndpointSlice')?.relist(),
+  })
+  const newService = (key: string) => {
+    if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') slices.look(key)
+  }
+  const facts: ApiFacts = new ApiFacts({ namespace, changed, emptied() {}, newService, lookUp: undefined })
+
+  function notePolled(kind: WatchedKind, isPolled: boolean): void {
+    if (polled.has(kind) === isPolled) return
+    if (isPolled) polled.add(kind)
+    else polled.delete(kind)
+    changed({ kind: 'health' })
+  }
+
+  function noteTrouble(kind: WatchedKind, trouble: Omit<Unread, 'unread'> | undefined): void {
+    if (unread.get(kind)?.why === trouble?.why) return
+    if (trouble === undefined) unread.delete(kind)
+    else unread.set(kind, { unread: kind, ...trouble })
+    changed({ kind: 'health' })
+  }
+
+  const follow = (kind: WatchedKind) =>
+    new Promise<void>((tried) => {
+      const reflector = new Reflector({
+        client: pollIfForbidden(client, (isPolled) => notePolled(kind, isPolled)),
+        collection: collectionOf(kind, { namespace, speakerSelector, secretName: '' }),
+        sink: facts.stores[kind],
+        clock,
+        random: Math.random,
+        timing: TIMING,
+        absent: isBgpKind(kind) || OPTIONAL_KINDS.includes(kind) ? () => {} : undefined,
+        mayBeForbidden: kind === 'ServiceCIDR',
+        onTrouble(trouble) {
+          noteTrouble(kind, trouble)
+          tried()
+        },
+      })
+      reflectors.set(kind, reflector)
+      void reflector.run()
+    })
+
+  await Promise.all(kinds.filter((kind) => kind !== 'EndpointSlice').map(follow))
+  void reflectors.get('BGPAdvertisement')?.read.then(() => facts.beginBgp())
+  void reflectors.get('ConfigurationState')?.read.then(() => facts.beginSessions())
+  if (kinds.includes('EndpointSlice')) await follow('EndpointSlice') // Slices are kept only for known Services.
+  return {
+    facts,
+    unread,
+    polled,
+    close() {
+      for (const reflector of reflectors.values()) reflector.stop()
+      slices.close()
+    },
+  }
+}
+
+/** A forbidden watch lasts for a while and then expires, which makes the reflector list again. */
+function pollIfForbidden(client: ApiClient, note: (isPolled: boolean) => void): Pick<ApiClient, 'request' | 'watch'> {
+  return {
+    request: (request) => client.request(request),
+    async watch(request) {
+      const opened = () => {
+        note(false)
+        request.opened()
+      }
+      const end = await client.watch({ ...request, opened })
+      if (end.ok || end.status !== 403) return end
+      note(true)
+      await pause(LIST_EVERY_MS, clock, request.signal)
+      return answered(410, undefined, undefined)
+    },
+  }
+}

@@ -1,0 +1,36 @@
+/** Names, numbers and times as the page writes them. */
+const LONGEST_NAME = 44
+const LONGEST_PART = 20
+const KEPT_END = 6
+
+/** Invisible and direction-changing characters are written out, so that one name cannot pose as another. */
+export const reveal = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Cf}]/gu, (char) => `\\u${char.codePointAt(0)?.toString(16).padStart(4, '0')}`)
+
+/** A long name keeps both ends, because these tell Services apart. */
+export function shortenName(name: string): string {
+  const cut = (part: string) =>
+    part.length <= LONGEST_PART ? part : `${part.slice(0, LONGEST_PART - KEPT_END - 1)}…${part.slice(-KEPT_END)}`
+  return name.length <= LONGEST_NAME ? name : name.split('/').map(cut).join('/')
+}
+
+/** The digits of an IPv6 pool are of no use. */
+export const formatCount = (count: number): string => (count < 1e12 ? count.toLocaleString('en') : count.toExponential(0))
+
+export const countOf = (count: number, one: string, many = `${one}s`): string =>
+  `${formatCount(count)} ${count === 1 ? one : many}`
+
+export function formatAge(ms: number): string {
+  const seconds = Math.max(1, Math.floor(ms / 1_000))
+  if (seconds < 60) return `${seconds} s`
+  if (seconds < 7_200) return `${Math.floor(seconds / 60)} min`
+  return seconds < 172_800 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} days`
+}
+
+/** A time of today has seconds, and an earlier one has its day. */
+export function formatTime(at: string): string {
+  const date = new Date(at)
+  const time = date.toLocaleTimeString('en-GB')
+  if (date.toDateString() === new Date().toDateString()) return time
+  return `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} ${time.slice(0, 5)}`
+}

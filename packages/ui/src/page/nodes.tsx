@@ -1,0 +1,118 @@
+/** Who announces what: a card for each node, or a tile if there are many. */
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { countOf, formatCount, reveal } from '../format.ts'
+import { type AddressRow, MOST_CARDS, type NodeCard } from '../view.ts'
+import { linkTo, Names, Text } from './parts.tsx'
+
+const TILES_IN_ROW = 10
+const DARKEST_PERCENT = 38
+const STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 }
+
+export function Nodes({ nodes }: { nodes: readonly NodeCard[] }): VNode {
+  if (nodes.length === 0) return <p class="soft">No node with a speaker is known.</p>
+  if (nodes.length > MOST_CARDS) return <Tiles nodes={nodes} />
+  return (
+    <div class="cards">
+      {nodes.map((node) => (
+        <Card key={node.name} {...node} />
+      ))}
+    </div>
+  )
+}
+
+function Card({ name, links, isLost, count, rows }: NodeCard): VNode {
+  return (
+    <section class={isLost ? 'card lost' : 'card'} aria-label={`Node ${name}`}>
+      <h3>
+        <b>
+          <Text kind="node" text={name} />
+        </b>
+        {isLost ? <Text look="bad" text="lost" /> : <Text look="soft" text={links} />}
+      </h3>
+      {count === 0 && <p class="soft">answers for no address</p>}
+      {Array.from(
+        Map.groupBy(rows, ({ from }) => from),
+        ([from, some]) => (
+          <div key={from ?? ''} class={from === null ? undefined : 'came'}>
+            {from !== null && <p>Came from {reveal(from)}</p>}
+            <ul>
+              {some.map((row) => (
+                <Address key={row.address} {...row} />
+              ))}
+            </ul>
+          </div>
+        ),
+      )}
+      {count > rows.length && (
+        <p class="soft">
+          <a href={linkTo('node', name)}>and {formatCount(count - rows.length)} more</a>
+        </p>
+      )}
+    </section>
+  )
+}
+
+const Address = ({ address, services }: AddressRow): VNode => (
+  <li style={{ viewTransitionName: `ip-${address.replace(/\W/g, '-')}` }}>
+    <Text look="code" text={address} />
+    <span>
+      <Names names={services.map((text) => ({ text, kind: 'service' }))} />
+    </span>
+  </li>
+)
+
+/** All tiles together are one stop of the Tab key. */
+function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
+  const [focused, setFocused] = useState('')
+  const stop = nodes.find(({ name }) => name === focused) ?? nodes[0]
+  const most = Math.max(1, ...nodes.map(({ count }) => count))
+  const tile = ({ name, isLost, count }: NodeCard) => {
+    const label = `${reveal(name)}: ${isLost ? 'lost' : countOf(count, 'address', 'addresses')}`
+    return (
+      <a
+        key={name}
+        href={linkTo('node', name)}
+        class={isLost ? 'lost' : undefined}
+        style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / most) ** 3)}%` }}
+        title={label}
+        aria-label={label}
+        tabIndex={name === stop?.name ? 0 : -1}
+        onFocus={() => setFocused(name)}
+      >
+        {isLost ? '✕' : count}
+      </a>
+    )
+  }
+  return (
+    <>
+      <p class="soft">Addresses on each of {formatCount(nodes.length)} nodes, shaded by their number</p>
+      <div class="tiles" role="toolbar" aria-label="Nodes" onKeyDown={(event) => moveFocus(event, event.currentTarget)}>
+        {splitIntoRows(nodes).map((row) => (
+          <div key={row[0]?.name}>
+            <Text look="soft" text={row[0]?.zone ?? row[0]?.name ?? ''} />
+            {row.map(tile)}
+          </div>
+        ))}
+      </div>
+    </>
+  )
+}
+
+const splitIntoRows = (nodes: readonly NodeCard[]): readonly (readonly NodeCard[])[] =>
+  [...Map.groupBy(nodes, ({ zone }) => zone).values()].flatMap((ofZone) => [
+    ...Map.groupBy(ofZone, (_, i) => Math.floor(i / TILES_IN_ROW)).values(),
+  ])
+
+/** Up and down follow the screen, however many rows stand side by side. */
+function moveFocus(event: KeyboardEvent, tiles: HTMLElement): void {
+  const all = [...tiles.querySelectorAll('a')]
+  const here = all.find((tile) => tile === event.target)
+  if (here === undefined || event.altKey || event.metaKey) return
+  const line = /Up|Down/.test(event.key) ? all.filter(({ offsetLeft }) => offsetLeft === here.offsetLeft) : all
+  const step = STEPS[event.key]
+  const next = step === undefined ? { Home: all[0], End: all.at(-1) }[event.key] : line[line.indexOf(here) + step]
+  if (next === undefined) return
+  event.preventDefault()
+  next.focus()
+}

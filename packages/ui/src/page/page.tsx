@@ -1,0 +1,122 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
+import { formatTime, reveal } from '../format.ts'
+import type { Verdict, View } from '../view.ts'
+import { DetailsOfLocation } from './details.tsx'
+import { useThrottled } from './hooks.ts'
+import { Nodes } from './nodes.tsx'
+import { linkTo, Needs, Rows } from './parts.tsx'
+import { Peers, Pools } from './pools-and-peers.tsx'
+import { Search } from './search.tsx'
+
+const SPEAK_EVERY_MS = 5_000
+const TAB_SIGNS = { well: '', bad: '▲ ', unknown: '? ' }
+const ICONS = {
+  well: 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-1.6 14.4-4.2-4.2 1.5-1.5 2.7 2.7 5.9-5.9 1.5 1.5z',
+  bad: 'M12 2 1 21h22zM11 9h2v6h-2zm0 7.5h2v2h-2z',
+  unknown:
+    'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-1 14.5h2v2h-2zM8.5 9.5a3.5 3.5 0 1 1 5.5 2.8c-.8.6-1 .9-1 2.2h-2c0-2 .5-2.8 1.7-3.7a1.5 1.5 0 1 0-2.2-1.3z',
+}
+
+export function Page({ view }: { view: View }): VNode {
+  const { revision, cluster, pace, verdict, needs, nodes, reservations, quotas, peers } = view
+  const isOld = pace === 'not live'
+  return (
+    <>
+      <header>
+        <b>Clarion</b>
+        <span class="soft">{reveal(cluster)}</span>
+        <Search revision={revision} />
+        <span class={isOld ? 'pace bad' : 'pace soft'}>{pace}</span>
+      </header>
+      <main>
+        <Headline {...verdict} />
+        <div class={isOld ? 'columns old' : 'columns'}>
+          <div>
+            {needs.length > 0 && (
+              <Part title="Needs attention">
+                <Needs needs={needs} />
+              </Part>
+            )}
+            <Part title="Moves">
+              <Moves {...view} />
+            </Part>
+          </div>
+          <div>
+            <Part title="Who announces what">
+              <Nodes nodes={nodes} />
+            </Part>
+            <Part title="Address pools">
+              <Pools {...view} />
+            </Part>
+            {peers.length > 0 && (
+              <Part title="BGP peers">
+                <Peers peers={peers} />
+              </Part>
+            )}
+            {[reservations, quotas]
+              .filter(({ rows }) => rows.length > 0)
+              .map((table) => (
+                <Part key={table.title} title={table.title}>
+                  <Rows {...table} />
+                </Part>
+              ))}
+          </div>
+        </div>
+      </main>
+      <DetailsOfLocation revision={revision} />
+    </>
+  )
+}
+
+const Part = ({ title, children }: { title: string; children: ComponentChildren }): VNode => (
+  <section aria-label={title}>
+    <h2>{title}</h2>
+    {children}
+  </section>
+)
+
+function Headline({ level, title, since, more }: Verdict): VNode {
+  const text = reveal(since === undefined ? title : `${title} ${formatTime(since)}`)
+  useLayoutEffect(() => {
+    document.title = `${TAB_SIGNS[level]}${text} · Clarion`
+  }, [level, text])
+  return (
+    <div class="verdict" data-level={level}>
+      <svg viewBox="0 0 24 24" aria-hidden="true">
+        <path d={ICONS[level]} fill="currentColor" fill-rule="evenodd" />
+      </svg>
+      <div>
+        <h1>{text}</h1>
+        <p class="soft">{reveal(more)}</p>
+        <p class="spoken" role="status">
+          {useThrottled(text, SPEAK_EVERY_MS)}
+        </p>
+      </div>
+    </div>
+  )
+}
+
+function Moves({ moves, movesSince }: View): VNode {
+  if (movesSince === null) return <p class="soft">Only the speakers know of moves.</p>
+  if (moves.length === 0) return <p class="soft">No address has moved since {formatTime(movesSince)}.</p>
+  return (
+    <div class="moves">
+      <ol>
+        {moves.map(({ id, at, what, to, outage, isFresh }) => (
+          <li key={id}>
+            <a class={isFresh ? 'fresh' : undefined} href={linkTo('move', id)}>
+              <time class="soft" dateTime={at}>
+                {formatTime(at)}
+              </time>
+              <b>{reveal(what)}</b>
+              {isFresh ? <b>{outage}</b> : <span class="soft">{outage}</span>}
+              <span>{reveal(to)}</span>
+            </a>
+          </li>
+        ))}
+      </ol>
+      <p class="soft">The list begins at {formatTime(movesSince)}.</p>
+    </div>
+  )
+}

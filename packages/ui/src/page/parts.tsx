@@ -1,0 +1,77 @@
+/** The pieces that the page, the search and the details share. */
+import type { VNode } from 'preact'
+import { formatAge, formatCount, reveal, shortenName } from '../format.ts'
+import type { Cell, Need, Subject, Table } from '../view.ts'
+import { useAgeMs } from './hooks.ts'
+
+export const linkTo = (kind: Subject['kind'], name: string): string => `#${kind}=${encodeURIComponent(name)}`
+
+export function Text({ text, kind, look }: Cell): VNode {
+  if (kind === undefined) return <span class={look}>{reveal(text)}</span>
+  return (
+    <a class={look} href={linkTo(kind, text)}>
+      {reveal(shortenName(text))}
+    </a>
+  )
+}
+
+export const Names = ({ names }: { names: readonly Cell[] }): VNode => (
+  <>
+    {names.map((name, i) => (
+      <span key={name.text}>
+        {i > 0 && ', '}
+        <Text {...name} />
+      </span>
+    ))}
+  </>
+)
+
+export function Rows({ title, rows, more }: Table): VNode {
+  return (
+    <>
+      <table aria-label={title}>
+        <tbody>
+          {rows.map((cells) => (
+            <tr key={`${cells[0]?.text} ${cells[1]?.text}`}>
+              {cells.map((cell, column) => (
+                <td key={column}>
+                  <Text {...cell} />
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {more > 0 && <p class="soft">and {formatCount(more)} more</p>}
+    </>
+  )
+}
+
+const Age = ({ since }: { since: string }): VNode => <> for {formatAge(useAgeMs(since))}</>
+
+export function Needs({ needs }: { needs: readonly Need[] }): VNode {
+  return (
+    <ul class="needs">
+      {needs.map(({ names, others, state, since, why, helps }) => (
+        <li key={`${state} ${why} ${helps}`}>
+          <p>
+            <b>
+              <Names names={names} />
+            </b>
+            {others > 0 && ` and ${formatCount(others)} more`}{' '}
+            <span class="soft">
+              {state}
+              {since !== null && <Age since={since} />}
+            </span>
+          </p>
+          <dl>
+            <dt>Why</dt>
+            <dd>{reveal(why)}</dd>
+            <dt>Helps</dt>
+            <dd>{reveal(helps)}</dd>
+          </dl>
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,48 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Table } from '../view.ts'
+import { fetchJson, useFetched } from './hooks.ts'
+import { linkTo, Rows } from './parts.tsx'
+
+const pathOf = (text: string): string => `find?q=${encodeURIComponent(text)}`
+
+export function Search({ revision }: { revision: number }): VNode {
+  const [text, setText] = useState('')
+  return (
+    <>
+      <input
+        type="search"
+        placeholder="Service, address or node"
+        aria-label="Find a Service, an address or a node"
+        value={text}
+        onInput={({ currentTarget }) => setText(currentTarget.value)}
+        onKeyDown={({ key, currentTarget }) => {
+          if (key === 'Enter') void openFirstHit(currentTarget.value)
+          if (key === 'Escape') setText('')
+        }}
+      />
+      {text.trim() !== '' && <Hits text={text} revision={revision} />}
+    </>
+  )
+}
+
+/** The hits on the screen may still be those of a shorter text, so the server is asked again. */
+async function openFirstHit(text: string): Promise<void> {
+  const hits = await fetchJson<Table>(pathOf(text))
+  const first = hits === 'failed' ? undefined : hits.rows[0]?.[0]
+  if (first?.kind !== undefined) location.hash = linkTo(first.kind, first.text)
+}
+
+function Hits({ text, revision }: { text: string; revision: number }): VNode {
+  const hits = useFetched<Table>(pathOf(text), revision)
+  return (
+    <div class="hits">
+      <div>
+        <p class="soft" role="status">
+          {hits === 'failed' ? 'clarion ui does not answer.' : (hits?.title ?? 'Searching …')}
+        </p>
+        {typeof hits === 'object' && <Rows {...hits} />}
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,119 @@
+/** The data that the server sends to the page. Both are in one program, so these types may change freely. Times are in RFC 3339. */
+
+/** The stream `events` has a ping this often. */
+export const PING_EVERY_MS = 5_000
+/** A cluster with more nodes is shown as tiles, without addresses. */
+export const MOST_CARDS = 12
+
+/** The first event `view` has all fields, and each later one has those that changed. */
+export interface View {
+  /** It grows with every change of the cluster, so that open details are fetched again. */
+  readonly revision: number
+  readonly cluster: string
+  readonly pace: 'live' | 'every 10 s' | 'not live'
+  readonly verdict: Verdict
+  readonly needs: readonly Need[]
+  readonly moves: readonly MoveRow[]
+  /** The beginning of the history of moves. It is null if no speaker tells it. */
+  readonly movesSince: string | null
+  readonly nodes: readonly NodeCard[]
+  readonly pools: readonly PoolRow[]
+  /** The pools cannot be counted now, and these are their last counts. */
+  readonly arePoolsOld: boolean
+  readonly reservations: Table
+  readonly quotas: Table
+  readonly peers: readonly PeerRow[]
+}
+
+export interface Verdict {
+  readonly level: 'well' | 'bad' | 'unknown'
+  readonly title: string
+  /** The page appends this time to the title, in the reader's time zone. */
+  readonly since?: string
+  readonly more: string
+}
+
+export const SUBJECT_KINDS = ['service', 'node', 'pool', 'peer', 'move'] as const
+
+/** The path `KIND?name=NAME` has the details of a subject. */
+export interface Subject {
+  readonly kind: (typeof SUBJECT_KINDS)[number]
+  readonly name: string
+}
+
+/** A cell with a `kind` is a link to the subject of this name. */
+export interface Cell {
+  readonly text: string
+  readonly kind?: Subject['kind']
+  readonly look?: 'code' | 'soft' | 'bad'
+}
+
+export interface Table {
+  readonly title: string
+  readonly rows: readonly (readonly Cell[])[]
+  /** The number of rows that were left out. */
+  readonly more: number
+}
+
+/** An entry of "Needs attention" stands for all things with the same reason and remedy. */
+export interface Need {
+  readonly names: readonly Cell[]
+  readonly others: number
+  readonly state: string
+  readonly since: string | null
+  readonly why: string
+  readonly helps: string
+}
+
+export interface MoveRow {
+  readonly id: string
+  readonly at: string
+  readonly what: string
+  readonly to: string
+  readonly outage: string
+  readonly isFresh: boolean
+}
+
+export interface NodeCard {
+  readonly name: string
+  readonly zone: string | null
+  readonly links: string
+  readonly isLost: boolean
+  /** The number of its addresses, of which `rows` has the first ones. */
+  readonly count: number
+  readonly rows: readonly AddressRow[]
+}
+
+export interface AddressRow {
+  readonly address: string
+  readonly services: readonly string[]
+  /** The node from which the address came a short time ago. */
+  readonly from: string | null
+}
+
+/** A pool with addresses of both families has two rows, and each names its family. */
+export interface PoolRow {
+  readonly name: string
+  readonly family: string | null
+  readonly size: number
+  readonly used: number
+  readonly reserved: number
+  readonly resting: number
+  readonly free: number
+}
+
+export interface PeerRow {
+  readonly name: string
+  readonly up: number
+  readonly all: number
+  readonly isBad: boolean
+}
+
+export interface Details {
+  readonly title: string
+  readonly notes: readonly string[]
+  readonly needs: readonly Need[]
+  readonly tables: readonly Table[]
+  /** The command that prints the same in a terminal. */
+  readonly command: string | null
+}
