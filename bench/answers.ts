@@ -9,6 +9,7 @@
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { bundle } from '../scripts/build.ts'
 import { type AnswerTimes, compareAnswerTimes } from '../test/lab/instruments.ts'
 import { type LanCluster, openLanCluster } from '../test/lab/lan-cluster.ts'
 import { whyNoLan } from '../test/lab/lane.ts'
@@ -121,6 +122,7 @@ async function flood({ lan, speaker, lifetime }: LanCluster): Promise<void> {
 const missing = whyNoLan()
 if (missing !== undefined) console.log(`skipped: ${missing}`)
 else {
+  await bundle()
   if (!metersAreUrgent()) console.log('the client has no real-time priority')
   console.log('microseconds                      p50    p90    p99    max   unanswered')
   if (counts.length > 0) await withSpeaker(answerTimes)

@@ -1,9 +1,10 @@
 /**
  * Measures how long an address is without an answer: `npm run bench -- failover [ROW…] [--runs 10] [--settled 3] [--minutes 1] [--speaker
- * '--FLAG=VALUE …']`. Nodes are network namespaces, the speakers those of `npm run build`. `--settled`: seconds for which one node alone must
+ * '--FLAG=VALUE …']`. Nodes are network namespaces, with the speakers of this working tree. `--settled`: seconds for which one node alone must
  * answer before the next run. `--minutes`: the length of a run without a fault. Results are kept in bench/results/failover.md.
  */
 import { parseArgs } from 'node:util'
+import { bundle } from '../scripts/build.ts'
 import { continueIsolated } from '../test/lab/isolation.ts'
 import type { LanCluster } from '../test/lab/lan-cluster.ts'
 import { whyNoLan } from '../test/lab/lane.ts'
@@ -240,9 +241,11 @@ if (unknown.length > 0) throw new Error(`no row is called ${unknown.join(', ')};
 await continueIsolated(() => downloadContenders(positionals.length > 0 ? positionals : Object.keys(ROWS)))
 const missing = whyNoLan()
 if (missing !== undefined) console.log(`skipped: ${missing}`)
-else
+else {
+  await bundle()
   for (const [name, row] of Object.entries(ROWS))
     if (positionals.length === 0 || positionals.includes(name)) await measure(name, row)
+}
 
 async function measure(name: string, row: Row): Promise<void> {
   const lifetime = openLifetime()

@@ -131,6 +131,10 @@ async function metallbRound(setting: Setting, start: () => Program, names: reado
   const run = await pending(setting, services, start)
   tellCurve('MetalLB’s controller', run)
   await run.program.kill()
+  const { program, served } = await restart(setting, start)
+  note('restart of MetalLB’s controller: a waiting Service has its address after', services, ms(served))
+  note('  its RSS 10 s later', services, `${residentMegabytes(program)} MB`)
+  await program.kill()
   await takeBackAll(setting.admin, names)
 }
 
@@ -148,8 +152,12 @@ async function present(setting: Setting, names: readonly string[], first: Awaite
   await settled(setting, services)
   await sleep(IDLE)
   note('RSS of the one that assigned them, after 30 s idle', services, `controller ${residentMegabytes(first)} MB`)
-  const { program, stopped, served, rewritten, writes } = await restart(setting, first)
+  const asked = performance.now()
+  await stop(first)
+  const stopped = performance.now() - asked
+  const { program, served, rewritten, writes } = await restart(setting, setting.controller)
   note('restart: a waiting Service has its address after', services, `${ms(served)} (stopping took ${ms(stopped)})`)
+  note('  its RSS 10 s later', services, `${residentMegabytes(program)} MB`)
   note('  other Services rewritten', services, String(rewritten))
   note('  all writes until 10 s later', services, writes)
   const { lost, last } = await leaderLost(setting, program)

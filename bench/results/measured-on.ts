@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpus, loadavg, release } from 'node:os'
 
-/** Files that a measurement itself changes. */
-const RESULTS = [':!/bench/results', ':!/docs/outages.svg']
+/** Results are written to these files, and no measured program reads them. */
+const RESULTS = [':!/*.md', ':!/docs/outages.svg']
 
 /** Date, commit, machine and load, for each result. */
 export function measuredOn(): string {
