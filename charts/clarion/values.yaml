@@ -220,8 +220,10 @@ speaker:
   fastFailureDetection: true
   # fast: a silent speaker is lost after 0.35 s. steady: 0.7 s, for nodes that pause. fastest: 0.18 s.
   failoverProfile: fast
-  # Only in Clarion. Seconds that a node must be heard without a gap before it takes its addresses back.
+  # Only in Clarion. Seconds that a node must be heard without a gap before it takes its addresses back, or never.
   failoverReturnAfter: 90
+  # Only in Clarion. While a speaker's pod is replaced, a neighbour answers with that node's MAC, so open connections survive.
+  standInDuringUpdates: false
   # Only in Clarion. Seconds within which each address is announced again, for devices that forget it. 0: never.
   announceEvery: 180
   # Only in Clarion. More flags, such as --join=192.0.2.11. They win over those that the chart sets.

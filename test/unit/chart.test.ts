@@ -45,6 +45,7 @@ describe('the values that MetalLB’s chart reads', () => {
 test.each([
   ['failoverProfile', 'failover-profile'],
   ['failoverReturnAfter', 'failover-return-after'],
+  ['standInDuringUpdates', 'stand-in-during-updates'],
   ['announceEvery', 'announce-every'],
 ] as const)('speaker.%s has the default of --%s', (value, flag) =>
   expect(at(values, 'speaker', value)).toBe(SPEAKER_FLAGS[flag].default),

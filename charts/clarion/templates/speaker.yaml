@@ -10,6 +10,9 @@ metadata:
   labels:
     {{- include "clarion.workloadLabels" (list . "speaker") | nindent 4 }}
 spec:
+  {{- if $speaker.standInDuringUpdates }}
+  minReadySeconds: 2
+  {{- end }}
   updateStrategy:
     type: {{ $speaker.updateStrategy.type | default "RollingUpdate" | quote }}
     {{- if ne (toString $speaker.updateStrategy.type) "OnDelete" }}
@@ -80,8 +83,11 @@ spec:
             {{- if ne $speaker.failoverProfile "fast" }}
             - --failover-profile={{ $speaker.failoverProfile }}
             {{- end }}
-            {{- if ne (int $speaker.failoverReturnAfter) 90 }}
+            {{- if ne (toString $speaker.failoverReturnAfter) "90" }}
             - --failover-return-after={{ $speaker.failoverReturnAfter }}
+            {{- end }}
+            {{- if $speaker.standInDuringUpdates }}
+            - --stand-in-during-updates
             {{- end }}
             {{- if ne (int $speaker.announceEvery) 180 }}
             - --announce-every={{ $speaker.announceEvery }}

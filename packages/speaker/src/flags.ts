@@ -19,6 +19,14 @@ export type FailoverProfile = 'fast' | 'steady' | 'fastest'
 
 const NO_FRR = 'the speaker runs BGP itself, without FRR'
 
+function secondsOrNever(value: string): number {
+  try {
+    return value === 'never' ? Number.POSITIVE_INFINITY : integer(1, 86_400)(value)
+  } catch (error) {
+    throw error instanceof FlagRefused ? new FlagRefused(`${error.message}, or never`) : error
+  }
+}
+
 const ip = (value: string): Ip => {
   const parsed = parseIp(value)
   if (parsed === undefined) throw new FlagRefused('must be an IP address')
@@ -99,9 +107,16 @@ export const SPEAKER_FLAGS = {
     needs: 'fast-failure-detection',
     env: 'CLARION_FAILOVER_RETURN_AFTER',
     default: 90,
-    parse: integer(1, 86_400),
-    about: 'seconds that a node must be heard without a gap before it takes its addresses back',
+    parse: secondsOrNever,
+    about: 'seconds that a node must be heard without a gap before it takes its addresses back, or never',
   } as Flag<number>,
+  'stand-in-during-updates': {
+    needs: 'fast-failure-detection',
+    env: 'CLARION_STAND_IN_DURING_UPDATES',
+    default: false,
+    parse: boolean,
+    about: "while a speaker's pod is replaced, a neighbour answers with that node's MAC, so open connections survive",
+  } as Flag<boolean>,
   'announce-every': {
     env: 'CLARION_ANNOUNCE_EVERY',
     default: 180,

@@ -6,7 +6,7 @@ import type { StopCause, TakeCause } from './settle.ts'
 export type HeartbeatEffect =
   /** To the group, or to one member. */
   | { readonly do: 'send'; readonly link: number; readonly heartbeat: Heartbeat; readonly to: Mac | undefined }
-  /** This link holds the address from now on. `from`: the last holder. */
+  /** This link holds the address from now on, or has ended its stand-in. `from`: the last holder, or the absent node. */
   | {
       readonly do: 'take'
       readonly link: number
@@ -24,8 +24,8 @@ export type HeartbeatEffect =
   | { readonly do: 'announce'; readonly link: number; readonly address: Ip }
   /** A machine that is no member has claimed the address: announce it once. */
   | { readonly do: 'defend'; readonly link: number; readonly address: Ip }
-  /** Send the gateway an ARP request, and read the link's counter of received frames: does anything arrive? */
-  | { readonly do: 'probe'; readonly link: number }
+  /** Send the gateway an ARP request, and read the link's counter of received frames: does anything arrive? Or ask an absent node. */
+  | { readonly do: 'probe'; readonly link: number; readonly node?: { readonly ip: Ip; readonly mac: Mac } }
   | {
       readonly do: 'verdict'
       readonly link: number

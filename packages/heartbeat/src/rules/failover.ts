@@ -11,6 +11,7 @@ import { type ByGossip, type Common, NEVER } from './common.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { LinkRules } from './link-rules.ts'
 import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './settle.ts'
+import { StandIns } from './stand-ins.ts'
 import type { Heard } from './verification.ts'
 
 /** The limit of heartbeats that a speaker reads in a second: with more members each sends fewer, in steps, because reading them costs most. */
@@ -54,6 +55,11 @@ export type EntryChange =
 
 export class Failover {
   readonly #links = new Map<number, LinkRules>()
+  readonly standIns = new StandIns({
+    emit: (effect) => this.#effects.push(effect),
+    wayTo: (node) => this.#wayLink && { link: this.#wayLink.index, members: this.#wayLink.members.of(node) },
+    onEnd: (link, addresses) => this.#links.get(link)?.touchSoon(addresses),
+  })
   readonly #table = new Map<Ip, AddressCandidates>()
   readonly #byGossip = new Map<Ip, ByGossip>()
   readonly #common: { -readonly [K in keyof Common]: Common[K] }
@@ -88,7 +94,8 @@ export class Failover {
   links(links: readonly FailoverLink[], way: number | undefined, now: number): readonly HeartbeatEffect[] {
     this.#way = way
     const known = new Map(links.map((link) => [link.index, link]))
-    for (const index of known.keys()) if (!this.#links.has(index)) this.#links.set(index, new LinkRules(index, this.#common))
+    for (const index of known.keys())
+      if (!this.#links.has(index)) this.#links.set(index, new LinkRules(index, this.#common, this.standIns))
     for (const [index, link] of this.#links) {
       const { carrier = false } = known.get(index) ?? {}
       if (link.hasCarrier && !carrier) for (const other of this.#links.values()) other.lost(index)
@@ -149,11 +156,11 @@ export class Failover {
 
   /** Any frame at all. */
   arrived(link: number, at: number): void {
-    this.#links.get(link)?.arrived(at)
+    this.#links.get(link)?.reception.arrived(at)
   }
 
   gatewayAnswered(link: number, at: number): void {
-    this.#links.get(link)?.gatewayAnswered(at)
+    this.#links.get(link)?.reception.gatewayAnswered(at)
   }
 
   /** A MAC that is none of this node announces the address. */
@@ -167,12 +174,13 @@ export class Failover {
   tick(now: number): readonly HeartbeatEffect[] {
     this.#pace()
     this.#become({ isolated: this.#isIsolated(now) })
+    this.standIns.tick(this.#common.heartbeat.intervalMs, now)
     for (const link of this.#links.values()) link.tick(now)
     return this.#done()
   }
 
   wakeAt(now: number): number {
-    let next = Number.POSITIVE_INFINITY
+    let next = this.standIns.wakeAt
     for (const link of this.#links.values()) next = Math.min(next, link.wakeAt(now))
     return next
   }
@@ -213,7 +221,7 @@ export class Failover {
   #allMembers = () => [...this.#links.values()].flatMap(({ members }) => [...members.all()])
 
   /** Whether frames arrive on the link. */
-  arrives = (link: number, now: number): boolean => this.#links.get(link)?.isQuiet(now) === false
+  arrives = (link: number, now: number): boolean => this.#links.get(link)?.reception.isQuiet(now) === false
 
   /** The links on which this node holds the address. */
   holdsOn(address: Ip): readonly number[] {
@@ -224,7 +232,11 @@ export class Failover {
   heldOn = (link: number): IterableIterator<Ip> => this.#links.get(link)?.holds.addresses() ?? [].values()
 
   /** The node that holds the address on the link, as far as this one knows. */
-  holderOn = (link: number, address: Ip): NodeId | undefined => this.#links.get(link)?.holderOf(address)
+  holderOn = (link: number, address: Ip): NodeId | undefined => this.#links.get(link)?.holderOf(address)?.node
+
+  /** The node for which that holder stands in. */
+  standsInFor = (link: number, address: Ip): NodeId | undefined =>
+    this.#links.get(link)?.holderOf(address)?.holds.get(address)?.standsInFor
 
   /** The owner of an address for which MetalLB's rule decides. */
   ownerByGossip = (address: Ip): NodeId | undefined => this.#byGossip.get(address)?.owner
@@ -249,11 +261,15 @@ export class Failover {
     for (const link of next.ready !== self.ready ? this.#links.values() : []) link.touchAll()
   }
 
+  get #wayLink(): LinkRules | undefined {
+    return this.#way === undefined ? undefined : this.#links.get(this.#way)
+  }
+
   /** No carrier on the way to the pods, or no sign of life there while members are heard elsewhere. */
   #isIsolated(now: number): boolean {
-    const way = this.#way === undefined ? undefined : this.#links.get(this.#way)
+    const way = this.#wayLink
     if (way?.hasCarrier === false) return true
-    const isWayOpen = way === undefined ? !this.#members.isCutOff?.() : way.members.hearsOthers() || way.gatewayAnswers(now)
+    const isWayOpen = way === undefined ? !this.#members.isCutOff?.() : !way.reception.isIsland(now)
     if (isWayOpen) return false
     return this.#links.values().some((link) => link.members.hearsOthers())
   }

@@ -10,7 +10,7 @@ export const NAMED = 40
 /** The number of heartbeats that name a change. */
 const TIMES = 3
 
-type Kept = Pick<Hold, 'term' | 'declined'>
+type Kept = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
 
 /** Addresses with their terms, and a digest that does not depend on their order. */
 export class HoldSet {
@@ -34,12 +34,12 @@ export class HoldSet {
   }
 
   /** False: nothing changed. */
-  set(address: Ip, { term, declined }: Kept): boolean {
+  set(address: Ip, { term, declined, standsInFor }: Kept): boolean {
     const before = this.#holds.get(address)
-    if (before !== undefined && before.term === term && before.declined === declined) return false
+    if (before?.term === term && before.declined === declined && before.standsInFor === standsInFor) return false
     if (before !== undefined) this.#digest ^= hash(address, before)
     this.#digest ^= hash(address, { term, declined })
-    this.#holds.set(address, { term, declined })
+    this.#holds.set(address, standsInFor === undefined ? { term, declined } : { term, declined, standsInFor })
     return true
   }
 
@@ -65,8 +65,8 @@ function hash(address: Ip, { term, declined }: Kept): number {
 
 /** The addresses that this speaker holds on one link, and the part of them for its next heartbeats. */
 export class OwnHolds extends HoldSet {
-  /** Former holds, with their terms, and the time until which heartbeats name them. */
-  readonly #stopped = new Map<Ip, { readonly term: number; readonly until: number }>()
+  /** Former holds, and the time until which heartbeats name them. */
+  readonly #stopped = new Map<Ip, { readonly held: Kept; readonly until: number }>()
   /** The number of further heartbeats that name a change. */
   readonly #news = new Map<Ip, number>()
   #unsent = 0
@@ -82,7 +82,7 @@ export class OwnHolds extends HoldSet {
     const held = this.get(address)
     if (held === undefined) return
     this.delete(address)
-    this.#stopped.set(address, { term: held.term, until })
+    this.#stopped.set(address, { held, until })
     this.#change(address)
   }
 
@@ -106,7 +106,7 @@ export class OwnHolds extends HoldSet {
       const held = this.get(address)
       const stopped = this.#stopped.get(address)
       if (held !== undefined) holds.push({ address, ...held, stopped: false })
-      else if (stopped !== undefined) holds.push({ address, term: stopped.term, declined: false, stopped: true })
+      else if (stopped !== undefined) holds.push({ address, ...stopped.held, declined: false, stopped: true })
     }
     return holds
   }

@@ -8,11 +8,12 @@ import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import { Announcements } from './announcements.ts'
 import { type ByGossip, type Common, NEVER } from './common.ts'
 import { HighestTerms } from './highest-terms.ts'
-import { OwnHolds } from './holds.ts'
+import { type HoldSet, OwnHolds } from './holds.ts'
 import { LastHolders } from './last-holders.ts'
 import type { LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
+import { Reception } from './reception.ts'
 import { Requested } from './requested.ts'
 import { Returns } from './returns.ts'
 import {
@@ -21,17 +22,18 @@ import {
   declines,
   isSameState,
   type LinkView,
+  mayStandIn,
   type Step,
   type StopCause,
   settle,
   type TakeCause,
   winnerOf,
 } from './settle.ts'
+import type { StandInEnd, StandIns } from './stand-ins.ts'
 import {
   EARLY_ANNOUNCEMENT_MS,
   HAND_OVER_MS,
   PAUSED_AFTER_INTERVALS,
-  PROBE_GATEWAY_EVERY_INTERVALS,
   QUIET_LAN_AFTER_MS,
   RELAY_LASTS_INTERVALS,
   SETTLE_ROUND_MS,
@@ -42,7 +44,6 @@ import {
 const AT_ONCE = 50
 /** Between two looks at the members, for each of them: among a hundred one is always late, and each look costs the more. */
 const LOOK_MS = 0.25
-const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
 
 interface Wait {
   readonly why: Step['why']
@@ -55,7 +56,9 @@ export class LinkRules implements LinkView {
   readonly holds = new OwnHolds()
   readonly members: Members
   readonly announcements: Announcements
+  readonly reception: Reception
   readonly #common: Common
+  readonly #standIns: StandIns
   readonly #outbox: Outbox
   /** Members that hold an address, in any state. */
   readonly #holders = new Map<Ip, Set<LinkMember>>()
@@ -68,17 +71,17 @@ export class LinkRules implements LinkView {
   readonly #due = new Set<Ip>()
   #round: Iterator<Ip> = [].values()
   #carrierSince: number | undefined
-  #gatewayAt = NEVER
-  #probedAt = NEVER
   #readySince: number | undefined
   #tickAt = NEVER
   #now = 0
 
-  constructor(index: number, common: Common) {
+  constructor(index: number, common: Common, standIns: StandIns) {
     this.index = index
     this.#common = common
     this.members = new Members({ node: common.self.node, linkIndex: index })
     this.announcements = new Announcements(common, this)
+    this.reception = new Reception(common, this)
+    this.#standIns = standIns
     this.#outbox = new Outbox(common, this)
     this.#returns = new Returns(common.options.returnAfterMs)
   }
@@ -86,20 +89,18 @@ export class LinkRules implements LinkView {
   heardOf = (node: NodeId): readonly LinkMember[] => this.members.of(node).filter(this.lives)
   holdersOf = (address: Ip): Iterable<LinkMember> => this.#holders.get(address) ?? []
   lives = ({ state, relayedUntil }: LinkMember): boolean => state === 'heard' || relayedUntil > this.#now
+  standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
   /** The node that answers here, as far as this one knows. */
-  holderOf(address: Ip): NodeId | undefined {
+  holderOf(address: Ip): { readonly node: NodeId; readonly holds: HoldSet } | undefined {
     const entry = this.#common.table.get(address)
-    if (this.holds.has(address)) return this.#common.self.node
-    return entry === undefined ? undefined : winnerOf(this.#contestOf(entry))?.node
+    if (this.holds.has(address)) return { node: this.#common.self.node, holds: this.holds }
+    return entry && winnerOf(this.#contestOf(entry))
   }
 
   get hasCarrier(): boolean {
     return this.#carrierSince !== undefined
   }
-  /** Nothing arrives, although the gateway gets requests. */
-  isQuiet = (now: number): boolean => now - this.members.arrivedAt >= UNANSWERED_INTERVALS * this.#intervalMs
-  gatewayAnswers = (now: number): boolean => now - this.#gatewayAt < UNANSWERED_INTERVALS * this.#intervalMs
 
   get #intervalMs(): number {
     return this.#common.heartbeat.intervalMs
@@ -111,7 +112,7 @@ export class LinkRules implements LinkView {
     this.#now = now
     if (is === this.hasCarrier) return
     if (is) this.#lastHolders.restored(now)
-    else this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address))
+    else this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address)?.node)
     this.#carrierSince = is ? now : undefined
     this.beatNow()
     this.#waits.clear()
@@ -119,23 +120,10 @@ export class LinkRules implements LinkView {
     else for (const address of [...this.holds.addresses()]) this.#stop(address, 'CarrierLost', undefined)
   }
 
-  /** A frame of any kind came in. */
-  arrived(at: number): void {
-    const wasQuiet = this.isQuiet(at)
-    this.members.arrivedAt = Math.max(this.members.arrivedAt, at)
-    if (wasQuiet) this.announcements.afterSilence(at)
-  }
-
-  gatewayAnswered(at: number): void {
-    if (!this.gatewayAnswers(at)) this.announcements.afterSilence(at)
-    this.#gatewayAt = Math.max(this.#gatewayAt, at)
-    this.arrived(at)
-  }
-
   heartbeat(beat: Heartbeat, from: Mac, at: number, now: number): void {
     if (beat.node === this.#common.self.node && beat.linkIndex === this.index) return // sent back by the network
     this.#now = now
-    this.arrived(at)
+    this.reception.arrived(at)
     const before = this.members.of(beat.node).find(({ linkIndex }) => linkIndex === beat.linkIndex)?.beat
     const heard = this.members.heard(beat, from, at)
     if (heard === undefined) return
@@ -154,6 +142,7 @@ export class LinkRules implements LinkView {
     if (!this.#common.table.has(address)) return
     this.#now = now
     this.announcements.heard(address, by, at)
+    this.#standIns.hearClaim(this.index, address, by)
     if (this.#common.self.leaving && this.holds.has(address)) this.#stop(address, 'SuccessorHeard', undefined)
     else if (this.#common.byGossip.has(address)) this.touch(address)
   }
@@ -176,6 +165,10 @@ export class LinkRules implements LinkView {
     if (this.holds.has(address) || byGossip.has(address) || !electsByHeartbeat || !table.has(address))
       this.#settle(address, false)
     else this.#due.add(address)
+  }
+
+  touchSoon(addresses: Iterable<Ip>): void {
+    for (const address of addresses) this.#due.add(address)
   }
 
   touchAll(): void {
@@ -202,7 +195,7 @@ export class LinkRules implements LinkView {
     this.#settleDue()
     this.#takeTurn(elapsedMs)
     this.announcements.tick(now)
-    this.#probe()
+    this.reception.probe(this.#due.size > 0 || this.#waits.size > 0, now)
     this.#outbox.tick(now)
   }
 
@@ -278,7 +271,7 @@ export class LinkRules implements LinkView {
       const contest = this.#contestOf(entry)
       const step = settle(contest, isOpen, this.#now)
       const isConfirmed = held?.term === 0 && step === undefined && this.members.confirmHolds(this.#now)
-      if (held !== undefined) this.holds.set(address, { term: isConfirmed ? 1 : held.term, declined: declines(contest) })
+      if (held !== undefined) this.holds.set(address, { ...held, term: isConfirmed ? 1 : held.term, declined: declines(contest) })
       if (step === undefined) this.#waits.delete(address)
       else this.#stepWhenDue(entry, step)
     }
@@ -291,7 +284,7 @@ export class LinkRules implements LinkView {
     const known = this.#waits.get(address)
     const since = known?.why === why ? known.since : this.#now
     if (why === 'BetterCandidate' && !this.#returns.take(address, this.#intervalMs, this.#now)) return // checked again in the next round
-    const isVacant = why === 'Vacant' || why === 'HolderLost'
+    const isVacant = (why === 'Vacant' || why === 'HolderLost') && !this.holds.has(address)
     const waited = since + afterMs
     const until = isVacant
       ? this.#lastHolders.vacantAt(address, this.#common.self.node, { since, waited }, this.#intervalMs)
@@ -319,20 +312,26 @@ export class LinkRules implements LinkView {
     const { address } = entry
     this.#waits.delete(address)
     this.#lastHolders.settled(address)
+    const contest = this.#contestOf(entry)
+    const from = last?.node ?? this.holds.get(address)?.standsInFor
+    const heardAt = last?.lastHeardAt ?? this.#standIns.answeredAt(this.index, address)
+    this.#standIns.release(this.index, address)
     const isFromLiving = last !== undefined && this.lives(last)
-    const isIsland = !isFromLiving && !this.members.hearsOthers() && !this.gatewayAnswers(this.#now)
+    const standsIn = isFromLiving && mayStandIn(contest, last) && this.#standIns.begin(this.index, address, last, this.#now)
+    const isIsland = !isFromLiving && this.reception.isIsland(this.#now)
     const term = isIsland ? 0 : this.#highest.of(address) + 1
     this.#highest.raise(address, term)
-    this.holds.set(address, { term, declined: declines(this.#contestOf(entry)) })
-    if (this.isQuiet(this.#now)) this.announcements.takenInSilence()
-    const silentMs = why === 'HolderLost' && last !== undefined ? this.#now - last.lastHeardAt : undefined
-    this.#common.emit({ do: 'take', link: this.index, address, why, from: last?.node, silentMs })
+    this.holds.set(address, { term, declined: declines(contest), standsInFor: standsIn ? from : undefined })
+    if (this.reception.isQuiet(this.#now)) this.announcements.takenInSilence()
+    const silentMs = why === 'HolderLost' && heardAt !== undefined ? this.#now - heardAt : undefined
+    this.#common.emit({ do: 'take', link: this.index, address, why: standsIn ? 'StandsIn' : why, from, silentMs })
     this.#common.touched(address)
   }
 
   #stop(address: Ip, why: StopCause, to: NodeId | undefined): void {
     this.holds.stop(address, this.#now + SILENT_AFTER_INTERVALS * this.#intervalMs)
     this.#waits.delete(address)
+    this.#standIns.release(this.index, address)
     if (why === 'AnotherHolds') this.#returns.lost(address, this.#now)
     this.#common.emit({ do: 'stop', link: this.index, address, why, to })
     this.#common.touched(address)
@@ -348,6 +347,8 @@ export class LinkRules implements LinkView {
     this.#learn(member, changed)
     // Two holders: the winner announces once more when the other has stopped.
     for (const address of stopped) if (this.holds.has(address)) this.announcements.announce(address)
+    for (const hold of beat.holds)
+      if (hold.stopped && hold.standsInFor === undefined) this.#standIns.hearClaim(this.index, hold.address, member.mac)
   }
 
   /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
@@ -392,16 +393,5 @@ export class LinkRules implements LinkView {
 
   #touchHoldsOf(member: LinkMember): void {
     for (const address of this.#requested.first(member.holds.addresses())) this.touch(address)
-  }
-
-  // Requests
-
-  /** Without other members only the gateway, or the link's counter, shows that anything arrives. */
-  #probe(): void {
-    if (this.members.hearsOthers()) return
-    const isUrgent = this.#due.size > 0 || this.#waits.size > 0 || [...this.members.all()].some(({ state }) => state === 'silent')
-    if (this.#now - this.#probedAt < (isUrgent ? 1 : PROBE_GATEWAY_EVERY_INTERVALS) * this.#intervalMs) return
-    this.#probedAt = this.#now
-    this.#common.emit({ do: 'probe', link: this.index })
   }
 }

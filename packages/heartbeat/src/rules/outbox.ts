@@ -114,11 +114,11 @@ export class Outbox {
     const { node, linkIndex, frameAt } = of
     const { ready, leaving, isolated, revision } = of.beat
     const report = { node, linkIndex, ageMs: now - frameAt, arrives: true, heard: true, suspect: false }
-    return { ready, leaving, isolated, revision, reports: [report] }
+    return { ready, leaving, isolated, revision, reports: [report], restart: undefined }
   }
 
   #header(kind: HeartbeatKind, { size, digest }: HoldSet): Heartbeat {
-    const { self, heartbeat } = this.#common
+    const { self, heartbeat, options } = this.#common
     return {
       ...heartbeat,
       ...self,
@@ -130,6 +130,7 @@ export class Outbox {
       holds: [],
       sequence: 0, // the port counts
       nonce: undefined,
+      restart: self.leaving ? options.restartAddress?.(this.#link.index) : undefined,
     }
   }
 

@@ -5,6 +5,7 @@ import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { HoldSet } from './holds.ts'
 import type { LinkMember } from './member.ts'
+import type { StandInEnd } from './stand-ins.ts'
 import { AWAIT_PROXY_MS, HAND_OVER_MS } from './timing.ts'
 
 /** An address, and its candidates. */
@@ -43,6 +44,7 @@ export interface LinkView {
   holdersOf(address: Ip): Iterable<LinkMember>
   /** Whether the member is alive here: heard, or reported by a witness. */
   lives(member: LinkMember): boolean
+  standInEndOf(address: Ip): StandInEnd | undefined
 }
 
 /** Why an address is taken. */
@@ -53,6 +55,9 @@ export type TakeCause =
   | 'HolderUnfit' // isolated, cordoned, or no candidate any more
   | 'BetterCandidate' // first in the order, and steady for long enough
   | 'FirstByGossip' // MetalLB's rule, beside speakers without heartbeats
+  | 'StandsIn'
+  | 'SpeakerBack' // its holder stands in for this node
+  | StandInEnd
 
 export type StopCause =
   | 'AnotherHolds'
@@ -76,6 +81,10 @@ export interface ElectionOptions {
   readonly rankLink?: ((link: number, address: Ip) => number) | undefined
   /** This node's kube-proxy would drop packets for the address. */
   readonly awaitsProxy?: ((address: Ip) => boolean) | undefined
+  /** This speaker stands in for those that declare a restart. */
+  readonly standsIn?: boolean | undefined
+  /** This node's own address on the link, while this speaker declares a restart. */
+  readonly restartAddress?: ((link: number) => Ip | undefined) | undefined
 }
 
 /** The facts of one decision. */
@@ -90,7 +99,7 @@ export interface Contest {
 export function settle(contest: Contest, isOpen: boolean, now: number): Step | undefined {
   const { me, entry, link } = contest
   const mine = link.holds.get(entry.address)
-  if (mine !== undefined) return settleHeld(contest, mine.term)
+  if (mine !== undefined) return settleHeld(contest, mine.term) ?? settleStandIn(contest, mine.standsInFor)
   if (!isOpen || !isServing(me) || !entry.candidates.includes(me.node)) return undefined
   const holder = winnerOf(contest)
   return holder === undefined ? settleVacant(contest) : settleBeside(contest, holder, now)
@@ -107,6 +116,19 @@ function settleHeld(contest: Contest, term: number): Step | undefined {
   return { do: 'stop', why: 'NoCandidate', other: undefined, afterMs: entry.candidates.length === 0 ? 0 : HAND_OVER_MS }
 }
 
+/** A stand-in ends by taking the address once more, for its own node. A leaving one leaves that to its successor. */
+function settleStandIn({ me, entry, link }: Contest, absent: NodeId | undefined): Step | undefined {
+  if (absent === undefined || me.leaving) return undefined
+  const why = entry.fit.includes(absent) ? link.standInEndOf(entry.address) : 'HolderUnfit'
+  return why && { do: 'take', why, other: undefined, afterMs: 0 }
+}
+
+/** Whether clients may go on sending to the node of a leaving holder. They do not send there if it is a stand-in itself. */
+export function mayStandIn({ entry, options }: Contest, { beat, holds }: LinkMember): boolean {
+  const { declined, standsInFor } = holds.get(entry.address) ?? {}
+  return options.standsIn === true && tierOf(entry, beat) === 0 && !declined && standsInFor === undefined
+}
+
 /** The address is vacant when each silent member that held it is lost. */
 function settleVacant(contest: Contest): Step | undefined {
   const holders = [...contest.link.holdersOf(contest.entry.address)]
@@ -120,10 +142,13 @@ function settleBeside(contest: Contest, holder: LinkMember, now: number): Step |
   const { me, entry, options } = contest
   const { beat } = holder
   const take = (why: TakeCause, afterMs: number): Step => ({ do: 'take', why, other: holder, afterMs })
+  const absent = holder.holds.get(entry.address)?.standsInFor
+  if (absent === me.node) return take('SpeakerBack', waitForBetter(contest, [me.node]))
   const awaitsProxy = options.awaitsProxy?.(entry.address) === true
   if (!isServing(beat)) return take('HolderLeaving', waitForBetter(contest) + (awaitsProxy ? AWAIT_PROXY_MS : 0))
   if (awaitsProxy) return undefined
   if (isUnfit(contest, holder)) return take('HolderUnfit', waitForBetter(contest))
+  if (absent !== undefined) return undefined
   const isSteady = me.revision >= beat.revision && now - holder.heardSince >= options.returnAfterMs
   const wouldLoseIt = me.isolated && !beat.isolated
   return isSteady && !wouldLoseIt && waitForBetter(contest) === 0 ? take('BetterCandidate', 0) : undefined
@@ -161,12 +186,12 @@ function tierOf({ fit, candidates }: AddressCandidates, { node, isolated }: Spea
 }
 
 /** How long this link waits for better candidates that are heard here: one interval of theirs for each. */
-function waitForBetter(contest: Contest): number {
+function waitForBetter(contest: Contest, candidates: readonly NodeId[] = contest.entry.candidates): number {
   const { me, entry, link } = contest
   const myTier = tierOf(entry, me)
   let ms = 0
   let isAfterMe = false
-  for (const node of entry.candidates) {
+  for (const node of candidates) {
     if (isAfterMe && myTier === 0) break
     for (const { beat, linkIndex, intervalMs } of link.heardOf(node)) {
       const tier = tierOf(entry, beat)

@@ -67,6 +67,15 @@ export const EARLY_ANNOUNCEMENT_MS = 500
 /** All addresses are settled again within this time, because time alone changes the result too. */
 export const SETTLE_ROUND_MS = 2_000
 
+// Stand-ins
+
+/** The absent node is lost when its probes get no answer for SILENT_AFTER_INTERVALS. */
+export const PROBE_ABSENT_EVERY_INTERVALS = 0.5
+/** A speaker that is not back by then may not come at all. */
+export const STAND_IN_MS = 60_000
+/** A client keeps an answer that it has accepted for longer than this. */
+export const REPEATED_WITHIN_MS = 10_000
+
 // Announcements
 
 /** After a member is back, its better holds are heard within this time. Then we announce the rest again. */

@@ -96,6 +96,26 @@ const requesting: Vector<Heartbeat> = {
       00000000000000000000000003001604c00002281020010db8000100000000000000000040316adab0f9224ecee7817b6edb67d4d2`,
   value: { ...HEAD, kind: 'beat', requested: [ip(0xc0000228), ip(NET + 0x40n)] },
 }
+const ABSENT: Record<number, string> = { 0: 'c1c2c3c4c5c6c7c8', 2: 'd1d2d3d4d5d6d7d8', 9: 'c1c2c3c4c5c6c7c8' }
+const restarting: Vector<Heartbeat> = {
+  source: 'the same: a speaker declares its restart, and three of its ten holds stand in for two nodes',
+  hex: `
+      0100030100b800641122334455667788a1a2a3a4a5a6a7a8b1b2b3b4b5b6b7b80000000000070000000200000000000000000000000a0000
+      00000000000000000000000a00000002c000022800000002c000022900000002c000022a00000002c000022b00000002c000022c00000002
+      c000022d00000002c000022e00000002c000022f00000002c000023000000002c0000231040004c000020b05001ac1c2c3c4c5c6c7c88040
+      000000d1d2d3d4d5d6d7d820000000000c3b00b8d2b3e46157e2e0322f43bea8`,
+  value: {
+    ...HEAD,
+    kind: 'beat',
+    leaving: true,
+    restart: ip(0xc000020b),
+    holdCount: 10,
+    holds: Array.from({ length: 10 }, (_, i) => ({
+      ...{ address: ip(0xc0000228 + i), term: 2, declined: false, stopped: false },
+      ...(i in ABSENT && { standsInFor: ABSENT[i] }),
+    })),
+  },
+}
 const LATER = `
       01000101005b00641122334455667788a1a2a3a4a5a6a7a8b1b2b3b4b5b6b7b8000000000007000000020000000000000000000000000000
       00000000000000000000000100000005c000022861206c617465722072656c65617365b1ae98dae5923a234818061aa2f41ec2`
@@ -104,7 +124,7 @@ const codec = (authentication: Authentication) => ({
   encode: (value: Heartbeat) => encodeHeartbeat(value, authentication),
   decode: (bytes: Uint8Array) => decodeHeartbeat(bytes, CLUSTER, authentication),
 })
-describe('one key', () => codecSuite(codec(one), [beat, ignoring, requesting]))
+describe('one key', () => codecSuite(codec(one), [beat, ignoring, requesting, restarting]))
 describe('two keys', () => codecSuite(codec(both), [echo]))
 
 const bent = (hex: string, offset: number, byte: number) => {

@@ -12,23 +12,10 @@
  * accepts, so that keys can be changed while speakers run: the first 16 bytes of HMAC-SHA-256 (RFC 2104 §5) over all before them. Padding
  * may follow.
  */
-import {
-  type Drop,
-  drop,
-  HEX,
-  type Ip,
-  ipBytes,
-  ipFromBytes,
-  type Mac,
-  putU16,
-  putU32,
-  startsWith,
-  u8,
-  u16,
-  u32,
-} from '@clarion/inet'
+import { type Drop, drop, type Ip, ipBytes, ipFromBytes, type Mac, putU16, putU32, startsWith, u8, u16, u32 } from '@clarion/inet'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
 import type { Heartbeat, HeartbeatKind, HeartbeatWireDrop, Hold, MemberReport } from './heartbeat.ts'
+import { idAt, putId } from './ids.ts'
 import { decodeParts, encodeParts } from './parts.ts'
 
 export const ETHERTYPE_HEARTBEAT = 0x88b5
@@ -156,9 +143,9 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
   const intervalMs = u16(b, 6)
   const holdsFrom = HEADER + u8(b, 66) * REPORT
   if (kind === undefined || intervalMs === 0 || holdsFrom > b.length) return undefined
-  const { holds, end } = holdsAt(b, holdsFrom, u8(b, 67)) ?? {}
-  const parts = end === undefined ? undefined : decodeParts(b.subarray(end))
-  if (holds === undefined || parts === undefined) return undefined
+  const named = holdsAt(b, holdsFrom, u8(b, 67))
+  const parts = named && decodeParts(b.subarray(named.end), named.holds)
+  if (parts === undefined) return undefined
   const flags = u8(b, 2)
   return {
     kind,
@@ -175,7 +162,6 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     holdCount: u32(b, 50),
     holdDigest: u32(b, 54),
     reports: reportsAt(b, u8(b, 66)),
-    holds,
     nonce: (flags & HAS_NONCE) === 0 ? undefined : idAt(b, 58),
     ...parts,
   }
@@ -242,40 +228,6 @@ function addressOf(written: Uint8Array, width: number, prefix: Uint8Array | unde
   whole.set(prefix)
   whole.set(written, 8)
   return ipFromBytes(whole)
-}
-
-/** Ids come from `idAt` or from Node's own digests: lower-case digits. */
-function putId(b: Uint8Array, at: number, id: string): void {
-  for (let i = 0; i < 8; i++) b[at + i] = (digitAt(id, 2 * i) << 4) | digitAt(id, 2 * i + 1)
-}
-
-function digitAt(id: string, i: number): number {
-  const code = id.charCodeAt(i)
-  return code < 0x3a ? code - 0x30 : code - 0x57
-}
-
-/** Texts of ids, made once: a heartbeat names up to 32 nodes, always the same. A slot forgets its former id. */
-const ID_SLOTS = 4_096
-const idKeys = new Uint32Array(2 * ID_SLOTS)
-const ids: string[] = []
-
-/** 8 bytes as 16 hexadecimal digits. */
-function idAt(b: Uint8Array, at: number): string {
-  const [high, low] = [u32(b, at), u32(b, at + 4)]
-  const slot = low & (ID_SLOTS - 1) // ids are digests, or random
-  const known = ids[slot]
-  if (known !== undefined && idKeys[2 * slot] === high && idKeys[2 * slot + 1] === low) return known
-  idKeys[2 * slot] = high
-  idKeys[2 * slot + 1] = low
-  const made = newIdAt(b, at)
-  ids[slot] = made
-  return made
-}
-
-function newIdAt(b: Uint8Array, at: number): string {
-  let text = ''
-  for (let i = at; i < at + 8; i++) text += HEX[u8(b, i)]
-  return text
 }
 
 /** In constant time, wherever they differ. */

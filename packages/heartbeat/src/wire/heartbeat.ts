@@ -43,6 +43,8 @@ export interface Heartbeat {
   readonly left?: readonly LeftAddress[]
   /** Addresses of this speaker that clients have just requested: after its failure they are taken first. */
   readonly requested?: readonly Ip[]
+  /** The sender's pod is being replaced. Its node goes on forwarding, and answers probes for this address of its own. */
+  readonly restart?: Ip | undefined
 }
 
 /** The sender holds the address, and does not answer: another machine does (annotation clarion.dev/conflict: yield). */
@@ -81,6 +83,8 @@ export interface Hold {
   readonly declined: boolean
   /** It held the address until a moment ago. */
   readonly stopped: boolean
+  /** The sender answers with the MAC of this node. The digest omits the field, so it changes only together with the term. */
+  readonly standsInFor?: NodeId | undefined
 }
 
 /** Why a frame is no valid heartbeat. */

@@ -4,14 +4,21 @@
  *     1, ignored announcements:              | IPv6: 1 bit; times: 7 bits | MAC, 6 | address, 4 or 16 | …
  *     2, addresses left to other machines:   the same, times 0
  *     3, requested addresses:                | 4 or 16 | address | …
+ *     4, restart:                            | the node's own address, 4 or 16 |
+ *     5, stand-ins:                          | absent node, 8 | a bit for each hold of this frame, the first one highest, 5 | …
  */
 import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, putU16, u8, u16 } from '@clarion/inet'
-import type { Heartbeat, IgnoredAnnouncement } from './heartbeat.ts'
+import type { Heartbeat, Hold, IgnoredAnnouncement, NodeId } from './heartbeat.ts'
+import { idAt, putId } from './ids.ts'
 
 const HEADER = 3
 const IGNORED = 1
 const LEFT = 2
 const REQUESTED = 3
+const RESTART = 4
+const STAND_INS = 5
+const NODE_ID = 8
+const STAND_IN = NODE_ID + 5
 const IS_IPV6 = 0x80
 const MOST_TIMES = 0x7f
 /** The limit for each kind in one heartbeat: the longest frame has room for no more. */
@@ -20,10 +27,13 @@ export const MOST_IN_PART = 4
 /** The same for requested addresses. */
 export const MOST_REQUESTED = 8
 
-type Parts = Pick<Heartbeat, 'ignored' | 'left' | 'requested'>
+/** The same for nodes that the sender stands in for. */
+export const MOST_ABSENT = 8
+
+type Parts = Pick<Heartbeat, 'ignored' | 'left' | 'requested' | 'restart' | 'holds'>
 
 /** Empty without optional parts: the heartbeat is then the same as that of older speakers. */
-export function encodeParts({ ignored = [], left = [], requested = [] }: Parts): Uint8Array {
+export function encodeParts({ ignored = [], left = [], requested = [], restart, holds }: Parts): Uint8Array {
   const others = left.map((one) => ({ ...one, times: 0 }))
   const addresses = requested.slice(0, MOST_REQUESTED).flatMap((address) => {
     const bytes = ipBytes(address)
@@ -33,6 +43,8 @@ export function encodeParts({ ignored = [], left = [], requested = [] }: Parts):
     ...encodePart(IGNORED, machinesOf(ignored)),
     ...encodePart(LEFT, machinesOf(others)),
     ...encodePart(REQUESTED, addresses),
+    ...encodePart(RESTART, restart === undefined ? [] : [...ipBytes(restart)]),
+    ...encodePart(STAND_INS, standInsOf(holds)),
   ])
 }
 
@@ -51,26 +63,52 @@ function machinesOf(all: readonly IgnoredAnnouncement[]): readonly number[] {
   })
 }
 
+function standInsOf(holds: readonly Hold[]): readonly number[] {
+  const entries = new Map<NodeId, Uint8Array>()
+  for (const [i, { standsInFor }] of holds.entries()) {
+    if (standsInFor === undefined) continue
+    const entry = entries.get(standsInFor) ?? new Uint8Array(STAND_IN)
+    putId(entry, 0, standsInFor)
+    entry[byteOfHold(i)] = u8(entry, byteOfHold(i)) | bitOfHold(i)
+    entries.set(standsInFor, entry)
+  }
+  return [...entries.values()].slice(0, MOST_ABSENT).flatMap((entry) => [...entry])
+}
+
+const byteOfHold = (i: number): number => NODE_ID + (i >> 3)
+const bitOfHold = (i: number): number => 0x80 >> (i & 7)
+
 /** undefined: a known part is malformed. Bytes that are no whole part belong to a later release. */
-export function decodeParts(b: Uint8Array): Parts | undefined {
-  const machines = new Map<number, readonly IgnoredAnnouncement[]>()
-  let requested: readonly Ip[] | undefined
+export function decodeParts(b: Uint8Array, holds: readonly Hold[]): Parts | undefined {
+  const parts = { holds }
   for (let at = 0; at + HEADER <= b.length; ) {
-    const [part, end] = [u8(b, at), at + HEADER + u16(b, at + 1)]
+    const end = at + HEADER + u16(b, at + 1)
     if (end > b.length) break
-    const body = b.subarray(at + HEADER, end)
-    if (part === IGNORED || part === LEFT) {
-      const read = machinesIn(body)
-      if (read === undefined) return undefined
-      if (read.length > 0) machines.set(part, read)
-    } else if (part === REQUESTED) {
-      requested = addressesIn(body)
-      if (requested === undefined) return undefined
-    }
+    const part = end === at + HEADER ? {} : decodePart(u8(b, at), b.subarray(at + HEADER, end), holds)
+    if (Object.values(part).includes(undefined)) return undefined
+    Object.assign(parts, part)
     at = end
   }
-  const [ignored, left] = [machines.get(IGNORED), machines.get(LEFT)?.map(({ address, mac }) => ({ address, mac }))]
-  return { ...(ignored && { ignored }), ...(left && { left }), ...(requested && { requested }) }
+  return parts
+}
+
+/** The field of a malformed part is undefined. */
+function decodePart(part: number, body: Uint8Array, holds: readonly Hold[]): { [K in keyof Parts]?: Parts[K] | undefined } {
+  if (part === IGNORED) return { ignored: machinesIn(body) }
+  if (part === LEFT) return { left: machinesIn(body)?.map(({ address, mac }) => ({ address, mac })) }
+  if (part === REQUESTED) return { requested: addressesIn(body) }
+  if (part === RESTART) return { restart: ipFromBytes(body) }
+  if (part === STAND_INS) return { holds: withStandIns(body, holds) }
+  return {}
+}
+
+function withStandIns(b: Uint8Array, holds: readonly Hold[]): readonly Hold[] | undefined {
+  if (b.length % STAND_IN !== 0) return undefined
+  const entries = Array.from({ length: b.length / STAND_IN }, (_, n) => b.subarray(n * STAND_IN, (n + 1) * STAND_IN))
+  return holds.map((hold, i) => {
+    const entry = entries.find((one) => (u8(one, byteOfHold(i)) & bitOfHold(i)) !== 0)
+    return entry === undefined ? hold : { ...hold, standsInFor: idAt(entry, 0) }
+  })
 }
 
 function addressesIn(b: Uint8Array): readonly Ip[] | undefined {

@@ -53,6 +53,7 @@ function lan(link = eth0) {
     clock,
     onGateway: (index, at) => told.push(`gateway of ${index} @${at}`),
     onArrival: (index, at) => told.push(`frame on ${index} since ${at}`),
+    onNode: (index, ip, at) => told.push(`${ip} on ${index} @${at}`),
     onFault: (name, why) => told.push(`${name}: ${why}`),
   })
   probe.setLinks([link])
@@ -69,6 +70,16 @@ test('requests all gateways, then only the one that answered, from the nearest a
   look()
   expect(asked).toEqual(['192.0.2.11 asks ff:ff:ff:ff:ff:ff for 192.0.2.1', '192.0.2.11 asks 02:00:00:00:00:01 for 192.0.2.1'])
   expect(told).toEqual(['gateway of 2 @0', 'frame on 2 since 0', 'gateway of 2 @100'])
+})
+
+test('asks a node at its MAC, also after the socket was closed for idleness', () => {
+  const { clock, told, asked, router, probe } = lan()
+  for (let i = 0; i < 2; i++) {
+    probe.askNode(2, ip('192.0.2.12'), router.mac)
+    clock.advance(10_000)
+  }
+  expect(asked).toEqual(Array(2).fill('192.0.2.11 asks 02:00:00:00:00:01 for 192.0.2.12'))
+  expect(told).toEqual(['192.0.2.12 on 2 @0', '192.0.2.12 on 2 @10000'])
 })
 
 test('finds a gateway that has moved to another card', () => {

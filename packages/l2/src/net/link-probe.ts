@@ -3,22 +3,18 @@
  *
  *     probe.look(eth0.index)      → onGateway(2, 5017.3)   the next hop of the default route has answered
  *                                 → onArrival(2, 5000)     some frame has arrived since the look before
+ *
+ * It also asks nodes whose speaker is absent.
  */
-import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac } from '@clarion/inet'
-import type { Clock, LinkCounters, OpenPacketSocket, PacketSocket } from '@clarion/link/net'
+import { familyOf, type Ip, type Mac } from '@clarion/inet'
+import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
-import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
-import { ndpProbe } from '../rules/answer-ndp.ts'
-import { ownAddress } from '../rules/question.ts'
-import { NDP_TARGET } from '../rules/table.ts'
-import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
-import { decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
-import { decodeNdpFrame, encodeNdpFrame } from '../wire/ndp.ts'
+import { canAsk, type Neighbour, openNeighbour } from './neighbour.ts'
 
 /** After a gateway has answered, only that one gets requests. After so many without an answer, all get them, to find its new place. */
 const UNANSWERED = 2
-const NO_MAC = '00:00:00:00:00:00' as Mac
-const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
+/** The socket for a node is closed so long after the last request. */
+const IDLE_MS = 5_000
 
 export interface LinkProbeOptions {
   readonly open: OpenPacketSocket
@@ -28,6 +24,7 @@ export interface LinkProbeOptions {
   readonly onGateway: (linkIndex: number, at: number) => void
   /** `at`: the earliest possible time of the frame. */
   readonly onArrival: (linkIndex: number, at: number) => void
+  readonly onNode: (linkIndex: number, ip: Ip, at: number) => void
   readonly onFault: (link: string, why: string) => void
 }
 
@@ -36,63 +33,63 @@ export interface LinkProbe {
   setLinks(links: readonly Link[]): void
   /** It costs some ten microseconds and a frame of 60 bytes. */
   look(linkIndex: number): void
+  askNode(linkIndex: number, ip: Ip, mac: Mac): void
   close(): void
 }
 
 interface Probed {
   link: Link
   /** undefined: the link has no gateway. */
-  readonly socket: PacketSocket | undefined
+  readonly gateway: Neighbour | undefined
+  readonly nodes: Map<Ip, { readonly neighbour: Neighbour; readonly cancelIdle: () => void }>
   gatewayMac: Mac | undefined
   unanswered: number
   received: number | undefined
   lookedAt: number
 }
 
-export function createLinkProbe({ open, counters, clock, onGateway, onArrival, onFault }: LinkProbeOptions): LinkProbe {
+export function createLinkProbe({ open, counters, clock, onGateway, onArrival, onNode, onFault }: LinkProbeOptions): LinkProbe {
   const probed = new Map<number, Probed>()
 
-  const listenToGateway = (link: Link, gateway: Ip): PacketSocket => {
-    const isIpv6 = familyOf(gateway) === 'ipv6'
-    const socket = open(link, {
-      etherType: isIpv6 ? ETHERTYPE_IPV6 : ETHERTYPE_ARP,
-      onFrame({ bytes, ageMicros }) {
-        const [mac, asked] = [answerOf(gateway, bytes), probed.get(link.index)]
-        if (mac === undefined || asked === undefined) return
-        asked.gatewayMac = mac
-        asked.unanswered = 0
-        onGateway(link.index, clock.now() - ageMicros / 1_000)
-      },
-      onDrop() {}, // the responder's socket counts the same frames
-      onClosed(why) {
-        probed.delete(link.index)
-        onFault(link.name, why)
-      },
+  const fail = (link: Link, why: unknown): void => {
+    stop(link.index)
+    onFault(link.name, why instanceof Error ? why.message : String(why))
+  }
+  const listen = (link: Link, ip: Ip, hear: (mac: Mac, at: number) => void): Neighbour =>
+    openNeighbour(link, ip, {
+      open,
+      onAnswer: (mac, ageMs) => hear(mac, clock.now() - ageMs),
+      onClosed: (why) => fail(link, why),
     })
-    // Floods of requests, and all other IPv6 packets, must wake no program.
-    if (isIpv6) socket.match({ offsets: [NDP_TARGET], width: 16, set: [ipBytes(gateway)] })
-    else socket.filterGroups({ offset: 0, words: [] })
-    return socket
+  const hearGateway = (index: number, mac: Mac, at: number): void => {
+    const asked = probed.get(index)
+    if (asked === undefined) return
+    asked.gatewayMac = mac
+    asked.unanswered = 0
+    onGateway(index, at)
   }
   const start = (link: Link) => {
     try {
       const gateway = gatewayOf(link)
-      const socket = gateway && listenToGateway(link, gateway)
       probed.set(link.index, {
         link,
-        socket,
+        gateway: gateway && listen(link, gateway, (mac, at) => hearGateway(link.index, mac, at)),
+        nodes: new Map(),
         gatewayMac: undefined,
         unanswered: 0,
         received: counters.received(link.index),
         lookedAt: clock.now(),
       })
     } catch (error) {
-      onFault(link.name, error instanceof Error ? error.message : String(error))
+      fail(link, error)
     }
   }
   const stop = (index: number) => {
-    probed.get(index)?.socket?.close()
+    const asked = probed.get(index)
+    if (asked === undefined) return
     probed.delete(index)
+    asked.gateway?.close()
+    for (const ip of asked.nodes.keys()) closeNode(asked, ip)
   }
 
   return {
@@ -111,15 +108,25 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
     look(index) {
       const asked = probed.get(index)
       if (asked === undefined) return
-      const { link, socket, lookedAt } = asked
+      const { link, gateway, lookedAt } = asked
       const received = counters.received(index)
       if (received !== undefined && asked.received !== undefined && received > asked.received) onArrival(index, lookedAt)
       asked.received = received
       asked.lookedAt = clock.now()
-      const gateway = gatewayOf(link)
-      if (gateway === undefined) return
-      socket?.send(requestOf(link, gateway, asked.unanswered < UNANSWERED ? asked.gatewayMac : undefined))
-      asked.unanswered++
+      gateway?.ask(link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
+    },
+    askNode(index, ip, mac) {
+      const asked = probed.get(index)
+      if (asked === undefined || !canAsk(asked.link, ip)) return
+      const { link, nodes } = asked
+      try {
+        const neighbour = nodes.get(ip)?.neighbour ?? listen(link, ip, (_, at) => onNode(index, ip, at))
+        nodes.get(ip)?.cancelIdle()
+        nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
+        neighbour.ask(link, mac)
+      } catch (error) {
+        fail(link, error)
+      }
     },
     close() {
       for (const index of [...probed.keys()]) stop(index)
@@ -127,31 +134,12 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
   }
 }
 
-/** The first one that the link can ask. Without an own IPv6 address a request would be a duplicate check of the gateway's. */
-const gatewayOf = ({ gateways, addresses }: Link): Ip | undefined =>
-  gateways.find((ip) => familyOf(ip) === 'ipv4') ?? gateways.find((ip) => ownAddress(addresses, ip) !== undefined)
-
-/** `to`: the MAC of the gateway, if it is known. */
-function requestOf({ mac, addresses }: Link, gateway: Ip, to: Mac | undefined): Uint8Array {
-  const source = ownAddress(addresses, gateway) ?? NO_IP // routers answer these in the network that they share
-  if (familyOf(gateway) === 'ipv6')
-    return encodeNdpFrame({
-      ...ndpProbe(gateway, mac),
-      source,
-      linkMac: mac,
-      ...(to && { destinationMac: to, destination: gateway }),
-    })
-  const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: source, targetMac: NO_MAC, targetIp: gateway }
-  return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
+function closeNode({ nodes }: Probed, ip: Ip): void {
+  nodes.get(ip)?.cancelIdle()
+  nodes.get(ip)?.neighbour.close()
+  nodes.delete(ip)
 }
 
-/** The MAC of the gateway, if the frame is its answer. */
-function answerOf(gateway: Ip, bytes: Uint8Array): Mac | undefined {
-  if (familyOf(gateway) === 'ipv6') {
-    const frame = decodeNdpFrame(bytes)
-    const isAnswer = !isDrop(frame) && frame.kind === 'advertisement' && frame.solicited && frame.target === gateway
-    return isAnswer ? (frame.linkMac ?? frame.sourceMac) : undefined
-  }
-  const frame = decodeArpFrame(bytes)
-  return !isDrop(frame) && frame.arp.op === ARP_REPLY && frame.arp.senderIp === gateway ? frame.arp.senderMac : undefined
-}
+/** The first one that the link can ask. */
+const gatewayOf = (link: Link): Ip | undefined =>
+  link.gateways.find((ip) => familyOf(ip) === 'ipv4') ?? link.gateways.find((ip) => canAsk(link, ip))

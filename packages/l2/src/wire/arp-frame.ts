@@ -10,7 +10,7 @@ import { type Arp, type ArpDrop, arpAt, putArp } from './arp.ts'
 import { putMac } from './put-mac.ts'
 import { repeatedMacAt } from './repeated.ts'
 
-/** ARP as it goes over the wire. In our frames the Ethernet source is the ARP sender; in received ones nothing depends on it. */
+/** ARP as it goes over the wire. Nothing depends on the Ethernet source of a received frame. */
 export interface ArpFrame {
   readonly destination: Mac
   readonly arp: Arp
@@ -27,10 +27,10 @@ export function decodeArpFrame(b: Uint8Array): ArpFrame | Drop<ArpFrameDrop> {
 }
 
 /** The whole frame in one piece, padded to Ethernet's shortest: every answer passes here. */
-export function encodeArpFrame({ destination, arp }: ArpFrame): Uint8Array {
+export function encodeArpFrame({ destination, arp }: ArpFrame, source: Mac = arp.senderMac): Uint8Array {
   const b = new Uint8Array(ETHERNET_SHORTEST)
   putMac(b, 0, destination)
-  putMac(b, 6, arp.senderMac)
+  putMac(b, 6, source)
   putU16(b, 12, ETHERTYPE_ARP)
   putArp(b, ETHERNET_HEADER, arp)
   return b

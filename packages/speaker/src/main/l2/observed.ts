@@ -52,7 +52,7 @@ export function createObserved(wallNow: () => number): Observed {
   const note = (change: OwnerChange) => {
     const { address, owner } = change
     const known = owners.get(address)
-    if (known !== undefined && known.owner === owner) {
+    if (known !== undefined && known.owner === owner && known.standsInFor === change.standsInFor) {
       const { since, because, member } = known
       return void owners.set(address, { ...change, since, because, member })
     }

@@ -51,6 +51,7 @@ export function createReporter({
 }: ReporterOptions): Reporter {
   const lasting = lastingLog(log, clock)
   const here = new AnnouncedHere(node)
+  const standingIn = new Set<Ip>()
   /** Services whose status waits for the links on which they are answered. */
   const unsaid = new Set<ServiceKey>()
   const statuses = new Map<ServiceKey, string>()
@@ -59,7 +60,7 @@ export function createReporter({
   let lastLinks: string | undefined
   const announcing = `announcing from node "${node}" with protocol "layer2"`
 
-  const gained = ({ address, service, before, because, member, link }: OwnerChange) => {
+  const gained = ({ address, service, before, because, member, link, standsInFor }: OwnerChange) => {
     const fields = {
       ip: address,
       service,
@@ -67,7 +68,8 @@ export function createReporter({
       ...(member === undefined ? {} : { member }),
       ...(link && { interface: link }),
     }
-    if (before === undefined || before === node)
+    if (standsInFor !== undefined) log.info('standing in', { op: 'announce', ...fields, owner: node })
+    else if (before === undefined || before === node)
       log.info('announcing', { op: 'announce', ...fields, owner: node, others: others(service) })
     else log.info('took over', { op: 'announce', ...fields, from: before, owner: node })
     here.hold(address, true)
@@ -84,6 +86,12 @@ export function createReporter({
       newOwner: silent === undefined ? owner : undefined,
     })
     here.hold(address, false)
+  }
+
+  const endStandIn = ({ address, service, because, member }: OwnerChange) => {
+    const remedy = because === 'StandInIgnored' ? STAND_IN_REMEDY : undefined
+    log.warn('stand-in ended', { op: 'announce', ip: address, service, reason: because, member, remedy })
+    writeStatuses(here.letting(address))
   }
 
   /** The same node answers as before, on other links. */
@@ -188,8 +196,11 @@ export function createReporter({
       for (const change of changes) {
         if (change.owner === node || change.before === node) metrics.moved(change.because, change.silentMs)
         const isAnswered = change.owner === node && change.silent === undefined
+        const stoodIn = standingIn.delete(change.address)
+        if (isAnswered && change.standsInFor !== undefined) standingIn.add(change.address)
         if (isAnswered && !here.holds(change.address)) gained(change)
         else if (!isAnswered && here.holds(change.address)) lost(change)
+        else if (stoodIn && change.standsInFor === undefined) endStandIn(change)
         else if (change.silent !== undefined)
           log.debug('not announced', { op: 'announce', ip: change.address, service: change.service, reason: change.silent })
         else if (change.owner === change.before) shifted(change)
@@ -289,6 +300,9 @@ function few(names: readonly string[]): readonly string[] {
 
 const UNHEARD_REMEDY =
   'check their cables, and let the switch pass EtherType 0x88B5 between the nodes. Behind isolated ports each node answers: set --fast-failure-detection=false there'
+
+const STAND_IN_REMEDY =
+  'a client repeated its request. Unless it was arping, a switch or router drops these answers: turn --stand-in-during-updates off'
 
 const MEMBER_MESSAGE = { join: 'member joined', leave: 'member left', lost: 'member left', update: 'member updated' } as const
 

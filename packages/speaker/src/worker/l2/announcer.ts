@@ -113,6 +113,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       },
       onAnnounced: this.#tally.announced,
       onSigned: (address, from, signature) => this.#fast.hearSignature(address, from, signature),
+      onStandInRequest: (address, link, from) => this.#fast.hearStandInRequest(address, link, from),
       onForeign: (claim) => this.#fast.hearClaim(claim),
       onFault: (link, why) => this.#reopenSoon('LinkFault', link, why),
     })

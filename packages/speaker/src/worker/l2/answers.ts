@@ -2,7 +2,7 @@
  * Compares decide-answer.ts with the responder, and is the only caller of its `announce` and `withdraw`. An event only says which
  * addresses to compare. A pass goes over all of them as well, so a missed event costs seconds and is counted.
  */
-import { familyOf, type Ip } from '@clarion/inet'
+import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Responder } from '@clarion/l2'
 import type { Link } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
@@ -21,10 +21,13 @@ const BETWEEN_PASSES_MS = 1_000
 export interface AnswersParts {
   readonly node: string
   readonly clock: Clock
-  readonly responder: Pick<Responder, 'announce' | 'announceAgain' | 'withdraw' | 'linksOf' | 'isOpen' | 'answering'>
+  readonly responder: Pick<
+    Responder,
+    'announce' | 'announceAgain' | 'withdraw' | 'linksOf' | 'standInOf' | 'isOpen' | 'answering'
+  >
   readonly links: Pick<Links, 'announcing' | 'permits'>
   readonly lifecycle: Pick<Lifecycle, 'isRejoining'>
-  readonly election: Pick<Election, 'table' | 'linksOf' | 'heldOn'>
+  readonly election: Pick<Election, 'table' | 'linksOf' | 'heldOn' | 'absentMacOn'>
   readonly silences: Pick<Silences, 'of' | 'isPending'>
   readonly owners: Pick<Owners, 'review'>
 }
@@ -45,10 +48,7 @@ export class Answers {
   /** True: the responder had to change. */
   reconcile(address: Ip, cause?: Cause): boolean {
     const answers = this.#decide(address)
-    const isChanged = this.#command(
-      address,
-      answers.flatMap(({ link, answer }) => (answer.why === 'Answers' ? link.name : [])),
-    )
+    const isChanged = this.#command(address, answers)
     this.#parts.owners.review(address, answers, cause)
     return isChanged
   }
@@ -102,6 +102,7 @@ export class Answers {
       const facts = {
         hasCarrier: link.carrier,
         isHeld: held.includes(link.index),
+        absentMac: election.absentMacOn(link.index, address),
         hasSocket: responder.isOpen(link.name, familyOf(address)),
         isRejoining: lifecycle.isRejoining(link.index),
         silences: silences.of(address, link.index),
@@ -110,11 +111,19 @@ export class Answers {
     })
   }
 
-  #command(address: Ip, wanted: readonly string[]): boolean {
+  #command(address: Ip, answers: readonly LinkAnswer[]): boolean {
     const { responder } = this.#parts
+    const wanted: string[] = []
+    const standIns = new Map<string, Mac>()
+    for (const { link, answer } of answers) {
+      if (answer.why !== 'Answers') continue
+      wanted.push(link.name)
+      if (answer.absentMac !== undefined) standIns.set(link.name, answer.absentMac)
+    }
     const present = responder.linksOf(address)
-    if (present !== 'all' && present.size === wanted.length && wanted.every((name) => present.has(name))) return false
-    if (wanted.length > 0) responder.announce(address, wanted)
+    const hasLinks = present !== 'all' && present.size === wanted.length && wanted.every((name) => present.has(name))
+    if (hasLinks && wanted.every((name) => responder.standInOf(address, name) === standIns.get(name))) return false
+    if (wanted.length > 0) responder.announce(address, wanted, standIns)
     else {
       responder.withdraw(address)
       this.#onWithdrawn(address)

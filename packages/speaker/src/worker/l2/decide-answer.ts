@@ -1,4 +1,5 @@
-/** The one decision of layer 2: whether this node answers for an address on a link, and why not. It depends on the present state alone. */
+/** The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the present state alone. */
+import type { Mac } from '@clarion/inet'
 import type { Silence } from './evidence/silences.ts'
 
 /** The facts about one address on one link. */
@@ -6,18 +7,26 @@ export interface AnswerFacts {
   readonly hasCarrier: boolean
   /** The election has given the address to this link. */
   readonly isHeld: boolean
+  /** The hold is a stand-in for the node with this MAC. */
+  readonly absentMac: Mac | undefined
   readonly hasSocket: boolean
   /** The carrier has just come back, and the election may still rest on gossip's old members. */
   readonly isRejoining: boolean
   readonly silences: readonly Silence[]
 }
 
-export type Answer = { readonly why: 'Answers' | 'LinksCut' | 'NotOwner' | 'SocketClosed' | 'Rejoining' } | Silence
+export type Answer =
+  | { readonly why: 'Answers'; readonly absentMac: Mac | undefined }
+  | { readonly why: 'LinksCut' | 'NotOwner' | 'SocketClosed' | 'Rejoining' }
+  | Silence
 
-export function decideAnswer({ hasCarrier, isHeld, hasSocket, isRejoining, silences }: AnswerFacts, now: number): Answer {
+export function decideAnswer(
+  { hasCarrier, isHeld, absentMac, hasSocket, isRejoining, silences }: AnswerFacts,
+  now: number,
+): Answer {
   if (!hasCarrier) return { why: 'LinksCut' }
   if (!isHeld) return { why: 'NotOwner' }
   if (!hasSocket) return { why: 'SocketClosed' }
   if (isRejoining) return { why: 'Rejoining' }
-  return silences.find(({ until }) => until > now) ?? { why: 'Answers' }
+  return silences.find(({ until }) => until > now) ?? { why: 'Answers', absentMac }
 }

@@ -85,7 +85,7 @@ export class Election {
 
   constructor(parts: ElectionParts) {
     const { node, heartbeats, links, random } = parts
-    const { intervalMs = 100, returnAfterMs = 0 } = heartbeats?.timing ?? {}
+    const { intervalMs = 100, returnAfterMs = 0, standsIn } = heartbeats?.timing ?? {}
     const boot = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
     this.#parts = parts
     this.#followsPreferences = parts.speakers.allKnowPreferences
@@ -97,6 +97,8 @@ export class Election {
       rank: (id, by) => rank(this.#ids.nameOf(id), by),
       rankLink: links.rank,
       awaitsProxy: (address) => !this.#proxy.isReady || this.#proxy.waitsFor.has(address),
+      standsIn,
+      restartAddress: (link) => (standsIn && parts.speakers.pods.isReplaced() ? links.ownAddressOn(link) : undefined),
     })
   }
 
@@ -172,6 +174,13 @@ export class Election {
     this.#apply(this.#rules.announced(link, address, by, this.#now(), this.#now()), HEARD)
   }
 
+  hearProbeAnswer = (link: number, ip: Ip, at: number): void => this.#rules.standIns.hearProbeAnswer(link, ip, at)
+
+  hearStandInRequest(link: number, address: Ip, client: Mac): void {
+    this.#rules.standIns.hearRequest(link, address, client, this.#now())
+    this.scheduleTick()
+  }
+
   // Results
 
   get table(): ReadonlyMap<Ip, TableEntry> {
@@ -183,6 +192,9 @@ export class Election {
   /** The links on which this node holds the address. */
   linksOf = (address: Ip): readonly number[] => this.#rules.holdsOn(address)
   holderOn = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.holderOn(link, address))
+  standsInFor = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.standsInFor(link, address))
+  /** The MAC of the node for which this one stands in. */
+  absentMacOn = (link: number, address: Ip): Mac | undefined => this.#rules.standIns.macOf(link, address)
   ownerByGossip = (address: Ip): string | undefined => this.#nameOf(this.#rules.ownerByGossip(address))
   livesOn = (link: number, node: string): boolean => this.#rules.livesOn(link, this.#ids.idOf(node))
   wasHeardOn = (link: number, node: string): boolean => this.#rules.wasHeardOn(link, this.#ids.idOf(node))
@@ -290,6 +302,11 @@ const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, 
   HolderLeaving: 'MemberLeft',
   HolderUnfit: 'HolderUnfit',
   BetterCandidate: 'BetterCandidate',
+  StandsIn: 'StandsIn',
+  SpeakerBack: 'SpeakerBack',
+  StandInTimeUp: 'StandInTimeUp',
+  StandInIgnored: 'StandInIgnored',
+  AddressClaimed: 'AddressClaimed',
   AnotherHolds: 'AnotherHolds',
   SuccessorHeard: 'SuccessorHeard',
   NoCandidate: 'TableChanged',

@@ -94,6 +94,7 @@ function stage(heartbeats?: Heartbeats) {
       did.push(`withdraw ${address}`)
     },
     linksOf: (address) => new Set(table.get(address)),
+    standInOf: () => undefined,
     isOpen: () => true,
     whoHas: async () => new Map(),
     conflicts: () => new Promise((resolve) => clock.after(200, () => resolve(new Map()))),

@@ -24,6 +24,9 @@ import { Lifecycle } from './lifecycle.ts'
 import { type HostLinks, Links } from './links.ts'
 import { Owners } from './owners.ts'
 
+/** SIGTERM can come before the news that our pod is terminating, and only that news permits a stand-in. */
+const AWAIT_POD_MS = 300
+
 export interface FastPathOptions {
   readonly node: string
   readonly clock: Clock
@@ -46,6 +49,7 @@ export class FastPath {
   readonly #evidence: Evidence
   readonly #answers: Answers
   readonly #owners: Owners
+  #onReplaced = (): void => {}
 
   constructor(options: FastPathOptions) {
     this.#options = options
@@ -89,12 +93,7 @@ export class FastPath {
     else if (message.type === 'key') this.#lifecycle.rejoin.soon()
     else if (message.type === 'peers') this.#speakers.listed = message
     else if (message.type === 'proxy') this.#election.setProxy(message)
-    else if (message.type === 'pods') {
-      this.#speakers.setPods(message.nodes)
-      this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // others may take over before this speaker gets SIGTERM
-      if (this.#speakers.hasGossip) this.#evidence.applyMembers()
-      else this.#applyMembers({ because: 'PodsChanged' })
-    }
+    else if (message.type === 'pods') this.#applyPods(message.nodes)
   }
 
   setLinks(host: HostLinks): void {
@@ -134,6 +133,14 @@ export class FastPath {
     else this.#evidence.checkClaim(link, claim)
   }
 
+  /** False: the request comes from a node of this cluster, not from a client. */
+  hearStandInRequest(address: Ip, name: string, from: Mac): boolean {
+    const link = this.#links.named(name)?.index
+    if (link === undefined || this.#speakers.nodeOf(from) !== undefined || this.#links.isOurs(from)) return false
+    this.#election.hearStandInRequest(link, address, from)
+    return true
+  }
+
   hearSignature = (address: Ip, from: Mac, signature: Mac): void => this.#evidence.hearSignature(address, from, signature)
 
   /** Whether frames arrive on the link, as far as heartbeats show it. */
@@ -147,6 +154,7 @@ export class FastPath {
 
   /** Answers for each address until its successor is heard, and takes no new ones. */
   async leave(): Promise<void> {
+    if (this.#options.heartbeats?.timing.standsIn && !this.#speakers.pods.isReplaced()) await this.#awaitReplacement()
     this.#evidence.stop()
     this.#options.responder.quiet()
     this.#election.setSpeaker({ leaving: true })
@@ -174,6 +182,7 @@ export class FastPath {
       },
       onRead: () => this.#election.scheduleTick(),
       onArrival: (link, at, isGateway) => this.#election.hearFrame(link, at, isGateway),
+      onNode: this.#election.hearProbeAnswer,
     })
     void this.#lifecycle.becomeJoining(secretKey, () => this.applyLinks())
     this.applyLinks()
@@ -184,6 +193,23 @@ export class FastPath {
     if (this.#links.select(deltas)) this.applyLinks()
     this.#evidence.applyTable(deltas)
     this.#election.applyTable(deltas)
+  }
+
+  /** Others may take over before this speaker gets SIGTERM. */
+  #applyPods(nodes: ReadonlyMap<string, boolean>): void {
+    this.#speakers.setPods(nodes)
+    const isReplaced = this.#speakers.pods.isReplaced()
+    this.#election.setSpeaker({ leaving: isReplaced || this.#lifecycle.phase === 'leaving' })
+    if (this.#speakers.hasGossip) this.#evidence.applyMembers()
+    else this.#applyMembers({ because: 'PodsChanged' })
+    if (isReplaced) this.#onReplaced()
+  }
+
+  #awaitReplacement(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onReplaced = resolve
+      this.#options.clock.after(AWAIT_POD_MS, resolve)
+    })
   }
 
   #applyMembers(cause: Cause): void {

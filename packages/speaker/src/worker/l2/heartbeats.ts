@@ -42,6 +42,8 @@ export interface FrameListener {
   onRead(): void
   /** Any frame came in on the link, or its gateway has answered. */
   onArrival(link: number, at: number, isGateway: boolean): void
+  /** A node whose speaker is absent has answered a probe. */
+  onNode(link: number, ip: Ip, at: number): void
 }
 
 interface OnLink {
@@ -83,6 +85,7 @@ export class Heartbeats {
       clock,
       onGateway: (link, at) => listener.onArrival(link, at, true),
       onArrival: (link, at) => listener.onArrival(link, at, false),
+      onNode: listener.onNode,
       onFault: (link, why) => onFault('LinkFault', link, why),
     })
     if (key === undefined)
@@ -115,6 +118,7 @@ export class Heartbeats {
   }
 
   perform(effect: SendingEffect): void {
+    if (effect.do === 'probe' && effect.node) return void this.#probe?.askNode(effect.link, effect.node.ip, effect.node.mac)
     if (effect.do === 'probe') return void this.#probe?.look(effect.link)
     const on = this.#links.get(effect.link)
     if (on === undefined) return

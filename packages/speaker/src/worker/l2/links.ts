@@ -85,6 +85,12 @@ export class Links {
   permits = (interfaces: TableEntry['interfaces'], index: number): boolean =>
     interfaces === 'all' ? this.#unrestricted.has(index) : interfaces.includes(this.at(index)?.name ?? '')
 
+  /** An address for which the kernel answers on the link. IPv4 comes first, because a firewall rarely drops ARP. */
+  ownAddressOn(index: number): Ip | undefined {
+    const { addresses = [] } = this.withHeartbeats.find((link) => link.index === index) ?? {}
+    return (addresses.find(({ ip }) => familyOf(ip) === 'ipv4') ?? addresses[0])?.ip
+  }
+
   /** A bond answers with the MACs of its ports. */
   isOurs = (mac: Mac): boolean => [...this.announcing, ...this.#ports].some((link) => link.mac === mac)
 

@@ -23,13 +23,13 @@ export interface OwnersParts {
   readonly clock: Clock
   readonly links: Links
   readonly speakers: Pick<Speakers, 'nodeOf'>
-  readonly election: Pick<Election, 'table' | 'holderOn' | 'ownerByGossip' | 'isShared'>
+  readonly election: Pick<Election, 'table' | 'holderOn' | 'standsInFor' | 'ownerByGossip' | 'isShared'>
   readonly left: Pick<LeftAddresses, 'machineOf'>
   readonly report: (message: FromWorker) => void
 }
 
 /** The last report about an address. Lists are joined, because there are thousands. */
-interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent'> {
+interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 'standsInFor'> {
   readonly holders: string
   readonly answering: string
 }
@@ -64,7 +64,10 @@ export class Owners {
     const silent = owner === node && !isAnswered ? faultOf(answers) : undefined
     const answering = all.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
     const service = entry?.service ?? before?.service ?? ''
-    const now = { service, owner, silent, holders: [...holders].join(), answering: answering.join() }
+    const [standsInFor] = answers.flatMap(
+      ({ link }) => (holders.get(link.name) === owner && election.standsInFor(link.index, address)) || [],
+    )
+    const now = { service, owner, silent, standsInFor, holders: [...holders].join(), answering: answering.join() }
     const cause = this.#causes.get(address) ?? event ?? { because: owner === node ? 'Vacant' : 'AnotherHolds' }
     this.#causes.delete(address)
     this.#reportMissing(address, entry, owner)
@@ -72,7 +75,7 @@ export class Owners {
     if (owner === undefined) this.#reported.delete(address)
     else this.#reported.set(address, now)
     const last = before?.owner ?? (cause.because === 'MemberLost' && owner === node ? cause.member : undefined)
-    this.#queueChange({ member: undefined, ...cause, address, service, owner, before: last, silent, holders })
+    this.#queueChange({ member: undefined, ...cause, address, service, owner, before: last, silent, standsInFor, holders })
     if (now.answering !== (before?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
@@ -169,6 +172,7 @@ function isSame(now: Reported, before: Reported | undefined): boolean {
   return (
     now.owner === before.owner &&
     now.silent === before.silent &&
+    now.standsInFor === before.standsInFor &&
     now.holders === before.holders &&
     now.answering === before.answering
   )

@@ -1,0 +1,167 @@
+/**
+ * A node's kernel forwards without its speaker. While a speaker's pod is replaced, the next holder of its addresses stands in: it answers
+ * with the absent node's MAC, so connections stay where they are. This file watches the absent nodes, and says when a stand-in must end.
+ */
+import type { Ip, Mac } from '@clarion/inet'
+import type { BootId, NodeId } from '../wire/heartbeat.ts'
+import { MOST_ABSENT } from '../wire/parts.ts'
+import { NEVER } from './common.ts'
+import type { HeartbeatEffect } from './effects.ts'
+import type { LinkMember } from './member.ts'
+import { PROBE_ABSENT_EVERY_INTERVALS, REPEATED_WITHIN_MS, SILENT_AFTER_INTERVALS, STAND_IN_MS } from './timing.ts'
+
+export type StandInEnd =
+  | 'HolderLost' // The absent node answers no probes.
+  | 'StandInTimeUp'
+  | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
+  | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
+
+/** Probes are counted, not timed: a pause of this speaker says nothing about the absent node. */
+const MOST_PROBES = SILENT_AFTER_INTERVALS / PROBE_ABSENT_EVERY_INTERVALS
+const MOST_REQUESTS = 3
+/** The MACs of clients come from outside. */
+const MOST_REMEMBERED = 10_000
+
+/** The card of an absent node on one link. */
+interface Card {
+  readonly mac: Mac
+  readonly ip: Ip
+  /** This speaker answers for these addresses with the card's MAC. */
+  readonly addresses: Set<Ip>
+  readonly claimed: Set<Ip>
+  answeredAt: number
+  unanswered: number
+}
+
+interface Absence {
+  readonly boot: BootId
+  readonly until: number
+  /** The cards by the index of our link. */
+  readonly cards: Map<number, Card>
+  /** The times of the last requests, by link, address and client. */
+  readonly requests: Map<string, readonly number[]>
+  end: StandInEnd | undefined
+}
+
+export interface StandInParts {
+  readonly emit: (effect: HeartbeatEffect) => void
+  /** The link of the gossip address, and the node's members there. */
+  readonly wayTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
+  /** `endOf` has a result for these addresses now. */
+  readonly onEnd: (link: number, addresses: Iterable<Ip>) => void
+}
+
+export class StandIns {
+  readonly #parts: StandInParts
+  readonly #absences = new Map<NodeId, Absence>()
+  #probeAt = NEVER
+
+  constructor(parts: StandInParts) {
+    this.#parts = parts
+  }
+
+  /** False: this speaker cannot stand in for the member, so it announces the address. */
+  begin(link: number, address: Ip, member: LinkMember, now: number): boolean {
+    const { node, boot } = member
+    const known = this.#absences.get(node)
+    if (known === undefined && this.#absences.size >= MOST_ABSENT) return false
+    const absence = known ?? { boot, until: now + STAND_IN_MS, cards: new Map(), requests: new Map(), end: undefined }
+    const card = absence.end === undefined && absence.boot === boot ? watchCard(absence, link, member, now) : undefined
+    if (card?.mac !== member.mac) return false
+    this.#absences.set(node, absence)
+    card.addresses.add(address)
+    return true
+  }
+
+  release(link: number, address: Ip): void {
+    for (const [node, { cards }] of this.#absences) {
+      cards.get(link)?.addresses.delete(address)
+      if (cards.values().every(({ addresses }) => addresses.size === 0)) this.#absences.delete(node)
+    }
+  }
+
+  // Frames
+
+  hearProbeAnswer(link: number, ip: Ip, at: number): void {
+    for (const { cards } of this.#absences.values()) {
+      const card = cards.get(link)
+      if (card?.ip === ip) [card.answeredAt, card.unanswered] = [at, 0]
+    }
+  }
+
+  hearRequest(link: number, address: Ip, client: Mac, now: number): void {
+    const { absence } = this.#find(link, address) ?? {}
+    if (absence === undefined) return
+    const { requests } = absence
+    const key = `${link} ${address} ${client}`
+    const times = [...(requests.get(key) ?? []).filter((at) => now - at < REPEATED_WITHIN_MS), now]
+    if (times.length >= MOST_REQUESTS) this.#end(absence, 'StandInIgnored')
+    else requests.set(key, times)
+    if (requests.size > MOST_REMEMBERED) for (const oldest of requests.keys().take(1)) requests.delete(oldest)
+  }
+
+  /** Clients may send to this MAC. */
+  hearClaim(link: number, address: Ip, mac: Mac): void {
+    const { card } = this.#find(link, address) ?? {}
+    if (card === undefined || card.mac === mac) return
+    card.claimed.add(address)
+    this.#parts.onEnd(link, [address])
+  }
+
+  // Time
+
+  tick(intervalMs: number, now: number): void {
+    if (now < this.wakeAt) return
+    this.#probeAt = now + PROBE_ABSENT_EVERY_INTERVALS * intervalMs
+    for (const [node, absence] of this.#absences) {
+      const way = this.#parts.wayTo(node)
+      if (way !== undefined) for (const member of way.members) watchCard(absence, way.link, member, now)
+      if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
+      for (const [link, card] of absence.cards) {
+        if (++card.unanswered >= MOST_PROBES) this.#end(absence, 'HolderLost')
+        else this.#parts.emit({ do: 'probe', link, node: { ip: card.ip, mac: card.mac } })
+      }
+    }
+  }
+
+  get wakeAt(): number {
+    return this.#absences.size === 0 ? Number.POSITIVE_INFINITY : this.#probeAt
+  }
+
+  // Results
+
+  macOf = (link: number, address: Ip): Mac | undefined => this.#find(link, address)?.card.mac
+
+  endOf(link: number, address: Ip): StandInEnd | undefined {
+    const found = this.#find(link, address)
+    return found?.card.claimed.has(address) ? 'AddressClaimed' : found?.absence.end
+  }
+
+  /** The time at which the absent node last answered on all of its cards. */
+  answeredAt(link: number, address: Ip): number | undefined {
+    const cards = this.#find(link, address)?.absence.cards
+    return cards && Math.min(...cards.values().map(({ answeredAt }) => answeredAt))
+  }
+
+  #find(link: number, address: Ip): { readonly absence: Absence; readonly card: Card } | undefined {
+    for (const absence of this.#absences.values()) {
+      const card = absence.cards.get(link)
+      if (card?.addresses.has(address)) return { absence, card }
+    }
+    return undefined
+  }
+
+  #end(absence: Absence, why: StandInEnd): void {
+    if (absence.end !== undefined) return
+    absence.end = why
+    for (const [link, { addresses }] of absence.cards) this.#parts.onEnd(link, addresses)
+  }
+}
+
+/** Returns the card that gets the probes on the link: the first one that has declared a restart there. */
+function watchCard({ cards }: Absence, link: number, { mac, beat }: LinkMember, now: number): Card | undefined {
+  if (beat.restart === undefined) return undefined
+  if (!cards.has(link))
+    cards.set(link, { mac, ip: beat.restart, addresses: new Set(), claimed: new Set(), answeredAt: now, unanswered: 0 })
+  return cards.get(link)
+}

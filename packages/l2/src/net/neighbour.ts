@@ -1,0 +1,70 @@
+/** Asks one neighbour for its own address, by ARP or neighbour discovery. An answer shows that its kernel runs and that frames pass. */
+import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac } from '@clarion/inet'
+import type { OpenPacketSocket } from '@clarion/link/net'
+import type { Link } from '@clarion/link/rules'
+import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
+import { ndpProbe } from '../rules/answer-ndp.ts'
+import { ownAddress } from '../rules/question.ts'
+import { NDP_TARGET } from '../rules/table.ts'
+import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
+import { decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
+import { decodeNdpFrame, encodeNdpFrame } from '../wire/ndp.ts'
+
+const NO_MAC = '00:00:00:00:00:00' as Mac
+const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
+
+export interface Neighbour {
+  /** Without the neighbour's MAC the request goes to all. */
+  ask(from: Link, to: Mac | undefined): void
+  close(): void
+}
+
+export interface NeighbourOptions {
+  readonly open: OpenPacketSocket
+  readonly onAnswer: (mac: Mac, ageMs: number) => void
+  readonly onClosed: (why: string) => void
+}
+
+/** Without an own IPv6 address a request would be a duplicate check of the neighbour's. */
+export const canAsk = ({ addresses }: Link, ip: Ip): boolean => familyOf(ip) === 'ipv4' || ownAddress(addresses, ip) !== undefined
+
+export function openNeighbour(link: Link, ip: Ip, { open, onAnswer, onClosed }: NeighbourOptions): Neighbour {
+  const isIpv6 = familyOf(ip) === 'ipv6'
+  const socket = open(link, {
+    etherType: isIpv6 ? ETHERTYPE_IPV6 : ETHERTYPE_ARP,
+    onFrame({ bytes, ageMicros }) {
+      const mac = answerOf(ip, bytes)
+      if (mac !== undefined) onAnswer(mac, ageMicros / 1_000)
+    },
+    onDrop() {}, // the responder's socket counts the same frames
+    onClosed,
+  })
+  // Floods of requests, and all other IPv6 packets, must wake no program.
+  if (isIpv6) socket.match({ offsets: [NDP_TARGET], width: 16, set: [ipBytes(ip)] })
+  else socket.filterGroups({ offset: 0, words: [] })
+  return { ask: (from, to) => void socket.send(requestOf(from, ip, to)), close: () => socket.close() }
+}
+
+function requestOf({ mac, addresses }: Link, ip: Ip, to: Mac | undefined): Uint8Array {
+  const source = ownAddress(addresses, ip) ?? NO_IP // routers answer these in the network that they share
+  if (familyOf(ip) === 'ipv6')
+    return encodeNdpFrame({
+      ...ndpProbe(ip, mac),
+      source,
+      linkMac: mac,
+      ...(to && { destinationMac: to, destination: ip }),
+    })
+  const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: source, targetMac: NO_MAC, targetIp: ip }
+  return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
+}
+
+/** The MAC of the neighbour, if the frame is its answer. */
+function answerOf(ip: Ip, bytes: Uint8Array): Mac | undefined {
+  if (familyOf(ip) === 'ipv6') {
+    const frame = decodeNdpFrame(bytes)
+    const isAnswer = !isDrop(frame) && frame.kind === 'advertisement' && frame.solicited && frame.target === ip
+    return isAnswer ? (frame.linkMac ?? frame.sourceMac) : undefined
+  }
+  const frame = decodeArpFrame(bytes)
+  return !isDrop(frame) && frame.arp.op === ARP_REPLY && frame.arp.senderIp === ip ? frame.arp.senderMac : undefined
+}
