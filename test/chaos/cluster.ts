@@ -39,9 +39,7 @@ export function manifestsOf(facts: Facts): ReadonlyMap<string, string> {
     [`${name}.yaml`, objects.map((object) => JSON.stringify(object)).join('\n---\n')] as const
   return new Map([
     file('config', configObjects(facts)),
-    ...facts.nodes.map((node) =>
-      file(node, [nodeObject(facts, node), ...(facts.has('stop', node) ? [] : [podObject(facts, node)])]),
-    ),
+    ...facts.nodes.map((node) => file(node, [nodeObject(facts, node), ...(hasPod(facts, node) ? [podObject(facts, node)] : [])])),
     ...servicesOf(facts).map((service) => file(service.name, serviceObjects(service))),
   ])
 }
@@ -66,7 +64,7 @@ function configObjects(facts: Facts): readonly object[] {
   ]
   const stringData = { secretkey: `the key of the cluster of ${facts.nodes[0]}` }
   return [
-    { ...head, kind: 'IPAddressPool', spec: { addresses: ['192.0.2.128/25', '2001:db8:1::100-2001:db8:1::2ff'] } },
+    { ...head, kind: 'IPAddressPool', spec: { addresses: ['192.0.2.128/25', '2001:db8:1::100-2001:db8:1::2fff'] } },
     { ...head, kind: 'L2Advertisement', spec: { interfaces, nodeSelectors } },
     ...(facts.has('bgp') ? bgp : []),
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'memberlist', namespace: NAMESPACE }, stringData },
@@ -80,6 +78,8 @@ function nodeObject(facts: Facts, name: string): object {
   }
   return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels }, spec: { unschedulable: facts.has('cordon', name) } }
 }
+
+export const hasPod = (facts: Facts, node: string): boolean => !facts.has('stop', node) && !facts.has('replace', node)
 
 /** The pod of a node without power stays ready: Kubernetes needs most of a minute to notice. */
 const podObject = (facts: Facts, node: string): object => ({
@@ -121,7 +121,7 @@ export interface Speaker {
   /** The facts as the API server has last shown them to this node. */
   readonly view: Facts
   /** The pod has run with this view for so long. */
-  readonly returnAfterMs: number
+  readonly steadyMs: number
 }
 
 /** A speaker has written its facts to the pod's folder by then. */
@@ -132,14 +132,15 @@ export const reachesApi = (facts: Facts, node: string): boolean => !facts.all('a
 
 /** Returns the speaker of a node during the next `ms`. Without the API server it starts only if its pod has kept facts. */
 export function nextSpeaker(facts: Facts, node: string, before: Speaker | undefined, ms: number): Speaker {
-  const last = before ?? { state: 'stopped', view: facts, returnAfterMs: 0 }
-  if (facts.has('power-off', node)) return { ...last, state: 'killed', returnAfterMs: 0 }
-  if (facts.has('stop', node)) return { ...last, state: last.state === 'paused' ? 'killed' : 'stopped', returnAfterMs: 0 }
-  const hasKept = last.returnAfterMs >= FACTS_KEPT_AFTER_MS
-  const idle = { ...last, returnAfterMs: hasKept ? last.returnAfterMs : 0 }
+  const last = before ?? { state: 'stopped', view: facts, steadyMs: 0 }
+  if (facts.has('power-off', node)) return { ...last, state: 'killed', steadyMs: 0 }
+  const view = facts.has('replace', node) && reachesApi(facts, node) ? facts : last.view
+  if (!hasPod(facts, node)) return { view, state: last.state === 'paused' ? 'killed' : 'stopped', steadyMs: 0 }
+  const hasKept = last.steadyMs >= FACTS_KEPT_AFTER_MS
+  const idle = { ...last, steadyMs: hasKept ? last.steadyMs : 0 }
   if (facts.has('crash', node)) return { ...idle, state: 'killed' }
   if (facts.has('pause', node)) return hasProcess(last) ? { ...idle, state: 'paused' } : idle
   if (!reachesApi(facts, node)) return hasProcess(last) || hasKept ? { ...idle, state: 'running' } : idle
   const isSame = [...manifestsOf(facts)].join() === [...manifestsOf(last.view)].join()
-  return { state: 'running', view: facts, returnAfterMs: (isSame ? last.returnAfterMs : 0) + ms }
+  return { state: 'running', view: facts, steadyMs: (isSame ? last.steadyMs : 0) + ms }
 }

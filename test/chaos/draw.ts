@@ -1,6 +1,6 @@
 /** Draws a history from a seed: first the setting, then faults that come alone and overlap. */
 import { dice } from '../sim/dice.ts'
-import type { History } from './history.ts'
+import { Facts, type History } from './history.ts'
 
 class Dice {
   readonly #random: () => number
@@ -39,7 +39,33 @@ const WAITS_S = [0.05, 0.2, 0.4, 0.7, 1, 2, 3, 5, 7, 10, 10, 10, 12, 12]
 /** This wait outlasts gossip's memory of the dead, and the return of addresses. */
 const LONG_WAIT_S = 100
 
+/** Two of five histories have stand-ins. Most of their speakers that stop or crash are replaced instead. */
 export function drawHistory(seed: number): History {
+  const history = [...(seed % 7 === 3 ? ['no-return'] : []), ...drawFaults(seed)]
+  if (seed % 5 < 3) return history
+  const replaced = seed % 5 === 3 ? /\b(stop|crash) / : /\b(stop|pause) /
+  return ['stand-in', ...history.map((line) => line.replace(replaced, 'replace '))]
+}
+
+/** The last release breaks the promises by itself with these, or does not know them. */
+const BEYOND_RELEASE = /^(end )?(bgp)\b/
+
+/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
+export function drawMixedHistory(seed: number): History {
+  const history = drawHistory(seed).filter((line) => !BEYOND_RELEASE.test(line))
+  const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
+  const mixed = ['gateway ipv4', ...Array.from(released, (node) => `released ${node}`)]
+  for (const line of history) {
+    const [, node] = /^end (?:stop|replace) (\w+)$/.exec(line) ?? []
+    mixed.push(line)
+    if (node === undefined) continue
+    if (!released.delete(node)) released.add(node)
+    mixed.push(`${released.has(node) ? '' : 'end '}released ${node}`)
+  }
+  return mixed
+}
+
+function drawFaults(seed: number): History {
   const die = new Dice(seed)
   const first = die.pick([0, 5, 10, 15, 20, 25, 30, 35]) // Other addresses give other orders of candidates.
   const cast: Cast = {

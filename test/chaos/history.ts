@@ -27,6 +27,8 @@ const SETTING = [
   'tunnel', // Gossip runs on a device without Ethernet.
   'bgp', // The speakers also announce the addresses to the router, by BGP.
   'without-heartbeats',
+  'stand-in',
+  'no-return',
 ]
 
 const CHANGES = [
@@ -42,6 +44,8 @@ const CHANGES = [
   'power-off NODE',
   'crash NODE', // The speaker gets SIGKILL, and its pod stays.
   'stop NODE', // The speaker gets SIGTERM, and the node has no pod.
+  'replace NODE', // The same, but the speaker first sees that its pod is deleted.
+  'released NODE', // The next speaker that starts on the node is one of the last release.
   'pause NODE',
   'api-away NODES',
   'cable-out NODE NETWORK',

@@ -9,6 +9,8 @@ export interface Sight {
   readonly address: string
   /** The cards of nodes that have answered. */
   readonly answers: readonly Card[]
+  /** The card that the last answer names. A stand-in names one of another node. */
+  readonly named: Card | undefined
   /** The card that the client's neighbour table had before the request. */
   readonly remembered: Card | undefined
 }
@@ -43,7 +45,7 @@ const viewsOf = (world: World) => runningNodes(world).flatMap((node) => world.sp
 
 /** The client gets exactly one answer, if a node that it reaches may give one. */
 export function judgeAnswers(world: World, sight: Sight): Breach | undefined {
-  const { client, address, answers } = sight
+  const { client, address, answers, named } = sight
   const allowed = nodesThatMay(world, sight)
   const breach = (kind: string) => ({
     kind,
@@ -52,19 +54,35 @@ export function judgeAnswers(world: World, sight: Sight): Breach | undefined {
   const [answer] = answers
   if (answer === undefined) return allowed.length > 0 ? breach('Unanswered') : undefined
   if (answers.length > 1) return areHiddenFromEachOther(world, answers) ? undefined : breach('AnsweredTwice')
-  if (answer.ips.length === 0) return breach('WrongCard')
+  if (named === undefined || named.ips.length === 0) return breach('WrongCard')
+  if (named !== answer && !mayStandIn(world, sight, answer, named)) return breach('WrongStandIn')
   const isAllowed = (node: string) => viewsOf(world).some((view) => mayAnswer(view, node, address))
   const mustLetGo = allowed.length > 0 || !world.facts.nodes.some(isAllowed)
   return !isAllowed(answer.machine) && mustLetGo ? breach('WrongNode') : undefined
+}
+
+/** Traffic to the named card must arrive at a node that may have it. A new speaker there takes over, if it can learn of its stand-in. */
+function mayStandIn(world: World, { client, address }: Sight, standIn: Card, named: Card): boolean {
+  const { facts, speakers } = world
+  const view = speakers.get(standIn.machine)?.view ?? facts
+  const absent = speakers.get(named.machine)
+  const isFit = mayAnswer(view, named.machine, address) && !view.has('cordon', named.machine)
+  const isBack =
+    absent?.state === 'running' && !facts.has('released', named.machine) && mayAnswer(absent.view, named.machine, address)
+  const hears = passes(facts, standIn, named, 'heartbeats') && passes(facts, named, standIn, 'heartbeats')
+  return facts.has('stand-in') && isFit && passes(facts, hostCard(client), named) && !(isBack && hears)
 }
 
 /**
  * A client that does not ask learns of a move too. `worlds` are all since its last request. Limit: an announcement must have been able to
  * reach the client all the time, and no machine that the node cannot hear or control may have claimed the address.
  */
-export function judgeMemory(worlds: readonly World[], { client, address, answers, remembered }: Sight): Breach | undefined {
+export function judgeMemory(
+  worlds: readonly World[],
+  { client, address, answers, named, remembered }: Sight,
+): Breach | undefined {
   const [answer, second] = answers
-  if (answer === undefined || second !== undefined || remembered === undefined || remembered === answer) return undefined
+  if (answer === undefined || second !== undefined || remembered === undefined || remembered === named) return undefined
   const couldTell = (world: World) =>
     reaches(world, client, answer.machine) &&
     !world.facts.has('isolated-ports') &&

@@ -38,7 +38,12 @@ interface Evidence {
   readonly pages: readonly ServiceState[]
 }
 
-const LOGGED_ANSWERING: Readonly<Record<string, boolean>> = { announcing: true, 'took over': true, withdrawn: false }
+const LOGGED_ANSWERING: Readonly<Record<string, boolean>> = {
+  announcing: true,
+  'took over': true,
+  'standing in': true,
+  withdrawn: false,
+}
 
 function* judgeNode({ facts }: World, node: string, { log, metrics }: Reports, evidence: Evidence): Iterable<Breach> {
   const { service, sights, statuses, pages } = evidence

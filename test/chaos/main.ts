@@ -6,7 +6,8 @@ import { bundle } from '../../scripts/build.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { continueIsolated } from '../lab/isolation.ts'
 import { DIST } from '../lab/programs.ts'
-import { drawHistory } from './draw.ts'
+import { earlierRelease } from '../lab/release.ts'
+import { drawHistory, drawMixedHistory } from './draw.ts'
 import { type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { findBreach } from './play.ts'
@@ -23,6 +24,7 @@ const { values, positionals: files } = parseArgs({
     minutes: { type: 'string' },
     shrink: { type: 'string', default: '1' },
     namespaces: { type: 'boolean', default: false },
+    mixed: { type: 'boolean', default: false },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
   },
@@ -39,8 +41,9 @@ function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | und
 function* drawHistories(): Iterable<readonly [name: string, history: History]> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
+  const draw = values.mixed ? drawMixedHistory : drawHistory
   const until = performance.now() + 60_000 * (minutes ?? Infinity)
-  for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, drawHistory(seed)]
+  for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed)]
 }
 
 /** An exception of a simulated speaker would end the real one, so it is a breach too. */
@@ -84,6 +87,7 @@ async function prepareNamespaces(): Promise<void> {
   const missing = whyNoRouter('bird')
   if (missing !== undefined) throw new Error(missing)
   if (values.dist === undefined) await bundle()
+  if (values.mixed) earlierRelease(console.error)
 }
 
 const { namespaces, dist, log } = values

@@ -71,7 +71,7 @@ function couldBeBetter(world: World, { client, address, answers }: Sight): boole
 export async function* playHistory(history: History, open: OpenStage): AsyncGenerator<Check> {
   const setting = new Facts(history)
   const stage = await open(setting)
-  const observer = new Observer(stage, allCards(setting))
+  const observer = new Observer(stage, setting)
   let world: World = { facts: new Facts(), speakers: new Map() }
   let isComplete = false
   try {
@@ -104,6 +104,7 @@ export function nextWorld({ facts, speakers }: World, ms: number): World {
 /** Makes the clients ask, reads the reports, and passes both to the judges. */
 class Observer {
   readonly #stage: Stage
+  readonly #setting: Facts
   readonly #cards: ReadonlyMap<string, Card>
   /** Former addresses stay here, because no node may go on answering for them. */
   readonly #addresses = new Set<string>()
@@ -111,9 +112,14 @@ class Observer {
   readonly #neighbours = new Map<string, Card | undefined>()
   #worldsSinceCheck: World[] = []
 
-  constructor(stage: Stage, cards: readonly Card[]) {
+  constructor(stage: Stage, setting: Facts) {
     this.#stage = stage
-    this.#cards = new Map(cards.filter(({ machine }) => isNode(machine)).map((card) => [card.mac, card]))
+    this.#setting = setting
+    this.#cards = new Map(
+      allCards(setting)
+        .filter(({ machine }) => isNode(machine))
+        .map((card) => [card.mac, card]),
+    )
   }
 
   note(world: World): void {
@@ -141,11 +147,11 @@ class Observer {
     return CLIENTS.flatMap((client) => {
       const claims = this.#learn(client)
       return Array.from(this.#addresses, (address) => {
-        const answers = claims.flatMap(
-          (claim) => (claim.isAnswer && claim.address === address && this.#cards.get(claim.mac)) || [],
-        )
+        const replies = claims.filter((claim) => claim.isAnswer && claim.address === address && this.#cards.has(claim.from))
+        const answers = replies.flatMap(({ from }) => this.#cards.get(from) ?? [])
+        const named = this.#cards.get(replies.at(-1)?.mac ?? '')
         this.#stage.trace?.(client, `${address}: ${nameCards(answers)}`)
-        return { client, address, answers, remembered: before.get(`${client} ${address}`) }
+        return { client, address, answers, named, remembered: before.get(`${client} ${address}`) }
       })
     })
   }
@@ -166,7 +172,7 @@ class Observer {
   async #judgeReports(world: World, sights: readonly Sight[]): Promise<readonly Breach[]> {
     const services = servicesOf(world.facts).map(({ key }) => key)
     const reports = new Map<string, Reports>()
-    for (const node of runningNodes(world).filter((one) => reachesApi(world.facts, one))) {
+    for (const node of runningNodes(world).filter((one) => reachesApi(world.facts, one) && !this.#setting.has('released', one))) {
       const own = await this.#stage.readReports(node, services)
       if (own === undefined) return [{ kind: 'SpeakerGone', text: `the speaker of ${node} has ended` }]
       reports.set(node, own)

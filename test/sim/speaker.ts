@@ -81,6 +81,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     node,
     ownAddresses: gossips ? [ip] : undefined,
     join: flags.join,
+    standsIn: flags['stand-in-during-updates'],
     bgp: flags.bgp,
     lbClass: flags['lb-class'] || undefined,
     ignoreExcludeLB: flags['ignore-exclude-lb'],

@@ -1,5 +1,5 @@
 /** ARP and neighbour discovery of a machine without a speaker, on sockets of either stage. */
-import { type Ip, isDrop } from '@clarion/inet'
+import { type Ip, isDrop, macAt } from '@clarion/inet'
 import { ndpAnnouncement, ndpProbe } from '@clarion/l2/rules'
 import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeNdpFrame, encodeArpFrame, encodeNdpFrame } from '@clarion/l2/wire'
 import type { OpenPacketSocket, PacketSocket } from '@clarion/link/net'
@@ -12,6 +12,8 @@ import { question } from '../../lab/arp-frame.ts'
 export interface Claim {
   readonly address: string
   readonly mac: string
+  /** The Ethernet source. Only a stand-in names another MAC. */
+  readonly from: string
   /** Otherwise it is an announcement to all. */
   readonly isAnswer: boolean
 }
@@ -44,8 +46,9 @@ export function openHost(
     const frame = decodeArpFrame(bytes)
     if (isDrop(frame)) return
     const { op, senderIp, senderMac, targetIp, targetMac } = frame.arp
-    if (senderIp === targetIp) onClaim({ address: senderIp, mac: senderMac, isAnswer: false })
-    else if (op === ARP_REPLY && targetMac === mac) onClaim({ address: senderIp, mac: senderMac, isAnswer: true })
+    if (senderIp === targetIp) onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer: false })
+    else if (op === ARP_REPLY && targetMac === mac)
+      onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer: true })
     else if (op === ARP_REQUEST && has(targetIp)) {
       const reply = { op: ARP_REPLY, senderMac: mac, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
       arp.send(encodeArpFrame({ destination: senderMac, arp: reply }))
@@ -57,7 +60,7 @@ export function openHost(
     const { target, source, sourceMac } = frame
     if (frame.kind === 'advertisement') {
       const counts = frame.solicited ? frame.destinationMac === mac : frame.override // RFC 4861 §7.2.5
-      if (counts) onClaim({ address: target, mac: frame.linkMac ?? sourceMac, isAnswer: frame.solicited })
+      if (counts) onClaim({ address: target, mac: frame.linkMac ?? sourceMac, from: sourceMac, isAnswer: frame.solicited })
     } else if (has(target)) {
       const toSender = source !== '::' && { destination: source, destinationMac: sourceMac, solicited: true } // RFC 4861 §7.2.4
       ndp.send(encodeNdpFrame({ ...ndpAnnouncement(target, mac), ...toSender }))

@@ -15,6 +15,7 @@ import { reaches } from '../judge-answers.ts'
 import { CLIENTS, gossipAddress, numberOf } from '../network.ts'
 import { type Claim, type Host, openHost } from './host.ts'
 import { MemoryNetwork } from './memory-network.ts'
+import { loadReleasedSpeaker, type StartSpeaker } from './released.ts'
 import { GRACE_MS, printTrace, type Reports, type Stage, speakerArgs, type Trace } from './stage.ts'
 
 /** Rendering all metrics would be slow. */
@@ -50,9 +51,10 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
     trace,
     async become({ facts, speakers }) {
       revision++
-      for (const [name, { state }] of speakers) {
+      for (const [name, { state, view }] of speakers) {
         const isReachable = state !== 'paused' && reaches({ facts, speakers }, 'router', name)
         neighborOf(name).isReachable = () => isReachable
+        if (state === 'stopped') nodes.get(name)?.show(view)
         nodes.get(name)?.halt(state)
       }
       network.become(facts)
@@ -127,21 +129,26 @@ class MemoryNode {
     }
   }
 
-  /** Without a revision the API server is away. */
-  async run(view: Facts, revision: bigint | undefined): Promise<void> {
-    const { clock, random, ports } = this.#machine
-    for (let ms = 0; this.#process?.isLeaving; ms += 10) {
-      if (ms > GRACE_MS) this.halt('killed')
-      await clock.pass(10)
-    }
+  show(view: Facts): void {
     const files = manifestsOf(view)
     for (const file of new Set([...this.#files.keys(), ...files.keys()]))
       if (files.get(file) !== this.#files.get(file)) this.#folder.write(file, files.get(file))
     this.#files = files
+  }
+
+  /** Without a revision the API server is away. */
+  async run(view: Facts, revision: bigint | undefined): Promise<void> {
+    const { name, clock, random, ports } = this.#machine
+    for (let ms = 0; this.#process?.isLeaving; ms += 10) {
+      if (ms > GRACE_MS) this.halt('killed')
+      await clock.pass(10)
+    }
+    this.show(view)
     this.#revision = revision ?? this.#revision
     if (this.#process === undefined) {
       await clock.pass(random() * STARTS_WITHIN_MS)
-      this.#process = this.#start(view, revision === undefined ? this.#kept : undefined)
+      const start = view.has('released', name) ? await loadReleasedSpeaker() : startSpeaker
+      this.#process = this.#start(start, view, revision === undefined ? this.#kept : undefined)
     }
     if (revision !== undefined) this.#process.sync()
     this.#process.clock.resume()
@@ -163,17 +170,17 @@ class MemoryNode {
     return [...this.#folder.state.keys()].filter((path) => path.includes('/servicel2statuses/'))
   }
 
-  #start(view: Facts, kept: KeptFacts | undefined): Process {
+  #start(start: StartSpeaker, view: Facts, kept: KeptFacts | undefined): Process {
     const { name, ports, random, transport, router, trace } = this.#machine
     for (const path of this.#statusPaths()) this.#folder.removeState(path) // A real cluster does this when a speaker opens it.
     const clock = leash(this.#machine.clock)
     const synced = Promise.withResolvers<void>()
     const log: Reports['log'][number][] = []
-    const speaker = startSpeaker({
+    const speaker = start({
       node: name,
       ip: ipOf(gossipAddress(view, name)),
       gossips: true,
-      args: speakerArgs(view),
+      args: speakerArgs(view, name),
       cluster: { ...this.#folder.open(`speaker-${name}`, clock), synced: synced.promise, revision: () => this.#revision },
       host: memoryHost(ports),
       transport,

@@ -15,6 +15,7 @@ import { epoch } from '../../lab/epoch.ts'
 import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
 import type { Program } from '../../lab/processes.ts'
 import { openPrograms, type Programs } from '../../lab/programs.ts'
+import { earlierRelease } from '../../lab/release.ts'
 import { SYSTEM_ENV } from '../../lab/run.ts'
 import { leash } from '../../sim/leash.ts'
 import { foreignAddresses, manifestsOf, type Speaker } from '../cluster.ts'
@@ -52,7 +53,10 @@ export async function openNamespaceStage(setting: Facts, dist: string, isTraced:
   return {
     trace: (source, text) => story.push({ at: epoch(), source, text }),
     async become({ facts, speakers }) {
-      for (const [name, { state }] of speakers) nodes.get(name)?.halt(state)
+      for (const [name, { state, view }] of speakers) {
+        if (state === 'stopped') nodes.get(name)?.show(view)
+        nodes.get(name)?.halt(state)
+      }
       changeNetwork(facts)
       hosts.get('laptop')?.occupy(foreignAddresses(facts))
       await Promise.all(Array.from(speakers, ([name, { state, view }]) => state === 'running' && nodes.get(name)?.run(view)))
@@ -113,16 +117,21 @@ class NamespaceNode {
     if (state === 'stopped' || state === 'killed') this.#speaker = undefined
   }
 
-  /** Resolves when the speaker's code is loaded, which takes seconds on a busy machine. */
-  async run(view: Facts): Promise<void> {
+  show(view: Facts): void {
     const files = manifestsOf(view)
     for (const [file, text] of files) if (text !== this.#files.get(file)) this.#programs.write(file, text)
     for (const file of this.#files.keys()) if (!files.has(file)) rmSync(join(this.#programs.folder, file))
     this.#files = files
+  }
+
+  /** Resolves when the speaker's code is loaded, which takes seconds on a busy machine. */
+  async run(view: Facts): Promise<void> {
+    this.show(view)
     if (this.#speaker !== undefined) return this.#speaker.signal('SIGCONT')
     await this.#started.at(-1)?.ended
     const host = { name: this.#name, ns: namespaceOf(this.#name), ip: gossipAddress(view, this.#name) }
-    this.#speaker = this.#programs.speaker(host, speakerArgs(view), [], this.#dist)
+    const dist = view.has('released', this.#name) ? earlierRelease(console.error).dist : this.#dist
+    this.#speaker = this.#programs.speaker(host, speakerArgs(view, this.#name), [], dist)
     this.#started.push(this.#speaker)
     await this.#speaker.log.message('links', { within: STARTS_WITHIN_MS })
   }

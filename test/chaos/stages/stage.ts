@@ -45,8 +45,12 @@ export type OpenStage = (setting: Facts) => Promise<Stage>
 /** The kubelet kills a speaker so long after SIGTERM. */
 export const GRACE_MS = 5_000
 
-export const speakerArgs = (facts: Facts): readonly string[] =>
-  facts.has('without-heartbeats') ? ['--fast-failure-detection=false'] : []
+const OPTIONS = { 'stand-in': '--stand-in-during-updates', 'no-return': '--failover-return-after=never' }
+
+export function speakerArgs(facts: Facts, node: string): readonly string[] {
+  if (facts.has('without-heartbeats')) return ['--fast-failure-detection=false']
+  return facts.has('released', node) ? [] : Object.entries(OPTIONS).flatMap(([fact, flag]) => (facts.has(fact) ? flag : []))
+}
 
 export const printTrace = (ms: number, source: string, text: string): void =>
   console.log(`${(ms / 1_000).toFixed(3).padStart(8)} ${source.padEnd(2)} ${text}`)

@@ -48,6 +48,8 @@ export interface Announcer<Kept, Message = FromWorker> {
   kept(): Kept
   /** The reasons why the announcer is not ready. */
   missing(): readonly string[]
+  /** SIGTERM has come. Resolves when the worker knows whether a new speaker will follow. */
+  prepareLeave(): Promise<void>
   /** Stops the timers, and deletes this node's reports from the cluster. */
   end(): Promise<void>
 }

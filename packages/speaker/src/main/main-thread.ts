@@ -145,7 +145,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     unanswered: l2.unanswered,
     sessions: () => bgp?.statuses() ?? [],
     async leave() {
-      await bgp?.prepareLeave()
+      await Promise.all(announcers.map((announcer) => announcer.prepareLeave()))
       options.send({ type: 'leave' })
     },
     left: left.promise,

@@ -23,6 +23,7 @@ export interface L2Options extends AnnouncerOptions {
   /** Configured addresses of other speakers. */
   readonly join: readonly string[]
   readonly rank: Rank
+  readonly standsIn?: boolean | undefined
   /** Gets every message first. */
   readonly observed: Pick<
     Observed,
@@ -37,6 +38,8 @@ export interface L2Announcer extends Announcer<Omit<KeptFacts, 'bgp'>> {
 }
 
 const REVISION_MS = 5_000
+/** SIGTERM can come before the news that our pod is terminating, and only that news permits a stand-in. */
+const AWAIT_POD_MS = 300
 
 /** Messages that may start or end the answers for an address. */
 const TOUCHES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'owners', 'answering', 'links'])
@@ -46,7 +49,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   const { facts } = cluster
   const { config, perform } = host
   const decider = createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip: ownAddresses === undefined, rank, config })
-  const state = { serves: false, links: 0, joined: false, otherKey: [] as readonly string[] }
+  const state = { serves: false, links: 0, joined: false, hasPod: false, otherKey: [] as readonly string[] }
 
   const reporter = createReporter({
     node,
@@ -126,6 +129,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     if (key !== undefined) newGossipKey(key)
     if (touches(changes, 'speakers')) {
       const pods = [...facts.speakers.values()].filter(({ state }) => state !== 'terminating')
+      state.hasPod = pods.some((pod) => pod.node === node)
       send({ type: 'pods', nodes: new Map(pods.map(({ node, state }) => [node, state === 'ready'])) })
     }
     if (touches(changes, 'speakers') && ownAddresses !== undefined) {
@@ -187,6 +191,9 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       ...(state.joined ? [] : ['NotJoined']),
       ...state.otherKey.map((address) => `OtherGossipKey: ${address}`),
     ],
+    async prepareLeave() {
+      if (options.standsIn && state.hasPod) await new Promise<void>((resolve) => clock.after(AWAIT_POD_MS, resolve))
+    },
     end() {
       cancelRevision()
       return reporter.end()

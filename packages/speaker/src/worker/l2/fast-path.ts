@@ -24,9 +24,6 @@ import { Lifecycle } from './lifecycle.ts'
 import { type HostLinks, Links } from './links.ts'
 import { Owners } from './owners.ts'
 
-/** SIGTERM can come before the news that our pod is terminating, and only that news permits a stand-in. */
-const AWAIT_POD_MS = 300
-
 export interface FastPathOptions {
   readonly node: string
   readonly clock: Clock
@@ -49,7 +46,6 @@ export class FastPath {
   readonly #evidence: Evidence
   readonly #answers: Answers
   readonly #owners: Owners
-  #onReplaced = (): void => {}
 
   constructor(options: FastPathOptions) {
     this.#options = options
@@ -93,7 +89,12 @@ export class FastPath {
     else if (message.type === 'key') this.#lifecycle.rejoin.soon()
     else if (message.type === 'peers') this.#speakers.listed = message
     else if (message.type === 'proxy') this.#election.setProxy(message)
-    else if (message.type === 'pods') this.#applyPods(message.nodes)
+    else if (message.type === 'pods') {
+      this.#speakers.setPods(message.nodes)
+      this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // others may take over before this speaker gets SIGTERM
+      if (this.#speakers.hasGossip) this.#evidence.applyMembers()
+      else this.#applyMembers({ because: 'PodsChanged' })
+    }
   }
 
   setLinks(host: HostLinks): void {
@@ -154,7 +155,6 @@ export class FastPath {
 
   /** Answers for each address until its successor is heard, and takes no new ones. */
   async leave(): Promise<void> {
-    if (this.#options.heartbeats?.timing.standsIn && !this.#speakers.pods.isReplaced()) await this.#awaitReplacement()
     this.#evidence.stop()
     this.#options.responder.quiet()
     this.#election.setSpeaker({ leaving: true })
@@ -193,23 +193,6 @@ export class FastPath {
     if (this.#links.select(deltas)) this.applyLinks()
     this.#evidence.applyTable(deltas)
     this.#election.applyTable(deltas)
-  }
-
-  /** Others may take over before this speaker gets SIGTERM. */
-  #applyPods(nodes: ReadonlyMap<string, boolean>): void {
-    this.#speakers.setPods(nodes)
-    const isReplaced = this.#speakers.pods.isReplaced()
-    this.#election.setSpeaker({ leaving: isReplaced || this.#lifecycle.phase === 'leaving' })
-    if (this.#speakers.hasGossip) this.#evidence.applyMembers()
-    else this.#applyMembers({ because: 'PodsChanged' })
-    if (isReplaced) this.#onReplaced()
-  }
-
-  #awaitReplacement(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#onReplaced = resolve
-      this.#options.clock.after(AWAIT_POD_MS, resolve)
-    })
   }
 
   #applyMembers(cause: Cause): void {
