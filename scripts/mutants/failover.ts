@@ -70,8 +70,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'nothing is announced when a silent link works again',
-    file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'if (wasQuiet) this.announcements.afterSilence(at)',
+    file: 'packages/heartbeat/src/rules/reception.ts',
+    find: 'if (wasQuiet) announcements.afterSilence(at)',
     replace: 'if (wasQuiet) this.isQuiet(at)',
     tests: ['packages/heartbeat/src/rules/announcements'],
   },
@@ -162,14 +162,14 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'after an outage of a whole switch, no speaker waits for the former holder',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'else this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address))',
+    find: 'else this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address)?.node)',
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {
     name: 'an address that was taken in a silence is not announced afterwards',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'if (this.isQuiet(this.#now)) this.announcements.takenInSilence()',
+    find: 'if (this.reception.isQuiet(this.#now)) this.announcements.takenInSilence()',
     replace: '',
     tests: ['packages/heartbeat/src/rules/announcements'],
   },

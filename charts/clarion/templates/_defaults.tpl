@@ -191,6 +191,7 @@ speaker:
   fastFailureDetection: true
   failoverProfile: fast
   failoverReturnAfter: 90
+  standInDuringUpdates: false
   announceEvery: 180
   extraArgs: []
   excludeInterfaces:
@@ -461,6 +462,7 @@ speaker:
   fastFailureDetection:
   failoverProfile:
   failoverReturnAfter:
+  standInDuringUpdates:
   announceEvery:
   excludeInterfaces:
     enabled:
