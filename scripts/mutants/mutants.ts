@@ -18,6 +18,7 @@ import { RESTING_MUTANTS } from './resting.ts'
 import { ROUTE_MUTANTS } from './routes.ts'
 import { SESSION_MUTANTS } from './sessions.ts'
 import { SPEAKER_MUTANTS } from './speaker.ts'
+import { STAND_IN_MUTANTS } from './stand-in.ts'
 
 export interface Mutant {
   readonly name: string
@@ -41,6 +42,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...API_SERVER_MUTANTS,
   ...ANNOUNCEMENT_MUTANTS,
   ...FAILOVER_MUTANTS,
+  ...STAND_IN_MUTANTS,
   ...CONFLICT_MUTANTS,
   ...ROUTE_MUTANTS,
   ...SESSION_MUTANTS,

@@ -130,6 +130,20 @@ describe('the stand-in announces its own MAC', () => {
   })
 })
 
+test.each(['api-away all', `local s1 ${FIRST},${SECOND}`, `crash ${THIRD}`, 'service s2 ipv4'])(
+  'the stand-in goes on after %s',
+  async (change) => {
+    const lan = await beginStandIn()
+    await lan.play(6_000, change)
+    expect(await lan.ask()).toContain(`${SECOND} for ${FIRST}`)
+  },
+)
+
+test('a new address of the Service is announced without a stand-in', async () => {
+  const lan = await beginStandIn(`power-off ${THIRD}`)
+  expect(await lan.play(2_000, 'readdress s1')).toEqual([SECOND])
+})
+
 test('a pause of the stand-in is no loss of the absent node', async () => {
   const lan = await beginStandIn(`power-off ${THIRD}`)
   await lan.play(2_000, `pause ${SECOND}`)

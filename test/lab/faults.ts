@@ -23,6 +23,8 @@ export interface Faults {
   loseGossip(from: Host): Mend
   /** ARP sent by the host is lost; without a host, all ARP on the LAN. */
   loseArp(from?: Host): Mend
+  /** ARP sent by the host is lost if it names another sender than the host's MAC. */
+  inspectArp(from: Host): Mend
   /** Share of the frames sent by the host that is lost, in percent (whole numbers). */
   lose(from: Host, percent: number): Mend
   /** Clears neighbour tables: after a partition Linux keeps failed entries for up to a second. */
@@ -80,6 +82,7 @@ export function faultsOf(lan: Lan): Faults {
     loseGossip: (from) =>
       drop(...['udp dport', 'tcp dport', 'tcp sport'].map((port) => `iifname "${from.port}" ${port} ${GOSSIP_PORT}`)),
     loseArp: (from) => drop(from === undefined ? 'ether type arp' : `iifname "${from.port}" ether type arp`),
+    inspectArp: ({ port, mac }) => drop(`iifname "${port}" arp saddr ether != ${mac}`),
     lose: (from, percent) => drop(`iifname "${from.port}" numgen random mod 100 < ${percent}`),
     forgetNeighbours: (host) => void run('ip', ['-n', host.ns, 'neigh', 'flush', 'all']),
     mendAll: () => [...open].forEach((mend) => void mend()),
