@@ -287,6 +287,13 @@ networkpolicies:
   apiPort: 6443
 
 # Only in Clarion.
+markPodsOfLostNodes:
+  # Mark the pods of a dead node as not ready within seconds. It needs three nodes, and runs at least two controllers.
+  enabled: false
+  # The controller may mark pods only in these namespaces, which must exist. Empty: in all.
+  namespaces: []
+
+# Only in Clarion.
 bgp:
   # Turn BGP off: speakers connect to no BGPPeer, and get no rights for BGP.
   ignore: false

@@ -83,6 +83,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     join: flags.join,
     standsIn: flags['stand-in-during-updates'],
     bgp: flags.bgp,
+    reportsLostNodes: flags['report-lost-nodes'],
     lbClass: flags['lb-class'] || undefined,
     ignoreExcludeLB: flags['ignore-exclude-lb'],
     rank,

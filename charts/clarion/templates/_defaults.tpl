@@ -241,6 +241,9 @@ networkpolicies:
   enabled: false
   defaultDeny: false
   apiPort: 6443
+markPodsOfLostNodes:
+  enabled: false
+  namespaces: []
 bgp:
   ignore: false
   passwordSecrets: null
@@ -476,6 +479,9 @@ networkpolicies:
   enabled:
   defaultDeny:
   apiPort:
+markPodsOfLostNodes:
+  enabled:
+  namespaces:
 configInline:
 bgp:
   ignore:

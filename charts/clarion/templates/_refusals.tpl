@@ -44,6 +44,9 @@
 {{- if and .Values.speaker.nodeSelector (not .Values.speaker.memberlist.enabled) }}
 {{- $no = append $no "speaker.nodeSelector needs speaker.memberlist.enabled: without it nodes that run no speaker would be elected too." }}
 {{- end }}
+{{- if and .Values.markPodsOfLostNodes.enabled (not (and .Values.controller.enabled .Values.speaker.enabled .Values.speaker.memberlist.enabled .Values.speaker.fastFailureDetection)) }}
+{{- $no = append $no "markPodsOfLostNodes.enabled needs controller.enabled, speaker.enabled, speaker.memberlist.enabled and speaker.fastFailureDetection: no pod would be marked." }}
+{{- end }}
 {{- $prometheus := .Values.prometheus }}
 {{- if and $prometheus.podMonitor.enabled $prometheus.serviceMonitor.enabled }}
 {{- $no = append $no "prometheus.podMonitor.enabled and prometheus.serviceMonitor.enabled: every metric would be scraped twice." }}

@@ -21,6 +21,9 @@ speaker.failoverProfile has no effect without speaker.fastFailureDetection.
 {{- if and .Values.networkpolicies.defaultDeny (not .Values.networkpolicies.enabled) }}
 networkpolicies.defaultDeny has no effect without networkpolicies.enabled.
 {{- end }}
+{{- if and .Values.markPodsOfLostNodes.namespaces (not .Values.markPodsOfLostNodes.enabled) }}
+markPodsOfLostNodes.namespaces has no effect without markPodsOfLostNodes.enabled.
+{{- end }}
 {{- if eq (int .Values.prometheus.metricsPort) 7472 }}
 prometheus.metricsPort: port 7472 serves HTTPS and needs a token. Scrape jobs for the plain HTTP of MetalLB 0.15 read nothing.
 {{- end }}

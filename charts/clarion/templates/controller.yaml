@@ -4,6 +4,10 @@
 # Warning: {{ . }}
 {{- end }}
 {{- $controller := .Values.controller }}
+{{- $marking := .Values.markPodsOfLostNodes }}
+{{- $replicas := int $controller.replicas }}
+{{- /* To mark its pods, one controller must survive the death of any node. */}}
+{{- if and $marking.enabled (eq $replicas 1) }}{{ $replicas = 2 }}{{ end }}
 {{- if $controller.enabled }}
 apiVersion: apps/v1
 kind: Deployment
@@ -13,7 +17,7 @@ metadata:
   labels:
     {{- include "clarion.workloadLabels" (list . "controller") | nindent 4 }}
 spec:
-  replicas: {{ $controller.replicas }}
+  replicas: {{ $replicas }}
   revisionHistoryLimit: 3
   {{- with $controller.strategy }}
   strategy:
@@ -51,11 +55,17 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- if gt (int $controller.replicas) 1 }}
+      {{- if gt $replicas 1 }}
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
+          {{- if $marking.enabled }}
+          whenUnsatisfiable: DoNotSchedule
+          minDomains: 2
+          nodeTaintsPolicy: Honor
+          {{- else }}
           whenUnsatisfiable: ScheduleAnyway
+          {{- end }}
           matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
@@ -83,6 +93,12 @@ spec:
             {{- include "clarion.commonArgs" (list . "controller") | nindent 12 }}
             {{- if has $controller.webhookMode (list "disabled" "onlywebhook") }}
             - --webhook-mode={{ $controller.webhookMode }}
+            {{- end }}
+            {{- if $marking.enabled }}
+            - --mark-pods-of-lost-nodes
+            {{- with $marking.namespaces }}
+            - --mark-pods-in={{ join "," . }}
+            {{- end }}
             {{- end }}
             {{- range $controller.extraArgs }}
             - {{ quote . }}
@@ -143,7 +159,7 @@ spec:
           secret:
             secretName: {{ quote . }}
         {{- end }}
-{{- if gt (int $controller.replicas) 1 }}
+{{- if gt $replicas 1 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -23,6 +23,9 @@ spec:
   egress:
     - ports:
         - {protocol: TCP, port: {{ .Values.networkpolicies.apiPort }}}
+        {{- if .Values.markPodsOfLostNodes.enabled }}
+        - {protocol: TCP, port: {{ .Values.speaker.memberlist.mlBindPort }}}
+        {{- end }}
 {{- if .Values.networkpolicies.defaultDeny }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -98,6 +98,9 @@ spec:
             {{- if .Values.bgp.ignore }}
             - --bgp=false
             {{- end }}
+            {{- if .Values.markPodsOfLostNodes.enabled }}
+            - --report-lost-nodes
+            {{- end }}
             {{- range $speaker.extraArgs }}
             - {{ quote . }}
             {{- end }}

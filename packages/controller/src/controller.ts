@@ -9,6 +9,7 @@ import { networksIn } from './configuration/in-force.ts'
 import { type ConfigKeeping, startConfigKeeping } from './configuration/keeping.ts'
 import type { ControllerFlags } from './flags.ts'
 import { makeGossipSecret } from './gossip-secret.ts'
+import { startMarking } from './marking/start-marking.ts'
 import { controllerMetrics } from './metrics.ts'
 import { type AnnouncedConditions, startAnnounced } from './status/announced.ts'
 import { createPoolStatus } from './status/pool-status.ts'
@@ -30,6 +31,8 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   const leads = () => leader?.leads() !== false
   const mode = flags['webhook-mode']
   if (connect === undefined && mode === 'onlywebhook') throw new Error('a folder has no webhooks: --webhook-mode onlywebhook')
+  const marksPods = flags['mark-pods-of-lost-nodes']
+  if (connect === undefined && marksPods) throw new Error('a folder has no pods to mark: --mark-pods-of-lost-nodes')
   const perform = async (effect: Effect) => {
     const outcome = await cluster.perform(effect)
     if (!outcome.done) lasting.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
@@ -57,6 +60,8 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
           leads,
           log,
         })
+  const marking =
+    connect && marksPods ? startMarking({ flags, namespace, cluster, client: await connect(), log, metrics }) : undefined
   const missing = () => [
     ...(stop.aborted ? ['Stopping'] : []),
     ...(synced ? [] : ['NotSynced']),
@@ -70,7 +75,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     if (announced !== undefined) metrics.notAdvertised(announced.uncovered())
     metrics.notAnnounced(announced?.silent())
     metrics.decisions(leads() ? [...(allocator?.decisions().values() ?? [])] : [])
-    metrics.stale(staleKinds(cluster).map(({ kind }) => kind))
+    metrics.stale([...staleKinds(cluster).map(({ kind }) => kind), ...(marking?.staleKinds() ?? [])])
     return metrics.registry.metrics()
   }
   const onFault = (why: string) => lasting.warn('port is not free yet', { error: why })
@@ -162,6 +167,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   allocator?.stop()
   announced?.stop()
   keeping?.stop()
+  marking?.stop()
   stopMaking()
   poolStatus.stop()
   await leader?.stop(settled)

@@ -22,6 +22,17 @@ export const CONTROLLER_FLAGS = {
     about: 'gossip Secret to create if it is missing; empty: none',
   } as Flag<string>,
   deployment: { env: 'METALLB_DEPLOYMENT', default: '', parse: text, about: 'Deployment that owns that Secret' } as Flag<string>,
+  'mark-pods-of-lost-nodes': {
+    default: false,
+    parse: boolean,
+    about: 'mark the pods of a dead node as not ready; the speakers need --report-lost-nodes',
+  } as Flag<boolean>,
+  'mark-pods-in': {
+    needs: 'mark-pods-of-lost-nodes',
+    default: [],
+    parse: (names) => names.split(',').flatMap((name) => name.trim() || []),
+    about: 'namespaces in which pods are marked, separated by commas; empty: all',
+  } as Flag<readonly string[]>,
   'webhook-mode': {
     default: 'enabled',
     parse: oneOf('enabled', 'disabled', 'onlywebhook'),

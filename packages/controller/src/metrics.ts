@@ -1,7 +1,7 @@
 /** The controller's metrics under MetalLB's names. */
 import { type AddressIndex, type Decision, type Pool, poolCounters } from '@clarion/core'
 import { type CommonMetrics, commonMetrics } from '@clarion/program'
-import { Gauge } from 'prom-client'
+import { Counter, Gauge } from 'prom-client'
 
 export interface ControllerMetrics extends CommonMetrics {
   /** Reads the counters of all pools. */
@@ -17,6 +17,9 @@ export interface ControllerMetrics extends CommonMetrics {
   /** Services that keep an address only because a mass release is not confirmed. */
   readonly massReleaseHeld: Gauge
   readonly otherAllocatorActive: Gauge
+  /** These two have series only with --mark-pods-of-lost-nodes. */
+  readonly lostNodeVerdicts: Counter<'verdict'>
+  readonly lostNodePods: Counter<'result'>
 }
 
 export function controllerMetrics(version: string): ControllerMetrics {
@@ -64,6 +67,18 @@ export function controllerMetrics(version: string): ControllerMetrics {
       'other_allocator_active',
       '1 while another controller assigns addresses to Services of this class.',
     ),
+    lostNodeVerdicts: new Counter({
+      name: 'clarion_lost_node_verdicts_total',
+      help: 'Verdicts about nodes that speakers report as lost. All but Dead spare the pods of the node.',
+      labelNames: ['verdict'],
+      registers,
+    }),
+    lostNodePods: new Counter({
+      name: 'clarion_lost_node_pods_total',
+      help: 'Pods of dead nodes that this controller has marked as not ready, or why it has not.',
+      labelNames: ['result'],
+      registers,
+    }),
     decisions(all) {
       services.set(all.filter((decision) => 'ips' in decision && decision.ips.length > 0).length)
       pending.reset()

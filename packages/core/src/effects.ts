@@ -297,6 +297,8 @@ export interface WriteConfigurationState {
   readonly warnings: readonly string[]
   /** The BGP sessions of a speaker. Each becomes a condition. */
   readonly sessions?: readonly SessionReport[] | undefined
+  /** The nodes that a speaker reports as lost. */
+  readonly lostNodes?: readonly string[] | undefined
 }
 
 /** The Secret from which speakers take their gossip key. An existing one is never overwritten: AlreadyExists. */

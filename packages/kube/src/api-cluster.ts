@@ -292,7 +292,7 @@ const newestOf = (versions: readonly string[]): bigint =>
 
 const CONFIG_KINDS: readonly WatchedKind[] = ['IPAddressPool', 'L2Advertisement']
 
-function healthLine(stale: StaleKind | undefined, kind: string): ApiLog {
+export function healthLine(stale: StaleKind | undefined, kind: string): ApiLog {
   if (stale === undefined) return { level: 'info', msg: 'watch current', kind }
   return { level: 'warn', msg: 'watch stale', kind, reason: stale.why, error: stale.message }
 }

@@ -123,6 +123,12 @@ export const SPEAKER_FLAGS = {
     parse: integer(0, 86_400),
     about: 'seconds within which each address is announced once more, for devices that forget it; 0: never',
   } as Flag<number>,
+  'report-lost-nodes': {
+    needs: 'fast-failure-detection',
+    default: false,
+    parse: boolean,
+    about: 'report nodes whose heartbeats have stopped, for a controller with --mark-pods-of-lost-nodes',
+  } as Flag<boolean>,
   'wait-for-proxy': {
     env: 'CLARION_WAIT_FOR_PROXY',
     default: true,

@@ -157,6 +157,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
       }),
       crds: fields({ enabled: flag, clarion: flag, validationFailurePolicy: oneOf('Fail', 'Ignore') }),
       networkpolicies: fields({ enabled: flag, defaultDeny: flag, apiPort: port }),
+      markPodsOfLostNodes: fields({ enabled: flag, namespaces: { type: 'array', items: { ...text, pattern: '^[a-z0-9-]+$' } } }),
       configInline: {}, // _refusals.tpl names the remedy
       bgp: fields({ ignore: flag, passwordSecrets: orNull({ type: 'array', items: { ...text, minLength: 1 } }) }),
       ...Object.fromEntries(configuration),

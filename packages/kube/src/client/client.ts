@@ -26,6 +26,8 @@ export interface ApiRequest {
   readonly within?: (() => number) | undefined
   /** A write that lets all others go first. */
   readonly unhurried?: boolean | undefined
+  /** A write that goes before all that wait. */
+  readonly urgent?: boolean | undefined
 }
 
 export type ApiAnswer = { readonly ok: true; readonly body: unknown } | ApiFailure
@@ -71,7 +73,7 @@ export class ApiClient {
   request(request: ApiRequest): Promise<ApiAnswer> {
     return request.method === 'GET'
       ? this.#reads.run(() => this.#ask(request))
-      : this.#writes.run(() => this.#write(request), request.unhurried)
+      : this.#writes.run(() => this.#write(request), request.unhurried, request.urgent)
   }
 
   /** Each line of a streamed answer, until it ends, fails, is silent for too long, or `signal`. Never rejects. */

@@ -30,7 +30,7 @@ export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: A
 
 /**
  * Runs so many tasks at a time; the limit is read whenever a task may begin. The others wait in the order of arrival. An `unhurried` task
- * begins only while fewer than half of the places are busy and no other task waits.
+ * begins only while fewer than half of the places are busy and no other task waits. An `urgent` task is the next to begin.
  */
 export class Slots {
   readonly #count: () => number
@@ -47,10 +47,11 @@ export class Slots {
     return this.#busy
   }
 
-  async run<T>(task: () => Promise<T>, unhurried = false): Promise<T> {
+  async run<T>(task: () => Promise<T>, unhurried = false, urgent = false): Promise<T> {
     await new Promise<void>((begin) => {
       const line = unhurried ? this.#unhurried : this.#waiting
-      line.push(begin)
+      if (urgent) line.unshift(begin)
+      else line.push(begin)
       this.#beginWhatMay()
     })
     try {

@@ -41,7 +41,7 @@ function conditionOf(name: string): string {
  * keep their dates, so an unchanged state needs no write.
  */
 export function configurationStateObject(
-  { name, result, errors, warnings, sessions = [] }: WriteConfigurationState,
+  { name, result, errors, warnings, sessions = [], lostNodes = [] }: WriteConfigurationState,
   { namespace, since, hash, before }: { namespace: string; since: number; before?: unknown; hash: (text: string) => string },
 ): PlainObject {
   const valid = result === 'Valid'
@@ -65,6 +65,7 @@ export function configurationStateObject(
           lastTransitionTime: seconds(since),
         },
         ...sessions.map((session) => sessionCondition(session, since)),
+        ...(lostNodes.length > 0 ? [lostNodesCondition(lostNodes, since)] : []),
       ].map((one) => keepDate(one, conditionsOf(before))),
     },
   }
@@ -133,3 +134,20 @@ function readSession({ type, status, reason, message, lastTransitionTime: since 
   const families = (['ipv4', 'ipv6'] as const).filter((family) => sends.includes(family))
   return { peer: type.slice(SESSION_PREFIX.length), established, reason, families, detail: details.join('; '), since }
 }
+
+const NODES_LOST = 'clarion.dev/NodesLost'
+
+/** The condition exists only while it is True, so it never reaches errorSummary. Its message is the list of the nodes. */
+function lostNodesCondition(nodes: readonly string[], since: number): PlainObject {
+  return { type: NODES_LOST, status: 'True', reason: 'NotHeard', message: nodes.join(', '), lastTransitionTime: seconds(since) }
+}
+
+/** Returns undefined if the ConfigurationState reports no node. */
+export function readLostNodes(object: unknown): readonly string[] | undefined {
+  const message = conditionsOf(object).find(({ type, status }) => type === NODES_LOST && status === 'True')?.message
+  return typeof message === 'string' ? message.split(', ') : undefined
+}
+
+/** Returns the node whose speaker writes the ConfigurationState of this name. */
+export const speakerOfState = (name: string): string | undefined =>
+  name.startsWith(SPEAKER) ? name.slice(SPEAKER.length) : undefined

@@ -1,18 +1,18 @@
-import type { EndpointView } from '@clarion/core'
+import type { BackendSlice, EndpointView } from '@clarion/core'
 import * as z from 'zod'
 import { namespacedMeta } from './fields.ts'
 import { serviceKey } from './service.ts'
+
+const endpoint = z.object({
+  nodeName: z.string().optional(),
+  conditions: z.object({ ready: z.boolean().optional(), serving: z.boolean().optional() }).default({}),
+})
 
 /** discovery.k8s.io/v1 EndpointSlice. */
 export const endpointSliceSchema = z.object({
   metadata: namespacedMeta,
   endpoints: z
-    .array(
-      z.object({
-        nodeName: z.string().optional(),
-        conditions: z.object({ ready: z.boolean().optional(), serving: z.boolean().optional() }).default({}),
-      }),
-    )
+    .array(endpoint)
     .nullish()
     .transform((list) => list ?? []), // a slice without endpoints is written with `endpoints: null`
 })
@@ -39,4 +39,37 @@ export function viewEndpoints({ metadata, endpoints }: EndpointSliceObject): End
     ...(readyCounts.some((count) => count !== 1) && { readyCounts }),
     servingElsewhere: serving.some(({ nodeName }) => !nodeName),
   }
+}
+
+const backendSliceSchema = z.object({
+  metadata: z.object({ namespace: z.string(), labels: z.object({ [SERVICE_OF_SLICE]: z.string() }) }),
+  addressType: z.string(),
+  ports: z.array(z.object({ name: z.string().default('') })).nullish(),
+  endpoints: z
+    .array(
+      endpoint.extend({
+        targetRef: z
+          .object({ kind: z.literal('Pod'), name: z.string(), uid: z.string().min(1) })
+          .optional()
+          .catch(undefined),
+      }),
+    )
+    .nullish(),
+})
+
+/**
+ * A slice as early marking reads it. Its pods count as pods of its own namespace, so a slice cannot get those of others marked. With
+ * publishNotReadyAddresses, only `serving` shows whether a pod is ready.
+ */
+export function readBackends(object: unknown): { readonly view: BackendSlice } | { readonly invalid: string } {
+  const { data, error } = backendSliceSchema.safeParse(object)
+  if (data === undefined) return { invalid: z.prettifyError(error) }
+  const { namespace, labels } = data.metadata
+  const ports = (data.ports?.length ? data.ports : [{ name: '' }]).map(({ name }) => `${data.addressType}/${name}`)
+  const backends = (data.endpoints ?? []).map(({ nodeName, targetRef, conditions }) => ({
+    node: nodeName,
+    pod: targetRef && { namespace, name: targetRef.name, uid: targetRef.uid },
+    isReady: conditions.ready !== false && conditions.serving !== false,
+  }))
+  return { view: { service: serviceKey(namespace, labels[SERVICE_OF_SLICE]), ports, backends } }
 }

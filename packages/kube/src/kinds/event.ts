@@ -1,4 +1,4 @@
-import type { RecordEvent, RecordOperatorEvent } from '@clarion/core'
+import type { PodRef, RecordEvent, RecordOperatorEvent } from '@clarion/core'
 import type { CoreV1Event, Written } from './core-types.ts'
 import type { PlainObject } from './plain.ts'
 import { keyParts, seconds } from './plain.ts'
@@ -7,6 +7,13 @@ const LONGEST_MESSAGE = 1024 // the API server's limit
 
 /** The reporting component: MetalLB's names, which dashboards and alerts match on (MB section 0). */
 export type EventSource = 'metallb-controller' | 'metallb-speaker'
+
+interface RecordPodEvent extends Pick<RecordEvent, 'type' | 'reason' | 'message'> {
+  readonly do: 'record-pod-event'
+  readonly pod: PodRef
+}
+
+export type AnyEvent = RecordEvent | RecordOperatorEvent | RecordPodEvent
 
 /** The object that an event is about. */
 export interface EventAbout {
@@ -17,21 +24,23 @@ export interface EventAbout {
   readonly uid?: string
 }
 
-/** A Service, or the controller's ConfigurationState in its `namespace` for an event about no single Service. */
-export function eventAbout(event: RecordEvent | RecordOperatorEvent, namespace: string): EventAbout {
+/** A Service, a pod, or the controller's ConfigurationState in its `namespace` for an event about no single Service. */
+export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   if (event.do === 'record-event') return { apiVersion: 'v1', kind: 'Service', ...keyParts(event.service), uid: event.uid }
+  if (event.do === 'record-pod-event') return { apiVersion: 'v1', kind: 'Pod', ...event.pod }
   return { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState', namespace, name: 'controller' }
 }
 
 /** Events with the same key are one repeated event. */
-export function eventSubject(event: RecordEvent | RecordOperatorEvent): string {
+export function eventSubject(event: AnyEvent): string {
   const { type, reason, message } = event
+  if (event.do === 'record-pod-event') return JSON.stringify([event.pod.uid, type, reason, message])
   return JSON.stringify(event.do === 'record-event' ? [event.service, event.uid, type, reason, message] : [type, reason, message])
 }
 
 /** The first occurrence of an event. `name` is its object's name. */
 export function eventObject(
-  event: RecordEvent | RecordOperatorEvent,
+  event: AnyEvent,
   { name, about, source, instance }: { name: string; about: EventAbout; source: EventSource; instance: string },
   now: number,
 ): PlainObject {

@@ -1,9 +1,9 @@
-import type { Outcome, RecordEvent, RecordOperatorEvent } from '@clarion/core'
+import type { Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import type { ApiFailure } from '../client/failure.ts'
 import { DONE, refuse } from '../cluster.ts'
-import { type EventSource, eventAbout, eventAgain, eventObject, eventSubject } from '../kinds/event.ts'
+import { type AnyEvent, type EventSource, eventAbout, eventAgain, eventObject, eventSubject } from '../kinds/event.ts'
 
 const REMEMBERED = 4_000 // subjects
 const WAITING = 10_000 // events not yet written
@@ -27,7 +27,7 @@ export interface EventRecorderOptions {
 interface EventEntry {
   /** Counts the entries of this process: an event that was forgotten and occurs again has another object. */
   readonly number: number
-  readonly event: RecordEvent | RecordOperatorEvent
+  readonly event: AnyEvent
   /** The number of occurrences, and the number in the object; 0: there is no object yet. */
   count: number
   written: number
@@ -61,7 +61,7 @@ export class EventRecorder {
   }
 
   /** Resolves when it is queued. */
-  record(event: RecordEvent | RecordOperatorEvent): Outcome {
+  record(event: AnyEvent): Outcome {
     const subject = eventSubject(event)
     const entry = this.#entry.get(subject) ?? this.#first(event)
     if (entry === undefined) return refuse('Unavailable', 'too many events wait to be written')
@@ -82,7 +82,7 @@ export class EventRecorder {
     this.#queue.length = 0
   }
 
-  #first(event: RecordEvent | RecordOperatorEvent): EventEntry | undefined {
+  #first(event: AnyEvent): EventEntry | undefined {
     if (this.#queue.length >= WAITING) return undefined
     return { number: ++this.#made, event, count: 0, written: 0, lastWrite: Number.NEGATIVE_INFINITY, waiting: false }
   }

@@ -44,6 +44,7 @@ export interface ConfigInForce {
   hasOtherBgpFaults(objects: ConfigObjects): boolean
   report(verdict: ConfigVerdict, kept: KeptConfig): void
   reportSessions(sessions: readonly SessionReport[]): Promise<void>
+  reportLostNodes(nodes: readonly string[]): void
 }
 
 export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
@@ -107,5 +108,6 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
     hasOtherBgpFaults: (objects) => !isDeepStrictEqual(readObjects(objects).bgpFaults, bgpFaults),
     report,
     reportSessions: (sessions) => writeState({ sessions }),
+    reportLostNodes: (lostNodes) => void writeState({ lostNodes }),
   }
 }

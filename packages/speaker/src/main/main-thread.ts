@@ -13,12 +13,14 @@ import { createConfigInForce } from './config-in-force.ts'
 import type { KeptFacts } from './kept-facts.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import { createL2Announcer, type L2Options } from './l2/l2-announcer.ts'
+import { createLostNodesReporter } from './lost-nodes.ts'
 import { type ProxyChecks, ProxyReadiness } from './proxy/readiness.ts'
 
 export interface MainThreadOptions extends L2Options {
   readonly proxyChecks?: ProxyChecks | undefined
   /** false: the speaker ignores all BGP objects. */
   readonly bgp?: boolean | undefined
+  readonly reportsLostNodes?: boolean | undefined
   /** Keeps the facts for a speaker that starts while the API server is away. */
   readonly keep?: ((facts: KeptFacts) => void) | undefined
 }
@@ -99,6 +101,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const l2 = createL2Announcer(options, host)
   const bgp = hasBgp ? new BgpAnnouncer(options, host) : undefined
   const announcers = bgp === undefined ? [l2] : [l2, bgp]
+  const reportLostNodes = options.reportsLostNodes ? createLostNodesReporter(options, config.reportLostNodes) : undefined
 
   const look = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
@@ -115,6 +118,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     receive(message) {
       if (message.type === 'sessions') bgp?.receive(message)
       else l2.receive(message)
+      if (isSynced && (message.type === 'verdict' || message.type === 'counters')) reportLostNodes?.(message)
       if (message.type === 'left') left.resolve()
     },
     begin(kept, secretKey) {

@@ -126,6 +126,7 @@ export class Election {
   applyMembers(isServing: boolean, cause: Cause): void {
     const { speakers, links } = this.#parts
     const { nameOf } = this.#ids
+    for (const node of speakers.others().values()) this.idOf(node) // Nodes that are no candidates, as with BGP alone, need names too.
     const members = {
       isAlive: (id: NodeId) => isServing && speakers.isAlive(nameOf(id)),
       isCutOff: () => !links.isReachable || (links.way !== undefined && (!links.way.carrier || speakers.isAlone)),
@@ -282,7 +283,8 @@ export class Election {
       else if (effect.do === 'probe') heartbeats?.perform(effect)
       else if (effect.do === 'verdict') {
         const { verdict, node, link, silentMs } = effect
-        report({ type: 'verdict', verdict, node: this.#ids.nameOf(node), link: links.nameOf(link), silentMs })
+        const heardNodes = this.heardNodes()
+        report({ type: 'verdict', verdict, node: this.#ids.nameOf(node), link: links.nameOf(link), silentMs, heardNodes })
       }
     }
   }

@@ -1,0 +1,111 @@
+{{- include "clarion.complete" . }}
+{{- if .Values.markPodsOfLostNodes.enabled }}
+{{- $name := include "clarion.fullname" . }}
+{{- $account := include "clarion.serviceAccountName" (list . "controller") }}
+# The right to patch pods/status also covers the labels and addresses of a pod. This policy leaves the controller one change.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}-mark-pods
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
+  matchConditions:
+    - name: controller
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ $account }}'
+  variables:
+    - {name: status, expression: dyn(object.status)}
+    - {name: oldStatus, expression: dyn(oldObject.status)}
+    - {name: meta, expression: dyn(object.metadata)}
+    - {name: oldMeta, expression: dyn(oldObject.metadata)}
+  validations:
+    - message: Clarion may not change the metadata of a pod
+      expression: >-
+        variables.oldMeta.all(key, key in variables.meta) &&
+        variables.meta.all(key, key == 'managedFields' || (key in variables.oldMeta && variables.meta[key] == variables.oldMeta[key]))
+    - message: Clarion may change only the conditions of a pod
+      expression: >-
+        variables.oldStatus.all(key, key in variables.status) &&
+        variables.status.all(key, key == 'conditions' || (key in variables.oldStatus && variables.status[key] == variables.oldStatus[key]))
+    - message: Clarion may change only the condition Ready
+      expression: object.status.conditions.filter(c, c.type != 'Ready') == oldObject.status.conditions.filter(c, c.type != 'Ready')
+    - message: Clarion may only set Ready to False, with the reason ClarionNodeLost
+      expression: >-
+        object.status.conditions.filter(c, c.type == 'Ready').map(c, [c.status, c.?reason.orValue('')]) == [['False', 'ClarionNodeLost']]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $name }}-mark-pods
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+spec:
+  policyName: {{ $name }}-mark-pods
+  validationActions: [Deny]
+{{- if .Values.rbac.create }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-mark-pods
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+rules:
+  - apiGroups: ['']
+    resources: [pods/status]
+    verbs: [patch]
+{{- range .Values.markPodsOfLostNodes.namespaces | uniq | default (list "") }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ if . }}RoleBinding{{ else }}ClusterRoleBinding{{ end }}
+metadata:
+  name: {{ $name }}-mark-pods
+  {{- with . }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $name }}-mark-pods
+subjects:
+  - kind: ServiceAccount
+    name: {{ quote $account }}
+    namespace: {{ quote $.Release.Namespace }}
+{{- end }}
+---
+# The pods of the speakers give the addresses and ports that the controller probes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}-find-speakers
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}-find-speakers
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "clarion.labels" (list $ "") | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $name }}-find-speakers
+subjects:
+  - kind: ServiceAccount
+    name: {{ quote $account }}
+    namespace: {{ quote $.Release.Namespace }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,42 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: clarion-mark-pods
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+rules:
+  # The second verb permits nothing. The admission policy recognizes the holders of this role by it.
+  - apiGroups: ['']
+    resources: [pods/status]
+    verbs: [patch, clarion-mark]
+---
+# For some namespaces only, replace this by a RoleBinding in each, and name them in the controller's flag --mark-pods-in.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: clarion-mark-pods
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: clarion-mark-pods}
+subjects:
+  - {kind: ServiceAccount, name: controller, namespace: metallb-system}
+---
+# The pods of the speakers give the addresses and ports that the controller probes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: clarion-find-speakers
+  namespace: metallb-system
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: clarion-find-speakers
+  namespace: metallb-system
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: clarion-find-speakers}
+subjects:
+  - {kind: ServiceAccount, name: controller, namespace: metallb-system}

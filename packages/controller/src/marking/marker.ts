@@ -1,0 +1,124 @@
+/** Runs early marking (core, mark/losses.ts) on the clock. Every controller does so, because the leader may have been on the dead node. */
+import {
+  LOSS_VERDICTS,
+  type Loss,
+  Losses,
+  type LossVerdict,
+  type MarkingScope,
+  type PodChoice,
+  type ProbeTry,
+} from '@clarion/core'
+import type { MarkingPort } from '@clarion/kube/marking'
+import type { Clock, Log } from '@clarion/program'
+import type { ControllerMetrics } from '../metrics.ts'
+import type { ProbePort } from './probe-port.ts'
+
+const DEFAULT_GOSSIP_PORT = 7946
+/** All tries of a round wait until its end. */
+const TRIES_AT_MS = [0, 250, 500]
+const ROUND_MS = 1_000
+const BETWEEN_ROUNDS_MS = 500
+/** EndpointSlices change in bursts, which are read together. */
+const GATHER_MS = 20
+
+const POD_RESULTS = ['Marked', 'LastEndpoint', 'NamespaceNotListed', 'WriteFailed'] as const
+type PodResult = (typeof POD_RESULTS)[number]
+
+export interface MarkerOptions extends MarkingScope {
+  readonly port: MarkingPort
+  readonly probe: ProbePort
+  readonly clock: Clock
+  readonly log: Log
+  readonly metrics: Pick<ControllerMetrics, 'lostNodeVerdicts' | 'lostNodePods'>
+}
+
+export class Marker {
+  readonly #options: MarkerOptions
+  readonly #losses: Losses
+  #cancelFollow: (() => void) | undefined
+  #isStopped = false
+
+  constructor(options: MarkerOptions) {
+    const { port, clock, metrics } = options
+    this.#options = options
+    this.#losses = new Losses(options)
+    for (const verdict of LOSS_VERDICTS) metrics.lostNodeVerdicts.inc({ verdict }, 0)
+    for (const result of POD_RESULTS) metrics.lostNodePods.inc({ result }, 0)
+    port.open(() => {
+      this.#cancelFollow ??= clock.after(GATHER_MS, () => this.#followFacts())
+    })
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancelFollow?.()
+    this.#options.port.close()
+  }
+
+  #followFacts(): void {
+    const { port, clock } = this.#options
+    this.#cancelFollow?.()
+    this.#cancelFollow = undefined
+    for (const loss of this.#losses.follow(port.facts(), clock.now())) void this.#pursueLoss(loss)
+  }
+
+  /** Probes while the loss stands: a node may die long after its speaker. Logs and metrics get only what differs from the last round. */
+  async #pursueLoss(loss: Loss): Promise<void> {
+    const { port, clock } = this.#options
+    const stands = () => !this.#isStopped && this.#losses.stands(loss)
+    const results = new Map<string, PodResult>()
+    let lastVerdict: LossVerdict | undefined
+    while (stands()) {
+      const tries = this.#losses.findVeto(loss, port.facts()) === undefined ? await this.#probeRound(loss) : []
+      this.#followFacts()
+      if (!stands()) return
+      const { verdict, pods } = this.#losses.decide(loss, port.facts(), tries, clock.now())
+      if (verdict !== lastVerdict) this.#reportVerdict(loss, verdict)
+      lastVerdict = verdict
+      await Promise.all(pods.map((choice) => this.#applyChoice(loss, choice, results)))
+      await this.#wait(BETWEEN_ROUNDS_MS)
+    }
+  }
+
+  /** Addresses come from the speakers' pods and never from a report, so a speaker cannot direct the probes. */
+  #probeRound({ node, reporters }: Loss): Promise<readonly ProbeTry[]> {
+    const { port, probe } = this.#options
+    const targets = [...port.facts().speakers.values()].filter((pod) => pod.node === node || reporters.includes(pod.node))
+    const tryAt = async (ms: number): Promise<ProbeTry> => {
+      await this.#wait(ms)
+      const answers = targets.map(
+        async (pod) => [pod.node, await probe(pod.ip, pod.gossipPort ?? DEFAULT_GOSSIP_PORT, ROUND_MS - ms)] as const,
+      )
+      return new Map(await Promise.all(answers))
+    }
+    return Promise.all(TRIES_AT_MS.map(tryAt))
+  }
+
+  #reportVerdict({ node, reporters }: Loss, verdict: LossVerdict): void {
+    const { log, metrics } = this.#options
+    metrics.lostNodeVerdicts.inc({ verdict })
+    if (verdict === 'Dead') log.warn('lost node is dead', { node, reporters })
+    else log[verdict === 'NodeAnswers' ? 'info' : 'warn']('lost node spared', { node, reporters, reason: verdict })
+  }
+
+  async #applyChoice(
+    { node, reporters, marked }: Loss,
+    { pod, spared }: PodChoice,
+    results: Map<string, PodResult>,
+  ): Promise<void> {
+    const { port, log, metrics } = this.#options
+    const message = `The speakers of ${reporters.toSorted().join(', ')} do not hear node ${node}, and it does not answer the controller`
+    const outcome = spared === undefined ? await port.mark(pod, message) : undefined
+    const result = spared ?? (outcome?.done ? 'Marked' : 'WriteFailed')
+    if (result === 'Marked') marked.add(pod.uid)
+    if (results.get(pod.uid) === result) return
+    results.set(pod.uid, result)
+    metrics.lostNodePods.inc({ result })
+    const fields = { node, pod: `${pod.namespace}/${pod.name}` }
+    if (outcome === undefined) log.info('pod spared', { ...fields, reason: result })
+    else if (outcome.done) log.info('pod marked as not ready', fields)
+    else log.error('pod not marked', { ...fields, reason: result, error: outcome.message })
+  }
+
+  #wait = (ms: number): Promise<void> => new Promise((resolve) => this.#options.clock.after(ms, resolve))
+}

@@ -1,0 +1,52 @@
+/** Which pods of a dead node are marked. */
+import type { BackendSlice, MarkingFacts, PodRef } from './facts.ts'
+
+export interface MarkingScope {
+  readonly lbClass: string | undefined
+  /** An empty list stands for all namespaces. */
+  readonly namespaces: readonly string[]
+}
+
+export interface PodChoice {
+  readonly pod: PodRef
+  /** Why the pod stays ready. It is undefined for a pod to mark. */
+  readonly spared: 'LastEndpoint' | 'NamespaceNotListed' | undefined
+}
+
+/**
+ * Returns the node's ready pods behind our Services with policy Cluster. Endpoints on `reported` nodes, of which this node is one, replace
+ * none: another controller may be marking them at this moment.
+ */
+export function choosePods(
+  node: string,
+  reported: ReadonlySet<string>,
+  facts: MarkingFacts,
+  scope: MarkingScope,
+): readonly PodChoice[] {
+  const slices = [...facts.slices.values()]
+  const survives = ({ backends }: BackendSlice) => backends.some((one) => one.isReady && !reported.has(one.node ?? ''))
+  const servedElsewhere = new Set(slices.filter(survives).flatMap(portKeys))
+  const isEndangered = (slice: BackendSlice) => portKeys(slice).some((key) => !servedElsewhere.has(key))
+  const isBalanced = (slice: BackendSlice) => {
+    const service = facts.services.get(slice.service)
+    return service?.isLoadBalancer === true && service.loadBalancerClass === scope.lbClass && !service.onlyLocalEndpoints
+  }
+  const last = findPods(slices.filter(isEndangered), node, 'ready')
+  return Array.from(findPods(slices.filter(isBalanced), node, 'ready').values(), (pod) => {
+    if (scope.namespaces.length > 0 && !scope.namespaces.includes(pod.namespace)) return { pod, spared: 'NamespaceNotListed' }
+    return { pod, spared: last.has(pod.uid) ? 'LastEndpoint' : undefined }
+  })
+}
+
+/** Returns the pods of the node by their uids. A pod counts as ready if any of the slices says so. */
+export function findPods(slices: Iterable<BackendSlice>, node: string, which: 'ready' | 'all'): ReadonlyMap<string, PodRef> {
+  const pods = new Map<string, PodRef>()
+  for (const { backends } of slices) {
+    for (const { node: host, pod, isReady } of backends) {
+      if (host === node && pod !== undefined && (isReady || which === 'all')) pods.set(pod.uid, pod)
+    }
+  }
+  return pods
+}
+
+const portKeys = ({ service, ports }: BackendSlice): readonly string[] => ports.map((port) => `${service} ${port}`)

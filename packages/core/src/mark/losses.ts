@@ -1,0 +1,117 @@
+/**
+ * Early marking takes the pods of a dead node out of their Services, most of a minute before Kubernetes does. Node n3 loses power:
+ *
+ *     0.35 s   report-lost.ts   the speakers of n1 and n2 hear n3 on no link, and say so in their ConfigurationStates
+ *              follow           two reports begin a loss, and the controller tries the gossip ports of all three nodes
+ *     1.4 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
+ *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
+ *
+ * Nothing here makes a pod ready again. If the node lives, its kubelet does that within ten seconds.
+ */
+import { choosePods, findPods, type MarkingScope, type PodChoice } from './choose-pods.ts'
+import type { MarkingFacts } from './facts.ts'
+
+const REPORTS_NEEDED = 2
+const SPARE_AFTER_UNDO_MS = 600_000
+
+/** Every verdict but `Dead` spares all pods of the node. */
+export const LOSS_VERDICTS = ['Dead', 'NodeAnswers', 'ReportersUnreachable', 'TooManyLost', 'MarkUndone', 'FactsStale'] as const
+export type LossVerdict = (typeof LOSS_VERDICTS)[number]
+
+/** A refusal comes from a living kernel without a speaker. */
+export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
+/** The answers of the lost node and its reporters, which were all tried at the same moment. */
+export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
+
+/** A loss lasts while two speakers report the node, and until Kubernetes notices it too. */
+export interface Loss {
+  readonly node: string
+  reporters: readonly string[]
+  /** The uids of the pods that were not ready at some time since the verdict `Dead`. It is undefined before that verdict. */
+  unready: Set<string> | undefined
+  /** The uids of the pods whose mark was written. */
+  readonly marked: Set<string>
+  isUndone: boolean
+}
+
+export interface LossDecision {
+  readonly verdict: LossVerdict
+  readonly pods: readonly PodChoice[]
+}
+
+export class Losses {
+  readonly #scope: MarkingScope
+  readonly #losses = new Map<string, Loss>()
+  readonly #sparedUntil = new Map<string, number>()
+
+  constructor(scope: MarkingScope) {
+    this.#scope = scope
+  }
+
+  /** Takes the present facts, and returns the losses that begin with them. */
+  follow(facts: MarkingFacts, now: number): readonly Loss[] {
+    const lost = new Map([...tallyReports(facts).confirmed].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
+    for (const node of this.#losses.keys()) if (!lost.has(node)) this.#losses.delete(node)
+    for (const [node, until] of this.#sparedUntil) if (until <= now) this.#sparedUntil.delete(node)
+    const begun: Loss[] = []
+    for (const [node, reporters] of lost) {
+      const loss = this.#losses.get(node) ?? { node, reporters, unready: undefined, marked: new Set(), isUndone: false }
+      if (!this.stands(loss)) begun.push(loss)
+      this.#losses.set(node, loss)
+      loss.reporters = reporters
+      this.#noteReadiness(loss, facts, now)
+    }
+    return begun
+  }
+
+  stands = (loss: Loss): boolean => this.#losses.get(loss.node) === loss
+
+  /** Returns a verdict that needs no probe. */
+  findVeto(loss: Loss, facts: MarkingFacts): LossVerdict | undefined {
+    const { reported, speakers } = tallyReports(facts)
+    if (facts.isStale) return 'FactsStale'
+    if (3 * reported.size > speakers.size) return 'TooManyLost'
+    return loss.isUndone || this.#sparedUntil.has(loss.node) ? 'MarkUndone' : undefined
+  }
+
+  /** The loss must stand after `follow` has taken these facts. */
+  decide(loss: Loss, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LossDecision {
+    const verdict = this.findVeto(loss, facts) ?? judgeTries(loss, tries)
+    if (verdict !== 'Dead') return { verdict, pods: [] }
+    loss.unready ??= new Set()
+    this.#noteReadiness(loss, facts, now)
+    const pods = choosePods(loss.node, tallyReports(facts).reported, facts, this.#scope)
+    return { verdict, pods: pods.filter(({ pod }) => !loss.marked.has(pod.uid)) }
+  }
+
+  /** Only a living kubelet makes a pod ready. All pods of the node count, because another controller may have marked them first. */
+  #noteReadiness(loss: Loss, { slices }: MarkingFacts, now: number): void {
+    const { node, unready } = loss
+    if (unready === undefined || loss.isUndone) return
+    const ready = findPods(slices.values(), node, 'ready')
+    for (const uid of findPods(slices.values(), node, 'all').keys()) if (!ready.has(uid)) unready.add(uid)
+    loss.isUndone = ready.keys().some((uid) => unready.has(uid))
+    if (loss.isUndone) this.#sparedUntil.set(node, now + SPARE_AFTER_UNDO_MS)
+  }
+}
+
+/** Reporters that accept every try prove that the controller's own network works, and that their reports are not left over. */
+function judgeTries({ node, reporters }: Loss, tries: readonly ProbeTry[]): LossVerdict {
+  if (tries.some((answers) => answers.get(node) !== 'silent')) return 'NodeAnswers'
+  const witnesses = reporters.filter((reporter) => tries.every((answers) => answers.get(reporter) === 'accepted'))
+  return tries.length > 0 && witnesses.length >= REPORTS_NEEDED ? 'Dead' : 'ReportersUnreachable'
+}
+
+/** `confirmed` has the nodes with enough reporters. One reporter is enough for `reported`, unless it is lost and cannot withdraw its report. */
+function tallyReports(facts: MarkingFacts) {
+  const speakers = new Set(facts.speakers.values().map(({ node }) => node))
+  const reportersOf = new Map<string, readonly string[]>()
+  for (const [reporter, nodes] of facts.reports) {
+    for (const node of new Set(nodes)) {
+      if (speakers.has(reporter) && speakers.has(node)) reportersOf.set(node, [...(reportersOf.get(node) ?? []), reporter])
+    }
+  }
+  const confirmed = new Map([...reportersOf].filter(([, reporters]) => reporters.length >= REPORTS_NEEDED))
+  const isReported = (node: string) => confirmed.has(node) || reportersOf.get(node)?.some((reporter) => !confirmed.has(reporter))
+  return { speakers, confirmed, reported: new Set(reportersOf.keys().filter(isReported)) }
+}

@@ -1,0 +1,146 @@
+/** What early marking reads and writes at the API server. It has watches of its own, so a missing right holds up no address. */
+import { createHash } from 'node:crypto'
+import type { BackendSlice, MarkingFacts, Outcome, PodRef, SpeakerPodView } from '@clarion/core'
+import { type ApiLog, healthLine } from './api-cluster.ts'
+import { outcomeOf } from './client/failure.ts'
+import { type Cluster, DONE, staleKinds } from './cluster.ts'
+import { set } from './facts/api-facts.ts'
+import { readLostNodes, speakerOfState } from './kinds/configuration-state.ts'
+import { readBackends, SERVICE_OF_SLICE } from './kinds/endpoint-slice.ts'
+import { type Collection, KINDS, pathOf } from './kinds/kinds.ts'
+import { keyParts, seconds } from './kinds/plain.ts'
+import { Health } from './watch/health.ts'
+import { Reflector, TIMING } from './watch/reflector.ts'
+import { ObjectStore, type Projection } from './watch/store.ts'
+import type { Follower } from './watch/watch-named.ts'
+import { EventRecorder } from './write/events.ts'
+
+/** The reason of the condition and of the event. The admission policy accepts no other. */
+const REASON = 'ClarionNodeLost'
+/** The speakers of the chart and of the manifests both have these labels. */
+const SPEAKER_LABELS = 'app=metallb,component=speaker'
+
+export interface MarkingPort {
+  facts(): MarkingFacts
+  /** Begins the watches. */
+  open(onChange: () => void): void
+  /** Sets the pod's condition Ready to False, and records an event. It needs no Lease. */
+  mark(pod: PodRef, message: string): Promise<Outcome>
+  close(): void
+}
+
+export interface MarkingPortOptions extends Follower {
+  /** The source of Services and nodes. */
+  readonly cluster: Cluster
+  readonly namespace: string
+  /** The name of this controller in events. */
+  readonly instance: string
+  readonly wallNow: () => number
+  readonly onLog: (line: ApiLog) => void
+}
+
+export class ApiMarkingPort implements MarkingPort {
+  readonly #options: MarkingPortOptions
+  readonly #reports = new Map<string, readonly string[]>()
+  readonly #speakers = new Map<string, SpeakerPodView>()
+  readonly #slices = new Map<string, BackendSlice>()
+  readonly #health: Health
+  readonly #events: EventRecorder
+  readonly #stops: (() => void)[] = []
+  #onChange = (): void => {}
+
+  constructor(options: MarkingPortOptions) {
+    const { wallNow, onLog } = options
+    this.#options = options
+    this.#health = new Health(['ConfigurationState', 'Pod', 'EndpointSlice'], wallNow, (stale, kind) =>
+      onLog(healthLine(stale, kind)),
+    )
+    this.#events = new EventRecorder({
+      ...options,
+      source: 'metallb-controller',
+      hash: (text) => createHash('sha256').update(text).digest('hex'),
+      failed: ({ reason, message }) => onLog({ level: 'warn', msg: 'events not written', reason, error: message }),
+    })
+  }
+
+  /** The kinds whose watch is broken, or has not read them yet. */
+  staleKinds = (): readonly string[] => this.#health.get().stale.map(({ kind }) => kind)
+
+  facts(): MarkingFacts {
+    const { cluster } = this.#options
+    const { services, nodes } = cluster.facts
+    const isStale = this.staleKinds().length > 0 || staleKinds(cluster).some(({ kind }) => kind === 'Service')
+    return { reports: this.#reports, speakers: this.#speakers, slices: this.#slices, services, nodes, isStale }
+  }
+
+  open(onChange: () => void): void {
+    const { namespace, cluster } = this.#options
+    const states = { path: pathOf('ConfigurationState', namespace), query: {} }
+    const pods = { path: pathOf('Pod', namespace), query: { labelSelector: SPEAKER_LABELS } }
+    const slices = { path: pathOf('EndpointSlice'), query: { labelSelector: SERVICE_OF_SLICE } }
+    this.#onChange = onChange
+    this.#stops.push(cluster.onChange(onChange))
+    this.#watch(
+      'ConfigurationState',
+      states,
+      (object) => ({ view: readLostNodes(object) }),
+      (key, lost) => {
+        const reporter = speakerOfState(keyParts(key).name)
+        if (reporter !== undefined) set(this.#reports, reporter, lost)
+      },
+    )
+    this.#watch<SpeakerPodView>('Pod', pods, KINDS.Pod.read, (key, pod) => set(this.#speakers, key, pod))
+    this.#watch('EndpointSlice', slices, readBackends, (key, slice) => set(this.#slices, key, slice))
+  }
+
+  async mark(pod: PodRef, message: string): Promise<Outcome> {
+    const { client, wallNow } = this.#options
+    const ready = { type: 'Ready', status: 'False', reason: REASON, message, lastTransitionTime: seconds(wallNow()) }
+    const answer = await client.request({
+      method: 'PATCH',
+      path: `${pathOf('Pod', pod.namespace)}/${encodeURIComponent(pod.name)}/status`,
+      patch: 'strategic',
+      // The uid protects a successor with the same name, as in a StatefulSet.
+      body: { metadata: { uid: pod.uid }, status: { conditions: [ready] } },
+    })
+    if (!answer.ok) return outcomeOf(answer)
+    this.#events.record({ do: 'record-pod-event', pod, type: 'Warning', reason: REASON, message })
+    return DONE
+  }
+
+  close(): void {
+    for (const stop of this.#stops) stop()
+    this.#events.close()
+  }
+
+  #watch<V>(
+    kind: string,
+    collection: Collection,
+    project: (object: unknown) => Projection<V>,
+    keep: (key: string, view: V | undefined) => void,
+  ): void {
+    const sink = new ObjectStore({
+      kind,
+      project,
+      changed: (key, view) => {
+        keep(key, view)
+        this.#onChange()
+      },
+      fault: (where, message) => {
+        if (message !== undefined)
+          this.#options.onLog({ level: 'warn', msg: 'object refused', kind, error: `${where}: ${message}` })
+      },
+      emptied() {},
+    })
+    const reflector = new Reflector({
+      ...this.#options,
+      collection,
+      sink,
+      timing: TIMING,
+      onTrouble: (trouble) =>
+        trouble === undefined ? this.#health.current(kind) : this.#health.stale(kind, trouble.why, trouble.message),
+    })
+    this.#stops.push(() => reflector.stop())
+    void reflector.run()
+  }
+}
