@@ -45,10 +45,12 @@ export { elect, inElectionOrder } from './announce/elect.ts'
 export { explain, type Standing } from './announce/explain.ts'
 export type { AnnounceFacts } from './announce/facts.ts'
 export { LiveTable } from './announce/live-table.ts'
+export { type AddressMove, OWNERS_PING_MS, type OwnersLine, type SpeakerSummary } from './announce/owners-stream.ts'
 export { type Rank, rankBy } from './announce/rank.ts'
 export {
   type AddressState,
   type CandidateState,
+  type LinkState,
   type MachineState,
   type OwnerState,
   type ServiceState,

@@ -67,6 +67,8 @@ export interface OwnerState {
   /** The reason of the last change, and the member whose coming or going caused it. */
   readonly because: string
   readonly member: string | null
+  /** The owner answers with the MAC of this node, whose speaker restarts, so traffic stays there. Missing before 0.3.0. */
+  readonly standsInFor?: string | undefined
   /** False: this speaker is the owner, and does not answer. */
   readonly answered?: boolean | undefined
   /** Whether a subnet of this speaker's node has the address. Missing if one of its links has no address, and before 0.3.0. */

@@ -2,8 +2,15 @@
  * The two small HTTP servers of a program: health (`/healthz`, `/readyz`) and metrics (`/metrics`). A port still held by a predecessor is
  * waited for, so that a successor may start before it has ended.
  */
-import { createServer, type IncomingMessage, type Server as PlainServer, type RequestListener } from 'node:http'
+import {
+  createServer,
+  type IncomingMessage,
+  type Server as PlainServer,
+  type RequestListener,
+  type ServerResponse,
+} from 'node:http'
 import type { Server as SecureServer } from 'node:https'
+import { pipeline, Readable } from 'node:stream'
 import type { Clock } from '../clock.ts'
 
 /** The reasons why the program is not ready: words, empty when ready. */
@@ -57,7 +64,18 @@ export type Page = (query: URLSearchParams) => PageAnswer | Promise<PageAnswer>
 
 export interface PageAnswer {
   readonly status: number
+  /** A value, or a Readable of JSON lines, which is destroyed when its client goes or stops reading. */
   readonly body: unknown
+}
+
+const STALLED_AFTER_MS = 30_000
+
+function sendPage(response: ServerResponse, { status, body }: PageAnswer): void {
+  if (body instanceof Readable) {
+    response.setTimeout(STALLED_AFTER_MS).writeHead(status, { 'content-type': 'application/x-ndjson' })
+    response.req.on('close', () => body.destroy()) // a response that waits behind another one never closes
+    pipeline(body, response, () => {})
+  } else response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`)
 }
 
 /**
@@ -76,8 +94,7 @@ export function serveHealth(
     const asked = request.method === 'GET' ? URL.parse(request.url ?? '', 'http://host') : null
     const page = asked !== null && Object.hasOwn(pages, asked.pathname) ? pages[asked.pathname] : undefined
     if (asked !== null && page !== undefined) {
-      const send = ({ status, body }: PageAnswer) =>
-        response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`)
+      const send = (answer: PageAnswer) => sendPage(response, answer)
       Promise.resolve(page(asked.searchParams)).then(send, (error: unknown) =>
         send({ status: 500, body: { error: String(error) } }),
       )

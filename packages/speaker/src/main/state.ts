@@ -3,6 +3,7 @@ import {
   type AddressState,
   type CandidateState,
   explain,
+  type LinkState,
   type OwnerState,
   type ServiceKey,
   type ServiceState,
@@ -58,7 +59,6 @@ export function createState({
 
   return {
     speaker() {
-      const { counting, ignored } = observed.links()
       const heardNodes = observed.heardNodes()
       const mine = [...observed.owners()].filter(({ owner }) => owner === node)
       return {
@@ -73,17 +73,8 @@ export function createState({
         }),
         onFormerKey: observed.onFormerKey().slice(0, MOST_NODES),
         ...(sessions !== undefined && { sessions: some(sessions(), MOST_LINKS) }),
-        links: some(
-          [
-            ...counting.map(({ name, carrier, mac }) => ({ name, carrier, refused: null, mac })),
-            ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac })),
-          ],
-          MOST_LINKS,
-        ),
-        addresses: some(mine, MOST_ADDRESSES, (owned): AddressState => {
-          const { service, address } = owned
-          return { ...ownerState(owned, counting), service, interfaces: observed.interfaces(address) }
-        }),
+        links: describeLinks(observed),
+        addresses: some(mine, MOST_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
       }
     },
     service(key) {
@@ -123,6 +114,21 @@ export function createState({
   }
 }
 
+export function describeLinks(observed: Observed): Some<LinkState> {
+  const { counting, ignored } = observed.links()
+  const used = counting.map(({ name, carrier, mac }) => ({ name, carrier, refused: null, mac }))
+  return some([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MOST_LINKS)
+}
+
+/** The worker reports the answering links a moment after the owner. Until then they are the links on which this node holds the address. */
+export function describeAddress(owned: Owned, node: string, observed: Observed): AddressState {
+  const { service, address, silent, holders = [] } = owned
+  const answering = observed.interfaces(address)
+  const isAwaited = answering.length === 0 && silent === undefined
+  const interfaces = isAwaited ? [...holders].flatMap(([link, holder]) => (holder === node ? link : [])) : answering
+  return { ...ownerState(owned, observed.links().counting), service, interfaces }
+}
+
 const ownerState = (
   { address, owner, since, because, member, holders = new Map() }: Owned,
   links: readonly Link[],
@@ -144,7 +150,7 @@ function findInSubnet(address: Ip, links: readonly Link[]): boolean | undefined 
   return isOpen ? undefined : false
 }
 
-const stamp = (ms: number): string => new Date(ms).toISOString()
+export const stamp = (ms: number): string => new Date(ms).toISOString()
 
 function some<T>(all: readonly T[], most: number): Some<T>
 function some<T, U>(all: readonly T[], most: number, make: (one: T) => U): Some<U>

@@ -111,7 +111,10 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
         this.#tally.answered(address)
         this.#heartbeats?.answered(address, link)
       },
-      onAnnounced: this.#tally.announced,
+      onAnnounced: (address, link, frames) => {
+        this.#tally.announced(address, link, frames)
+        this.#fast.noteAnnounced(address, link)
+      },
       onSigned: (address, from, signature) => this.#fast.hearSignature(address, from, signature),
       onStandInRequest: (address, link, from) => this.#fast.hearStandInRequest(address, link, from),
       onForeign: (claim) => this.#fast.hearClaim(claim),

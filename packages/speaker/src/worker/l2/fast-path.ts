@@ -22,6 +22,7 @@ import { Evidence } from './evidence/evidence.ts'
 import type { Heartbeats } from './heartbeats.ts'
 import { Lifecycle } from './lifecycle.ts'
 import { type HostLinks, Links } from './links.ts'
+import { Outages } from './outages.ts'
 import { Owners } from './owners.ts'
 
 export interface FastPathOptions {
@@ -46,9 +47,11 @@ export class FastPath {
   readonly #evidence: Evidence
   readonly #answers: Answers
   readonly #owners: Owners
+  readonly #outages: Outages
 
   constructor(options: FastPathOptions) {
     this.#options = options
+    this.#outages = new Outages(options.clock, options.report)
     this.#speakers = new Speakers(options.node, options.openGossip !== undefined, options.clock)
     const facts = { ...options, links: this.#links, speakers: this.#speakers }
     this.#lifecycle = new Lifecycle({
@@ -63,10 +66,12 @@ export class FastPath {
       addParts: (link, heartbeat) => this.#evidence.addParts(link, heartbeat),
       onTake: (address, link, cause) => {
         this.#owners.noteCause(address, cause)
+        this.#outages.noteCause(address, cause)
         this.#evidence.checkTaken(address, link, cause.because)
       },
       onStop: (address, link, cause) => {
         this.#owners.noteCause(address, cause)
+        this.#outages.noteCause(address, cause)
         this.#evidence.forgetStopped(address, link)
       },
       onHolders: (address, cause) => {
@@ -143,6 +148,8 @@ export class FastPath {
   }
 
   hearSignature = (address: Ip, from: Mac, signature: Mac): void => this.#evidence.hearSignature(address, from, signature)
+
+  noteAnnounced = (address: Ip, link: string): void => this.#outages.noteAnnounced(address, link)
 
   /** Whether frames arrive on the link, as far as heartbeats show it. */
   arrives = (name: string): boolean => this.#election.arrives(this.#links.named(name)?.index)

@@ -1,0 +1,112 @@
+/** The latest moves of addresses and the lost nodes, from the reports of the worker. A restart forgets them. */
+import type { Ip } from '@clarion/inet'
+import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
+
+export const MOST_MOVES = 5_000
+const MOST_LOST = 1_000
+/** An address that was without an owner for longer has not moved: it is announced anew. */
+const LONGEST_VACANCY_MS = 30_000
+/** With these reasons, the member of a change is the former holder. */
+const NAMES_HOLDER: ReadonlySet<Because> = new Set(['MemberLost', 'MemberLeft', 'HolderUnfit', 'BetterCandidate'])
+
+/** Times are milliseconds since the epoch. */
+export interface KeptMove {
+  readonly address: Ip
+  readonly service: string
+  readonly from: string
+  readonly to: string
+  readonly at: number
+  readonly because: Because
+  outageMs: number | null
+}
+
+export class History {
+  readonly #node: string
+  readonly #wallNow: () => number
+  readonly #moves: KeptMove[] = []
+  readonly #lost = new Map<string, number>()
+  /** The last owners of addresses that have none now, the oldest first. */
+  readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
+  /** Takeovers by this node that wait for their first announcement. */
+  readonly #unmeasured = new Map<Ip, KeptMove>()
+  #members: readonly string[] | undefined
+  #since: number
+
+  constructor(node: string, wallNow: () => number) {
+    this.#node = node
+    this.#wallNow = wallNow
+    this.#since = wallNow()
+  }
+
+  moves = (): readonly KeptMove[] => this.#moves
+  /** All later moves are kept. */
+  since = (): number => this.#since
+  /** The nodes that fell silent without leaving, with the time of the verdict. */
+  lost = (): ReadonlyMap<string, number> => this.#lost
+
+  /** Returns the moves that are new, or have got their outage. */
+  take(message: FromWorker): readonly KeptMove[] {
+    if (message.type === 'owners') return this.#addMoves(message.changes)
+    if (message.type === 'outages') return [...message.outagesMs].flatMap(([address, ms]) => this.#addOutage(address, ms) ?? [])
+    if (message.type === 'member') {
+      this.#members = message.members
+      this.#setLost(message.name, message.change === 'lost')
+    } else if (message.type === 'verdict') {
+      // The heartbeats of a member that has left end too.
+      if (this.#members?.includes(message.node) !== false) this.#setLost(message.node, message.verdict === 'lost')
+    } else if (message.type === 'counters') {
+      for (const node of message.counters.heardNodes ?? []) this.#lost.delete(node)
+      this.#forgetVacated()
+    }
+    return []
+  }
+
+  #setLost(node: string, isLost: boolean): void {
+    if (!isLost) this.#lost.delete(node)
+    else if (node !== this.#node && !this.#lost.has(node)) this.#lost.set(node, this.#wallNow())
+    const [oldest = ''] = this.#lost.keys()
+    if (this.#lost.size > MOST_LOST) this.#lost.delete(oldest)
+  }
+
+  #addMoves(changes: readonly OwnerChange[]): readonly KeptMove[] {
+    const at = this.#wallNow()
+    const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
+    for (const move of moves) this.#moves.push(move)
+    this.#since = this.#moves.splice(0, this.#moves.length - MOST_MOVES).at(-1)?.at ?? this.#since
+    return moves
+  }
+
+  #noteChange(change: OwnerChange, at: number): KeptMove | undefined {
+    const { address, service, owner: to } = change
+    const from = this.#findFormerOwner(change)
+    this.#vacated.delete(address)
+    if (from === undefined || from === to) return undefined
+    this.#unmeasured.delete(address)
+    if (to === undefined) return void this.#vacated.set(address, { service, from, at })
+    const because = change.because === 'AnotherHolds' && this.#lost.has(from) ? 'MemberLost' : change.because
+    const move: KeptMove = { address, service, from, to, at, because, outageMs: null }
+    if (change.silentMs !== undefined) this.#unmeasured.set(address, move)
+    return move
+  }
+
+  #findFormerOwner({ address, service, before, because, member }: OwnerChange): string | undefined {
+    if (before !== undefined) return before
+    const vacated = this.#vacated.get(address)
+    if (vacated?.service === service) return vacated.from
+    return NAMES_HOLDER.has(because) ? member : undefined
+  }
+
+  #addOutage(address: Ip, ms: number): KeptMove | undefined {
+    const move = this.#unmeasured.get(address)
+    this.#unmeasured.delete(address)
+    if (move !== undefined) move.outageMs = Math.ceil(ms)
+    return move
+  }
+
+  #forgetVacated(): void {
+    for (const [address, { at }] of this.#vacated) {
+      if (this.#wallNow() - at < LONGEST_VACANCY_MS) return
+      this.#vacated.delete(address)
+    }
+  }
+}

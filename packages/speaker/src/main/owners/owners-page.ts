@@ -1,0 +1,152 @@
+/**
+ * Serves `/owners` (core, announce/owners-stream.ts). A client has no queue of lines, only a note of what it has not been told. Its next
+ * line is made from the present state when its socket has room. Without clients no timer runs.
+ */
+import { Readable } from 'node:stream'
+import { OWNERS_PING_MS, type OwnersLine, type SpeakerSummary, STATE_VERSION } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import type { Clock, PageAnswer } from '@clarion/program'
+import type { FromWorker } from '../../protocol.ts'
+import { describeAddress, describeLinks, type StateOptions, stamp } from '../state.ts'
+import { History, type KeptMove, MOST_MOVES } from './history.ts'
+
+/** The port's other connections stay free for the kubelet's probes. */
+export const MOST_CLIENTS = 16
+const MOST_IN_LINE = 250
+const GATHER_MS = 50
+/** A new speaker may need so long to meet all members. */
+const MEETING_MS = 10_000
+
+export interface OwnersPageOptions
+  extends Pick<StateOptions, 'node' | 'version' | 'gossip' | 'observed' | 'missing' | 'wallNow'> {
+  readonly clock: Clock
+}
+
+interface Client {
+  readonly lines: Readable
+  readonly wantsNode: (node: string | undefined) => boolean
+  readonly addresses: Set<Ip>
+  readonly moves: Set<KeptMove>
+  /** The last summary that it got, as JSON. */
+  summary: string
+  hasRoom: boolean
+  isPingDue: boolean
+  cancelPing: () => void
+}
+
+export class OwnersPage {
+  readonly #options: OwnersPageOptions
+  readonly #history: History
+  readonly #clients = new Set<Client>()
+  readonly #startedAt: number
+  #isGathering = false
+
+  constructor(options: OwnersPageOptions) {
+    this.#options = options
+    this.#history = new History(options.node, options.wallNow)
+    this.#startedAt = options.clock.now()
+  }
+
+  take = (message: FromWorker): void => {
+    const moves = this.#history.take(message)
+    for (const client of this.#clients) noteNews(client, message, moves)
+    if (this.#clients.size === 0 || this.#isGathering) return
+    this.#isGathering = true
+    this.#options.clock.after(GATHER_MS, () => {
+      this.#isGathering = false
+      for (const client of this.#clients) this.#sendLine(client)
+    })
+  }
+
+  open = (query: URLSearchParams): PageAnswer => {
+    if (this.#clients.size >= MOST_CLIENTS)
+      return { status: 503, body: { error: `${MOST_CLIENTS} clients follow this speaker already` } }
+    const { node, observed } = this.#options
+    const wantsAll = query.has('all')
+    const wantsNode = (name: string | undefined): boolean => wantsAll || name === node
+    const read = (): void => {
+      client.hasRoom = true
+      this.#sendLine(client)
+    }
+    const client: Client = {
+      lines: new Readable({ read }),
+      wantsNode,
+      addresses: new Set([...observed.owners()].filter(({ owner }) => wantsNode(owner)).map(({ address }) => address)),
+      moves: new Set(this.#history.moves().filter(({ to }) => wantsNode(to))),
+      summary: '',
+      hasRoom: false,
+      isPingDue: false,
+      cancelPing() {},
+    }
+    this.#clients.add(client)
+    client.lines.on('close', () => {
+      client.cancelPing()
+      this.#clients.delete(client)
+    })
+    return { status: 200, body: client.lines }
+  }
+
+  #sendLine(client: Client): void {
+    if (!client.hasRoom) return
+    const news = this.#takeNews(client)
+    if (Object.keys(news).length === 0 && !client.isPingDue) return
+    const { clock, wallNow } = this.#options
+    client.hasRoom = false
+    client.isPingDue = false
+    client.cancelPing()
+    client.cancelPing = clock.after(OWNERS_PING_MS, () => {
+      client.isPingDue = true
+      this.#sendLine(client)
+    })
+    client.lines.push(`${JSON.stringify({ apiVersion: STATE_VERSION, at: stamp(wallNow()), ...news })}\n`)
+  }
+
+  #takeNews(client: Client): Partial<OwnersLine> {
+    const { node, observed } = this.#options
+    const [speaker, before] = [this.#summarize(), client.summary]
+    client.summary = JSON.stringify(speaker)
+    const dropped: Ip[] = []
+    const addresses = takeSome(client.addresses).flatMap((address) => {
+      const owned = observed.owner(address)
+      if (owned?.owner !== undefined && client.wantsNode(owned.owner)) return describeAddress(owned, node, observed)
+      dropped.push(address)
+      return []
+    })
+    const moves = takeSome(client.moves).map((move) => ({ ...move, at: stamp(move.at) }))
+    return {
+      ...(client.summary !== before && { speaker }),
+      ...(addresses.length > 0 && { addresses }),
+      ...(dropped.length > 0 && { dropped }),
+      ...(moves.length > 0 && { moves }),
+      ...(client.addresses.size + client.moves.size > 0 && { more: true }),
+    }
+  }
+
+  #summarize(): SpeakerSummary {
+    const { node, version, gossip, observed, missing, clock } = this.#options
+    const members = gossip && clock.now() - this.#startedAt >= MEETING_MS ? observed.members() : undefined
+    return {
+      node,
+      version,
+      missing: missing(),
+      links: describeLinks(observed).items,
+      members: members === undefined ? null : [...new Set([...members, ...(observed.heardNodes() ?? [])])],
+      lost: Array.from(this.#history.lost(), ([name, since]) => ({ node: name, since: stamp(since) })),
+      movesSince: stamp(this.#history.since()),
+    }
+  }
+}
+
+function noteNews(client: Client, message: FromWorker, moves: readonly KeptMove[]): void {
+  const { wantsNode, addresses } = client
+  if (message.type === 'answering') for (const address of message.addresses.keys()) addresses.add(address)
+  for (const { address, owner, before } of message.type === 'owners' ? message.changes : [])
+    if (wantsNode(owner) || wantsNode(before)) addresses.add(address)
+  for (const move of moves) if (wantsNode(move.to) && client.moves.size < MOST_MOVES) client.moves.add(move)
+}
+
+function takeSome<T>(waiting: Set<T>): readonly T[] {
+  const taken = [...waiting.values().take(MOST_IN_LINE)]
+  for (const item of taken) waiting.delete(item)
+  return taken
+}

@@ -1,0 +1,39 @@
+/** Measures the time from the last heartbeat of a lost holder to this node's first announcement, which may wait for the link's budget. */
+import type { Ip } from '@clarion/inet'
+import type { Clock } from '@clarion/program'
+import type { FromWorker } from '../../protocol.ts'
+import type { Cause } from './election.ts'
+
+/** Outages are reported together, and after the owners. */
+const REPORT_AFTER_MS = 20
+
+export class Outages {
+  readonly #clock: Clock
+  readonly #report: (message: FromWorker) => void
+  readonly #running = new Map<Ip, { readonly link: string | undefined; readonly since: number }>()
+  #ended = new Map<Ip, number>()
+
+  constructor(clock: Clock, report: (message: FromWorker) => void) {
+    this.#clock = clock
+    this.#report = report
+  }
+
+  /** This node has taken the address, or has stopped. A holder that only a witness heard has an endless silence. */
+  noteCause(address: Ip, { link, silentMs = Number.POSITIVE_INFINITY }: Cause): void {
+    if (Number.isFinite(silentMs)) this.#running.set(address, { link, since: this.#clock.now() - silentMs })
+    else if (this.#running.get(address)?.link === link) this.#running.delete(address)
+  }
+
+  noteAnnounced(address: Ip, link: string): void {
+    const running = this.#running.get(address)
+    if (running?.link !== link) return
+    this.#running.delete(address)
+    if (this.#ended.size === 0) this.#clock.after(REPORT_AFTER_MS, this.#flush)
+    this.#ended.set(address, this.#clock.now() - running.since)
+  }
+
+  #flush = (): void => {
+    this.#report({ type: 'outages', outagesMs: this.#ended })
+    this.#ended = new Map()
+  }
+}
