@@ -18,6 +18,7 @@ export interface CommonOptions extends Settings {
   readonly cluster: ClusterLocation
   readonly kubeconfig?: string
   readonly context?: string
+  readonly speakerSockets?: string
   /** The names of the options that stand on the command line. */
   readonly given: ReadonlySet<string>
 }
@@ -61,6 +62,7 @@ export function addCommonOptions(command: Command): Command {
     .option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb', false)
     .option('--speaker-labels <selector>', 'label selector of the speakers’ pods', 'app=metallb,component=speaker')
     .addOption(new Option('--health-port <port>', 'the speakers’ --health-probe-port').default(17_472).argParser(parsed(port)))
+    .option('--speaker-sockets <folder>', 'with --cluster folder: Unix sockets NODE.sock that lead to the speakers’ health ports')
     .addHelpText('after', `\n${FROM_INSTALLATION}`)
     .hook('preAction', noteGivenOptions)
 }

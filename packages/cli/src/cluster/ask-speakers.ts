@@ -1,7 +1,9 @@
 /** The speakers that a command can reach: at an API server each of them, through it; on a machine of the cluster the local one. */
+import { get, type IncomingMessage, type RequestOptions } from 'node:http'
+import { join } from 'node:path'
 import type { SpeakerPodView } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
-import { forwardedGet } from '@clarion/kube/forward'
+import { type OpenAnswer, openForwarded, readJsonAnswer } from '@clarion/kube/forward'
 
 /** One speaker's answer, or why there is none. */
 export interface SpeakerReply {
@@ -13,53 +15,70 @@ export interface SpeakerReply {
 /** JSON from a path of their health port. Never rejects. */
 export type AskSpeakers = (path: string) => Promise<readonly SpeakerReply[]>
 
-const WITHIN = 5_000 // ms
-const AT_ONCE = 16
-const MOST_ASKED = 100
-const LONGEST = 8 * 1024 * 1024 // bytes
-
-export interface ForwardOptions {
-  readonly client: ApiClient
-  readonly namespace: string
-  readonly port: number
-  readonly pods: Iterable<SpeakerPodView>
+/** The health port of one speaker. */
+export interface SpeakerPort {
+  readonly from: string
+  /** Undefined: this is the speaker of this machine, and no other can be reached. */
+  readonly pod: string | undefined
+  readonly open: OpenAnswer
 }
 
-/** By port-forward: the port listens only on the loopback address. With many speakers, only the first ones by node get a request. */
-export function askByForward({ client, namespace, port, pods }: ForwardOptions): AskSpeakers {
-  const asked = [...pods].sort((a, b) => (a.node < b.node ? -1 : 1)).slice(0, MOST_ASKED)
-  return async (path) => {
+export interface SpeakerAccess {
+  readonly ask: AskSpeakers
+  /** The ports of the present pods. */
+  readonly speakers: () => readonly SpeakerPort[]
+}
+
+const WITHIN_MS = 5_000
+const AT_ONCE = 16
+const MOST_ASKED = 100
+
+export interface ForwardOptions {
+  readonly client: Pick<ApiClient, 'dialling'>
+  readonly namespace: string
+  readonly port: number
+  readonly pods: () => Iterable<SpeakerPodView>
+}
+
+/** By port-forward: the port listens only on the loopback address. */
+export const reachByForward = ({ pods, ...target }: ForwardOptions): SpeakerAccess =>
+  reachPorts(() => Array.from(pods(), ({ name: pod, node: from }) => ({ from, pod, open: openForwarded({ ...target, pod }) })))
+
+/** The speaker of this machine. */
+export const reachHere = (port: number): SpeakerAccess =>
+  reachPorts(() => [{ from: `127.0.0.1:${port}`, pod: undefined, open: openLocal({ host: '127.0.0.1', port }) }])
+
+/** By a Unix socket for each node, such as `ssh -L` makes. */
+export const reachBySockets = (folder: string, pods: ForwardOptions['pods']): SpeakerAccess =>
+  reachPorts(() =>
+    Array.from(pods(), ({ name: pod, node: from }) => {
+      return { from, pod, open: openLocal({ socketPath: join(folder, `${encodeURIComponent(from)}.sock`) }) }
+    }),
+  )
+
+/** With many speakers, `ask` sends a request only to the first ones by node. */
+function reachPorts(speakers: SpeakerAccess['speakers']): SpeakerAccess {
+  const ask: AskSpeakers = async (path) => {
+    const asked = speakers()
+      .toSorted((a, b) => (a.from < b.from ? -1 : 1))
+      .slice(0, MOST_ASKED)
     const replies: SpeakerReply[] = []
     for (let i = 0; i < asked.length; i += AT_ONCE) {
-      const some = asked.slice(i, i + AT_ONCE).map(async ({ name: pod, node: from }): Promise<SpeakerReply> => {
-        const answer = await forwardedGet({ client, namespace, pod, port, path, within: WITHIN })
+      const some = asked.slice(i, i + AT_ONCE).map(async ({ from, open }): Promise<SpeakerReply> => {
+        const answer = await readJsonAnswer(open, path, WITHIN_MS)
         return { from, answer: answer.ok ? answer : { failure: answer.message } }
       })
       replies.push(...(await Promise.all(some)))
     }
     return replies
   }
+  return { ask, speakers }
 }
 
-/** The speaker of this machine. */
-export function askHere(port: number): AskSpeakers {
-  const from = `127.0.0.1:${port}`
-  return async (path) => {
-    try {
-      const response = await fetch(`http://${from}${path}`, { signal: AbortSignal.timeout(WITHIN), redirect: 'error' })
-      const text = await response.text()
-      if (text.length > LONGEST) return [{ from, answer: { failure: 'the answer is too long' } }]
-      return [{ from, answer: { status: response.status, body: jsonOf(text) } }]
-    } catch {
-      return [{ from, answer: { failure: 'no speaker listens there' } }]
-    }
-  }
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
+const openLocal =
+  (target: RequestOptions): OpenAnswer =>
+  (path, signal) =>
+    new Promise((resolve, reject) => {
+      const onResponse = (body: IncomingMessage) => resolve({ ok: true, status: body.statusCode ?? 0, body })
+      get({ ...target, path, signal, agent: false }, onResponse).on('error', () => reject(new Error('no speaker listens there')))
+    })

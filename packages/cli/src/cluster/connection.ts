@@ -1,6 +1,6 @@
 /** The cluster for a command: read once, never written. */
 import { stat } from 'node:fs/promises'
-import { type LeaseView, leaseName } from '@clarion/core'
+import { type LeaseView, leaseName, type SpeakerPodView } from '@clarion/core'
 import {
   type ApiClient,
   type ClusterFacts,
@@ -20,10 +20,10 @@ import {
 import { VERSION } from '@clarion/program'
 import type { CommonOptions, Settings } from '../options.ts'
 import { CommandRefused } from '../output/answer.ts'
-import { type AskSpeakers, askByForward, askHere } from './ask-speakers.ts'
+import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
 import { findInstallation, type Installation, settingsOf } from './installation.ts'
 
-export interface ClusterConnection {
+export interface ClusterConnection extends SpeakerAccess {
   /** Its name in sentences. */
   readonly name: string
   /** Clarion's namespace. */
@@ -33,7 +33,6 @@ export interface ClusterConnection {
   readonly unread: ReadonlyMap<string, Unread>
   /** Sentences about kinds and fields of a folder that no program reads. An API server refuses or drops them. */
   readonly unknownNames: readonly string[]
-  readonly ask: AskSpeakers
   /** The leader of the controllers. Undefined: a folder has none, or the Lease may not be read. */
   readonly lease: LeaseView | 'absent' | undefined
   readonly client: ApiClient | undefined
@@ -86,9 +85,14 @@ export async function readFiles(paths: readonly string[]): Promise<Sources> {
   })
 }
 
-/** A folder has only the speaker of this machine. */
+/** Without sockets, a folder has only the speaker of this machine. */
+export const reachFolderSpeakers = (
+  { speakerSockets, healthPort }: CommonOptions,
+  pods: () => Iterable<SpeakerPodView>,
+): SpeakerAccess => (speakerSockets === undefined ? reachHere(healthPort) : reachBySockets(speakerSockets, pods))
+
 export async function connectFolder(path: string, options: CommonOptions): Promise<ClusterConnection> {
-  const { namespace, speakerLabels: speakerSelector, healthPort } = options
+  const { namespace, speakerLabels: speakerSelector } = options
   const cannot = (why: string) => new CommandRefused(`The folder ${path} cannot be read: ${why}.`)
   const there = await stat(path).catch(() => undefined)
   if (there === undefined) throw cannot('it is not there')
@@ -102,7 +106,7 @@ export async function connectFolder(path: string, options: CommonOptions): Promi
     facts,
     unread: new Map(),
     unknownNames: [],
-    ask: askHere(healthPort),
+    ...reachFolderSpeakers(options, () => facts.speakers.values()),
     lease: undefined,
     client: undefined,
     close() {},
@@ -133,7 +137,7 @@ async function connectApiServer(options: CommonOptions, { also = [], mayMiss = [
       facts,
       unread: new Map(unread.map((one) => [one.unread, one])),
       unknownNames: [],
-      ask: askByForward({ client, namespace, port: healthPort, pods: facts.speakers.values() }),
+      ...reachByForward({ client, namespace, port: healthPort, pods: () => facts.speakers.values() }),
       lease,
       client,
       installation,

@@ -2,7 +2,15 @@
  * Reads a speaker's report about itself (core, announce/speaker-state.ts). The speaker may have another version: unknown fields are
  * ignored, and a missing one gives a sentence.
  */
-import { type AddressState, type OwnerState, type ServiceState, type Some, type SpeakerState, STATE_VERSION } from '@clarion/core'
+import {
+  type AddressState,
+  type OwnerState,
+  type OwnersLine,
+  type ServiceState,
+  type Some,
+  type SpeakerState,
+  STATE_VERSION,
+} from '@clarion/core'
 import * as z from 'zod'
 import type { SpeakerReply } from './ask-speakers.ts'
 
@@ -16,11 +24,19 @@ const owner = {
   since: z.iso.datetime(),
   because: z.string(),
   member: z.string().nullable(),
+  standsInFor: z.string().optional(),
   answered: z.boolean().optional(),
   inSubnet: z.boolean().optional(),
   holders: z.array(z.object({ interface: z.string(), node: z.string() })).optional(),
   conflict: z.object({ mac: z.string(), interface: z.string(), node: z.string().optional() }).optional(),
 }
+const link = z.object({
+  name: z.string(),
+  carrier: z.boolean().nullable(),
+  refused: z.string().nullable(),
+  mac: z.string().optional(),
+})
+const addressState = z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })
 
 const speakerState: z.ZodType<SpeakerState> = z.object({
   ...said,
@@ -31,10 +47,8 @@ const speakerState: z.ZodType<SpeakerState> = z.object({
   heartbeatsFrom: some(z.string()).optional(),
   unheard: some(z.object({ node: z.string(), interface: z.string() })).optional(),
   onFormerKey: z.array(z.string()).optional(),
-  links: some(
-    z.object({ name: z.string(), carrier: z.boolean().nullable(), refused: z.string().nullable(), mac: z.string().optional() }),
-  ),
-  addresses: some(z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })),
+  links: some(link),
+  addresses: some(addressState),
 })
 
 const serviceState: z.ZodType<ServiceState> = z.object({
@@ -50,10 +64,39 @@ const serviceState: z.ZodType<ServiceState> = z.object({
   interfaces: z.array(z.string()),
 })
 
+const summary = z.object({
+  node: z.string(),
+  version: z.string(),
+  missing: z.array(z.string()),
+  links: z.array(link),
+  members: z.array(z.string()).nullable(),
+  lost: z.array(z.object({ node: z.string(), since: z.iso.datetime() })),
+  movesSince: z.iso.datetime().nullable(),
+})
+const move = z.object({
+  address: z.string(),
+  service: z.string(),
+  from: z.string(),
+  to: z.string(),
+  at: z.iso.datetime(),
+  because: z.string(),
+  outageMs: z.number().nullable(),
+})
+const ownersLine: z.ZodType<OwnersLine> = z.object({
+  apiVersion: said.apiVersion,
+  at: said.at,
+  speaker: summary.optional(),
+  addresses: z.array(addressState).optional(),
+  dropped: z.array(z.string()).optional(),
+  moves: z.array(move).optional(),
+  more: z.boolean().optional(),
+})
+
 export type Read<T> = { readonly state: T } | { readonly failure: string }
 
 export const readSpeakerState = (body: unknown): Read<SpeakerState> => read(speakerState, body)
 export const readServiceState = (body: unknown): Read<ServiceState> => read(serviceState, body)
+export const readOwnersLine = (line: unknown): Read<OwnersLine> => read(ownersLine, line)
 
 function read<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
   const result = schema.safeParse(body)
@@ -74,12 +117,19 @@ export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | n
 export const isFromOtherSubnet = ({ address, inSubnet }: OwnerState, answering: readonly OwnerState[]): boolean =>
   inSubnet === false && answering.some((other) => other.address === address && other.inSubnet === true)
 
-/** The speakers that answer for the address where its clients ask. */
-export function findAnswering(address: string, states: readonly SpeakerState[]): readonly AddressState[] {
+/** The speakers that answer for each address where its clients ask. */
+export function indexAnswering(states: readonly SpeakerState[]): ReadonlyMap<string, readonly AddressState[]> {
   const answering = states.flatMap(({ node, addresses }) =>
-    addresses.items.filter((one) => one.address === address && one.owner === node && one.interfaces.length > 0),
+    addresses.items.filter((one) => one.owner === node && one.interfaces.length > 0),
   )
-  return answering.filter((one) => !isFromOtherSubnet(one, answering))
+  const byAddress = Map.groupBy(answering, ({ address }) => address)
+  return new Map(Array.from(byAddress, ([address, all]) => [address, all.filter((one) => !isFromOtherSubnet(one, all))]))
+}
+
+/** Nodes that answer for one address and do not know of each other. On different links two nodes may answer. */
+export function findRivals(held: readonly AddressState[]): readonly string[] {
+  const isRival = (a: AddressState, b: AddressState) => a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)
+  return held.filter((one) => held.some((other) => isRival(one, other))).flatMap(({ owner }) => owner ?? [])
 }
 
 export interface SpeakerStates {
@@ -99,18 +149,21 @@ export function readStates(replies: readonly SpeakerReply[]): SpeakerStates {
   return { states, silent }
 }
 
-/** Speakers that did not answer, in one sentence per reason: if one cannot be reached, mostly none can. */
 const MOST_NAMED = 5
+
+export function nameSome(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED
+  return `${names.slice(0, MOST_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
 
 export interface SilentSpeaker {
   readonly from: string
   readonly failure: string
 }
 
+/** Speakers that did not answer, in one sentence per reason: if one cannot be reached, mostly none can. */
 export function silenceNotes(silent: readonly SilentSpeaker[]): readonly string[] {
   return [...Map.groupBy(silent, ({ failure }) => failure)].map(([failure, some]) => {
-    const names = some.slice(0, MOST_NAMED).map(({ from }) => from)
-    const more = some.length - names.length
-    return `${names.join(', ')}${more > 0 ? ` and ${more} more` : ''} did not answer: ${failure}`
+    return `${nameSome(some.map(({ from }) => from))} did not answer: ${failure}`
   })
 }

@@ -1,7 +1,7 @@
 /** The node that answers for each address: from the speakers, else from their ServiceL2Status objects. `-o json` prints it. */
-import { peersInCondition, type ServiceKey, type ServiceView, type SpeakerState } from '@clarion/core'
+import { type AddressState, peersInCondition, type ServiceKey, type ServiceView, type SpeakerState } from '@clarion/core'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
-import { findAnswering, readStates, silenceNotes } from '../cluster/speaker-answers.ts'
+import { indexAnswering, readStates, silenceNotes } from '../cluster/speaker-answers.ts'
 import type { Paint } from '../output/paint.ts'
 import { table } from '../output/table.ts'
 import { age } from '../output/times.ts'
@@ -23,6 +23,8 @@ export interface OwnerReport {
   readonly since: string | null
   readonly because: string | null
   readonly member: string | null
+  /** `node` answers with the MAC of this node, whose speaker restarts, so traffic stays there. */
+  readonly standsInFor: string | null
   /** `speaker`: it reports it now. `status`: its last report. `bgp`: only routers are told, so it has no owner. `nobody`: none does */
   readonly from: 'speaker' | 'status' | 'bgp' | 'nobody'
 }
@@ -51,34 +53,52 @@ export function reportOwners(
   states: readonly SpeakerState[],
   lbClass: string | undefined,
 ): readonly OwnerReport[] {
+  const asked = new Set(states.map(({ node }) => node))
+  const writers = new Set([...connection.facts.announced.values()].flat().map(({ node }) => node))
+  const trusted = new Set([...writers].filter((node) => !asked.has(node) && !isGone(node, states)))
+  return listOwners(connection, { holders: indexAnswering(states), trustsStatus: (node) => trusted.has(node) }, lbClass)
+}
+
+export interface OwnerSources {
+  /** The reports of the speakers that answer, by address. */
+  readonly holders: ReadonlyMap<string, readonly AddressState[]>
+  /** Whether the ServiceL2Status of a node counts. */
+  readonly trustsStatus: (node: string, address: string) => boolean
+}
+
+export function listOwners(
+  connection: ClusterConnection,
+  sources: OwnerSources,
+  lbClass: string | undefined,
+): readonly OwnerReport[] {
   const services = [...connection.facts.services.values()].filter(
     (view) => view.isLoadBalancer && view.loadBalancerClass === lbClass && view.ips.length > 0,
   )
-  return services.flatMap((view) => view.ips.flatMap((ip) => ownersOf(ip, view, states, connection))).sort(byServiceThenAddress)
+  return services.flatMap((view) => view.ips.flatMap((ip) => ownersOf(ip, view, sources, connection))).sort(byServiceThenAddress)
 }
 
 /** Two rows if two nodes do: such cases are what the command is for. */
 function ownersOf(
   address: string,
   view: ServiceView,
-  states: readonly SpeakerState[],
+  { holders, trustsStatus }: OwnerSources,
   connection: ClusterConnection,
 ): readonly OwnerReport[] {
   const { key } = view
-  const said = findAnswering(address, states).map(({ owner: node, interfaces, since, because, member }): OwnerReport => {
-    return { address, service: key, node, interfaces, since, because, member, from: 'speaker' }
+  const said = (holders.get(address) ?? []).map((held): OwnerReport => {
+    const { owner: node, interfaces, since, because, member, standsInFor = null } = held
+    return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
   })
-  const asked = new Set(states.map(({ node }) => node))
-  const written = statusesOf(key, connection).filter(({ node }) => !asked.has(node) && !isGone(node, states))
+  const written = statusesOf(key, connection).filter(({ node }) => trustsStatus(node, address))
   const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []
     return interfaces === undefined
       ? []
-      : [{ address, service: key, node, interfaces, since: null, because, member, from: 'status' }]
+      : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor: null, from: 'status' }]
   })
   const all = [...said, ...last]
   if (all.length > 0) return all
-  const unowned = { address, service: key, node: null, interfaces: [], since: null, member: null }
+  const unowned = { address, service: key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
   const peers = peersInCondition(view)
   const isOnlyRouted = peers !== undefined && !statusesOf(key, connection).some(({ unanswered }) => unanswered !== undefined)
   return [
@@ -110,8 +130,8 @@ function complaints({ node, missing, links, addresses }: SpeakerState): readonly
 }
 
 function byServiceThenAddress(a: OwnerReport, b: OwnerReport): number {
-  const [x, y] = [a, b].map(({ service, node }) => `${service} ${node ?? ''}`)
-  return a.service === b.service && a.node === b.node ? 0 : (x ?? '') < (y ?? '') ? -1 : 1
+  const [x, y] = a.service === b.service ? [a.node ?? '', b.node ?? ''] : [a.service, b.service]
+  return Number(x > y) - Number(x < y)
 }
 
 export function renderOwners({ at, owners, notes }: OwnerReports, paint: Paint): string {
@@ -138,7 +158,8 @@ export function renderOwners({ at, owners, notes }: OwnerReports, paint: Paint):
   ].join('')
 }
 
-function why({ from, because, member }: OwnerReport): string {
+function why({ from, because, member, standsInFor }: OwnerReport): string {
+  if (standsInFor !== null) return `stands in for ${standsInFor}`
   if (from === 'nobody' || from === 'bgp') return because ?? '-'
   const cause = [because, member].filter((word) => word !== null).join(' ')
   return from === 'speaker' ? cause : `${cause === '' ? '' : `${cause}, `}as its ServiceL2Status says`

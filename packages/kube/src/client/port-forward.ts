@@ -1,33 +1,62 @@
 /** A pod's own loopback address, reached through the API server. */
-import { type IncomingMessage, request } from 'node:http'
+import { request } from 'node:http'
 import { Duplex } from 'node:stream'
 import { WebSocket } from 'ws'
 import { messageOf } from '../error-of.ts'
 import type { ApiClient } from './client.ts'
 import { type ApiFailure, answered, noAnswer } from './failure.ts'
 import { fromJson } from './json.ts'
+import { Lines } from './reading.ts'
 
-const LONGEST = 8 * 1024 * 1024 // bytes of an answer
+const LONGEST = 8 * 1024 * 1024 // bytes of an answer, or of one line of a stream
 
-export interface Forwarding {
+export interface PodPort {
   readonly client: Pick<ApiClient, 'dialling'>
   readonly namespace: string
   readonly pod: string
   readonly port: number
+}
+
+export interface Forwarding extends PodPort {
   /** With its query. */
   readonly path: string
   /** Milliseconds for the whole request. */
   readonly within: number
 }
 
-export type ForwardedAnswer = { readonly ok: true; readonly status: number; readonly body: unknown } | ApiFailure
+export type ForwardedAnswer<Body = unknown> = { readonly ok: true; readonly status: number; readonly body: Body } | ApiFailure
 
-/** JSON from a port of a pod's loopback address, through the subresource pods/portforward. Never rejects. */
-export async function forwardedGet({ client, namespace, pod, port, path, within }: Forwarding): Promise<ForwardedAnswer> {
-  const signal = AbortSignal.timeout(within)
+/** Sends a GET, and resolves when the answer begins. It rejects if there is none. The caller ends the connection by the signal. */
+export type OpenAnswer = (path: string, signal: AbortSignal) => Promise<ForwardedAnswer<AsyncIterable<Buffer>>>
+
+/** JSON from a port of a pod's loopback address. Never rejects. */
+export const forwardedGet = ({ path, within, ...port }: Forwarding): Promise<ForwardedAnswer> =>
+  readJsonAnswer(openForwarded(port), path, within)
+
+/** Never rejects. */
+export async function readJsonAnswer(open: OpenAnswer, path: string, withinMs: number): Promise<ForwardedAnswer> {
+  const end = new AbortController()
+  const timer = setTimeout(() => end.abort(), withinMs)
   try {
-    const dialling = await client.dialling(`/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`)
-    const { url, headers, tls, proxy } = dialling
+    const answer = await open(path, end.signal)
+    return answer.ok ? { ...answer, body: await readJson(answer.body) } : answer
+  } catch (error) {
+    return end.signal.aborted
+      ? noAnswer('TimedOut', `no answer within ${withinMs / 1_000} s`)
+      : noAnswer('Unreachable', messageOf(error))
+  } finally {
+    clearTimeout(timer)
+    end.abort()
+  }
+}
+
+/** Each request has its own connection to the subresource pods/portforward. */
+export function openForwarded({ client, namespace, pod, port }: PodPort): OpenAnswer {
+  return async (path, signal) => {
+    const { url, headers, tls, proxy } = await client.dialling(
+      `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`,
+    )
+    signal.throwIfAborted()
     const socket = new WebSocket(url, [PROTOCOL], {
       ...tls,
       ...(proxy && { agent: proxy }),
@@ -35,20 +64,12 @@ export async function forwardedGet({ client, namespace, pod, port, path, within 
         for (const [name, value] of Object.entries(headers)) request.setHeader(name, value) // a header may have several values
         request.end()
       },
-      handshakeTimeout: within,
       maxPayload: LONGEST,
       followRedirects: false,
     })
-    try {
-      const refused = await opened(socket, signal)
-      return refused ?? (await ask(channelOf(socket), path, signal))
-    } finally {
-      socket.terminate()
-    }
-  } catch (error) {
-    return signal.aborted
-      ? noAnswer('TimedOut', `no answer within ${within / 1_000} s`)
-      : noAnswer('Unreachable', messageOf(error))
+    signal.addEventListener('abort', () => socket.terminate(), { once: true })
+    const channel = channelOf(socket).on('error', () => {}) // its first messages may arrive with the handshake
+    return (await opened(socket, signal)) ?? (await sendGet(channel, path, signal))
   }
 }
 
@@ -59,32 +80,48 @@ function opened(socket: WebSocket, signal: AbortSignal): Promise<ApiFailure | un
     socket.on('error', reject)
     socket.once('open', () => resolve(undefined))
     socket.once('unexpected-response', (_, response) => {
-      textOf(response).then((text) => resolve(answered(response.statusCode ?? 0, jsonOf(text), undefined)), reject)
+      readJson(response).then((body) => resolve(answered(response.statusCode ?? 0, body, undefined)), reject)
     })
   })
 }
 
-function ask(stream: Duplex, path: string, signal: AbortSignal): Promise<ForwardedAnswer> {
+function sendGet(stream: Duplex, path: string, signal: AbortSignal): ReturnType<OpenAnswer> {
   return new Promise((resolve, reject) => {
+    if (stream.errored !== null) throw stream.errored
     stream.on('error', reject)
     const asked = request({ createConnection: () => stream, host: 'localhost', path, signal })
     asked.on('error', reject)
-    asked.on('response', (response) => {
-      textOf(response).then((text) => resolve({ ok: true, status: response.statusCode ?? 0, body: jsonOf(text) }), reject)
-    })
+    asked.on('response', (body) => resolve({ ok: true, status: body.statusCode ?? 0, body }))
     asked.end()
   })
 }
 
-async function textOf(response: IncomingMessage): Promise<string> {
+/** Undefined: the body is no JSON. */
+export async function readJson(body: AsyncIterable<Buffer>): Promise<unknown> {
   const pieces: Buffer[] = []
   let length = 0
-  for await (const piece of response) {
+  for await (const piece of body) {
     length += piece.length
     if (length > LONGEST) throw new Error('the answer is too long')
     pieces.push(piece)
   }
-  return Buffer.concat(pieces).toString('utf8')
+  return jsonOf(Buffer.concat(pieces).toString('utf8'))
+}
+
+/** Yields the value of each whole line, until the body ends or breaks off. */
+export async function* readJsonLines(body: AsyncIterable<Buffer>): AsyncGenerator<unknown> {
+  const [lines, decoder] = [new Lines(), new TextDecoder()]
+  let length = 0
+  try {
+    for await (const piece of body) {
+      const whole = lines.feed(decoder.decode(piece, { stream: true }))
+      length = whole.length > 0 ? 0 : length + piece.length
+      if (length > LONGEST) throw new Error('the answer is too long')
+      yield* whole.map(jsonOf)
+    }
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error
+  }
 }
 
 function jsonOf(text: string): unknown {

@@ -28,6 +28,7 @@ export async function testCluster(
       unread: new Map(),
       unknownNames: [],
       ask: async () => replies,
+      speakers: () => [],
       lease: undefined,
       client: undefined,
       close() {},

@@ -1,8 +1,8 @@
 /** The findings from the cluster's objects and the speakers' reports. */
-import type { AddressState, SpeakerState } from '@clarion/core'
+import type { SpeakerState } from '@clarion/core'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
-import { findAnswering, namesOwner, type SpeakerStates, silenceNotes } from '../../cluster/speaker-answers.ts'
+import { findRivals, indexAnswering, type SpeakerStates, silenceNotes } from '../../cluster/speaker-answers.ts'
 import { reportOwners } from '../owners.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 import { gossipPorts } from './gossip-port.ts'
@@ -142,23 +142,17 @@ function carrierFindings(states: readonly SpeakerState[]): readonly Finding[] {
   return states.length === 0 ? [] : [ok('carrier', 'every link that announces has a carrier')]
 }
 
-/** Nodes that answer for the address and do not know of each other. On different links two nodes may answer. */
-function rivals(address: string, states: readonly SpeakerState[]): readonly string[] {
-  const held = findAnswering(address, states)
-  const isRival = (a: AddressState, b: AddressState) => a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)
-  return held.filter((one) => held.some((other) => isRival(one, other))).flatMap(({ owner }) => owner ?? [])
-}
-
 function ownerFindings(
   connection: ClusterConnection,
   { states, silent }: SpeakerStates,
   lbClass: string | undefined,
 ): readonly Finding[] {
   if (states.length === 0) return [skipped('owners', 'no speaker could be asked')]
+  const answering = indexAnswering(states)
   const byAddress = Map.groupBy(reportOwners(connection, states, lbClass), ({ address }) => address)
   const findings = [...byAddress].flatMap(([address, owners]): readonly Finding[] => {
     const [first] = owners
-    const holders = owners.length > 1 ? rivals(address, states) : []
+    const holders = findRivals(answering.get(address) ?? [])
     if (holders.length > 0)
       return [
         problem(

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { type Cidr, familyOf, type Ip, parseCidr, parseIp } from '@clarion/inet'
 import { netlinkFault, packetSocketFault } from '@clarion/link/net'
-import { askHere } from '../../cluster/ask-speakers.ts'
+import { reachHere } from '../../cluster/ask-speakers.ts'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { readStates } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions } from '../../options.ts'
@@ -32,7 +32,7 @@ export async function examine(
   const [replies, links, local] = await Promise.all([
     connection.ask('/state'),
     announcingLinks(),
-    askHere(options.healthPort)('/state'),
+    reachHere(options.healthPort).ask('/state'),
   ])
   const [here] = readStates(local).states
   const answers = readStates(replies)

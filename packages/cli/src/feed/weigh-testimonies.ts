@@ -1,0 +1,68 @@
+/**
+ * Decides from the reports of all speakers which nodes are lost and which answer. The stream of a node without power does not end: it
+ * stays open and silent. So a report that others contradict counts only after its speaker has been heard again.
+ */
+import type { AddressState, SpeakerSummary } from '@clarion/core'
+import type { ClusterFacts } from '@clarion/kube'
+import { isFromOtherSubnet } from '../cluster/speaker-answers.ts'
+import type { Testimony } from './followed-speaker.ts'
+
+/** Two nodes may report an address for so long while it moves. */
+export const HANDOVER_MS = 2_000
+
+/** The time when each node was lost, if a speaker saw it go. */
+export type MissedNodes = ReadonlyMap<string, string | null>
+
+/** The nodes that most other speakers miss. A speaker without a carrier misses everybody, so it has no vote. */
+export function findMissed(nodes: Iterable<string>, speakers: readonly SpeakerSummary[]): MissedNodes {
+  const voters = speakers
+    .filter(({ links }) => links.some(({ carrier }) => carrier))
+    .map(({ node, members, lost }) => ({
+      node,
+      members: members && new Set(members),
+      lost: new Map(lost.map((one) => [one.node, one.since])),
+    }))
+  const missed = new Map<string, string | null>()
+  for (const name of nodes) {
+    const others = voters.filter(({ node }) => node !== name)
+    const missing = others.filter(({ members, lost }) => lost.has(name) || members?.has(name) === false)
+    if (2 * missing.length > others.length)
+      missed.set(name, missing.flatMap(({ lost }) => lost.get(name) ?? []).sort()[0] ?? null)
+  }
+  return missed
+}
+
+/** Whether a missed speaker is only being replaced: its node is ready, and its pod terminates, or starts after an orderly leave. */
+export function isReplaced(name: string, lostSince: string | null, { nodes, speakers }: ClusterFacts): boolean {
+  if (nodes.get(name)?.notReady === true) return false
+  const pods = [...speakers.values()].filter(({ node }) => node === name)
+  return pods.length > 0 && pods.every(({ state }) => state === 'terminating' || (state === 'starting' && lostSince === null))
+}
+
+export const isHeardAfter = ({ heardAt }: Pick<Testimony, 'heardAt'>, time: string): boolean =>
+  heardAt >= Date.parse(time) + HANDOVER_MS
+
+/** The nodes that answer for each address. */
+export function findHolders(
+  testimonies: readonly Testimony[],
+  missed: MissedNodes,
+): ReadonlyMap<string, readonly AddressState[]> {
+  const heardAt = new Map(testimonies.map((one) => [one.speaker.node, one.heardAt]))
+  const isOutdated = (claim: AddressState, other: AddressState): boolean =>
+    other.since > claim.since &&
+    !missed.has(other.owner ?? '') &&
+    !isHeardAfter({ heardAt: heardAt.get(claim.owner ?? '') ?? 0 }, other.since)
+  const claims = testimonies.flatMap(({ speaker, addresses }) =>
+    [...addresses.values()].filter(({ owner, interfaces }) => owner !== speaker.node || interfaces.length > 0),
+  )
+  const holders = Map.groupBy(claims, ({ address }) => address)
+  for (const [address, all] of holders) {
+    if (all.length === 1) continue
+    const near = all.filter((claim) => !isFromOtherSubnet(claim, all))
+    holders.set(
+      address,
+      near.filter((claim) => !near.some((other) => isOutdated(claim, other))),
+    )
+  }
+  return holders
+}

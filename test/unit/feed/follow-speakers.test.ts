@@ -1,0 +1,181 @@
+import { Readable } from 'node:stream'
+import type { Ip } from '@clarion/inet'
+import { describe, expect, test } from '@jest/globals'
+import { answered } from '../../../packages/kube/src/client/failure.ts'
+import { MOST_MOVES } from '../../../packages/speaker/src/main/owners/history.ts'
+import { MOST_CLIENTS } from '../../../packages/speaker/src/main/owners/owners-page.ts'
+import { openStage, WEB } from './stage.ts'
+
+const TAKEOVER = { because: 'MemberLost', from: ['n1'], to: ['n2', 'n3'], outageMs: 371 }
+
+describe('a takeover', () => {
+  test.each([0, 3_600_000, -3_600_000])(
+    'is shown at once while the dead node’s stream stays open; skew %d ms',
+    async (skewMs) => {
+      const { clock, n1, n2, follow, takeOver } = await openStage()
+      n2.machine.skewMs = skewMs
+      const screen = await follow()
+      expect([screen.holders(), screen.lost(), screen.shown.moves]).toEqual([['n1'], [], []])
+      n1.machine.hasPower = false
+      takeOver()
+      await clock.pass(100)
+      expect([screen.holders(), screen.lost()]).toEqual([['n2'], ['n1']])
+      expect(screen.shown).toMatchObject({ moves: [TAKEOVER], disagreements: [], silent: [] })
+      await clock.pass(10_000)
+      expect(screen.shown).toMatchObject({ moves: [TAKEOVER], silent: [{ from: 'n1', failure: 'no answer within 10 s' }] })
+    },
+  )
+
+  test('is shown to a client that comes later, and stays when its speakers are gone', async () => {
+    const { clock, n2, n3, follow, takeOver } = await openStage()
+    takeOver()
+    await clock.pass(600_000)
+    const ports = [n2.port, n3.port]
+    const screen = await follow(ports)
+    expect(screen.shown).toMatchObject({ moves: [TAKEOVER], movesSince: '2026-05-01T10:00:00.000Z' })
+    ports.length = 0
+    await clock.pass(1_000)
+    expect(screen.shown).toMatchObject({ moves: [TAKEOVER], isLive: false })
+  })
+
+  test('has no outage if the speakers are of an earlier release', async () => {
+    const { clock, n1, n2, n3, follow, takeOver } = await openStage()
+    for (const { machine } of [n1, n2, n3]) machine.hasStream = false
+    const screen = await follow()
+    n1.machine.hasPower = false
+    takeOver()
+    await clock.pass(1_100)
+    expect(screen.holders()).toEqual(['n2'])
+    expect(screen.shown).toMatchObject({ moves: [{ ...TAKEOVER, outageMs: null }], movesSince: null })
+    expect(screen.shown.notes).toEqual([expect.stringContaining('measure no outage: n2, n3')])
+  })
+
+  test('by other nodes is known to the only speaker of a folder', async () => {
+    const { clock, n3, follow, takeOver } = await openStage()
+    const screen = await follow([{ ...n3.port, pod: undefined }])
+    expect(screen.holders()).toEqual(['n1'])
+    takeOver()
+    await clock.pass(100)
+    expect([screen.holders(), screen.lost()]).toEqual([['n2'], ['n1']])
+    expect(screen.shown).toMatchObject({ moves: [TAKEOVER], notes: [expect.stringContaining('only the speaker of n3')] })
+  })
+})
+
+test('two holders are a disagreement only if both go on', async () => {
+  const { clock, n2, follow } = await openStage()
+  const screen = await follow()
+  n2.sees(WEB, 'n2', { because: 'BetterCandidate', member: 'n1' })
+  await clock.pass(1_900)
+  expect([screen.holders(), screen.shown.disagreements]).toEqual([['n2'], []])
+  await clock.pass(3_200)
+  expect(screen.shown.disagreements).toEqual([{ address: WEB, nodes: ['n1', 'n2'] }])
+})
+
+test.each([
+  [1_000, [{ from: ['n1'], to: ['n2'], outageMs: null }]],
+  [60_000, []],
+])('an address has moved only if its vacancy was short: %d ms', async (ms, moves) => {
+  const { clock, n1, n2, follow } = await openStage()
+  const screen = await follow()
+  for (const speaker of [n1, n2]) speaker.sees(WEB, undefined)
+  await clock.pass(ms)
+  expect(screen.holders()).toEqual([null])
+  n2.report({
+    type: 'counters',
+    counters: { drops: new Map(), answered: new Map(), gratuitous: new Map(), gone: new Set(), gossipHealth: 0 },
+  })
+  n2.sees(WEB, 'n2')
+  await clock.pass(100)
+  expect(screen.shown.moves).toMatchObject(moves)
+})
+
+describe('a lost node', () => {
+  test('is the one that is cut off, and what it takes has not moved', async () => {
+    const { clock, n1, n2, n3, follow } = await openStage()
+    const screen = await follow()
+    for (const speaker of [n1, n2]) speaker.loses('n3')
+    await clock.pass(3_000)
+    for (const name of ['n1', 'n2']) n3.loses(name)
+    n3.sees(WEB, 'n3', { because: 'MemberLost', member: 'n1', silentMs: 3_000 })
+    await clock.pass(100)
+    expect([screen.lost(), screen.holders(), screen.shown.moves]).toEqual([['n3'], ['n1', 'n3'], []])
+  })
+
+  test('among two is the one without a carrier', async () => {
+    const { n1, n2, follow } = await openStage()
+    n1.setCarrier(false)
+    n1.loses('n2')
+    n2.loses('n1')
+    expect((await follow([n1.port, n2.port])).lost()).toEqual(['n1'])
+  })
+
+  test.each([
+    ['terminating', []],
+    ['starting', []],
+    ['ready', ['n1']],
+  ] as const)('after an orderly leave with a %s pod: %j', async (state, lost) => {
+    const { facts, n2, follow } = await openStage()
+    for (const [key, pod] of facts.speakers) facts.speakers.set(key, { ...pod, state })
+    n2.report({ type: 'member', change: 'leave', name: 'n1', members: ['n2', 'n3'] })
+    n2.loses('n1')
+    expect((await follow([n2.port])).lost()).toEqual(lost)
+  })
+})
+
+describe('the feed', () => {
+  test('is quiet at rest, and leaves no timer on either side', async () => {
+    const { clock, n1, follow } = await openStage()
+    const screen = await follow()
+    await clock.pass(10_000)
+    const { changes } = screen
+    await clock.pass(60_000)
+    expect([screen.changes, n1.machine.requests]).toEqual([changes, 1])
+    screen.feed.close()
+    await clock.pass(0)
+    n1.sees(WEB, 'n2')
+    expect(clock.waiting()).toBe(0)
+  })
+
+  test('is not live after 10 s of silence, and recovers by itself', async () => {
+    const { clock, n1, follow } = await openStage()
+    const screen = await follow([n1.port])
+    n1.machine.hasPower = false
+    await clock.pass(10_000)
+    expect(screen.shown).toMatchObject({ isLive: false, heardAt: '2026-05-01T10:01:00.000Z' })
+    n1.machine.hasPower = true
+    await clock.pass(1_000)
+    expect(screen.shown).toMatchObject({ isLive: true, silent: [] })
+  })
+
+  test('names a missing right, and tries again once a minute', async () => {
+    const { clock, n1, follow } = await openStage()
+    const open = async () => answered(403, { message: `refusal ${++n1.machine.requests}` }, undefined)
+    const screen = await follow([{ ...n1.port, open }])
+    await clock.pass(90_000)
+    expect(screen.shown).toMatchObject({ isForbidden: true, isLive: false, silent: [{ failure: 'refusal 2' }] })
+  })
+})
+
+describe('a speaker', () => {
+  test('refuses one client too many, until another goes', async () => {
+    const { clock, n1, follow } = await openStage()
+    const others = await Promise.all(Array.from({ length: MOST_CLIENTS }, () => follow([n1.port])))
+    const screen = await follow([n1.port])
+    expect(screen.shown.silent).toEqual([{ from: 'n1', failure: 'too many clients follow it' }])
+    others[0]?.feed.close()
+    await clock.pass(1_000)
+    expect(screen.holders()).toEqual(['n1'])
+  })
+
+  test('bounds its history, and the buffer of a client that does not read', async () => {
+    const { clock, n2, follow } = await openStage()
+    const { body } = n2.page.open(new URLSearchParams())
+    if (!(body instanceof Readable)) throw new Error('no stream')
+    body.read(0)
+    for (let i = 0; i < MOST_MOVES + 100; i++) n2.sees(`10.0.${i >> 8}.${i & 255}` as Ip, 'n2', { before: 'n1' })
+    await clock.pass(60_000)
+    expect(body.readableLength).toBeLessThan(200_000)
+    const { shown } = await follow([n2.port])
+    expect([shown.moves[0]?.addresses.length, shown.movesSince]).toEqual([MOST_MOVES, '2026-05-01T10:01:00.000Z'])
+  })
+})
