@@ -86,7 +86,7 @@ const DEMO = {
   'demo/main': 'test/lab/demo/packaged.ts',
   'demo/flows': 'test/lab/bgp/flows.ts',
   ...Object.fromEntries(
-    ['arp-latency', 'arp-watch', 'ask-http', 'backend', 'connections', 'meter'].map((name) => [
+    ['arp-latency', 'arp-watch', 'ask-http', 'backend', 'connections', 'meter', 'relay'].map((name) => [
       `demo/${name}`,
       `test/lab/${name}.ts`,
     ]),

@@ -222,3 +222,15 @@ const isClaim = (f: Fields): f is Fields & Claim => f.msg === 'claim' && typeof 
 const isHttpAnswer = (f: Fields): f is Fields & HttpAnswer => typeof f.status === 'number' && typeof f.body === 'string'
 const isGaps = (of: unknown): of is Record<string, HeartbeatGap> => typeof of === 'object' && of !== null
 const isTimes = (of: unknown): of is Record<string, AnswerTimes> => typeof of === 'object' && of !== null
+
+const HEALTH_PORT = 17_472
+
+/** Makes `folder/NAME.sock`, which leads to the health port of the host's speaker, also while its cable is out. */
+export async function relayHealthPort(host: Pick<Host, 'name' | 'ns'>, folder: string, lifetime: Lifetime): Promise<Program> {
+  const relay = start(
+    { name: `relay ${host.name}`, host, ...program('relay', [join(folder, `${host.name}.sock`), HEALTH_PORT]) },
+    lifetime,
+  )
+  await relay.log.message('relaying', { within: 30_000 })
+  return relay
+}

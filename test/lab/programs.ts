@@ -24,11 +24,16 @@ export interface Programs {
   speaker(host: Pick<Host, 'name' | 'ns' | 'ip'>, args?: readonly string[], preload?: readonly string[], dist?: string): Program
 }
 
-export function openPrograms(lifetime: Lifetime): Programs {
+/** Makes a temporary folder that contains the empty folder `cluster`. */
+export function makeHome(): string {
   const home = mkdtempSync(join(tmpdir(), 'clarion-lab-'))
+  mkdirSync(join(home, 'cluster'))
+  return home
+}
+
+export function openPrograms(lifetime: Lifetime, home: string = makeHome()): Programs {
   lifetime.onEnd(() => rmSync(home, { recursive: true, force: true }))
   const folder = join(home, 'cluster')
-  mkdirSync(folder)
   const env = { METALLB_NAMESPACE: NAMESPACE }
   const common = ['--cluster', `folder:${folder}`]
   return {
