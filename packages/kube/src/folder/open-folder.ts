@@ -10,6 +10,7 @@ import { Serial } from '../write/order.ts'
 import { FolderFacts } from './folder-facts.ts'
 import type { ManifestFilter } from './manifests/read-manifest.ts'
 import { readingOf } from './read-folder.ts'
+import { hasControllerRun, listDormantPeers, readDormantPeers } from './state/dormant-peers.ts'
 import { EventLog } from './state/event-log.ts'
 import { type Lock, takeLock } from './state/lock.ts'
 import { performInFolder, poolFile } from './state/perform.ts'
@@ -112,6 +113,7 @@ export async function runFolder({
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
+  if (writer === 'controller' && !hasControllerRun(root)) await listDormantPeers([], store)
   const events = await openEvents(store)
   const performing = {
     facts: folder.facts,
@@ -174,6 +176,7 @@ export async function runFolder({
     synced,
     onChange: (listener) => changes.listen(listener),
     health: () => ({ stale: [], emptied: [] }), // an unreadable file is a fault, and stands in the facts
+    dormantPeers: () => readDormantPeers(root),
     perform: (effect: Effect): Promise<Outcome> => performInFolder(effect, performing),
     async close() {
       closed = true

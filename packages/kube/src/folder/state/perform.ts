@@ -31,6 +31,7 @@ import { assignedPatch, conditionPatch, mergeConditions, statusPatch } from '../
 import { bgpStatusObject } from '../../kinds/service-bgp-status.ts'
 import { l2StatusObject } from '../../kinds/service-l2-status.ts'
 import type { Hash } from '../manifests/admit.ts'
+import { listDormantPeers } from './dormant-peers.ts'
 import type { EventLog } from './event-log.ts'
 import { claimFile, ownFile, reservationFile, serviceFile } from './state-files.ts'
 import type { Edit, StateStore } from './state-store.ts'
@@ -59,8 +60,9 @@ export function performInFolder(effect: Effect, on: FolderWriter): Promise<Outco
       return on.events.record(effect)
     case 'make-gossip-secret':
       return Promise.resolve(refuse('Forbidden', 'a cluster that is a folder brings its own Secret'))
-    case 'keep-config':
     case 'list-dormant-peers':
+      return listDormantPeers(effect.peers, on.store)
+    case 'keep-config':
       return Promise.resolve(DONE) // a folder needs no copy of its configuration
     case 'write-l2-status': {
       const { name, path } = statusFile('l2', effect.service, on.writer)

@@ -10,7 +10,7 @@ export interface Dormancy {
   stop(): void
 }
 
-/** The controller writes the list once, so the speaker reads it only until it exists. A folder has no list. */
+/** The controller writes the list once, so the speaker reads it only until it exists. */
 export function createDormancy(cluster: Pick<Cluster, 'dormantPeers'>, clock: Clock, changed: () => void): Dormancy {
   let dormant: DormantPeers = cluster.dormantPeers === undefined ? [] : 'unread'
   let phase: 'idle' | 'reading' | 'stopped' = 'idle'
