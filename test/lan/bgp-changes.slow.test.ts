@@ -38,9 +38,9 @@ clusterTest('a temporary or deprecated address is a next hop only if there is no
   await nextHopBecomes(second)
 })
 
-clusterTest('a node that is cut off from the other nodes lowers its routes', 'bird', 2, async (cluster) => {
+clusterTest('a node that is cut off from the other nodes lowers its routes', 'bird', 3, async (cluster) => {
   const { lan } = cluster
-  const [n1, n2] = [lan.node('n1'), lan.node('n2')]
+  const [n1, n2, n3] = [lan.node('n1'), lan.node('n2'), lan.node('n3')]
   cluster.write('peers', [bgpPeer()])
   const router = await cluster.startRouter('bird')
   // The nodes reach the router on the LAN, and each other on a second switch.
@@ -53,11 +53,14 @@ clusterTest('a node that is cut off from the other nodes lowers its routes', 'bi
     await cluster.startSpeaker(inner).log.message('BGP session established', { within: 60_000 })
   }
   await lan.routedTo(WEB_ROUTE, lan.nodes)
-  ipBatch(lan.switchNs, ['link set inner-n2 down'])
-  await becomes(() => router.paths(WEB_ROUTE).find(({ nextHop }) => nextHop === n2.ip)?.communities, '65535:0')
-  await lan.routedTo(WEB_ROUTE, [n1])
-  ipBatch(lan.switchNs, ['link set inner-n2 up'])
-  await lan.routedTo(WEB_ROUTE, lan.nodes)
+  // A port that leaves the switch keeps its carrier.
+  for (const fault of ['down', 'nomaster']) {
+    ipBatch(lan.switchNs, [`link set inner-n2 ${fault}`])
+    await becomes(() => router.paths(WEB_ROUTE).find(({ nextHop }) => nextHop === n2.ip)?.communities, '65535:0')
+    await lan.routedTo(WEB_ROUTE, [n1, n3])
+    ipBatch(lan.switchNs, ['link set inner-n2 up master inner'])
+    await lan.routedTo(WEB_ROUTE, lan.nodes)
+  }
 })
 
 clusterTest('BFD stays up when its intervals grow or shrink tenfold', 'frr', 1, async (cluster) => {

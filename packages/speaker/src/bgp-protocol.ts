@@ -27,7 +27,13 @@ export interface RouteDelta {
 }
 
 export type ToBgpWorker = { readonly announcer: 'bgp' } & (
-  | { readonly type: 'routes'; readonly sets: readonly AttributeSet[]; readonly deltas: readonly RouteDelta[] }
+  | {
+      readonly type: 'routes'
+      readonly sets: readonly AttributeSet[]
+      readonly deltas: readonly RouteDelta[]
+      /** A large change comes in several messages. */
+      readonly isLast: boolean
+    }
   /** All peers. The worker dials new ones at once, so their routes must come first: End-of-RIB deletes the others at the router. */
   | { readonly type: 'peers'; readonly peers: readonly ResolvedPeer[] }
   /** Before `leave`: another speaker will follow on this node, so sessions that agreed on graceful restart close silently. */

@@ -25,6 +25,7 @@ export interface NeighborPorts {
   readonly random: () => number
   /** The state has changed. */
   onChange(): void
+  onUp?(ends: Ends): void
   /** A session that was Up has failed. An AdminDown of the peer is no failure (RFC 5882 §3.2). */
   onFailure(ends: Ends, reason: 'BfdTimeExpired' | 'BfdDownAtPeer'): void
   onDrop(reason: string): void
@@ -94,7 +95,10 @@ export class Neighbor {
     this.#schedule()
     const { state, remoteState } = this.#session
     if (state === before) return
-    if (state === 'Up') this.#counts.upEvents++
+    if (state === 'Up') {
+      this.#counts.upEvents++
+      this.#ports.onUp?.(this.#wanted)
+    }
     if (before === 'Up') this.#counts.downEvents++
     if (before === 'Up' && remoteState !== 'AdminDown')
       this.#ports.onFailure(this.#wanted, remoteState === undefined ? 'BfdTimeExpired' : 'BfdDownAtPeer')

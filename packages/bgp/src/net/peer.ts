@@ -107,14 +107,19 @@ export class Peer {
     if (reachableFrom(this.#config, links).some((ip) => !before.has(ip))) this.#endPause()
   }
 
-  /** These wanted routes may have changed. Without prefixes, any may have. */
-  compareRoutes(prefixes?: readonly string[]): void {
-    this.#session?.compareRoutes(prefixes)
+  /** These wanted routes may have changed. Without prefixes, any may have. Sending begins with the last piece of a change, to fill the UPDATEs. */
+  compareRoutes(prefixes?: readonly string[], isLast = true): void {
+    this.#session?.compareRoutes(prefixes, isLast)
   }
 
   /** BFD has lost the peer (RFC 9384). */
   failByBfd(detail: string): void {
     if (this.#session?.established) this.#session.fail({ reason: 'BfdDown', detail }, notification('BFD down'))
+  }
+
+  /** BFD hears the peer again, so the next dial need not wait. */
+  resumeByBfd(): void {
+    if (!this.#isStopped && this.#down?.reason !== 'PrefixLimitReached') this.#endPause()
   }
 
   deconfigure(): void {

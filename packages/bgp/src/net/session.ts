@@ -74,11 +74,14 @@ export class Session {
   }
 
   /** Without prefixes, all routes are compared. */
-  compareRoutes(prefixes?: readonly string[]): void {
-    this.#changeRib(({ rib }) => {
+  compareRoutes(prefixes: readonly string[] | undefined, isLast: boolean): void {
+    const rib = this.established?.rib
+    if (rib === undefined) return
+    this.#guard(() => {
       if (prefixes === undefined) rib.compareAll()
       else for (const prefix of prefixes) rib.compare(prefix)
     })
+    if (isLast) this.#scheduleUpdate()
   }
 
   updateNextHops(): void {

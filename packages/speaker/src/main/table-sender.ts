@@ -11,13 +11,15 @@ const PAUSE_MS = 2
 export class TableSender<Delta> {
   readonly #send: (deltas: readonly Delta[], isLast: boolean) => void
   readonly #clock: Clock
+  readonly #pieceSize: number
   #unsent: readonly Delta[] = []
   #isPausing = false
   #waiting: readonly (() => void)[] = []
 
-  constructor(send: (deltas: readonly Delta[], isLast: boolean) => void, clock: Clock) {
+  constructor(send: (deltas: readonly Delta[], isLast: boolean) => void, clock: Clock, pieceSize = PIECE) {
     this.#send = send
     this.#clock = clock
+    this.#pieceSize = pieceSize
   }
 
   add(deltas: readonly Delta[]): void {
@@ -32,8 +34,8 @@ export class TableSender<Delta> {
   }
 
   #next(): void {
-    const piece = this.#unsent.slice(0, PIECE)
-    this.#unsent = this.#unsent.slice(PIECE)
+    const piece = this.#unsent.slice(0, this.#pieceSize)
+    this.#unsent = this.#unsent.slice(this.#pieceSize)
     this.#isPausing = this.#unsent.length > 0
     this.#send(piece, !this.#isPausing)
     if (this.#isPausing) return void this.#clock.after(PAUSE_MS, () => this.#next())

@@ -41,7 +41,8 @@ export function startFastWorker(options: WorkerOptions, ground: Ground): FastWor
     const kind = message.type === 'fault' ? message.fault : message.type === 'log' ? message.msg : undefined
     if (kind === undefined || limit(kind, clock.now()) !== undefined) ground.report(message)
   }
-  const bgp = new LazyBgp(ground.loadBgp, { node: options.node, clock, random, report })
+  const onLocalAddress = (local: Ip): void => layer2.selectLinkToRouter(local)
+  const bgp = new LazyBgp(ground.loadBgp, { node: options.node, clock, random, report, onLocalAddress })
   const layer2 = new Layer2Announcer(options, { ...ground, report, onIsolated: (is) => bgp.setIsolated(is) })
   const announcers = [layer2, bgp]
   let leaving: Promise<void> | undefined

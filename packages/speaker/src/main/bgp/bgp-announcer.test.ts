@@ -248,3 +248,10 @@ test('new routes wait for the service proxy: after a boot, and for the first loc
   proxy.hasEndpoint = true
   expect(await stage.sent(500)).toEqual(['192.0.2.41/32 to tor'])
 })
+
+test('a proxy that never answers does not use up the time of a graceful restart', async () => {
+  const proxyChecks = { uptimeMs: 0, isSynced: async () => false, hasLocalEndpoint: async () => false }
+  const peers = [peerObject('tor', { peerAddress: '10.0.0.1', enableGracefulRestart: true })]
+  const stage = await serving({ peers }, { proxyChecks })
+  expect([stage.first, await stage.sent(30_000)]).toEqual([[`${ROUTE} lowered`, 'peers tor'], [ROUTE]])
+})

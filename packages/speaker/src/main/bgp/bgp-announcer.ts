@@ -30,6 +30,8 @@ import { describeDown, describeSession, type Session } from './session-report.ts
 
 /** The speaker waits this long for the API server to say whether its pod is being replaced. */
 const READ_POD_MS = 500
+/** A route costs the worker much less than an address of layer 2. */
+const ROUTES_PER_MESSAGE = 250
 
 export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWorker> {
   readonly #options: AnnouncerOptions
@@ -59,7 +61,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#options = options
     this.#host = host
     this.#routes = new NodeRoutes(log)
-    this.#sender = new TableSender((changes) => send(routesMessage(changes)), clock)
+    this.#sender = new TableSender((changes, isLast) => send(routesMessage(changes, isLast)), clock, ROUTES_PER_MESSAGE)
     this.#dormancy = createDormancy(cluster, clock, () => this.pass(undefined, false))
     this.#conditions = createSessionConditions(clock, host.reportSessions)
     this.#serviceReports = createServiceReports({
@@ -68,9 +70,9 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
       routed: this.#routes.byService,
       perform: host.perform,
     })
-    host.proxy.onChange((services = []) =>
+    host.proxy.onChange((services) =>
       this.pass(
-        services.map((key) => ({ kind: 'endpoints', key })),
+        services?.map((key) => ({ kind: 'endpoints', key })),
         false,
       ),
     )
@@ -189,21 +191,25 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const waiting = this.#host.proxy.waitsFor()
     for (const key of keys) {
       const mayBegin = hasPeers && !waiting.has(key)
-      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, self)
+      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, self, this.#host.proxy.isReady())
     }
   }
 
   /** End-of-RIB makes a router delete all other routes of this node, so nothing is sent until the whole cluster is known. */
   #announce(): void {
     if (this.#phase !== 'serving' || this.#options.cluster.facts.config.bgp === undefined) return
-    const peers = this.#peers.flatMap(({ dialled }) => dialled ?? [])
-    const mayBegin = peers.length > 0 && this.#host.proxy.isReady()
-    if (this.#config !== undefined && (mayBegin || this.#running.length > 0)) {
+    const peers = this.#peers.flatMap(({ dialled }) => dialled ?? []).filter((peer) => !this.#waitsForProxy(peer))
+    if (this.#config !== undefined && (peers.length > 0 || this.#running.length > 0)) {
       const { services, changes } = this.#routes.takeChanges()
       this.#sendToWorker(changes, peers)
       this.#serviceReports.update(services)
     }
     this.#report()
+  }
+
+  /** The wait after a boot could outlast the router's restart time, so a peer with graceful restart gets lowered routes meanwhile. */
+  #waitsForProxy({ name, gracefulRestart }: ResolvedPeer): boolean {
+    return !this.#host.proxy.isReady() && !gracefulRestart && !this.#running.some((running) => running.name === name)
   }
 
   #sendToWorker(changes: readonly RouteChange[], peers: readonly ResolvedPeer[]): void {

@@ -39,7 +39,7 @@ export class NodeRoutes {
     this.#table = new RouteTable(routes)
   }
 
-  decide(facts: AnnounceFacts, service: ServiceKey, self: NodeView): void {
+  decide(facts: AnnounceFacts, service: ServiceKey, self: NodeView, isProxyReady: boolean): void {
     const before = this.#routed.get(service)
     const now = routeService(facts, service, self)
     if (keepsServing(before, now)) return
@@ -49,7 +49,7 @@ export class NodeRoutes {
       if (!this.#routed.delete(service)) return
       this.#log.info('routes withdrawn', { op: 'withdraw', protocol: 'bgp', service, reason: now.why })
     } else {
-      this.#routed.set(service, now)
+      this.#routed.set(service, isProxyReady ? now : lowerOffers(now))
       if (before === undefined && facts.services.get(service)?.onlyLocalEndpoints && lacksHostRoute(now)) {
         this.#log.warn('policy Local without a host route', { service, remedy: bgpWords('AggregateOnly').remedy })
       }
@@ -68,13 +68,19 @@ export class NodeRoutes {
   }
 }
 
+const lowerOffers = (routed: Routed): Routed => ({
+  ...routed,
+  offers: routed.offers.map((offer) => ({ ...offer, lowered: true })),
+})
+
 /** Each set of attributes crosses the threads once in a message. */
-export function routesMessage(changes: readonly RouteChange[]): ToBgpWorker {
+export function routesMessage(changes: readonly RouteChange[], isLast: boolean): ToBgpWorker {
   const routes = [...new Set(changes.map(({ route }) => route))].filter((route) => route !== undefined)
   return {
     announcer: 'bgp',
     type: 'routes',
     sets: routes.map((route) => new Map(route.map(({ peer, ...attributes }) => [peer, attributes]))),
     deltas: changes.map(({ prefix, route }) => ({ prefix, set: route && routes.indexOf(route) })),
+    isLast,
   }
 }

@@ -44,6 +44,7 @@ async function startAnnouncer(peer: Partial<ResolvedPeer> = {}) {
     type: 'routes',
     sets,
     deltas: [PREFIX, '203.0.113.2/32'].map((prefix, set) => ({ prefix, set })),
+    isLast: true,
   })
   announcer.handle({ announcer: 'bgp', type: 'peers', peers: [{ ...PEER, name: 'tor', ebgpMultiHop: false, bfd, ...peer }] })
   await clock.pass(100)
@@ -55,6 +56,22 @@ async function startAnnouncer(peer: Partial<ResolvedPeer> = {}) {
   const medAfter = (ms: number) => clock.pass(ms).then(() => neighbor.routes.get(PREFIX)?.med)
   return { clock, log, neighbor, routerBfd, bfdFailures, announcer, medAfter }
 }
+
+test('the pieces of one change share an UPDATE', async () => {
+  const { announcer, clock, neighbor } = await startAnnouncer()
+  const [before, sets] = [neighbor.received.length, [new Map([['tor', ROUTE]])]]
+  for (const i of [1, 2, 3]) {
+    announcer.handle({
+      announcer: 'bgp',
+      type: 'routes',
+      sets,
+      deltas: [{ prefix: `198.18.0.${i}/32`, set: 0 }],
+      isLast: i === 3,
+    })
+    await clock.pass(5)
+  }
+  expect([neighbor.received.length - before, neighbor.routes.size]).toEqual([1, 4])
+})
 
 test('an isolated node lowers its routes', async () => {
   const { announcer, medAfter } = await startAnnouncer()
@@ -102,6 +119,17 @@ test.each([
   routerBfd.setWanted([AT_ROUTER])
   await clock.pass(2_000)
   expect(neighbor.dialledAt).toHaveLength(dials)
+})
+
+test('a router whose BFD comes back is dialled at once', async () => {
+  const { routerBfd, clock, neighbor, medAfter } = await startAnnouncer({ timers: { ...PEER.timers, connect: 120_000 } })
+  routerBfd.close()
+  neighbor.refusal = 'ECONNREFUSED'
+  neighbor.hangUp()
+  await clock.pass(70_000)
+  neighbor.refusal = undefined
+  routerBfd.setWanted([AT_ROUTER])
+  expect(await medAfter(100)).toBe(0)
 })
 
 test('a peer that stays down is logged once, and a removed one leaves no timer', async () => {

@@ -24,6 +24,8 @@ export interface BgpOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly report: (message: FromBgpWorker | LogLine) => void
+  /** A session runs from this address of the node. The call is repeated at each change of a session. */
+  readonly onLocalAddress?: (local: Ip) => void
 }
 
 export interface BgpSockets {
@@ -54,7 +56,14 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   constructor(options: BgpOptions, { transport, openUdp }: BgpSockets) {
     this.#options = options
     this.#transport = transport
-    this.#bfd = new BfdSessions({ ...this.#commonPorts(), openUdp, onFailure: (ends, reason) => this.#failByBfd(ends, reason) })
+    this.#bfd = new BfdSessions({
+      ...this.#commonPorts(),
+      openUdp,
+      onUp: (ends) => {
+        for (const peer of this.#peersWithBfd(ends)) peer.resumeByBfd()
+      },
+      onFailure: (ends, reason) => this.#failByBfd(ends, reason),
+    })
   }
 
   handle(message: ToBgpWorker): void {
@@ -65,7 +74,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     } else {
       this.#table.apply(message.sets, message.deltas)
       const prefixes = message.deltas.map(({ prefix }) => prefix)
-      for (const peer of this.#peers()) peer.compareRoutes(prefixes)
+      for (const peer of this.#peers()) peer.compareRoutes(prefixes, message.isLast)
     }
   }
 
@@ -164,6 +173,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
       this.#cancelUpdate = undefined
       this.#updateBfd()
       this.#reportStatus()
+      for (const { ends } of this.#peers()) if (ends !== undefined) this.#options.onLocalAddress?.(ends.local)
     })
   }
 
@@ -176,9 +186,13 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#bfd.setWanted(wanted)
   }
 
+  #peersWithBfd(ends: Ends): readonly Peer[] {
+    const peers = [...this.#running.values()].flatMap(({ config, peer }) => (config.bfd === undefined ? [] : peer))
+    return peers.filter((peer) => peer.ends !== undefined && sessionKey(peer.ends) === sessionKey(ends))
+  }
+
   #failByBfd(ends: Ends, reason: BfdStatus['reason']): void {
-    for (const { config, peer } of this.#running.values()) {
-      if (config.bfd === undefined || peer.ends === undefined || sessionKey(peer.ends) !== sessionKey(ends)) continue
+    for (const peer of this.#peersWithBfd(ends)) {
       if (reason === 'BfdTimeExpired') peer.failByBfd('no BFD packet came within the detection time')
       else if (peer.uptimeMs > BFD_REPLACED_WITHIN_MS) peer.failByBfd('the router has declared BFD down')
     }

@@ -91,6 +91,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
     return this.#fast.leave()
   }
 
+  selectLinkToRouter = (local: Ip): void => this.#fast.selectLinkToRouter(local)
   close = (): void => this.#fast.close()
   members = (): readonly string[] => this.#gossip?.members().map(({ name }) => name) ?? []
   answering = (): ReadonlyMap<Ip, readonly string[]> => this.#responder.answering()

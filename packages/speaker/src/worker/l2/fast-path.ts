@@ -113,6 +113,10 @@ export class FastPath {
     this.applyLinks()
   }
 
+  selectLinkToRouter(local: Ip): void {
+    if (this.#links.selectToRouter(local)) this.applyLinks()
+  }
+
   /** Passes the present links to all parts. Links without sockets get them. */
   applyLinks(): void {
     if (this.#lifecycle.phase === 'closed') return

@@ -39,6 +39,7 @@ export class Links {
   #ports: readonly Link[] = []
   /** A link stays selected, or the last Service without endpoints would make this node look lost there. */
   #selected: Set<string> | 'all' = new Set()
+  readonly #toRouters = new Set<string>()
 
   /** Computes the roles from `host`. `isHeartbeatsOnly`: no speaker takes this node's addresses only because gossip has lost it. */
   update(gossipAddress: string | undefined, isHeartbeatsOnly: boolean): LinkChange {
@@ -77,6 +78,14 @@ export class Links {
     return this.#selected === 'all' || selected.size > size
   }
 
+  /** Notes the link of a BGP session. A node that hears the others there, and not on the way, knows that it is isolated. True: it is new. */
+  selectToRouter(local: Ip): boolean {
+    const name = this.announcing.find(({ addresses }) => addresses.some(({ ip }) => ip === local))?.name
+    if (name === undefined || this.#toRouters.has(name)) return false
+    this.#toRouters.add(name)
+    return true
+  }
+
   at = (index: number): Link | undefined => this.#byIndex.get(index)
   named = (name: string): Link | undefined => this.announcing.find((link) => link.name === name)
   nameOf = (index: number): string => (this.at(index) ?? (index === this.way?.index ? this.way : undefined))?.name ?? ''
@@ -105,11 +114,12 @@ export class Links {
     return link?.addresses.some(({ ip }) => !ip.startsWith('fe80:')) ? 1 : 2
   }
 
-  /** The selected links and the way. A node without either sends on all links, so that the others still know it. */
+  /** The selected links, the way, and the links to routers. A node without the first two sends on all links, so that the others still know it. */
   #findHeartbeatLinks(): readonly Link[] {
     const selected = this.announcing.filter(({ name }) => this.#selected === 'all' || this.#selected.has(name))
     const links = this.way === undefined || !isEthernet(this.way) ? selected : [...new Set([...selected, this.way])]
-    return links.length > 0 ? links : this.announcing
+    const toRouters = this.announcing.filter(({ name }) => this.#toRouters.has(name))
+    return links.length > 0 ? [...new Set([...links, ...toRouters])] : this.announcing
   }
 }
 
