@@ -1,7 +1,9 @@
 /** Routes follow large and frequent changes of the cluster, and changes of the node's links, within one session. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { NODE_FLAG } from '../../scripts/build.ts'
 import {
   bgpAdvertisement,
   bgpPeer,
@@ -15,7 +17,7 @@ import {
 } from '../lab/bgp/objects.ts'
 import { becomes, ROUTED_POOLS } from '../lab/bgp/routed-lan.ts'
 import { settleBfd } from '../lab/bgp/routers.ts'
-import { clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
+import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
 import { epoch } from '../lab/epoch.ts'
 import { ipBatch, run } from '../lab/run.ts'
 import { setSysctl } from '../lab/topology.ts'
@@ -115,7 +117,7 @@ clusterTest('1,000 changes of Services, pools, advertisements and BFD times rese
   assert.deepEqual(log.all({ msg: 'BFD session down' }), [])
 })
 
-clusterTest('10,000 routes are withdrawn at once', 'frr', 1, async (cluster) => {
+clusterTest('10,000 routes come and go in full messages, and never hold the fast worker', 'frr', 1, async (cluster) => {
   const { lan, lifetime } = cluster
   const n1 = lan.node('n1')
   cluster.write('peers', [bgpPeer()])
@@ -127,16 +129,29 @@ clusterTest('10,000 routes are withdrawn at once', 'frr', 1, async (cluster) => 
   cluster.write('listener', [bgpPeer({ peerAddress: lan.client.ip, peerASN: 64_502 }, 'listener')])
   const objects = manyServices(9_999, [n1])
   for (let i = 0; i < objects.length; i += 200) cluster.write(`many-${i}`, objects.slice(i, i + 200))
-  cluster.startSpeaker(n1)
+  const { complaints: turns } = cluster.startSpeaker(n1, {
+    nodeFlags: [NODE_FLAG, '--import', join(import.meta.dirname, '..', 'lab', 'bgp', 'time-turns.mjs')],
+  })
   await listener.log.message('update', { within: 300_000 }, ({ announced }) => String(announced) === '')
   await becomes(countPrefixes, before + 10_000)
-  const [since, changedAt] = [listener.log.mark(), epoch()]
-  cluster.write('advertisement', [bgpAdvertisement({ nodeSelectors: [{ matchLabels: { rack: 'none' } }] })])
-  await becomes(countPrefixes, before)
-  const updates = listener.log.lines.slice(since)
-  const [firstMs, lastMs, goneMs] = [updates[0]?.fields.at, updates.at(-1)?.fields.at, epoch()].map((at) =>
-    Math.round(Number(at) - changedAt),
-  )
-  console.log(`  figures: ${updates.length} UPDATEs from ${firstMs} to ${lastMs} ms, out of the router's kernel at ${goneMs} ms`)
-  assert.ok(Number(goneMs) - Number(firstMs) < 4 * 1_000)
+  const firstTurn = turns.mark()
+  for (const [what, nodeSelectors, routes, goalMs] of [
+    ['withdrawn', [{ matchLabels: { rack: 'none' } }], 0, 1_000],
+    ['announced', [], 10_000, 3_000],
+  ] as const) {
+    const [since, changedAt] = [listener.log.mark(), epoch()]
+    cluster.write('advertisement', [bgpAdvertisement({ nodeSelectors })])
+    await becomes(countPrefixes, before + routes)
+    const doneAt = epoch()
+    await becomes(() => listener.log.mark() - since, 13) // An UPDATE has room for about 810 host routes.
+    const firstAt = Number(listener.log.lines[since]?.fields.at)
+    assertTime(
+      `${what} ${Math.round(firstAt - changedAt)} ms after the edit; then in the router's kernel`,
+      doneAt - firstAt,
+      goalMs,
+    )
+  }
+  const cpuTimes = turns.lines.slice(firstTurn).map(({ fields }) => Number(fields.cpuMs))
+  assert.ok(firstTurn > 0)
+  assertTime('CPU time of the longest turn', Math.max(0, ...cpuTimes), 20)
 })

@@ -61,7 +61,8 @@ for (const kind of IS_LONG ? (['frr', 'bird'] as const) : (['frr'] as const)) {
       }
       await lan.routedTo(WEB_ROUTE, [n2])
       assert.equal((await restartSpeaker(cluster, n2, 'update')).lost, 0)
-      assert.equal((await restartSpeaker(cluster, n2, 'kill', IS_LONG ? 10_000 : 0)).lost, 0)
+      for (const pauseMs of IS_LONG ? [1_000, 10_000] : [0])
+        assert.equal((await restartSpeaker(cluster, n2, 'kill', pauseMs)).lost, 0)
     })
   })
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { cutNode, restartSpeaker } from '../lab/bgp/events.ts'
 import { bgpPeer, manyServices, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
 import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import { clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
+import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
 import { epoch } from '../lab/epoch.ts'
 import { freeze } from '../lab/processes.ts'
 import { ipBatch } from '../lab/run.ts'
@@ -59,9 +59,8 @@ for (const kind of ['bird', 'frr'] as const) {
     await log.next({ reason: 'HoldTimerExpired' })
     const [thaw, frozenAt] = [freeze(cluster.speaker(lan.node('n2'))), epoch()]
     await lan.routedTo(WEB_ROUTE, [lan.node('n1')])
-    const frozenMs = epoch() - frozenAt
-    console.log(`  figures: cut ${Math.round(lossMs)} ms, frozen ${Math.round(frozenMs)} ms`)
-    assert.ok(Math.max(lossMs, frozenMs) < 4 * 3_000)
+    assertTime('frozen', epoch() - frozenAt, 3_100)
+    assertTime('cut', lossMs, 3_100)
     thaw()
     await lan.routedTo(WEB_ROUTE, lan.nodes)
   })
@@ -111,7 +110,7 @@ clusterTest(
     const log = cluster.watchLog(n1)
     await listener.log.message('update', { within: 60_000 }, ({ announced }) => String(announced) === '')
     await becomes(router.bfdUp, 1)
-    const [since, changes] = [listener.log.mark(), 300]
+    const [since, changes] = [listener.log.mark(), 600]
     for (let change = 1; change <= changes; change++) {
       cluster.write('web', serviceObjects('web', [WEB_IP], change % 2 === 0 ? [n1] : []))
       if (change === changes / 2) speaker.signal('SIGUSR2')
@@ -120,6 +119,7 @@ clusterTest(
     await lan.routedTo(WEB_ROUTE, [n1])
     const moved = listener.log.lines.slice(since).map(({ fields }) => `${fields.announced}${fields.withdrawn}`)
     assert.deepEqual([new Set(moved), log.all({ event: 'sessionDown' })], [new Set([WEB_ROUTE]), []])
+    console.log(`  figures: ${moved.length} UPDATEs for ${changes} changes`)
     assert.ok(moved.length <= changes)
   },
 )

@@ -32,9 +32,9 @@ export class BgpCluster {
   #router: Router | undefined
 
   /** The cluster has the files `pool`, `advertisement`, `web` and one for each node. It has no peer, and nothing runs yet. */
-  constructor(nodes: number, lifetime: Lifetime) {
+  constructor(nodes: number, lifetime: Lifetime, prefix = 'clarion-bgp') {
     this.lifetime = lifetime
-    this.lan = buildRoutedLan({ prefix: 'clarion-bgp', nodes, lifetime })
+    this.lan = buildRoutedLan({ prefix, nodes, lifetime })
     this.faults = faultsOf(this.lan)
     this.#programs = openPrograms(lifetime)
     this.write('gossip', [secretObject('memberlist', { secretkey: randomBytes(16).toString('base64') })])

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { whyNoLan } from '../lane.ts'
@@ -17,11 +18,18 @@ export function clusterTest(
   test(`${kind}: ${name}`, { skip: whyNoLan() ?? whyNoRouter(kind) ?? false, timeout: 900_000 }, async (t) => {
     const lifetime = openLifetime()
     try {
-      await body(new BgpCluster(nodes, lifetime), t)
+      await body(new BgpCluster(nodes, lifetime, `clarion-${kind}`), t)
     } finally {
       lifetime.end()
     }
   })
+}
+
+/** Prints the time beside its goal. A busy machine may take four times as long. */
+export function assertTime(what: string, ms: number, goalMs: number): void {
+  const figure = `${what}: ${Math.round(ms)} ms (goal ${goalMs} ms)`
+  console.log(`  figures: ${figure}`)
+  assert.ok(ms < 4 * goalMs, figure)
 }
 
 export async function startScriptedPeer(host: Host, script: string, count: number, lifetime: Lifetime): Promise<Program> {
