@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { bundle } from '../scripts/build.ts'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { whyNoFrrMode } from '../test/apiserver/metallb/bgp-stage.ts'
-import { metallbModule } from '../test/apiserver/metallb/module.ts'
+import { frrExporter, metallbModule } from '../test/apiserver/metallb/module.ts'
 import { BgpCluster } from '../test/lab/bgp/bgp-cluster.ts'
 import { whyNoRouter } from '../test/lab/bgp/routers.ts'
 import { continueIsolated } from '../test/lab/isolation.ts'
@@ -71,10 +71,10 @@ const ROWS = [
   {
     name: 'memory',
     about: 'resident memory with a peer, BFD and 100 Services',
-    goal: 'below MetalLB with FRR',
+    goal: "below MetalLB's speaker with FRR",
     nodes: 2,
     measure: measureMemory,
-    download: downloadMetalLB,
+    download: () => downloadMetalLB().then(() => frrExporter(console.log)),
   },
 ]
 

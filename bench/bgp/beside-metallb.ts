@@ -3,15 +3,18 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MERGE } from '../../test/apiserver/lane.ts'
 import { type BgpStage, openBgpStage, SLICES_AT } from '../../test/apiserver/metallb/bgp-stage.ts'
+import { frrExporter } from '../../test/apiserver/metallb/module.ts'
 import type { BgpCluster } from '../../test/lab/bgp/bgp-cluster.ts'
 import { bgpAdvertisement, bgpPeer, metallbObject, peerWithBfd, serviceObjects } from '../../test/lab/bgp/objects.ts'
 import { startScriptedPeer } from '../../test/lab/bgp/suite.ts'
 import { epoch } from '../../test/lab/epoch.ts'
+import type { Lifetime } from '../../test/lab/lifetime.ts'
+import { type Program, start } from '../../test/lab/processes.ts'
 import { run } from '../../test/lab/run.ts'
 import type { Host } from '../../test/lab/topology.ts'
 import { MANY_ADDRESSES, manyAddress } from '../lab/many-services.ts'
-import { residentMegabytes } from '../lab/usage.ts'
 import { describeTimes, type Measured, median, SETTLE_MS } from './figures.ts'
+import { describeMemory, readMemory } from './memory.ts'
 
 const SERVICES = 100
 const CHANGES = 200
@@ -56,7 +59,7 @@ export const measureChange = (cluster: BgpCluster): Promise<Measured> =>
       const confirmedAt = epoch()
       ours.push((await updateOf(n1, since)) - confirmedAt)
       theirs.push((await updateOf(n2, since)) - confirmedAt)
-      await sleep(200)
+      await sleep(100)
     }
     const figures = `${CHANGES} changes among ${SERVICES} Services: Clarion ${describeTimes(ours)}; MetalLB's native mode ${describeTimes(theirs)}`
     return { figures, isMet: median(ours) <= 10 && median(ours) < median(theirs) }
@@ -69,20 +72,31 @@ export const measureMemory = (cluster: BgpCluster): Promise<Measured> =>
     await cluster.startRouter('frr')
     const clarion = await stage.startSpeaker('clarion', lan.node('n1'))
     await stage.startSpeaker('frr', lan.node('n2'))
+    const exporter = await startExporter(lan.node('n2'), cluster.lifetime)
     await sleep(SETTLE_MS)
     await lan.routedTo(ROUTE, lan.nodes)
-    const [ours, speaker, frr] = [
-      residentMegabytes(clarion),
-      megabytesOn(lan.node('n2'), /speaker/),
-      megabytesOn(lan.node('n2'), /zebra|bgpd|bfdd/),
-    ]
-    const figures = `Clarion ${ours} MB; MetalLB's speaker ${speaker} MB plus ${frr} MB for zebra, bgpd and bfdd (without its reloader and metrics exporter)`
-    return { figures, isMet: ours < speaker + frr }
+    const withFrr = findProcesses(lan.node('n2'), /speaker|zebra|bgpd|bfdd/)
+    const pod = [...withFrr, ...findProcesses(lan.node('n2'), /bash/), exporter.pid]
+    const [ours, theirs] = [readMemory([clarion.pid]), readMemory(withFrr)]
+    const figures = [
+      `Clarion ${describeMemory(ours)}`,
+      `MetalLB's speaker with zebra, bgpd and bfdd ${describeMemory(theirs)}`,
+      `with the reloader and the metrics exporter of its pod ${describeMemory(readMemory(pod))}`,
+    ].join('; ')
+    return { figures, isMet: ours.totalMb < theirs.totalMb }
   })
 
-const megabytesOn = ({ ns }: Host, names: RegExp): number =>
+/** The exporter starts only with the token file of a pod. Nobody scrapes it here, so it never uses the token. */
+async function startExporter(host: Host, lifetime: Lifetime): Promise<Program> {
+  const asInPod = 'mount -t tmpfs lab /run; mkdir -p "$0"; echo unused > "$0/token"; exec "$@"'
+  const inside = ['unshare', '--mount', 'sh', '-ec', asInPod, '/run/secrets/kubernetes.io/serviceaccount']
+  const env = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: '443' }
+  return start({ name: 'exporter', host, inside, env, command: await frrExporter(console.log), args: [] }, lifetime)
+}
+
+const findProcesses = ({ ns }: Host, names: RegExp): readonly number[] =>
   run('ip', ['netns', 'pids', ns])
     .trim()
     .split('\n')
+    .map(Number)
     .filter((pid) => names.test(readFileSync(`/proc/${pid}/comm`, 'utf8')))
-    .reduce((sum, pid) => sum + residentMegabytes({ pid: Number(pid) }), 0)

@@ -33,13 +33,22 @@ export async function metallbModule(progress: (line: string) => void): Promise<M
   const missing = whyNoMetalLB()
   if (missing !== undefined) throw new Error(missing)
   const source = download()
-  const program = async (name: 'controller' | 'speaker') => {
-    const output = join(cacheFolder('metallb', METALLB_VERSION), name)
-    const about = `MetalLB's ${name} ${METALLB_VERSION}`
-    await buildGo({ name: about, module: source, package: `./${name}`, ldflags: '-s -w', output }, progress)
-    return output
+  return {
+    source,
+    controller: await buildProgram(source, 'controller', progress),
+    speaker: await buildProgram(source, 'speaker', progress),
   }
-  return { source, controller: await program('controller'), speaker: await program('speaker') }
+}
+
+/** In FRR mode this program serves the metrics of BGP and BFD, and the liveness probe of FRR. */
+export const frrExporter = (progress: (line: string) => void): Promise<string> =>
+  buildProgram(download(), 'frr-tools/metrics', progress)
+
+async function buildProgram(source: string, name: string, progress: (line: string) => void): Promise<string> {
+  const output = join(cacheFolder('metallb', METALLB_VERSION), name)
+  const about = `MetalLB's ${name} ${METALLB_VERSION}`
+  await buildGo({ name: about, module: source, package: `./${name}`, ldflags: '-s -w', output }, progress)
+  return output
 }
 
 /** The folder of its files. */
