@@ -43,4 +43,18 @@ export const ROUTE_MUTANTS: readonly Mutant[] = [
     replace: '{ passwordNotKept, ...spec }',
     tests: ['packages/kube/src/kinds/kept-configuration'],
   },
+  {
+    name: 'an upgraded folder has no dormant peers',
+    file: 'packages/kube/src/folder/state/dormant-peers.ts',
+    find: "hasRun ? 'unlisted' : []",
+    replace: '[]',
+    tests: ['packages/kube/src/folder/state/dormant-peers'],
+  },
+  {
+    name: 'the wait for the proxy outlasts a graceful restart',
+    file: 'packages/speaker/src/main/bgp/bgp-announcer.ts',
+    find: ' && !gracefulRestart',
+    replace: '',
+    tests: ['packages/speaker/src/main/bgp'],
+  },
 ]

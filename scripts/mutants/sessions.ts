@@ -50,4 +50,18 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replace: 'gracefulRestart',
     tests: ['packages/speaker/src/worker/bgp/bgp-announcer'],
   },
+  {
+    name: 'each piece of a change has its own UPDATE',
+    file: 'packages/bgp/src/net/session.ts',
+    find: 'if (isLast) ',
+    replace: '',
+    tests: ['packages/speaker/src/worker/bgp'],
+  },
+  {
+    name: 'the pause between dials goes on although BFD is up',
+    file: 'packages/bfd/src/net/neighbor.ts',
+    find: 'this.#ports.onUp?.(this.#wanted)',
+    replace: '',
+    tests: ['packages/speaker/src/worker/bgp'],
+  },
 ]

@@ -21,7 +21,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/apiserver\//, kubectlFolder],
   [/\/apiserver\/alerts/, () => findInPrometheus('promtool')],
   [/\/apiserver\/monitoring/, () => findInPrometheus('prometheus')],
-  [/\/apiserver\/monitoring/, () => whyNoRouter('bird')],
+  [/\/apiserver\/monitoring|\/lan\/bgp\./, () => whyNoRouter('bird')],
   [/\/kubernetes\//, () => kubernetesBinaries(progress, FULL)],
   [/\/lan\/bgp-|metallb-(routes|bgp)/, () => whyNoRouter('bird') ?? whyNoRouter('frr')],
   [/metallb-(routes|bgp)/, whyNoFrrMode],

@@ -20,7 +20,7 @@ export const SUITE_ENV: Readonly<Record<Suite, NodeJS.ProcessEnv>> = {
 }
 
 /** These files of test/lan are the main paths on real sockets. */
-export const QUICK_ON_LAN = ['arp', 'cli', 'failover', 'isolation', 'link', 'ndp', 'programs'].map(
+export const QUICK_ON_LAN = ['arp', 'bgp', 'cli', 'failover', 'isolation', 'link', 'ndp', 'programs'].map(
   (name) => `test/lan/${name}.test.ts`,
 )
 
