@@ -1,4 +1,4 @@
-/** What a client behind the router loses when nodes fail or leave. `npm run bench -- bgp` measures the times. */
+/** A client behind the router counts its losses while nodes fail or leave. `npm run bench -- bgp` measures the times. */
 import assert from 'node:assert/strict'
 import { cutNode, drainNode, flowsDuring, restartSpeaker } from '../lab/bgp/events.ts'
 import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'

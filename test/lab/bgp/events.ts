@@ -1,4 +1,4 @@
-/** What happens to nodes, as the client behind the router sees it. Tests, benchmark and demo share these. */
+/** Nodes fail and leave, while a client behind the router counts its losses. Tests, benchmark and demo share these. */
 import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UDP_PORT } from '../manifests.ts'

@@ -51,7 +51,7 @@ export class Discovery {
     }
   }
 
-  /** Of several routers the one with the lowest address is the peer, until it falls silent. */
+  /** The router with the lowest address is the peer, until it falls silent. */
   #receive(bytes: Uint8Array, router: Ip): void {
     const { clock, onDrop, onNewRouter } = this.#ports
     const fault = isLinkLocal(router) ? checkAdvertisement(bytes)?.drop : 'ra-malformed'

@@ -24,7 +24,7 @@ export interface DiscoveryPort {
   close(): void
 }
 
-/** What BGP needs of the kernel. Its memory twin is testing/memory-router.ts. */
+/** BGP reaches the kernel through this interface. Its memory twin is testing/memory-router.ts. */
 export interface Transport {
   dial(target: Target, events: ConnectionEvents): Connection
   /** Whether another process of this node has a BGP connection between the same addresses. */

@@ -1,4 +1,4 @@
-/** What the speaker offers in its OPEN, and what follows from the peer's (RFC 4271 §6.2). */
+/** The speaker builds its OPEN, and derives the session's terms from the peer's (RFC 4271 §6.2). */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import { type ErrorName, type Notification, notification } from '../wire/notification.ts'
 import type { Open } from '../wire/open.ts'

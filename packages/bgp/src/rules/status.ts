@@ -116,7 +116,7 @@ const DISAGREEMENTS: ReadonlySet<DownReason> = new Set<DownReason>([
   'FaultyMessage',
 ])
 
-/** After a NOTIFICATION, routers turn connections away for minutes. That must not hide the cause. */
+/** After a NOTIFICATION, routers turn connections away for minutes. Those refusals must not hide the cause. */
 export function mostTellingDown(before: Down | undefined, now: Down): Down {
   const isTurnedAway = now.reason === 'ClosedBeforeOpen' || now.reason === 'ConnectionRefused'
   return isTurnedAway && before !== undefined && DISAGREEMENTS.has(before.reason) ? before : now

@@ -4,7 +4,7 @@ import type { AnnounceFacts } from '../announce/facts.ts'
 import type { NodeView, ServiceKey } from '../facts.ts'
 import { type Advertised, advertiseService, type Routed, routeOnNode } from './route-service.ts'
 
-/** What a speaker reports about one peer, in a condition of its ConfigurationState. */
+/** A speaker reports this about each peer, in a condition of its ConfigurationState. */
 export interface SessionReport {
   readonly peer: string
   readonly established: boolean
@@ -97,6 +97,6 @@ function reachFrom(nodes: Iterable<NodeView>, advertised: Advertised, facts: Ann
   return { why: CLOSEST_FIRST.find((why) => reasons.has(why)) ?? 'NoSessionReported' }
 }
 
-/** Whether no speaker tries to announce the Service by BGP. That is a gap in the configuration, and no outage. */
+/** A Service that no speaker tries to announce by BGP shows a gap in the configuration, and no outage. */
 export const isUnpeered = (reach: Reach): boolean =>
   'why' in reach && ['NoPeer', 'NodeNotSelected', 'PeerDormant', 'NoSessionReported'].includes(reach.why)

@@ -4,7 +4,7 @@ import { standingRemedy, unansweredBecause } from '../announce/unanswered.ts'
 type Words = readonly [message: string, remedy: string]
 
 const WORDS = {
-  // Why a node has no route for a Service.
+  // A node has no route for a Service.
   NoBGPAdvertisement: [
     'no BGPAdvertisement covers the pool of its address and selects the Service',
     'create a BGPAdvertisement that does',
@@ -35,7 +35,7 @@ const WORDS = {
     'annotate the BGPAdvertisement with clarion.dev/host-routes=true',
   ],
 
-  // Why no router gets the routes of a Service.
+  // No router gets the routes of a Service.
   NoSessionReported: [
     'no speaker reports on the peer',
     'check that the speakers run, with version 0.3 or later and without --bgp=false',
@@ -47,7 +47,7 @@ const WORDS = {
   ],
   NodeNotReady: ['the node is not ready, so the last report of its speaker may be outdated', 'check the node: kubectl get nodes'],
 
-  // Why a speaker does not dial.
+  // A speaker does not dial.
   PeerDormant: [
     'the BGPPeer existed before the upgrade to a Clarion with BGP',
     'annotate the BGPPeer with clarion.dev/take-over=true to begin peering',
@@ -66,7 +66,7 @@ const WORDS = {
   PasswordNotKept: ['the speaker uses a kept copy of the BGPPeer, which has no password', 'restore or correct the BGP objects'],
   SpeakerStopped: ['the speaker has stopped', 'check the speaker pod of the node'],
 
-  // Why a session is down.
+  // A session is down.
   Connecting: ['the first attempt has not ended yet', 'wait ten seconds'],
   SessionHeldByAnother: [
     'another program on the node has a session with this router, or had one in the last two minutes',
@@ -124,7 +124,7 @@ const WORDS = {
   ConnectionLost: ['the connection ended without a message', 'read the log of the router'],
   InternalError: ['the speaker has failed in this session', 'report the bug, with the archive of clarion diagnose'],
 
-  // What an established session lacks.
+  // An established session lacks something.
   FamilyNotAgreed: [
     'the router does not take an address family in this session',
     'activate the family for this neighbour at the router',

@@ -6,7 +6,7 @@ import { CommandRefused } from '../../output/answer.ts'
 import { refuseUnknownPeers } from './peers.ts'
 import type { Router, RouterSession } from './router-config.ts'
 
-/** What a router must know about the cluster. `names` are the BGPPeers of that router; without names, all peers are. */
+/** Collects the sessions and prefixes of a router. `names` are the BGPPeers of that router; without names, all peers are. */
 export function findRouter({ facts, unread }: ClusterConnection, names: readonly string[]): Router {
   const [missing] = [...BGP_KINDS, 'Node'].flatMap((kind) => unread.get(kind) ?? [])
   if (missing !== undefined) throw new CommandRefused(`The ${missing.unread} objects cannot be listed: ${missing.message}.`)

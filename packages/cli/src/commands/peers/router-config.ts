@@ -19,7 +19,7 @@ export interface RouterSession {
 const FAMILIES: readonly Family[] = ['ipv4', 'ipv6']
 const PLACEHOLDER = /<[^<>\s]+>/
 
-/** What the cluster does not know, or must not print, stands in angle brackets. */
+/** Placeholders in angle brackets stand for passwords, and for values that the cluster does not know. */
 export function routerConfig(kind: 'frr' | 'bird', router: Router): string {
   const lines = kind === 'frr' ? frrConfig(router) : birdConfig(router)
   const hasPlaceholders = lines.some((line) => PLACEHOLDER.test(line))
@@ -108,7 +108,7 @@ function frrNeighbors({ peer, bfd, nodes }: RouterSession): readonly string[] {
     'passive',
     ...when(hasPassword(peer), 'password <password>'),
     ...when(peer.ebgpMultiHop, 'ebgp-multihop'),
-    // Without a fixed source, FRR replaces its BFD session when BGP first comes up, and may end BGP for that.
+    // The speaker accepts BFD packets only from the peer's address.
     ...('address' in peer.at ? [`update-source ${peer.at.address}`] : []),
     ...when(hasExtendedNextHop(peer), 'capability extended-nexthop'),
     ...(bfd === undefined ? [] : ['bfd', `bfd profile ${symbol('clarion', bfd.name)}`]),

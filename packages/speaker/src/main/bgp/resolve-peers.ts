@@ -16,7 +16,7 @@ export interface PeerFacts {
   readonly bfdProfiles: readonly BfdProfileView[]
   readonly passwords: ReadonlyMap<string, PasswordRead> | undefined
   readonly dormancy: Pick<Dormancy, 'of'>
-  /** The peers that the worker has now. What cannot be read at the moment ends none of their sessions. */
+  /** The peers that the worker has now. An unreadable Secret or list of dormant peers ends none of their sessions. */
   readonly running: readonly ResolvedPeer[]
 }
 

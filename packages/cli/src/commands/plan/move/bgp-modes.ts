@@ -1,4 +1,4 @@
-/** What MetalLB's three BGP modes do beyond their objects of metallb.io, and Clarion does not. */
+/** MetalLB's three BGP modes do more than their objects of metallb.io say. The plan names the parts that Clarion lacks. */
 import type { BgpObjects } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
