@@ -48,7 +48,7 @@ export function drawHistory(seed: number): History {
 }
 
 /** The last release breaks the promises by itself with these, or does not know them. */
-const BEYOND_RELEASE = /^(end )?(bgp)\b/
+const BEYOND_RELEASE = /^(end )?(filter|spare-card|bgp)\b/
 
 /** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
 export function drawMixedHistory(seed: number): History {
