@@ -12,6 +12,7 @@ import { FOLDER_MUTANTS } from './folder.ts'
 import { GOSSIP_MUTANTS } from './gossip.ts'
 import { INPUT_MUTANTS } from './input.ts'
 import { LEADING_MUTANTS } from './leading.ts'
+import { MARKING_MUTANTS } from './marking.ts'
 import { MONITORING_MUTANTS } from './monitoring.ts'
 import { RESERVATION_MUTANTS } from './reserving.ts'
 import { RESTING_MUTANTS } from './resting.ts'
@@ -43,6 +44,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ANNOUNCEMENT_MUTANTS,
   ...FAILOVER_MUTANTS,
   ...STAND_IN_MUTANTS,
+  ...MARKING_MUTANTS,
   ...CONFLICT_MUTANTS,
   ...ROUTE_MUTANTS,
   ...SESSION_MUTANTS,

@@ -5,6 +5,7 @@ import { after, describe, test } from 'node:test'
 import { controllerFlags } from '../../packages/controller/src/flags.ts'
 import { at, type PlainObject, textAt } from '../../packages/kube/src/kinds/plain.ts'
 import { speakerFlags } from '../../packages/speaker/src/flags.ts'
+import { CHART } from '../../scripts/generate/chart/render-chart.ts'
 import { openLifetime } from '../lab/lifetime.ts'
 import { NAMESPACE } from '../lab/manifests.ts'
 import { REFUSED_VALUES, WARNED_VALUES } from './chart-values.ts'
@@ -41,6 +42,20 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
     assert.partialDeepStrictEqual(readFlags(findKind(objects, 'Deployment')), { 'log-level': 'debug' })
     const expected = { 'failover-return-after': 5, 'announce-every': 0, join: ['192.0.2.12'] }
     assert.partialDeepStrictEqual(readFlags(findKind(objects, 'DaemonSet')), expected)
+  })
+
+  test('with the example for production has all that early marking needs, and stand-ins', async () => {
+    const own = { markPodsOfLostNodes: { namespaces: ['a', 'b'] }, speaker: { memberlist: { mlBindPort: 7000 } } }
+    const objects = await render(own, ['--values', `${CHART}/values-production.yaml`])
+    const controller = findKind(objects, 'Deployment')
+    assert.partialDeepStrictEqual(readFlags(controller), { 'mark-pods-of-lost-nodes': true, 'mark-pods-in': ['a', 'b'] })
+    assert.partialDeepStrictEqual(readFlags(findKind(objects, 'DaemonSet')), {
+      'report-lost-nodes': true,
+      'stand-in-during-updates': true,
+    })
+    assert.equal(at(controller, 'spec', 'replicas'), 2)
+    assert.partialDeepStrictEqual(podOf(controller).spec.topologySpreadConstraints, [{ whenUnsatisfiable: 'DoNotSchedule' }])
+    assert.partialDeepStrictEqual(findKind(objects, 'NetworkPolicy').spec, { egress: [{ ports: [{ port: 7000 }] }] })
   })
 
   test('accepts numbers and booleans where MetalLB’s chart does', async () => {

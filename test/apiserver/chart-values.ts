@@ -33,6 +33,7 @@ const PEERS = { router: { spec: { myASN: 1, peerASN: 2, peerAddress: '192.0.2.1'
 export const RENDERED: Readonly<Record<string, PlainObject>> = {
   'with no values': {},
   'with every kind of configuration': CONFIGURATION_VALUES,
+  'early marking': { markPodsOfLostNodes: { enabled: true }, networkpolicies: { enabled: true } },
   'three controllers': { controller: { replicas: 3 } },
   PodMonitors: { prometheus: { ...prometheus, podMonitor: { ...monitor, enabled: true } } },
   ServiceMonitors: {
@@ -133,6 +134,11 @@ export const RENDERED: Readonly<Record<string, PlainObject>> = {
 /** The refused case, its values, and the message. */
 export const REFUSED_VALUES: readonly (readonly [what: string, values: PlainObject, why: RegExp])[] = [
   ['a missing letter', { speaker: { memberlst: { enabled: true } } }, /speaker\.memberlst is not .* Write speaker\.memberlist,/],
+  [
+    'marking without heartbeats',
+    { markPodsOfLostNodes: { enabled: true }, speaker: { fastFailureDetection: false } },
+    /no pod would be marked/,
+  ],
   ['a letter too many', { speakers: { enabled: false } }, /speakers is not .* Write speaker,/],
   ['a wrong letter', { controller: { replikas: 2 } }, /Write controller\.replicas,/],
   ['swapped letters', { speaker: { lables: { a: 'b' } } }, /Write speaker\.labels,/],
@@ -218,5 +224,6 @@ export const WARNED_VALUES: readonly (readonly [what: string, values: PlainObjec
     'failoverProfile has no',
   ],
   ['BGP that is turned off', { bgp: { ignore: true }, bgpPeers: PEERS }, 'connect to no BGPPeer'],
+  ['namespaces for marking alone', { markPodsOfLostNodes: { namespaces: ['shop'] } }, 'namespaces has no effect'],
   ['defaultDeny alone', { networkpolicies: { defaultDeny: true } }, 'defaultDeny has no effect'],
 ]

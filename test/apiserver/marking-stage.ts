@@ -10,13 +10,17 @@ import { listOf, type Stage } from './stage.ts'
 export const podsAt = (namespace = 'default'): string => `/api/v1/namespaces/${namespace}/pods`
 
 /** Returns the objects that only the option adds to the chart. */
-export function renderMarking({ lifetime }: Stage, namespaces: readonly string[]): Promise<readonly PlainObject[]> {
-  const values = { markPodsOfLostNodes: { enabled: true, namespaces }, controller: { serviceAccount: { name: 'controller' } } }
+export function renderMarking(
+  { lifetime }: Stage,
+  namespaces: readonly string[],
+  enabled = true,
+): Promise<readonly PlainObject[]> {
+  const values = { markPodsOfLostNodes: { enabled, namespaces }, controller: { serviceAccount: { name: 'controller' } } }
   return openHelm(NAMESPACE, lifetime).template('clarion', values, ['--show-only', 'templates/mark-pods.yaml'])
 }
 
-export function applyObjects({ server }: ApiServerLane, items: readonly PlainObject[], verb = 'create'): void {
-  askKubectl(server)([verb, '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+export function applyObjects({ server }: ApiServerLane, items: readonly PlainObject[]): void {
+  askKubectl(server)(['apply', '--validate=false', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
 }
 
 export function setReady({ admin }: ApiServerLane, name: string, namespace?: string): Promise<PlainObject> {

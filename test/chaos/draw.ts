@@ -41,7 +41,7 @@ const LONG_WAIT_S = 100
 
 /** Two of five histories have stand-ins. Most of their speakers that stop or crash are replaced instead. */
 export function drawHistory(seed: number): History {
-  const history = [...(seed % 7 === 3 ? ['no-return'] : []), ...drawFaults(seed)]
+  const history = [...(seed % 7 === 3 ? ['no-return'] : []), ...(seed % 11 < 6 ? ['marking'] : []), ...drawFaults(seed)]
   if (seed % 5 < 3) return history
   const replaced = seed % 5 === 3 ? /\b(stop|crash) / : /\b(stop|pause) /
   return ['stand-in', ...history.map((line) => line.replace(replaced, 'replace '))]

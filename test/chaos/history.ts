@@ -29,6 +29,7 @@ const SETTING = [
   'without-heartbeats',
   'stand-in',
   'no-return',
+  'marking', // Speakers report lost nodes, and a controller on each node marks their pods.
 ]
 
 const CHANGES = [

@@ -5,7 +5,7 @@
  * 2. Where the same history has one answer without heartbeats, it has one with them.
  * 3. Log, condition, metrics and `explain` say what the wire shows (judge-reports.ts).
  *
- * With BGP it also checks the next hops of the router (judge-routes.ts).
+ * With BGP it also checks the next hops of the router (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
 import { mayAnswer, nextSpeaker, reachesApi, servicesOf } from './cluster.ts'
 import { Facts, type History, waitOf } from './history.ts'
@@ -19,6 +19,7 @@ import {
   runningNodes,
   type Sight,
 } from './judge-answers.ts'
+import { MarkJudge } from './judge-marks.ts'
 import { judgeReports } from './judge-reports.ts'
 import { judgeRoutes } from './judge-routes.ts'
 import { allCards, type Card, CLIENTS, isNode } from './network.ts'
@@ -71,7 +72,8 @@ function couldBeBetter(world: World, { client, address, answers }: Sight): boole
 export async function* playHistory(history: History, open: OpenStage): AsyncGenerator<Check> {
   const setting = new Facts(history)
   const stage = await open(setting)
-  const observer = new Observer(stage, setting)
+  const marks = setting.has('marking') && !setting.has('without-heartbeats') ? new MarkJudge(stage, setting) : undefined
+  const observer = new Observer(stage, setting, marks)
   let world: World = { facts: new Facts(), speakers: new Map() }
   let isComplete = false
   try {
@@ -83,6 +85,7 @@ export async function* playHistory(history: History, open: OpenStage): AsyncGene
         continue
       }
       world = nextWorld(world, ms)
+      marks?.note(world)
       await stage.become(world)
       observer.note(world)
       for (let left = ms; left > 0; left -= SETTLED_AFTER_MS) {
@@ -104,6 +107,7 @@ export function nextWorld({ facts, speakers }: World, ms: number): World {
 /** Makes the clients ask, reads the reports, and passes both to the judges. */
 class Observer {
   readonly #stage: Stage
+  readonly #marks: MarkJudge | undefined
   readonly #setting: Facts
   readonly #cards: ReadonlyMap<string, Card>
   /** Former addresses stay here, because no node may go on answering for them. */
@@ -112,7 +116,8 @@ class Observer {
   readonly #neighbours = new Map<string, Card | undefined>()
   #worldsSinceCheck: World[] = []
 
-  constructor(stage: Stage, setting: Facts) {
+  constructor(stage: Stage, setting: Facts, marks: MarkJudge | undefined) {
+    this.#marks = marks
     this.#stage = stage
     this.#setting = setting
     this.#cards = new Map(
@@ -133,6 +138,7 @@ class Observer {
       ...sights.flatMap((sight) => judgeAnswers(world, sight) ?? []),
       ...sights.flatMap((sight) => judgeMemory(this.#worldsSinceCheck, sight) ?? []),
       ...(world.facts.has('bgp') ? this.#judgeRoutes(world) : []),
+      ...(this.#marks?.judge() ?? []),
     ]
     this.#worldsSinceCheck = [world]
     if (breaches.length > 0 || (await this.#judgeReports(world, sights)).length === 0) return { world, sights, breaches }

@@ -3,6 +3,7 @@ import type { MemoryPort } from '@clarion/link'
 import { memoryHost } from '@clarion/link/net'
 import { type TransportFactory, type VirtualClock, virtualClock } from 'memberlist-ts'
 import { type MemoryNeighbor, MemoryRouter } from '../../../packages/bgp/src/testing/memory-router.ts'
+import { readLostNodes } from '../../../packages/kube/src/kinds/configuration-state.ts'
 import type { KeptFacts } from '../../../packages/speaker/src/main/kept-facts.ts'
 import { dice } from '../../sim/dice.ts'
 import { type SimFolder, simFolder } from '../../sim/folder.ts'
@@ -49,6 +50,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
 
   return {
     trace,
+    clock,
     async become({ facts, speakers }) {
       revision++
       for (const [name, { state, view }] of speakers) {
@@ -69,6 +71,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
     readNextHops: (prefix) => Array.from(router.routes().get(prefix)?.values() ?? [], ({ nextHops }) => nextHops[0] ?? ''),
+    readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],
     readReports: async (node, services) => nodes.get(node)?.readReports(services),
     async close() {
       for (const node of nodes.values()) node.halt('killed')
@@ -153,6 +156,10 @@ class MemoryNode {
     if (revision !== undefined) this.#process.sync()
     this.#process.clock.resume()
     for (const port of ports) port.thaw()
+  }
+
+  readState(): unknown {
+    return this.#folder.state.entries().find(([path]) => path.includes('/configurationstates/'))?.[1]
   }
 
   async readReports(services: readonly string[]): Promise<Reports | undefined> {

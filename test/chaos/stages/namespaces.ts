@@ -10,6 +10,7 @@ import { promisify } from 'node:util'
 import { type OpenPacketSocket, openPacketSocket } from '@clarion/link/net'
 import { systemClock } from '@clarion/program'
 import { parse } from 'yaml'
+import { readLostNodes } from '../../../packages/kube/src/kinds/configuration-state.ts'
 import { startRouter } from '../../lab/bgp/routers.ts'
 import { epoch } from '../../lab/epoch.ts'
 import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
@@ -52,6 +53,7 @@ export async function openNamespaceStage(setting: Facts, dist: string, isTraced:
 
   return {
     trace: (source, text) => story.push({ at: epoch(), source, text }),
+    clock,
     async become({ facts, speakers }) {
       for (const [name, { state, view }] of speakers) {
         if (state === 'stopped') nodes.get(name)?.show(view)
@@ -68,6 +70,7 @@ export async function openNamespaceStage(setting: Facts, dist: string, isTraced:
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
     readNextHops: (prefix) => router?.paths(prefix).map(({ nextHop }) => nextHop) ?? [],
+    readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],
     readReports: async (node, services) => nodes.get(node)?.readReports(services),
     async close(hasFailed) {
       clock.cut()
@@ -134,6 +137,15 @@ class NamespaceNode {
     this.#speaker = this.#programs.speaker(host, speakerArgs(view, this.#name), [], dist)
     this.#started.push(this.#speaker)
     await this.#speaker.log.message('links', { within: STARTS_WITHIN_MS })
+  }
+
+  readState(): unknown {
+    const name = `speaker-${this.#name}`
+    try {
+      return parse(readFileSync(join(this.#programs.folder, '.clarion', name, 'configurationstates', `${name}.yaml`), 'utf8'))
+    } catch {
+      return undefined // The speaker has not written it yet.
+    }
   }
 
   async readReports(services: readonly string[]): Promise<Reports | undefined> {

@@ -1,4 +1,5 @@
 import type { ServiceState } from '@clarion/core'
+import type { Clock } from '@clarion/program'
 import type { Speaker } from '../cluster.ts'
 import type { Facts } from '../history.ts'
 import type { Claim } from './host.ts'
@@ -23,6 +24,8 @@ export interface Reports {
 /** A place where histories are played. */
 export interface Stage {
   readonly trace: Trace | undefined
+  /** Its timers end with the stage. */
+  readonly clock: Clock
   /** Changes cables, filters, manifests and processes, so that they fit the world. */
   become(world: World): Promise<void>
   pass(ms: number): Promise<void>
@@ -32,6 +35,8 @@ export interface Stage {
   takeClaims(client: string): readonly Claim[]
   /** Returns the next hop of each path that the router has learnt by BGP. */
   readNextHops(prefix: string): readonly string[]
+  /** Returns the nodes that the ConfigurationState of this node reports as lost. */
+  readLostNodes(node: string): readonly string[]
   readReports(node: string, services: readonly string[]): Promise<Reports | undefined>
   close(hasFailed: boolean): Promise<void>
 }
@@ -45,7 +50,11 @@ export type OpenStage = (setting: Facts) => Promise<Stage>
 /** The kubelet kills a speaker so long after SIGTERM. */
 export const GRACE_MS = 5_000
 
-const OPTIONS = { 'stand-in': '--stand-in-during-updates', 'no-return': '--failover-return-after=never' }
+const OPTIONS = {
+  'stand-in': '--stand-in-during-updates',
+  'no-return': '--failover-return-after=never',
+  marking: '--report-lost-nodes',
+}
 
 export function speakerArgs(facts: Facts, node: string): readonly string[] {
   if (facts.has('without-heartbeats')) return ['--fast-failure-detection=false']

@@ -121,3 +121,10 @@ test('if the limit shrinks, no task begins until there is room', async () => {
     expect(slots.busy).toBe(busy)
   }
 })
+
+test('an urgent task begins before those that wait', async () => {
+  const slots = new Slots(() => 1)
+  const begun: string[] = []
+  await Promise.all(['a', 'b', 'urgent'].map((name) => slots.run(async () => begun.push(name), false, name === 'urgent')))
+  expect(begun).toEqual(['a', 'urgent', 'b'])
+})

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { endpointSliceSchema, viewEndpoints } from './endpoint-slice.ts'
+import { endpointSliceSchema, readBackends, viewEndpoints } from './endpoint-slice.ts'
 
 const view = (endpoints: unknown, labels: object = { 'kubernetes.io/service-name': 'shop' }) =>
   viewEndpoints(endpointSliceSchema.parse({ metadata: { name: 'shop-x', namespace: 'web', labels }, endpoints }))
@@ -35,4 +35,17 @@ describe('an endpoint can serve', () => {
 
   test('a slice without a Service is ignored', () => expect(view([{}], {})).toBeUndefined())
   test('a slice without endpoints has no node', () => expect(view(undefined)?.servingNodes).toEqual([]))
+})
+
+test('for marking, a slice names only pods of its own namespace, and a published pod that does not serve is not ready', () => {
+  const targetRef = { kind: 'Pod', namespace: 'kube-system', name: 'dns', uid: '1' }
+  const metadata = { namespace: 'web', labels: { 'kubernetes.io/service-name': 'shop' } }
+  const endpoints = [
+    { nodeName: 'n1', targetRef, conditions: { ready: true, serving: false } },
+    { targetRef: { ...targetRef, kind: 'Node' } },
+  ]
+  const backends = [{ node: 'n1', pod: { namespace: 'web', name: 'dns', uid: '1' }, isReady: false }, { isReady: true }]
+  expect(readBackends({ metadata, addressType: 'IPv6', ports: null, endpoints })).toEqual({
+    view: { service: 'web/shop', ports: ['IPv6/'], backends },
+  })
 })

@@ -1,0 +1,24 @@
+# An example for a cluster of three nodes or more. Copy it, and pass your copy to helm with --values.
+# docs/keep-connections.md explains the three options that protect connections, and their risks.
+
+# The pods of a dead node leave their Services within seconds. This also runs two controllers on different nodes.
+markPodsOfLostNodes:
+  enabled: true
+  # List the namespaces of your LoadBalancer Services, so that the controller can touch no other pod.
+  namespaces: []
+
+speaker:
+  # Open connections survive an update of the speakers. Turn it off if your switches or hypervisors inspect ARP.
+  standInDuringUpdates: true
+  # With `never`, a drain breaks connections once instead of twice, but addresses pile up on few nodes.
+  # Choose it if one node can carry the traffic of all addresses.
+  failoverReturnAfter: 90
+
+bgp:
+  # Speakers may read only these Secrets. List each passwordSecret of your BGPPeers.
+  passwordSecrets: []
+
+networkpolicies:
+  enabled: true
+  # `kubectl get endpointslice kubernetes -n default` shows this port. With a wrong one the controller does not start.
+  apiPort: 6443

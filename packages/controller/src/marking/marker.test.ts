@@ -1,0 +1,187 @@
+import type { MarkingFacts, ProbeAnswer } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import { DONE, refuse } from '@clarion/kube'
+import { expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { virtualClock } from 'memberlist-ts'
+import { controllerMetrics } from '../metrics.ts'
+import { Marker } from './marker.ts'
+
+const metrics = controllerMetrics('test')
+const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
+const WEB = { isLoadBalancer: true, loadBalancerClass: undefined, onlyLocalEndpoints: false }
+
+/** n3 is dead. Each node has one pod of a Service; the pod and the node's address have the name of the node. */
+const DEATH = {
+  reports: { n1: ['n3'], n2: ['n3'] } as Readonly<Record<string, readonly string[]>>,
+  answers: { n3: 'silent' } as Readonly<Record<string, ProbeAnswer>>,
+  unready: [] as readonly string[],
+  notReady: false,
+  isStale: false,
+  outcome: DONE,
+}
+
+function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): MarkingFacts {
+  const backends = NODES.map((node) => ({
+    node,
+    pod: { namespace: 'shop', name: node, uid: node },
+    isReady: !unready.includes(node),
+  }))
+  return {
+    reports: new Map(Object.entries(reports)),
+    speakers: new Map(NODES.map((node) => [node, { node, ip: node as Ip }])),
+    nodes: new Map([['n3', { notReady }]]),
+    services: new Map([['shop/web', WEB]]),
+    slices: new Map([['web', { service: 'shop/web', ports: ['IPv4/'], backends }]]),
+    isStale,
+  }
+}
+
+function begin(namespaces: readonly string[] = []) {
+  const clock = virtualClock()
+  const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0 }
+  let world = DEATH
+  let notify = () => {}
+  const note = (_: string, fields: Readonly<Record<string, unknown>> = {}) =>
+    void (fields.reason && seen.reasons.push(fields.reason))
+  metrics.registry.resetMetrics()
+  const marker = new Marker({
+    lbClass: undefined,
+    namespaces,
+    clock,
+    metrics,
+    log: { debug: note, info: note, warn: note, error: note },
+    probe(host, _, withinMs) {
+      const answer = world.answers[host] ?? 'accepted'
+      seen.probes++
+      return new Promise((resolve) => clock.after(answer === 'silent' ? withinMs : 1, () => resolve(answer)))
+    },
+    port: {
+      facts: () => factsOf(world),
+      open(onChange) {
+        notify = onChange
+      },
+      async mark({ name }) {
+        seen.writes.push(name)
+        return world.outcome
+      },
+      close() {},
+    },
+  })
+  /** Returns the pods whose mark was written in this time. */
+  const play = async (ms: number, change: Partial<typeof DEATH> = {}) => {
+    world = { ...world, ...change }
+    notify()
+    await clock.pass(ms)
+    return seen.writes.splice(0)
+  }
+  return { play, seen, marker }
+}
+
+test('a pod is marked once, after a second of probes, and the metrics count it', async () => {
+  const { play } = begin(['shop'])
+  expect(await play(1_000)).toEqual([])
+  expect(await play(50)).toEqual(['n3'])
+  expect(await play(30_000)).toEqual([])
+  const text = await metrics.registry.metrics()
+  expect(text.match(/^clarion_lost_node.* [^0]\d*$/gm)).toEqual([
+    'clarion_lost_node_verdicts_total{verdict="Dead"} 1',
+    'clarion_lost_node_pods_total{result="Marked"} 1',
+  ])
+})
+
+test.each<[string, Partial<typeof DEATH>]>([
+  ['NodeAnswers', { answers: {} }],
+  ['NodeAnswers', { answers: { n3: 'refused' } }],
+  ['ReportersUnreachable', { answers: { n3: 'silent', n2: 'silent' } }],
+  ['ReportersUnreachable', { answers: { n3: 'silent', n2: 'refused' } }],
+  ['TooManyLost', { reports: { n1: ['n3', 'n4'], n2: ['n3', 'n5'] } }],
+  ['FactsStale', { isStale: true }],
+  ['LastEndpoint', { unready: ['n1', 'n2', 'n4', 'n5', 'n6'] }],
+])('%s is logged once, and spares the pod while it lasts: %j', async (reason, change) => {
+  const { play, seen } = begin()
+  expect(await play(10_000, change)).toEqual([])
+  expect(seen.reasons).toEqual([reason])
+  expect(await play(2_600, DEATH)).toEqual(['n3'])
+})
+
+test('a pod outside the listed namespaces is spared', async () => {
+  const { play, seen } = begin(['blog'])
+  expect([await play(5_000), seen.reasons]).toEqual([[], ['NamespaceNotListed']])
+})
+
+test.each<[string, Partial<typeof DEATH>]>([
+  ['one report', { reports: { n1: ['n3', 'n3'] } }],
+  ['a second report of a node without a speaker', { reports: { n1: ['n3'], gone: ['n3'] } }],
+  ['a node that Kubernetes has given up', { notReady: true }],
+])('nothing is probed after %s', async (_, change) => {
+  const { play, seen } = begin()
+  expect([await play(5_000, change), seen.probes]).toEqual([[], 0])
+})
+
+test.each<[string, Partial<typeof DEATH>]>([
+  ['a report is withdrawn', { reports: { n1: ['n3'] } }],
+  ['the node answers the last try', { answers: {} }],
+  ['the controller is cut off', { answers: { n1: 'silent', n2: 'silent', n3: 'silent' } }],
+  ['more nodes are reported', { reports: { n1: ['n3', 'n4', 'n5'], n2: ['n3'] } }],
+])('nothing is marked if, during the probes, %s', async (_, change) => {
+  const { play } = begin()
+  await play(400)
+  expect(await play(5_000, change)).toEqual([])
+})
+
+test('a controller that stops during the probes marks nothing', async () => {
+  const { play, marker } = begin()
+  await play(400)
+  marker.stop()
+  expect(await play(5_000)).toEqual([])
+})
+
+test('a failed write is repeated after the next probes', async () => {
+  const { play, seen } = begin()
+  expect(await play(3_000, { outcome: refuse('Unavailable', 'away') })).toEqual(['n3', 'n3'])
+  expect(await play(10_000, DEATH)).toEqual(['n3'])
+  expect(seen.reasons).toEqual(['WriteFailed'])
+})
+
+test.each([
+  ['this', []],
+  ['another', ['n3']],
+])('a node is spared for ten minutes if its kubelet undoes the mark of %s controller', async (_, unready) => {
+  const { play, seen } = begin()
+  await play(1_100, { unready })
+  await play(100, { unready: ['n3'] })
+  expect([await play(5_000, { unready: [] }), seen.reasons]).toEqual([[], ['MarkUndone']])
+  await play(585_000, { reports: {} })
+  expect(await play(9_000, DEATH)).toEqual([])
+  expect(await play(4_000)).toEqual(['n3'])
+})
+
+test('a node whose pod gets ready after the reports have ended is marked at its next loss', async () => {
+  const { play } = begin()
+  await play(1_100)
+  await play(100, { unready: ['n3'] })
+  await play(100, { reports: {} })
+  expect(await play(1_100, DEATH)).toEqual(['n3'])
+})
+
+test('the marks are those of a plain count, for any reports and answers', async () => {
+  const forEachNode = <T>(value: fc.Arbitrary<T>) => fc.record(Object.fromEntries(NODES.map((node) => [node, value])))
+  const anyReports = forEachNode(fc.array(fc.constantFrom<string>('n1', 'n1', 'n1', 'n2', 'n2', 'n3'), { maxLength: 2 }))
+  const anyAnswers = forEachNode(fc.constantFrom<ProbeAnswer>('accepted', 'accepted', 'accepted', 'refused', 'silent', 'silent'))
+  let marks = 0
+  await fc.assert(
+    fc.asyncProperty(anyReports, anyAnswers, async (reports, answers) => {
+      const by = (node: string) => NODES.filter((reporter) => reports[reporter]?.includes(node))
+      const reported = NODES.filter((node) => by(node).length > 1 || by(node).some((reporter) => by(reporter).length < 2))
+      const dead = NODES.filter(
+        (node) => answers[node] === 'silent' && by(node).filter((one) => answers[one] === 'accepted').length > 1,
+      )
+      const written = await begin().play(1_100, { reports, answers })
+      marks += written.length
+      expect(written.sort()).toEqual(reported.length > 2 ? [] : dead)
+    }),
+    { numRuns: 500 },
+  )
+  expect(marks).toBeGreaterThan(5)
+})
