@@ -2379,7 +2379,7 @@ rules:
     resources: [addressreservations]
     verbs: [create, update, patch, delete, deletecollection]
 ---
-# What `clarion` reads for a person or a script: lists, and the one Lease. Bind the ClusterRole by a ClusterRoleBinding, the Roles by
+# What `clarion` reads for a person or a script: lists, watches and one Lease. Bind the ClusterRole by a ClusterRoleBinding, the Roles by
 # RoleBindings; nobody has them before.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -2389,16 +2389,16 @@ metadata:
 rules:
   - apiGroups: ['']
     resources: [services, namespaces, nodes]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [clarion.dev]
     resources: [addressclaims, addressreservations, addressquotas]
-    verbs: [list]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -2409,10 +2409,10 @@ metadata:
 rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, servicel2statuses, configurationstates]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: ['']
     resources: [pods]
-    verbs: [list]
+    verbs: [list, watch]
   # Whether a controller leads. The name of the Lease follows --lb-class.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

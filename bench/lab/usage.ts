@@ -13,6 +13,12 @@ export function residentMegabytes({ pid }: Running): number {
   return Math.round(Number(kilobytes) / 1024)
 }
 
+/** Resident memory without mapped files, in MB (RssAnon): all processes of a browser share its code. */
+export function privateMegabytes({ pid }: Running): number {
+  const [, kilobytes] = /RssAnon:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
+  return Math.round(Number(kilobytes) / 1024)
+}
+
 /** Seconds of CPU time so far: of the program, or of one of its threads. */
 export function cpuSeconds({ pid }: Running, thread?: string): number {
   const file = thread === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${thread}/stat`

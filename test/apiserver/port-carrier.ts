@@ -15,10 +15,10 @@ export interface PortCarrier {
   readonly asked: readonly string[]
 }
 
-/** `portOf`: the port on this machine for a pod's port; undefined: no program listens. `logOf`: the pod's log. */
+/** `portOf`: the port or Unix socket on this machine for a pod's port; undefined: no program listens. `logOf`: the pod's log. */
 export async function startPortCarrier(
   { certificate, key }: ApiServer,
-  portOf: (pod: string, port: number) => number | undefined,
+  portOf: (pod: string, port: number) => number | string | undefined,
   lifetime: Lifetime,
   logOf: (pod: string) => string = () => '',
 ): Promise<PortCarrier> {
@@ -39,7 +39,7 @@ export async function startPortCarrier(
       socket.send(Buffer.concat([Buffer.of(ERROR), Buffer.from(`nothing listens on port ${wanted} of ${pod}`)]))
       return
     }
-    const far = connect(port, '127.0.0.1')
+    const far = typeof port === 'string' ? connect(port) : connect(port, '127.0.0.1')
     socket.on('message', (message: Buffer) => void (message[0] === DATA && far.write(message.subarray(1))))
     socket.on('close', () => far.destroy())
     far.on('data', (bytes: Buffer) => socket.send(Buffer.concat([Buffer.of(DATA), bytes])))

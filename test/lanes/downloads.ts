@@ -8,6 +8,7 @@ import { findInPrometheus } from '../apiserver/kubernetes/prometheus.ts'
 import { whyNoFrrMode } from '../apiserver/metallb/bgp-stage.ts'
 import { metallbModule, whyNoMetalLB } from '../apiserver/metallb/module.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
+import { whyNoBrowser } from '../lab/browser.ts'
 import { whyNoLan } from '../lab/lane.ts'
 import { earlierRelease, FIRST_RELEASE, whyNoRelease } from '../lab/release.ts'
 import { ensure, TSHARK } from '../lab/requirements.ts'
@@ -19,6 +20,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/(lan|apiserver)\//, whyNoLan],
   [/\/apiserver\//, () => kubernetesBinaries(progress)],
   [/\/apiserver\//, kubectlFolder],
+  [/\/apiserver\/ui\//, whyNoBrowser],
   [/\/apiserver\/alerts/, () => findInPrometheus('promtool')],
   [/\/apiserver\/monitoring/, () => findInPrometheus('prometheus')],
   [/\/apiserver\/monitoring|\/lan\/bgp\./, () => whyNoRouter('bird')],

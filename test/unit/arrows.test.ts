@@ -59,6 +59,7 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
   ['packages/!(controller)/src/**/*.ts', /^@clarion\/controller/, WIRING],
   ['packages/!(speaker)/src/**/*.ts', /^@clarion\/speaker/, WIRING],
   ['packages/!(cli)/src/**/*.ts', /^@clarion\/cli/, WIRING],
+  ['packages/ui/src/**/*.{ts,tsx}', /^(node:|@clarion\/|memberlist-ts)/, 'the command line decides, and the page only lays out'],
   ['packages/cli/src/**/*.ts', /^memberlist-ts/, 'the command line is no gossip member'],
   ['packages/*/src/**/*.ts', /\.\.\/\.\.\/[a-z-]+\/src\//, 'packages meet at their exports'],
 ]

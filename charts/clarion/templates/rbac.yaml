@@ -349,18 +349,21 @@ rules:
       - nodes
     verbs:
       - list
+      - watch
   - apiGroups:
       - networking.k8s.io
     resources:
       - servicecidrs
     verbs:
       - list
+      - watch
   - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
     verbs:
       - list
+      - watch
   - apiGroups:
       - clarion.dev
     resources:
@@ -369,6 +372,7 @@ rules:
       - addressquotas
     verbs:
       - list
+      - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -388,12 +392,14 @@ rules:
       - configurationstates
     verbs:
       - list
+      - watch
   - apiGroups:
       - ""
     resources:
       - pods
     verbs:
       - list
+      - watch
   - apiGroups:
       - coordination.k8s.io
     resources:

@@ -40,6 +40,9 @@ function port(text: string): number {
   return n
 }
 
+/** 0 stands for any free port. */
+export const listenPort = (text: string): number => (text === '0' ? 0 : port(text))
+
 export function lines(text: string): number {
   const n = Number(text)
   if (!/^\d+$/.test(text) || n < 1 || n > 100_000) throw new FlagRefused('must be a number of lines, 1 to 100000')
@@ -47,9 +50,14 @@ export function lines(text: string): number {
 }
 
 export function addCommonOptions(command: Command): Command {
+  return addClusterOptions(
+    command.addOption(new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table')),
+  )
+}
+
+export function addClusterOptions(command: Command): Command {
   const place: ClusterLocation = { at: 'api' }
   return command
-    .addOption(new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'))
     .addOption(
       new Option('--cluster <home>', 'api, or folder:PATH for a folder of manifests')
         .default(place, 'api')

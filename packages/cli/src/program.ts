@@ -20,7 +20,8 @@ import { routerConfig } from './commands/peers/router-config.ts'
 import { type PlanOptions, planManifests } from './commands/plan/plan.ts'
 import { renderPlan } from './commands/plan/render.ts'
 import { poolReports, renderPools } from './commands/pools.ts'
-import { addCommonOptions, type CommonOptions, lines, parsed } from './options.ts'
+import { runUi, type UiOptions } from './commands/ui/ui.ts'
+import { addClusterOptions, addCommonOptions, type CommonOptions, lines, listenPort, parsed } from './options.ts'
 import { type Answer, CommandRefused, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
 
@@ -67,6 +68,11 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
         connection.close()
       }
     })
+
+  addClusterOptions(program.command('ui').description('open a live page: who answers for what, what moved, what waits and why'))
+    .option('--port <port>', 'port of the page on 127.0.0.1 (default: a free one)', parsed(listenPort))
+    .option('--no-open', 'print the address, and start no browser')
+    .action((options: UiOptions) => runUi(options, say))
 
   const explain = program.command('explain').description('show why a Service has its address or none, and which node answers')
   answering(

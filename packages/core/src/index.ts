@@ -40,6 +40,7 @@ export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
 export { type Announcement, announce, interfacesOn, type NotAnnounced } from './announce/announce.ts'
 export { keepsServing, poolOfAll } from './announce/announceable.ts'
 export { answers, conditionStep, isUncovered, peersInCondition } from './announce/announced-condition.ts'
+export { anybodyServes } from './announce/candidates.ts'
 export { type Coverage, coverage } from './announce/coverage.ts'
 export { elect, inElectionOrder } from './announce/elect.ts'
 export { explain, type Standing } from './announce/explain.ts'
@@ -60,6 +61,7 @@ export {
 } from './announce/speaker-state.ts'
 export type { TableDelta, TableEntry } from './announce/table-entry.ts'
 export {
+  few,
   type OwnFault,
   ownFault,
   readUnanswered,

@@ -7,7 +7,7 @@ export const MOST_CARDS = 12
 
 /** The first event `view` has all fields, and each later one has those that changed. */
 export interface View {
-  /** It grows with every change of the cluster, so that open details are fetched again. */
+  /** It changes with every change of the cluster, so that open details are fetched again. */
   readonly revision: number
   readonly cluster: string
   readonly pace: 'live' | 'every 10 s' | 'not live'
@@ -16,6 +16,8 @@ export interface View {
   readonly moves: readonly MoveRow[]
   /** The beginning of the history of moves. It is null if no speaker tells it. */
   readonly movesSince: string | null
+  /** Why moves or outages may be missing. */
+  readonly limits: readonly string[]
   readonly nodes: readonly NodeCard[]
   readonly pools: readonly PoolRow[]
   /** The pools cannot be counted now, and these are their last counts. */
@@ -60,6 +62,7 @@ export interface Need {
   readonly names: readonly Cell[]
   readonly others: number
   readonly state: string
+  /** The page appends the time since then to `state`: "lost for" becomes "lost for 12 s". */
   readonly since: string | null
   readonly why: string
   readonly helps: string

@@ -57,7 +57,7 @@ export const reachBySockets = (folder: string, pods: ForwardOptions['pods']): Sp
   )
 
 /** With many speakers, `ask` sends a request only to the first ones by node. */
-function reachPorts(speakers: SpeakerAccess['speakers']): SpeakerAccess {
+export function reachPorts(speakers: SpeakerAccess['speakers']): SpeakerAccess {
   const ask: AskSpeakers = async (path) => {
     const asked = speakers()
       .toSorted((a, b) => (a.from < b.from ? -1 : 1))

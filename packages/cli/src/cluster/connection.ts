@@ -44,7 +44,7 @@ export interface ClusterConnection extends SpeakerAccess {
 }
 
 /** Without these no address can be explained. */
-const NEEDED: readonly WatchedKind[] = [
+export const NEEDED: readonly WatchedKind[] = [
   'Service',
   'IPAddressPool',
   'L2Advertisement',
@@ -56,6 +56,8 @@ const NEEDED: readonly WatchedKind[] = [
 const FOR_ANNOUNCING: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Pod', 'ServiceL2Status']
 /** Networks that pools had better not contain. */
 const OF_CLUSTER: readonly WatchedKind[] = ['ServiceCIDR']
+/** Every command reads these. */
+export const KINDS_OF_ALL = [...NEEDED, ...FOR_ANNOUNCING, ...OF_CLUSTER]
 const LEASE_WITHIN = 5_000 // ms
 
 /** Further kinds that one command needs. */
@@ -91,15 +93,20 @@ export const reachFolderSpeakers = (
   pods: () => Iterable<SpeakerPodView>,
 ): SpeakerAccess => (speakerSockets === undefined ? reachHere(healthPort) : reachBySockets(speakerSockets, pods))
 
-export async function connectFolder(path: string, options: CommonOptions): Promise<ClusterConnection> {
-  const { namespace, speakerLabels: speakerSelector } = options
+/** Calls `read` if the path is a folder, and turns each failure into a sentence. */
+export async function readFolder<T>(path: string, read: () => Promise<T>): Promise<T> {
   const cannot = (why: string) => new CommandRefused(`The folder ${path} cannot be read: ${why}.`)
   const there = await stat(path).catch(() => undefined)
   if (there === undefined) throw cannot('it is not there')
   if (!there.isDirectory()) throw cannot('it is a file')
-  const facts = await readManifests(path, { namespace, speakerSelector }).catch((error: unknown) => {
+  return read().catch((error: unknown) => {
     throw cannot(error instanceof Error ? error.message : String(error))
   })
+}
+
+export async function connectFolder(path: string, options: CommonOptions): Promise<ClusterConnection> {
+  const { namespace, speakerLabels: speakerSelector } = options
+  const facts = await readFolder(path, () => readManifests(path, { namespace, speakerSelector }))
   return {
     name: `folder ${path}`,
     namespace,
@@ -113,15 +120,18 @@ export async function connectFolder(path: string, options: CommonOptions): Promi
   }
 }
 
-async function connectApiServer(options: CommonOptions, { also = [], mayMiss = [] }: KindsToRead): Promise<ClusterConnection> {
-  const { kubeconfig, context } = options
+export function connectClient({ kubeconfig, context }: CommonOptions): Promise<ApiClient> {
   const userAgent = `clarion-cli/${VERSION}`
-  const client = await connectApi({ kubeconfig, context, env: process.env, interactive: true, userAgent }).catch(refuseCluster)
+  return connectApi({ kubeconfig, context, env: process.env, interactive: true, userAgent }).catch(refuseCluster)
+}
+
+async function connectApiServer(options: CommonOptions, { also = [], mayMiss = [] }: KindsToRead): Promise<ClusterConnection> {
+  const client = await connectClient(options)
   try {
     const installation = await findInstallation(client, options)
     const settings = settingsOf(installation, options)
     const { namespace, speakerLabels, healthPort, lbClass } = settings
-    const kinds = [...NEEDED, ...FOR_ANNOUNCING, ...OF_CLUSTER, ...also]
+    const kinds = [...KINDS_OF_ALL, ...also]
     const optional = [...OPTIONAL_KINDS, ...mayMiss]
     const [{ facts, unread }, lease] = await Promise.all([
       readApi({ client, kinds, namespace, speakerSelector: speakerLabels }),

@@ -55,7 +55,7 @@ export interface HolderReport {
 /** The reports of the pools with these names, or of all pools. */
 export function poolReports(
   { facts, unknownNames }: ClusterConnection,
-  { config, faults }: Decided,
+  { config, faults }: Pick<Decided, 'config' | 'faults'>,
   lbClass: string | undefined,
   names: readonly string[],
 ): PoolReports {

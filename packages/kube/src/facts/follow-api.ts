@@ -21,8 +21,13 @@ export interface FollowedFacts {
   close(): void
 }
 
+export interface FollowedApi extends FollowedFacts {
+  /** Gives up all watches, which may be half-open. Each kind is unread until it was listed again. */
+  relist(): void
+}
+
 /** Resolves when each kind was read or has failed once. A change of `unread` or `polled` is reported as `health`. */
-export async function followApi(options: ReadApiOptions, changed: (change: Change) => void): Promise<FollowedFacts> {
+export async function followApi(options: ReadApiOptions, changed: (change: Change) => void): Promise<FollowedApi> {
   const { client, kinds, namespace, speakerSelector } = options
   const reflectors = new Map<WatchedKind, Reflector>()
   const unread = new Map<string, Unread>()
@@ -80,6 +85,13 @@ export async function followApi(options: ReadApiOptions, changed: (change: Chang
     facts,
     unread,
     polled,
+    relist() {
+      for (const [kind, reflector] of reflectors) {
+        if (reflector.isAbsent || unread.has(kind)) continue
+        noteTrouble(kind, { why: 'NotRead', message: 'the connection to the API server was interrupted' })
+        reflector.relist()
+      }
+    },
     close() {
       for (const reflector of reflectors.values()) reflector.stop()
       slices.close()

@@ -40,6 +40,11 @@ export function Page({ view }: { view: View }): VNode {
             )}
             <Part title="Moves">
               <Moves {...view} />
+              {view.limits.map((limit) => (
+                <p key={limit} class="soft">
+                  Note: {reveal(limit)}.
+                </p>
+              ))}
             </Part>
           </div>
           <div>

@@ -47,7 +47,7 @@ export function Rows({ title, rows, more }: Table): VNode {
   )
 }
 
-const Age = ({ since }: { since: string }): VNode => <> for {formatAge(useAgeMs(since))}</>
+const Age = ({ since }: { since: string }): VNode => <> {formatAge(useAgeMs(since))}</>
 
 export function Needs({ needs }: { needs: readonly Need[] }): VNode {
   return (

@@ -2,6 +2,9 @@ import type { ClusterConnection } from '../../cluster/connection.ts'
 import { listSessions } from '../peers/peers.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 
+/** The operator may want a session to be down for these reasons. */
+export const mayBeMeant = (why: string): boolean => why === 'PeerDormant' || why === 'NodeLabeledExcludeBalancers'
+
 /** One finding for each peer and reason among the reported BGP sessions. */
 export function sessionFindings(connection: ClusterConnection): readonly Finding[] {
   const sessions = listSessions(connection)
@@ -11,8 +14,7 @@ export function sessionFindings(connection: ClusterConnection): readonly Finding
     if (!first?.problem) return []
     const { why, message, remedy } = first.problem
     const text = `BGPPeer ${first.peer} on ${those.map(({ node }) => node).join(', ')}: ${message}`
-    const mayBeMeant = why === 'PeerDormant' || why === 'NodeLabeledExcludeBalancers'
-    return mayBeMeant ? skipped('bgp', text) : problem('bgp', text, remedy)
+    return mayBeMeant(why) ? skipped('bgp', text) : problem('bgp', text, remedy)
   })
   return findings.length > 0 || sessions.length === 0 ? findings : [ok('bgp', 'all reported sessions are up')]
 }

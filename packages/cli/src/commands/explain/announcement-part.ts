@@ -160,7 +160,7 @@ const agree = (a: ServiceState, b: ServiceState): boolean =>
 export function computedPart(
   key: ServiceKey,
   { name, facts, unread, client }: ClusterConnection,
-  { config }: Decided,
+  { config }: Pick<Decided, 'config'>,
   { lbClass, ignoreExcludeLB, at }: AnnounceOptions,
 ): AnnouncementPart {
   const condition = facts.services.get(key)?.announcedCondition

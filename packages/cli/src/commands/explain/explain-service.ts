@@ -158,7 +158,7 @@ async function announcementOf(
 }
 
 /** The rules give an address that the status does not show. */
-function whyNotYet({ lease }: ClusterConnection): string {
+export function whyNotYet({ lease }: ClusterConnection): string {
   const given = 'the rules assign an address that its status does not show'
   if (lease === undefined) return `${given}: no controller has written it yet. Is one running?` // a folder, or an account with few rights
   if (lease === 'absent') return `${given}: no controller has led here yet. Is one running?`

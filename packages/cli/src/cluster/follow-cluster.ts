@@ -1,0 +1,86 @@
+/** The cluster for a command that keeps running: followed, never written. */
+import { BGP_KINDS, type Change, followApi, followFolder } from '@clarion/kube'
+import { systemClock } from '@clarion/program'
+import type { CommonOptions, Settings } from '../options.ts'
+import { CommandRefused } from '../output/answer.ts'
+import { reachByForward } from './ask-speakers.ts'
+import { type ClusterConnection, connectClient, KINDS_OF_ALL, reachFolderSpeakers, readFolder, whyUnread } from './connection.ts'
+import { followLease } from './follow-lease.ts'
+import { findInstallation, settingsOf } from './installation.ts'
+
+/** Its fields always have the present state. A kind that may not be listed is no refusal: it stands in `unread`. */
+export interface LiveConnection extends ClusterConnection {
+  /** The context, server or folder: it tells this cluster from the user's others. */
+  readonly place: string
+  readonly settings: Settings
+  /** The kinds that are listed every 10 s, because they may not be watched. */
+  readonly polled: ReadonlySet<string>
+  /** A sentence that says why the API server does not answer. The facts are the last known ones then. */
+  readonly away: string | undefined
+}
+
+type OnChange = (change: Change) => void
+
+/** `onChange` is called for each change, also before the promise resolves. */
+export function followCluster(options: CommonOptions, onChange: OnChange): Promise<LiveConnection> {
+  const { cluster } = options
+  return cluster.at === 'api' ? followApiServer(options, onChange) : followManifests(cluster.path, options, onChange)
+}
+
+async function followManifests(path: string, options: CommonOptions, onChange: OnChange): Promise<LiveConnection> {
+  const { namespace, speakerLabels: speakerSelector } = options
+  const followed = await readFolder(path, () => followFolder({ path, namespace, speakerSelector }, onChange))
+  return {
+    ...followed,
+    ...reachFolderSpeakers(options, () => followed.facts.speakers.values()),
+    name: `folder ${path}`,
+    namespace,
+    place: path,
+    settings: options,
+    unknownNames: [],
+    client: undefined,
+    lease: undefined,
+    away: undefined,
+  }
+}
+
+async function followApiServer(options: CommonOptions, onChange: OnChange): Promise<LiveConnection> {
+  const client = await connectClient(options)
+  const parts: { close(): void }[] = [client]
+  const close = () => {
+    for (const part of parts.toReversed()) part.close()
+  }
+  try {
+    const settings = settingsOf(await findInstallation(client, options), options)
+    const { namespace, speakerLabels: speakerSelector, healthPort: port } = settings
+    const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
+    parts.push(leader)
+    if (leader.away !== undefined) throw new CommandRefused(leader.away)
+    const kinds = [...KINDS_OF_ALL, ...BGP_KINDS, 'ConfigurationState' as const]
+    const followed = await followApi({ client, kinds, namespace, speakerSelector }, onChange)
+    parts.push(followed)
+    leader.onReturn = followed.relist
+    return {
+      ...followed,
+      ...reachByForward({ client, namespace, port, pods: () => followed.facts.speakers.values() }),
+      name: 'the cluster',
+      place: options.context ?? new URL((await client.dialling('')).url).host,
+      namespace,
+      settings,
+      unknownNames: [],
+      client,
+      get lease() {
+        return leader.lease
+      },
+      get away() {
+        // A broken watch tells it sooner than the next request for the Lease.
+        const services = followed.unread.get('Service')
+        return leader.away ?? (services?.why === 'Unavailable' ? whyUnread(services) : undefined)
+      },
+      close,
+    }
+  } catch (error) {
+    close()
+    throw error
+  }
+}

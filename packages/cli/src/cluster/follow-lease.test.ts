@@ -1,0 +1,29 @@
+import type { ApiAnswer } from '@clarion/kube'
+import { expect, test } from '@jest/globals'
+import { virtualClock } from 'memberlist-ts/net'
+import { followLease } from './follow-lease.ts'
+
+const follow = (answer: () => ApiAnswer, clock = virtualClock(), onChange = () => {}) =>
+  followLease({ request: async () => answer() }, { namespace: 'lb' }, clock, onChange)
+
+test('a controller that dies leads no more, although the Lease still names it', async () => {
+  const clock = virtualClock()
+  const changedAt: number[] = []
+  const answer = (): ApiAnswer => {
+    const metadata = { name: 'lease', namespace: 'lb', resourceVersion: String(1 + Math.min(clock.now(), 30_000)) }
+    return { ok: true, body: { metadata, spec: { holderIdentity: 'one', leaseDurationSeconds: 3 } } }
+  }
+  const followed = await follow(answer, clock, () => void changedAt.push(clock.now()))
+  await clock.pass(60_000)
+  expect([changedAt, followed.lease]).toMatchObject([[0, 39_000], { holder: '' }])
+})
+
+test.each([
+  [undefined, 'The API server cannot be reached: no.'],
+  [401, 'The API server does not know you: no.'],
+  [403, undefined],
+  [404, undefined],
+])('after the status %s the server is away: %s', async (status, sentence) => {
+  const { away } = await follow(() => ({ ok: false, status, reason: '', message: 'no', retryAfter: undefined, fields: [] }))
+  expect(away).toBe(sentence)
+})

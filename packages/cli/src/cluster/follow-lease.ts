@@ -1,0 +1,74 @@
+/**
+ * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
+ * silent as one of a calm cluster.
+ */
+import { leaseName } from '@clarion/core'
+import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort } from '@clarion/kube'
+import type { Clock } from '@clarion/program'
+import type { Settings } from '../options.ts'
+import { type ClusterConnection, whyUnread } from './connection.ts'
+
+const READ_EVERY_MS = 3_000
+const ANSWER_WITHIN_MS = 6_000
+
+export interface FollowedLease {
+  /** A Lease that was not renewed for twice its duration has no holder here. */
+  lease: ClusterConnection['lease']
+  away: string | undefined
+  /** It is called when the API server answers again. */
+  onReturn?: () => void
+  close(): void
+}
+
+/** Resolves after the first answer or failure. A renewal is no change. */
+export async function followLease(
+  client: Pick<ApiClient, 'request'>,
+  { namespace, lbClass = '' }: Pick<Settings, 'namespace' | 'lbClass'>,
+  clock: Clock,
+  onChange: () => void,
+): Promise<FollowedLease> {
+  let renewal = { version: '', seenAt: 0 }
+  let isClosed = false
+  let cancel = () => {}
+  const followed: FollowedLease = {
+    lease: undefined,
+    away: undefined,
+    close() {
+      isClosed = true
+      cancel()
+    },
+  }
+  const request = async (asked: ApiRequest) => {
+    const answer = await client.request(asked)
+    const wasAway = followed.away !== undefined
+    followed.away = whyAway(answer)
+    if (wasAway && followed.away === undefined) followed.onReturn?.()
+    return answer
+  }
+  const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+
+  function expire(lease: FollowedLease['lease']): FollowedLease['lease'] {
+    if (typeof lease !== 'object') return lease
+    if (lease.version !== renewal.version) renewal = { version: lease.version, seenAt: clock.now() }
+    return clock.now() - renewal.seenAt > 2_000 * lease.seconds ? { ...lease, holder: '' } : lease
+  }
+
+  async function read(): Promise<void> {
+    const before = summarize(followed)
+    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
+    if (isClosed) return
+    followed.lease = 'lease' in answer ? expire(answer.lease) : undefined
+    cancel = clock.after(READ_EVERY_MS, read)
+    if (summarize(followed) !== before) onChange()
+  }
+
+  await read()
+  return followed
+}
+
+const summarize = ({ lease, away }: FollowedLease): string => `${typeof lease === 'object' ? lease.holder : lease} ${away}`
+
+function whyAway(answer: ApiAnswer): string | undefined {
+  if (answer.ok || answer.status === 403 || answer.status === 404) return undefined
+  return whyUnread({ unread: 'Service', why: answer.status === 401 ? 'Unauthorized' : 'Unavailable', message: answer.message })
+}

@@ -1,0 +1,107 @@
+/** The HTTP server of the page. Other users of this machine and other pages in the browser can reach its port, and must learn nothing. */
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import type { Writable } from 'node:stream'
+import type { Clock } from '@clarion/program'
+import { type Details, type PageFile, SUBJECT_KINDS, type Subject, type Table } from '@clarion/ui'
+import { CommandRefused } from '../../output/answer.ts'
+
+export interface Site {
+  readonly files: ReadonlyMap<string, PageFile>
+  follow(page: Writable): void
+  find(text: string): Table
+  describe(subject: Subject): Promise<Details>
+}
+
+export interface PageServer {
+  readonly address: string
+  /** It leads to `address` once, within a minute. The browser gets this one, because all users can read command lines. */
+  readonly oneTimeAddress: string
+  close(): void
+}
+
+const CODE_LASTS_MS = 60_000
+const MOST_CONNECTIONS = 64
+/** Another name for this address would be DNS rebinding. An SSH tunnel may have any port. */
+const OWN_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
+
+const HEADERS = new Map([
+  [
+    'Content-Security-Policy',
+    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'",
+  ],
+  ['Referrer-Policy', 'no-referrer'],
+  ['Cache-Control', 'no-store'],
+  ['X-Content-Type-Options', 'nosniff'],
+])
+
+/** The secret is in the path, because a browser would send a cookie to all other ports of this machine too. */
+export async function servePage(port: number, clock: Clock, site: Site): Promise<PageServer> {
+  const [token, code] = [drawSecret(), drawSecret()]
+  let codeEndsAt = clock.now() + CODE_LASTS_MS
+
+  function redeemCode(given: string): boolean {
+    if (!isSameSecret(given, code) || clock.now() >= codeEndsAt) return false
+    codeEndsAt = clock.now()
+    return true
+  }
+
+  async function admit(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method, url = '', headers } = request
+    const [, secret = '', path, query] = /^\/(\w+)(?:\/([^?]*))?(?:\?(.*))?$/.exec(url) ?? []
+    if (!OWN_HOST.test(headers.host ?? '')) return refuse(response, 421, 'Use the host name 127.0.0.1 or localhost.')
+    if (method !== 'GET' && method !== 'HEAD')
+      return refuse(response.setHeader('Allow', 'GET, HEAD'), 405, 'The page only reads.')
+    if (!isSameSecret(secret, token) && !redeemCode(secret))
+      return refuse(response, 404, 'Open the address that clarion ui has printed.')
+    if (path === undefined) return void response.writeHead(303, { Location: `/${token}/` }).end()
+    await answer(path, new URLSearchParams(query), site, response)
+  }
+
+  const server = createServer((request, response) => {
+    admit(request, response.setHeaders(HEADERS)).catch((error: unknown) => refuse(response, 500, String(error)))
+  })
+  server.maxConnections = MOST_CONNECTIONS
+  await once(server.listen(port, '127.0.0.1'), 'listening').catch((error: NodeJS.ErrnoException) => {
+    const why = error.code === 'EADDRINUSE' ? 'another program uses it' : error.message
+    throw new CommandRefused(`The page cannot be served on port ${port}: ${why}. Without --port a free one is chosen.`)
+  })
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  return {
+    address: `${origin}/${token}/`,
+    oneTimeAddress: `${origin}/${code}`,
+    close: () => server.close().closeAllConnections(),
+  }
+}
+
+async function answer(path: string, query: URLSearchParams, site: Site, response: ServerResponse): Promise<void> {
+  const file = site.files.get(path)
+  if (file !== undefined) return send(response, 200, file)
+  // For a browser, a page on another port of this machine is `same-site`.
+  const from = response.req.headers['sec-fetch-site']
+  if (from === 'cross-site' || from === 'same-site') return refuse(response, 403, 'Only the page itself may read this.')
+  if (path === 'events') {
+    response.setHeader('Content-Type', 'text/event-stream')
+    return response.req.method === 'HEAD' ? void response.end() : site.follow(response)
+  }
+  if (path === 'find') return sendJson(response, site.find(query.get('q') ?? ''))
+  const kind = SUBJECT_KINDS.find((one) => one === path)
+  if (kind === undefined) return refuse(response, 404, 'The page has no such path.')
+  sendJson(response, await site.describe({ kind, name: query.get('name') ?? '' }))
+}
+
+function send(response: ServerResponse, status: number, { type, text }: PageFile): void {
+  response.writeHead(status, { 'Content-Type': `${type}; charset=utf-8` }).end(text)
+}
+
+const sendJson = (response: ServerResponse, value: unknown): void =>
+  send(response, 200, { type: 'application/json', text: JSON.stringify(value) })
+
+const refuse = (response: ServerResponse, status: number, sentence: string): void =>
+  send(response, status, { type: 'text/plain', text: `${sentence}\n` })
+
+const drawSecret = (): string => randomBytes(16).toString('hex')
+const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
+const isSameSecret = (given: string, secret: string): boolean => timingSafeEqual(digest(given), digest(secret))

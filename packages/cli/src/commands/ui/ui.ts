@@ -1,0 +1,95 @@
+/**
+ * `clarion ui`. Node n1 loses power:
+ *
+ *     feed/follow-speakers.ts   hears from n2 that it has taken the addresses of n1
+ *     view-stream.ts            gathers changes for a moment, and asks for a new view
+ *     view/survey.ts            joins the speakers' report with the facts and the controller's decisions
+ *     view/build-view.ts        writes "Node n1 is lost", and "Came from n1" on the card of n2
+ *     view-stream.ts            sends the changed fields to each page that server.ts has admitted
+ */
+import { spawn } from 'node:child_process'
+import type { Change } from '@clarion/kube'
+import { backgroundClock, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
+import { pageFiles } from '@clarion/ui'
+import { followCluster } from '../../cluster/follow-cluster.ts'
+import { followSpeakers } from '../../feed/follow-speakers.ts'
+import type { CommonOptions } from '../../options.ts'
+import { servePage } from './server.ts'
+import { type Allocation, affectsAllocation, surveyAllocation } from './view/allocation.ts'
+import { buildView } from './view/build-view.ts'
+import { describeSubject } from './view/details.ts'
+import { findSubjects } from './view/search.ts'
+import { type Survey, surveyCluster } from './view/survey.ts'
+import { createViewStream } from './view-stream.ts'
+
+export interface UiOptions extends CommonOptions {
+  readonly port?: number
+  readonly open: boolean
+}
+
+/** Serves the page until SIGINT or SIGTERM. */
+export async function runUi(options: UiOptions, say: (text: string) => void): Promise<void> {
+  let allocation: Allocation | undefined
+  let survey: Survey | undefined
+  const getSurvey = (): Survey => {
+    allocation ??= surveyAllocation(connection)
+    survey ??= surveyCluster(connection, allocation, feed.report())
+    return survey
+  }
+  const noteChange = (change?: Change): void => {
+    if (change !== undefined && affectsAllocation(change)) allocation = undefined
+    survey = undefined
+    stream.refresh()
+  }
+  const stream = createViewStream((last) => buildView(getSurvey(), last, Date.now()), systemClock)
+  const connection = await followCluster(options, noteChange)
+  const feed = followSpeakers(connection, { lbClass: connection.settings.lbClass, onChange: noteChange })
+  collectWhenCalm(mainHeap(), backgroundClock)
+  try {
+    await feed.ready
+    const server = await servePage(options.port ?? 0, systemClock, {
+      files: pageFiles(),
+      follow: stream.follow,
+      find: (text) => findSubjects(text, getSurvey()),
+      describe: (subject) => describeSubject(subject, getSurvey(), repeatOptions(options)),
+    })
+    const stopped = new Promise((stop) => process.once('SIGINT', stop).once('SIGTERM', stop))
+    say(`The page is at ${server.address}\nKeep this address to yourself. Ctrl-C ends the command.\n`)
+    if (options.open) openBrowser(server.oneTimeAddress, () => say('No browser could be started: open the address yourself.\n'))
+    await stopped
+    stream.end()
+    server.close()
+  } finally {
+    feed.close()
+    connection.close()
+  }
+}
+
+/** Without these options, a command that the page suggests would read another cluster. */
+function repeatOptions({
+  cluster,
+  kubeconfig,
+  context,
+  namespace,
+  lbClass,
+  speakerSockets,
+  given,
+}: UiOptions): readonly string[] {
+  const values = {
+    '--cluster': cluster.at === 'api' ? undefined : `folder:${cluster.path}`,
+    '--speaker-sockets': speakerSockets,
+    '--kubeconfig': kubeconfig,
+    '--context': context,
+    '--namespace': given.has('namespace') ? namespace : undefined,
+    '--lb-class': lbClass,
+  }
+  return Object.entries(values).flatMap(([option, value]) => (value === undefined ? [] : [option, value]))
+}
+
+/** The browser has a process group of its own, so that Ctrl-C does not close it. */
+function openBrowser(address: string, onFailure: () => void): void {
+  spawn(process.env.BROWSER || 'xdg-open', [address], { stdio: 'ignore', detached: true })
+    .on('error', onFailure)
+    .on('exit', (code) => code === 0 || onFailure())
+    .unref()
+}

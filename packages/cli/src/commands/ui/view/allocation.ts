@@ -1,0 +1,122 @@
+/** The part of the view that the controller's rules give. It takes the most time, so it is kept until its own facts change. */
+import {
+  type AddressIndex,
+  few,
+  heldByReservation,
+  isOurs,
+  quotaStatus,
+  reservationStatusIn,
+  type ServiceView,
+} from '@clarion/core'
+import type { Change, ClusterFacts } from '@clarion/kube'
+import type { PoolRow, Table } from '@clarion/ui'
+import { NEEDED } from '../../../cluster/connection.ts'
+import { type Decided, decideAll, judgeable } from '../../../cluster/decide.ts'
+import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
+import { decisionReason } from '../../explain/decision-part.ts'
+import type { Reason } from '../../explain/explanation.ts'
+import { type PoolReport, poolReports } from '../../pools.ts'
+import { bad, code, plain, soft, tabulate } from './cells.ts'
+
+export interface Allocation extends Pick<Decided, 'config' | 'faults' | 'bgpFaults'> {
+  /** A kind that the rules need cannot be read, so their decisions would be wrong. */
+  readonly isBlind: boolean
+  /** The Services of Clarion's class. */
+  readonly services: readonly ServiceView[]
+  readonly refusals: ReadonlyMap<string, Reason>
+  /** The fullest comes first. They are undefined if they cannot be counted. */
+  readonly pools: readonly PoolRow[] | undefined
+  readonly reservations: Table
+  readonly quotas: Table
+}
+
+const ONLY_ANNOUNCING: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
+const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
+const MOST_RESTRAINTS = 20
+
+export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
+
+export function surveyAllocation(connection: LiveConnection): Allocation {
+  const { facts, unread, namespace } = connection
+  const { lbClass } = connection.settings
+  const decided = decideAll(facts, lbClass, { written: judgeable(facts.config, unread) })
+  const { config, faults, bgpFaults, decisions, index } = decided
+  const isBlind = NEEDED.some((kind) => unread.has(kind))
+  const refusals = new Map<string, Reason>()
+  for (const [key, decision] of decisions) {
+    const reason = 'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes }) : null
+    if (reason !== null) refusals.set(key, reason)
+  }
+  const pools = config === undefined || isBlind ? undefined : poolReports(connection, decided, lbClass, []).pools
+  return {
+    config,
+    faults,
+    bgpFaults,
+    isBlind,
+    services: [...facts.services.values()].filter((view) => isOurs(view, lbClass)),
+    refusals,
+    pools: pools?.flatMap(rowsOfPool).sort((a, b) => a.free - b.free),
+    reservations: tabulateReservations(index, facts),
+    quotas: tabulateQuotas(index),
+  }
+}
+
+const rowsOfPool = ({ pool: name, families }: PoolReport): readonly PoolRow[] =>
+  families.map(({ family, size, used, reserved, resting, free }) => ({
+    name,
+    family: families.length > 1 ? FAMILY_NAMES[family] : null,
+    size: Number(size),
+    used: Number(used),
+    reserved: Number(reserved),
+    resting: Number(resting),
+    free: Number(free),
+  }))
+
+function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): Table {
+  const held = heldByReservation(index)
+  const rows = Array.from(index.restraints.reserved.all(), (reservation) => {
+    const { name, mode, entries } = reservation
+    const facts = { held: held.get(reservation) ?? [], services, unchosen: undefined, now: Date.now() }
+    const { heldBy, conditions } = reservationStatusIn(index, reservation, facts)
+    const fault = conditions.find(({ type, status }) => status === (type === 'Ready' ? 'False' : 'True'))
+    const use = heldBy === undefined ? (mode === 'Exclude' ? 'excluded' : 'not in use') : `held by ${heldBy}`
+    return [
+      plain(name),
+      code(
+        few(
+          entries.map(({ written }) => written),
+          ', ',
+        ),
+      ),
+      fault === undefined ? soft(use) : bad(fault.reason),
+    ]
+  })
+  return tabulateBadFirst('Reservations', rows)
+}
+
+/** A quota for each namespace is shown with the namespace that has the most addresses. */
+function tabulateQuotas({ restraints }: AddressIndex): Table {
+  const rows = restraints.quotas.flatMap((quota) => {
+    const { used } = quotaStatus(quota, restraints.counts.usedOf(quota))
+    return (['ipv4', 'ipv6'] as const).flatMap((family) => {
+      const limit = quota.limit[family]
+      if (limit === undefined) return []
+      const [fullest] = used.toSorted((a, b) => b[family] - a[family])
+      const count = fullest?.[family] ?? 0
+      const text = `${count} of ${limit} ${FAMILY_NAMES[family]} addresses`
+      const whose = quota.scope === 'Together' ? 'in its namespaces together' : `in ${fullest?.namespace ?? 'each namespace'}`
+      return [[plain(quota.name), count < limit ? plain(text) : bad(text), soft(whose)]]
+    })
+  })
+  return tabulateBadFirst('Quotas', rows)
+}
+
+function tabulateBadFirst(title: string, rows: Table['rows']): Table {
+  const isBad = (row: Table['rows'][number]) => Number(row.some(({ look }) => look === 'bad'))
+  return tabulate(
+    title,
+    rows.toSorted((a, b) => isBad(b) - isBad(a)),
+    (row) => row,
+    MOST_RESTRAINTS,
+  )
+}

@@ -1,0 +1,148 @@
+/** The states of the page that the tests in a browser do not reach. */
+import { bgpWords } from '@clarion/core'
+import { SUBJECT_KINDS, type View } from '@clarion/ui'
+import { expect, test } from '@jest/globals'
+import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
+import {
+  AT,
+  advertisementYaml,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../../../cluster/testing/test-cluster.ts'
+import type { Move, NodeReport, SpeakersReport } from '../../../feed/report.ts'
+import { type OwnerReport, reportOwners } from '../../owners.ts'
+import type { PeerSession } from '../../peers/peers.ts'
+import { surveyAllocation } from './allocation.ts'
+import { buildView } from './build-view.ts'
+import { describeSubject } from './details.ts'
+import { findSubjects } from './search.ts'
+import { type Survey, surveyCluster } from './survey.ts'
+
+const NOW = Date.parse(AT)
+const POOL = poolYaml('lan', '192.0.2.0/24') + nodeYaml('n1') + nodeYaml('n2')
+const WEB = serviceYaml('web', { ip: '192.0.2.1' })
+const SERVED = POOL + advertisementYaml('all') + WEB + endpointsYaml('web', 'n1')
+const OVERLAP = poolYaml('again', '192.0.2.0/25')
+const N1: NodeReport = { name: 'n1', lost: null, standIns: [], heardAt: AT, version: '0.3.0', links: [], missing: [] }
+const OWNER: OwnerReport = {
+  address: '192.0.2.1',
+  service: 'shop/web',
+  node: 'n1',
+  interfaces: ['eth0'],
+  since: AT,
+  because: 'Vacant',
+  member: null,
+  standsInFor: null,
+  from: 'speaker',
+}
+const MOVED = { at: AT, because: 'MemberLeft', outageMs: null }
+const MOVE: Move = { ...MOVED, id: 'm', from: ['n2'], to: ['n1'], addresses: [{ ...OWNER, ...MOVED, from: 'n2', to: 'n1' }] }
+const owners = [OWNER]
+
+const down = (why: string): PeerSession => ({
+  peer: 'tor',
+  node: 'n1',
+  state: 'Down',
+  since: AT,
+  families: [],
+  detail: '',
+  problem: { why, ...bgpWords(why) },
+})
+
+async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Promise<Survey> {
+  const settings = { namespace: 'metallb-system', ignoreExcludeLb: false, speakerLabels: '', healthPort: 0 }
+  const connection: LiveConnection = {
+    ...(await testCluster(manifests)),
+    settings,
+    place: '',
+    polled: new Set(),
+    away: undefined,
+  }
+  const calm = { disagreements: [], moves: [], sessions: [], silent: [], notes: [], isForbidden: false }
+  const heard = { owners: reportOwners(connection, [], undefined), nodes: [N1], isLive: true, heardAt: AT, movesSince: AT }
+  return surveyCluster(connection, surveyAllocation(connection), { ...calm, ...heard, ...said })
+}
+
+const view = async (...args: Parameters<typeof survey>): Promise<View> => buildView(await survey(...args), undefined, NOW)
+
+test.each<[level: string, title: string, text: string, manifests: string, said: Partial<SpeakersReport>]>([
+  ['well', 'No Service asks for an address', '"free":256', POOL, {}],
+  ['well', '0 of 1 Service is announced', '1 Service has no ready pod', POOL + WEB, {}],
+  ['well', 'The only Service is announced', '"isBad":false', SERVED, { owners, sessions: [down('PeerDormant')] }],
+  ['well', 'The only Service is announced', '"count":0', SERVED, { owners: [{ ...OWNER, node: null, from: 'bgp' }] }],
+  ['bad', 'There are no address pools.', 'create an IPAddressPool', '', {}],
+  ['bad', '1 Service waits.', 'no controller has written it yet', POOL + serviceYaml('new'), {}],
+  ['bad', '1 Service is not announced.', 'create an L2Advertisement', POOL + WEB + endpointsYaml('web', 'n1'), {}],
+  ['bad', 'The configuration has 1 fault.', 'overlaps', SERVED + OVERLAP, { owners }],
+  ['bad', '1 address has several owners.', 'n1 and n2', POOL, { disagreements: [{ ...OWNER, nodes: ['n1', 'n2'] }] }],
+  [
+    'bad',
+    '1 node has a fault.',
+    'no carrier on eth1',
+    POOL,
+    { nodes: [{ ...N1, links: [{ name: 'eth1', carrier: false, refused: null }] }] },
+  ],
+  ['bad', '1 BGP session is down.', bgpWords('HoldTimerExpired').remedy, POOL, { sessions: [down('HoldTimerExpired')] }],
+  ['unknown', 'The only Service was announced when last written', 'none is heard', SERVED, { owners, isLive: false }],
+  ['unknown', 'The only Service is announced', 'timed out', SERVED, { owners, silent: [{ from: 'n2', failure: 'timed out' }] }],
+])('%s: %s (%s)', async (level, title, text, manifests, said) => {
+  const shown = await view(manifests, said)
+  expect(shown.verdict).toMatchObject({ level, title })
+  expect(JSON.stringify(shown)).toContain(text)
+})
+
+test('the last counts of the pools stay while the configuration has faults', async () => {
+  const shown = buildView(await survey(SERVED + OVERLAP), await view(SERVED), NOW)
+  expect(shown).toMatchObject({ arePoolsOld: true, pools: [{ name: 'lan', used: 1 }] })
+})
+
+test('Services with one reason are one entry, and many reasons do not hide a lost node', async () => {
+  const waiting = Array.from({ length: 30 }, (_, i) =>
+    serviceYaml(`s${10 + i}`, { annotations: `metallb.io/address-pool: p${Math.max(5, i)}` }),
+  )
+  const { needs, verdict } = await view(POOL + waiting.join(''), { nodes: [{ ...N1, lost: { since: AT } }] })
+  expect(verdict.title).toBe('30 Services wait. Node n1 is lost.')
+  expect(needs.map(({ names, others }) => `${names.length}+${others}`)).toEqual(['3+3', '1+0', '1+0', '1+0', '3+18', '1+0'])
+})
+
+test('an address stands under its former node for ten minutes, and an unmeasured outage is not called 0', async () => {
+  const moved = await survey(SERVED, { owners, moves: [MOVE] })
+  const [soon, later] = [9, 11].map((minutes) => buildView(moved, undefined, NOW + minutes * 60_000))
+  expect(soon).toMatchObject({ nodes: [{ rows: [{ from: 'n2' }] }], moves: [{ isFresh: true, outage: 'outage not measured' }] })
+  expect(later).toMatchObject({ nodes: [{ rows: [{ from: null }] }], moves: [{ isFresh: false }] })
+})
+
+test('a shared address counts once, and stays on its node while another stands in', async () => {
+  const shared = ['shop/a', 'shop/b'].map((service) => ({ ...OWNER, service, node: 'n2', standsInFor: 'n1' }))
+  const { nodes } = await view(SERVED, { owners: shared })
+  expect(nodes).toMatchObject([{ name: 'n1', count: 1, rows: [{ services: ['shop/a', 'shop/b'] }] }])
+})
+
+test('the search has the exact address first', async () => {
+  const both = await survey(SERVED, { owners: [{ ...OWNER, address: '192.0.2.10', service: 'shop/api' }, OWNER] })
+  expect(findSubjects(' 192.0.2.1', both).rows.map(([name]) => name?.text)).toEqual(['shop/web', 'shop/api'])
+})
+
+test.each(SUBJECT_KINDS)('a %s has details, and an unknown one gets a sentence and no command', async (kind) => {
+  const known = await survey(SERVED, { owners, moves: [MOVE], sessions: [down('HoldTimerExpired')] })
+  const name = { service: 'shop/web', node: 'n1', pool: 'lan', peer: 'tor', move: 'm' }[kind]
+  const { tables, command } = await describeSubject({ kind, name }, known, ['--context', 'my lab'])
+  expect(JSON.stringify(tables)).toContain(kind === 'peer' ? 'HoldTimerExpired' : '192.0.2.1')
+  expect(command).toEqual(kind === 'move' ? null : expect.stringMatching(/^clarion .* --context 'my lab'$/))
+  expect(await describeSubject({ kind, name: 'gone' }, known, [])).toMatchObject({ notes: [expect.any(String)], command: null })
+})
+
+test('the password of a BGPPeer stays in the command', async () => {
+  const peer = `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
+    spec: {myASN: 64512, peerASN: 64513, peerAddress: 192.0.2.254, password: hunter2, passwordSecret: {name: too}}}\n`
+  const faulty = await survey(SERVED + peer, { owners })
+  const sent = JSON.stringify([
+    buildView(faulty, undefined, NOW),
+    await describeSubject({ kind: 'service', name: 'shop/web' }, faulty, []),
+  ])
+  expect(sent).toContain('BGPPeer')
+  expect(sent).not.toContain('hunter2')
+})

@@ -1,0 +1,149 @@
+/** Turns a survey into the view. Its size does not grow with the number of Services. */
+import {
+  type AddressRow,
+  countOf,
+  formatCount,
+  MOST_CARDS,
+  type Need,
+  type NodeCard,
+  type PeerRow,
+  type Verdict,
+  type View,
+} from '@clarion/ui'
+import type { Move, NodeReport } from '../../../feed/report.ts'
+import type { OwnerReport } from '../../owners.ts'
+import { MOST_NAMED, nameNodes } from './cells.ts'
+import { describeMove, isFresh } from './moves.ts'
+import { nodeWithTraffic, type Survey } from './survey.ts'
+import { findDoubts, findProblems, groupTroubles, isFaulty, type Problem, type Trouble } from './troubles.ts'
+
+const MOST_HEADLINES = 3
+const MOST_NEEDS_OF_A_KIND = 5
+const MOST_MOVES = 12
+const MOST_ADDRESSES_ON_CARD = 12
+const ZONE_LABEL = 'topology.kubernetes.io/zone'
+
+/** `last` is the view before. It stays on the page, in grey, while nothing newer can be known. */
+export function buildView(survey: Survey, last: View | undefined, now: number): View {
+  const { connection, allocation, speakers } = survey
+  const [problems, doubts] = [findProblems(survey), findDoubts(survey)]
+  const moves = speakers.moves.slice(0, MOST_MOVES)
+  const view: View = {
+    revision: now,
+    cluster: connection.place,
+    pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
+    verdict: judgeCluster(survey, problems, doubts),
+    needs: [...problems.map(({ troubles }) => troubles), doubts].flatMap(listNeeds),
+    moves: moves.map((move) => describeMove(move, now)),
+    movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
+    limits: speakers.notes,
+    nodes: listNodes(survey, now),
+    pools: allocation.pools ?? last?.pools ?? [],
+    arePoolsOld: allocation.pools === undefined,
+    reservations: allocation.reservations,
+    quotas: allocation.quotas,
+    peers: listPeers(survey),
+  }
+  if (connection.away === undefined) return view
+  const since = last?.verdict.since ?? new Date(now).toISOString()
+  const more = `${connection.away} The page shows the last known state.`
+  return { ...(last ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
+}
+
+/** Green needs proof: every kind is read, and the speakers answer now. */
+function judgeCluster(
+  { allocation, speakers, services }: Survey,
+  problems: readonly Problem[],
+  doubts: readonly Trouble[],
+): Verdict {
+  const isUnjudged = allocation.isBlind || (problems.length === 0 && services.unanswered.length > 0)
+  if (isUnjudged) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
+  const sum = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
+  const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
+  if (problems.length > 0) {
+    const title = problems
+      .slice(0, MOST_HEADLINES)
+      .map(({ headline }) => `${headline}.`)
+      .join(' ')
+    return { level: 'bad', title, more: `${sum}.${idle}` }
+  }
+  if (!speakers.isLive)
+    return { level: 'unknown', title: sum, more: `Only the speakers know the present state, and none is heard.${idle}` }
+  if (doubts.length > 0) return { level: 'unknown', title: sum, more: `A part of the cluster cannot be checked.${idle}` }
+  return { level: 'well', title: sum, more: `Nothing waits.${idle}` }
+}
+
+function sumUpServices(announced: number, all: number, isLive: boolean): string {
+  if (all === 0) return 'No Service asks for an address'
+  const whole = all === 1 ? 'The only Service' : `All ${formatCount(all)} Services`
+  const subject = announced === all ? whole : `${formatCount(announced)} of ${countOf(all, 'Service')}`
+  const isOne = announced === 1 || all === 1
+  return isLive
+    ? `${subject} ${isOne ? 'is' : 'are'} announced`
+    : `${subject} ${isOne ? 'was' : 'were'} announced when last written`
+}
+
+/** A flood of one kind must not push the other kinds off the page. */
+function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
+  const needs = groupTroubles(troubles)
+  if (needs.length <= MOST_NEEDS_OF_A_KIND) return needs
+  const rest = needs.slice(MOST_NEEDS_OF_A_KIND - 1)
+  const names = rest.flatMap((need) => need.names).slice(0, MOST_NAMED)
+  const others = rest.reduce((sum, need) => sum + need.names.length + need.others, 0) - names.length
+  const words = { why: `there are ${formatCount(rest.length)} further reasons`, helps: 'open a name, or run clarion doctor' }
+  return [...needs.slice(0, MOST_NEEDS_OF_A_KIND - 1), { names, others, state: '', since: null, ...words }]
+}
+
+function listNodes({ connection, speakers }: Survey, now: number): readonly NodeCard[] {
+  const owned = Map.groupBy(speakers.owners, nodeWithTraffic)
+  const reports = new Map(speakers.nodes.map((node) => [node.name, node]))
+  const names = [...new Set([...reports.keys(), ...owned.keys()])].filter((name) => name !== null)
+  const fresh = speakers.moves.filter((move) => isFresh(move, now))
+  const { compare } = new Intl.Collator('en', { numeric: true })
+  return names.sort(compare).map((name) => {
+    const report = reports.get(name)
+    const byAddress = Map.groupBy(owned.get(name) ?? [], ({ address }) => address)
+    return {
+      name,
+      zone: connection.facts.nodes.get(name)?.labels.get(ZONE_LABEL) ?? null,
+      links: report === undefined ? '' : describeLinks(report),
+      isLost: report !== undefined && report.lost !== null,
+      count: byAddress.size,
+      rows: names.length > MOST_CARDS ? [] : listAddresses(name, byAddress, fresh),
+    }
+  })
+}
+
+function describeLinks({ links, standIns }: NodeReport): string {
+  if (standIns.length > 0) return `speaker restarts; stand-in by ${nameNodes(standIns)}`
+  const used = links.filter(({ carrier }) => carrier).map(({ name }) => name)
+  return used.length > MOST_NAMED ? countOf(used.length, 'interface') : used.join(', ')
+}
+
+/** The addresses that came from another node stand first. */
+function listAddresses(
+  node: string,
+  byAddress: ReadonlyMap<string, readonly OwnerReport[]>,
+  fresh: readonly Move[],
+): readonly AddressRow[] {
+  const arrivals = fresh.toReversed().flatMap(({ addresses }) => addresses.filter(({ to }) => to === node))
+  const cameFrom = new Map(arrivals.map(({ address, from }) => [address, from]))
+  return Array.from(byAddress, ([address, owners]) => ({
+    address,
+    services: [...new Set(owners.map(({ service }) => service))],
+    from: cameFrom.get(address) ?? null,
+  }))
+    .sort((a, b) => Number(a.from === null) - Number(b.from === null))
+    .slice(0, MOST_ADDRESSES_ON_CARD)
+}
+
+const listPeers = ({ speakers }: Survey): readonly PeerRow[] =>
+  Array.from(
+    Map.groupBy(speakers.sessions, ({ peer }) => peer),
+    ([name, sessions]) => ({
+      name,
+      up: sessions.filter(({ state }) => state === 'Up').length,
+      all: sessions.length,
+      isBad: sessions.some(isFaulty),
+    }),
+  ).sort((a, b) => Number(b.isBad) - Number(a.isBad) || a.up / a.all - b.up / b.all)

@@ -1,0 +1,38 @@
+import { countOf, type MoveRow } from '@clarion/ui'
+import type { Move } from '../../../feed/report.ts'
+import { nameNodes } from './cells.ts'
+
+const FRESH_MS = 10 * 60_000
+
+export const isFresh = ({ at }: Move, now: number): boolean => now - Date.parse(at) < FRESH_MS
+
+export function describeMove(move: Move, now: number): MoveRow {
+  const { id, at, to, outageMs, addresses } = move
+  return {
+    id,
+    at,
+    what: describeCause(move),
+    to: `${countOf(addresses.length, 'address', 'addresses')} went to ${nameNodes(to)}`,
+    outage: describeOutage(outageMs),
+    isFresh: isFresh(move, now),
+  }
+}
+
+export const describeOutage = (ms: number | null): string =>
+  ms === null ? 'outage not measured' : `${(ms / 1_000).toFixed(2)} s outage`
+
+function describeCause({ because, from, to }: Move): string {
+  switch (because) {
+    case 'MemberLost':
+      return `${nameNodes(from)} was lost`
+    case 'MemberLeft':
+      return `${nameNodes(from)} left, as planned`
+    case 'BetterCandidate':
+    case 'MemberJoined':
+    case 'Started':
+    case 'LinksBack':
+      return `${nameNodes(to)} took its share`
+    default:
+      return `${nameNodes(from)} handed over`
+  }
+}

@@ -1,0 +1,46 @@
+import { type Cell, formatCount, type Subject, type Table } from '@clarion/ui'
+import type { OwnerReport } from '../../owners.ts'
+import { bad, code, link, plain, soft, tabulate } from './cells.ts'
+import { nodeWithTraffic, type Survey } from './survey.ts'
+
+/** Finds the text in names and addresses. Enter opens the first hit, so 192.0.2.1 comes before 192.0.2.10. */
+export function findSubjects(text: string, { allocation, speakers, services }: Survey): Table {
+  const word = text.trim().toLowerCase()
+  const has = (name: string) => word !== '' && name.includes(word)
+  const named = (kind: Subject['kind'], names: readonly string[], what: Cell) =>
+    [...new Set(names)].filter(has).map((name) => [link(kind, name), plain(''), what])
+  const rows = [
+    ...named(
+      'service',
+      services.waiting.map(({ key }) => key),
+      bad('waits'),
+    ),
+    ...named(
+      'node',
+      speakers.nodes.map(({ name }) => name),
+      soft('node'),
+    ),
+    ...named('pool', allocation.pools?.map(({ name }) => name) ?? [], soft('pool')),
+    ...named(
+      'peer',
+      speakers.sessions.map(({ peer }) => peer),
+      soft('BGP peer'),
+    ),
+    ...speakers.owners
+      .filter(({ service, address }) => has(service) || has(address))
+      .map((owner) => [link('service', owner.service), code(owner.address), describeOwner(owner)]),
+  ]
+  const rank = ([name, address]: readonly Cell[]) =>
+    Math.max(...[name?.text, address?.text].map((one) => Number(one === word) + Number(one?.endsWith(word))))
+  const title = rows.length === 0 ? 'Nothing has this in its name or address.' : `${formatCount(rows.length)} found`
+  return tabulate(
+    title,
+    rows.sort((a, b) => rank(b) - rank(a)),
+    (row) => row,
+  )
+}
+
+function describeOwner(owner: OwnerReport): Cell {
+  if (owner.from === 'nobody') return bad('not announced')
+  return plain(nodeWithTraffic(owner) ?? 'by BGP')
+}
