@@ -22,7 +22,7 @@ export const STAND_IN_MUTANTS: readonly Mutant[] = [
     file: 'packages/heartbeat/src/rules/stand-ins.ts',
     find: '++card.unanswered >= MOST_PROBES',
     replace: 'card.unanswered >= MOST_PROBES',
-    tests,
+    tests: ['test/chaos/histories'],
   },
   {
     name: 'a stand-in does not probe on the gossip link',

@@ -47,14 +47,11 @@ export function drawHistory(seed: number): History {
   return ['stand-in', ...history.map((line) => line.replace(replaced, 'replace '))]
 }
 
-/** The last release breaks the promises by itself with these, or does not know them. */
-const BEYOND_RELEASE = /^(end )?(filter|spare-card|bgp)\b/
-
 /** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
 export function drawMixedHistory(seed: number): History {
-  const history = drawHistory(seed).filter((line) => !BEYOND_RELEASE.test(line))
+  const history = drawHistory(seed).filter((line) => line !== 'bgp' && line !== 'marking')
   const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
-  const mixed = ['gateway ipv4', ...Array.from(released, (node) => `released ${node}`)]
+  const mixed = Array.from(released, (node) => `released ${node}`)
   for (const line of history) {
     const [, node] = /^end (?:stop|replace) (\w+)$/.exec(line) ?? []
     mixed.push(line)

@@ -8,7 +8,7 @@ import { continueIsolated } from '../lab/isolation.ts'
 import { DIST } from '../lab/programs.ts'
 import { earlierRelease } from '../lab/release.ts'
 import { drawHistory, drawMixedHistory } from './draw.ts'
-import { type History, parseHistory } from './history.ts'
+import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { findBreach } from './play.ts'
 import { shrinkHistory } from './shrink.ts'
@@ -57,9 +57,16 @@ async function judge(history: History, open?: OpenStage): Promise<Breach | undef
   return { kind: 'Exception', text: inspect(thrown[0]).split(/\n\s*/, 5).join(' ') }
 }
 
+/** The last release has faults of its own. A mixed history is excused if it also fails with that release on all nodes. */
+async function isExcused(history: History): Promise<boolean> {
+  if (!values.mixed) return false
+  const released = new Facts(history).nodes.map((node) => `released ${node}`)
+  return (await judge([...released, ...history.filter((line) => !line.includes('released'))])) !== undefined
+}
+
 /** Shrinking takes a hundred plays, so it is always simulated. */
 async function printShrunk(history: History, breach: Breach): Promise<void> {
-  const fails = async (shorter: History) => (await judge(shorter))?.kind === breach.kind
+  const fails = async (shorter: History) => (await judge(shorter))?.kind === breach.kind && !(await isExcused(shorter))
   if (!(await fails(history))) return console.log(`\n# The simulation does not show this breach.\n${history.join('\n')}\n`)
   const shrunk = await shrinkHistory(history, fails)
   console.log(`\n# ${breach.kind}: ${(await judge(shrunk))?.text}\n${shrunk.join('\n')}\n`)
@@ -69,17 +76,22 @@ async function playAll(open: OpenStage): Promise<number> {
   const written = files.map((file) => [file, parseHistory(readFileSync(file, 'utf8'))] as const)
   const mostShrunk = readNumber('shrink') ?? 0
   const failed = new Map<string, number>()
-  let played = 0
+  let [played, excused] = [0, 0]
   for (const [name, history] of written.length > 0 ? written : drawHistories()) {
     const breach = await judge(history, open)
     played++
     if (breach === undefined) continue
+    if (await isExcused(history)) {
+      excused++
+      continue
+    }
     console.log(`${name}: ${breach.kind}: ${breach.text}`)
     const earlier = failed.get(breach.kind) ?? 0
     failed.set(breach.kind, earlier + 1)
     if (earlier < mostShrunk && !values.log) await printShrunk(history, breach)
   }
   console.log(`${played} played: ${Array.from(failed, ([kind, count]) => `${count} ${kind}`).join(', ') || 'no breach'}`)
+  if (excused > 0) console.log(`${excused} of them fail with the last release alone too, and do not count`)
   return failed.size > 0 ? 1 : 0
 }
 
