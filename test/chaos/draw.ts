@@ -49,7 +49,7 @@ export function drawHistory(seed: number): History {
 
 /** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
 export function drawMixedHistory(seed: number): History {
-  const history = drawHistory(seed).filter((line) => line !== 'bgp' && line !== 'marking')
+  const history = drawHistory(seed).filter((line) => line !== 'bgp')
   const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
   const mixed = Array.from(released, (node) => `released ${node}`)
   for (const line of history) {
