@@ -14,6 +14,7 @@ import { INPUT_MUTANTS } from './input.ts'
 import { LEADING_MUTANTS } from './leading.ts'
 import { MARKING_MUTANTS } from './marking.ts'
 import { MONITORING_MUTANTS } from './monitoring.ts'
+import { PAGE_MUTANTS } from './page.ts'
 import { RESERVATION_MUTANTS } from './reserving.ts'
 import { RESTING_MUTANTS } from './resting.ts'
 import { ROUTE_MUTANTS } from './routes.ts'
@@ -51,6 +52,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...SPEAKER_MUTANTS,
   ...GOSSIP_MUTANTS,
   ...COMMAND_MUTANTS,
+  ...PAGE_MUTANTS,
   ...ANSWER_MUTANTS,
   ...MONITORING_MUTANTS,
 ]

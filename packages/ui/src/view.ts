@@ -73,7 +73,8 @@ export interface MoveRow {
   readonly at: string
   readonly what: string
   readonly to: string
-  readonly outage: string
+  /** It is null if it was not measured. */
+  readonly outage: string | null
   readonly isFresh: boolean
 }
 

@@ -147,12 +147,14 @@ describe('the feed', () => {
     expect(screen.shown).toMatchObject({ isLive: true, silent: [] })
   })
 
-  test('names a missing right, and tries again once a minute', async () => {
+  test('names a missing right, and tries again soon, then once a minute', async () => {
     const { clock, n1, follow } = await openStage()
     const open = async () => answered(403, { message: `refusal ${++n1.machine.requests}` }, undefined)
     const screen = await follow([{ ...n1.port, open }])
     await clock.pass(90_000)
-    expect(screen.shown).toMatchObject({ isForbidden: true, isLive: false, silent: [{ failure: 'refusal 2' }] })
+    expect(screen.shown).toMatchObject({ isForbidden: true, isLive: false, silent: [{ failure: 'refusal 6' }] })
+    await clock.pass(120_000)
+    expect(n1.machine.requests).toBe(8)
   })
 })
 

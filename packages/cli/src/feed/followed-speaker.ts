@@ -7,7 +7,8 @@ import { type Read, readOwnersLine, readSpeakerState } from '../cluster/speaker-
 
 /** Three pings are missing. */
 const SILENT_AFTER_MS = 10_000
-const FORBIDDEN_PAUSE_MS = 60_000
+/** The pause after a refusal doubles up to this: an API server that has just started refuses everybody for a moment. */
+const LONGEST_PAUSE_MS = 60_000
 /** A smaller difference between the speaker's clock and ours may be the delay of the line, so it is not corrected. */
 export const LEAST_SKEW_MS = 1_000
 
@@ -42,6 +43,7 @@ export class FollowedSpeaker {
   #request = new AbortController()
   #cancelTimer = (): void => {}
   #isClosed = false
+  #refusals = 0
   /** The last answer to `/state`, as long as the speaker is polled. */
   #polled: string | undefined
 
@@ -76,7 +78,8 @@ export class FollowedSpeaker {
       this.#noteFailure(this.#request.signal.aborted ? `no answer within ${SILENT_AFTER_MS / 1_000} s` : why)
     }
     this.#request.abort()
-    this.#setTimer(this.isForbidden ? FORBIDDEN_PAUSE_MS : this.#following.pauseMs(), this.#connect)
+    this.#refusals = this.isForbidden ? this.#refusals + 1 : 0
+    this.#setTimer(Math.min(LONGEST_PAUSE_MS, this.#following.pauseMs() * 2 ** this.#refusals), this.#connect)
   }
 
   async #open(path: string): Promise<{ readonly status: number; readonly body: AsyncIterable<Buffer> }> {

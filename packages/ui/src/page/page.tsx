@@ -115,8 +115,11 @@ function Moves({ moves, movesSince }: View): VNode {
                 {formatTime(at)}
               </time>
               <b>{reveal(what)}</b>
-              {isFresh ? <b>{outage}</b> : <span class="soft">{outage}</span>}
-              <span>{reveal(to)}</span>
+              {outage !== null && <b class={isFresh ? undefined : 'soft'}>{outage}</b>}
+              <span>
+                {reveal(to)}
+                {outage === null && <span class="soft">, outage not measured</span>}
+              </span>
             </a>
           </li>
         ))}

@@ -111,7 +111,7 @@ test('Services with one reason are one entry, and many reasons do not hide a los
 test('an address stands under its former node for ten minutes, and an unmeasured outage is not called 0', async () => {
   const moved = await survey(SERVED, { owners, moves: [MOVE] })
   const [soon, later] = [9, 11].map((minutes) => buildView(moved, undefined, NOW + minutes * 60_000))
-  expect(soon).toMatchObject({ nodes: [{ rows: [{ from: 'n2' }] }], moves: [{ isFresh: true, outage: 'outage not measured' }] })
+  expect(soon).toMatchObject({ nodes: [{ rows: [{ from: 'n2' }] }], moves: [{ isFresh: true, outage: null }] })
   expect(later).toMatchObject({ nodes: [{ rows: [{ from: null }] }], moves: [{ isFresh: false }] })
 })
 

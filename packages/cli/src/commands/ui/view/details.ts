@@ -199,7 +199,7 @@ function describeMoved(id: string, { speakers }: Survey): Description {
       tabulate('Addresses', move.addresses, (one) => [
         code(one.address),
         link('service', one.service),
-        plain(`${one.from} → ${one.to}, ${describeOutage(one.outageMs)}`),
+        plain(`${one.from} → ${one.to}, ${describeOutage(one.outageMs) ?? 'outage not measured'}`),
       ]),
     ],
   }

@@ -18,8 +18,7 @@ export function describeMove(move: Move, now: number): MoveRow {
   }
 }
 
-export const describeOutage = (ms: number | null): string =>
-  ms === null ? 'outage not measured' : `${(ms / 1_000).toFixed(2)} s outage`
+export const describeOutage = (ms: number | null): string | null => (ms === null ? null : `${(ms / 1_000).toFixed(2)} s outage`)
 
 function describeCause({ because, from, to }: Move): string {
   switch (because) {
