@@ -1,6 +1,6 @@
 import { relative } from 'node:path'
 import { DefaultReporter } from '@jest/reporters'
-import { leaveTally } from './tally.ts'
+import { leaveTally, TIMED_OUT } from './tally.ts'
 
 /** Jest's own report, and the lane's count for the sum of all lanes. */
 export default class CountingReporter extends DefaultReporter {
@@ -19,5 +19,9 @@ export default class CountingReporter extends DefaultReporter {
 function failuresOf({ testFilePath, testExecError, testResults }) {
   const file = relative(process.cwd(), testFilePath)
   if (testExecError != null && testResults.length === 0) return [file]
-  return testResults.flatMap(({ status, fullName }) => (status === 'failed' ? [`${file}: ${fullName}`] : []))
+  return testResults.flatMap(({ status, fullName, failureMessages }) => {
+    if (status !== 'failed') return []
+    const isTimeout = failureMessages.some((message) => message.includes('Exceeded timeout of'))
+    return `${file}: ${fullName}${isTimeout ? TIMED_OUT : ''}`
+  })
 }

@@ -12,6 +12,9 @@ export interface Tally {
   readonly skipped: readonly { readonly name: string; readonly reason: string }[]
 }
 
+/** This follows the name of a failed unit test that may only have lacked CPU time. */
+export const TIMED_OUT = ' (timed out)'
+
 export const NO_TESTS: Tally = { passed: 0, failures: [], retried: [], skipped: [] }
 
 export const addTallies = (tallies: readonly Tally[]): Tally => ({

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { collectTally } from '../../../test/lanes/tally.ts'
+import { collectTally, TIMED_OUT } from '../../../test/lanes/tally.ts'
 import { JEST_ENV, ROOT, TOOL_ENV } from '../../tools.ts'
 import type { Mutant } from '../mutants.ts'
 
@@ -83,7 +83,7 @@ const escapePattern = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{
 export async function findFalseAlarms(folder: string, noticed: ReadonlyMap<Mutant, string>): Promise<readonly string[]> {
   const [files, names, whole] = [new Set<string>(), new Set<string>(), new Set<string>()]
   for (const [{ tests }, failure] of noticed) {
-    const [, file, name] = /^(\S+\.test\.ts): ([ -~]*)/.exec(failure) ?? []
+    const [, file, name] = /^(\S+\.test\.ts): ([ -~]*)/.exec(failure.replace(TIMED_OUT, '')) ?? []
     if (file === undefined || name === undefined) for (const pattern of tests) whole.add(pattern)
     else {
       files.add(file)
