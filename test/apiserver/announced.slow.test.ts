@@ -13,7 +13,6 @@ import { ALL_SERVICES, openStage, type Stage } from './stage.ts'
 const OURS = 'clarion.dev/Announced'
 const ASSIGNED = 'clarion.dev/AddressAssigned'
 const STRATEGIC = 'application/strategic-merge-patch+json'
-const STATUSES_AT = `${METALLB_AT}/servicel2statuses`
 const READY_MS = 30_000
 const A_MOMENT = 3_000 // ms: an announcement is written within one second
 const A_WHILE = 11_000 // a missing announcement within nine
@@ -201,7 +200,7 @@ describe('the condition Announced', { timeout: 240_000 }, () => {
     const role = '/apis/rbac.authorization.k8s.io/v1/namespaces/metallb-system/roles'
     const { items } = await stage.lane.admin('GET', role)
     assert.ok(Array.isArray(items))
-    await stage.lane.admin('DELETE', `${STATUSES_AT}/${await nameOfStatus('blog')}`)
+    await withdraws('n1', 'blog')
     await says('blog', 'False', /no speaker/)
     // Speakers' statuses may not be read any more: no condition is written from old facts, and addresses are given all the same.
     const controllers = items.filter(isPlainObject).filter((one) => /controller/.test(String(at(one, 'metadata', 'name'))))
@@ -233,16 +232,4 @@ describe('the condition Announced', { timeout: 240_000 }, () => {
     assert.deepEqual((await controller.ready()).words, ['ServiceL2Status: Forbidden'])
     assert.ok(refusedRequests(stage.lane.server).some((line) => /controller list .*servicel2statuses/.test(line)))
   })
-
-  async function nameOfStatus(name: string): Promise<string> {
-    const { items } = await stage.lane.admin('GET', STATUSES_AT)
-    const all = Array.isArray(items) ? items : []
-    return (
-      textAt(
-        all.find((one) => at(one, 'status', 'serviceName') === name),
-        'metadata',
-        'name',
-      ) ?? ''
-    )
-  }
 })
