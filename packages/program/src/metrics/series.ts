@@ -9,6 +9,7 @@ export interface Series {
  * Makes the series of a metric for each scrape, from facts that exist anyway: prom-client would keep some 300 bytes for each of thousands.
  */
 export function seriesOf(metric: Counter | Gauge, now: () => Series[]): void {
-  const described = metric.get.bind(metric)
+  // A second call replaces the first. Wrapping `metric.get` itself would keep every earlier source alive.
+  const described: Gauge['get'] = Object.getPrototypeOf(metric).get.bind(metric)
   metric.get = async () => ({ ...(await described()), values: now() })
 }
