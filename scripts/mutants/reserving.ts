@@ -98,11 +98,39 @@ export const RESERVATION_MUTANTS: readonly Mutant[] = [
     tests: [`${ALLOCATE}/model-reserved`],
   },
   {
+    name: 'a moving Service counts twice against its quota',
+    file: `${RESERVE}/quotas.ts`,
+    find: 'this.#makesRoom(old, quota, under)',
+    replace: 'old === undefined',
+    tests: ['test/plan/contention'],
+  },
+  {
+    name: 'a moving Service lets others join both its addresses',
+    file: `${ADDRESSES}/moves.ts`,
+    find: '!isMoving(key)',
+    replace: 'key !== undefined',
+    tests: [`${ALLOCATE}/scenarios`],
+  },
+  {
+    name: 'a requested address goes to a Service that requests none',
+    file: `${ALLOCATE}/plan.ts`,
+    find: 'facts.index.requesters.size === 0',
+    replace: 'true',
+    tests: ['test/plan/contention'],
+  },
+  {
+    name: 'a requested address is given away before its pair is free',
+    file: `${ALLOCATE}/plan.ts`,
+    find: 'hasNoHolder(ip) && mayHave(ip)',
+    replace: 'ip === undefined',
+    tests: ['test/plan/contention'],
+  },
+  {
     name: 'a lowered quota takes addresses back',
     file: `${ALLOCATE}/decide.ts`,
     find: '    const refusal = index.whyNotHold(ip, service)\n',
     replace:
-      '    const refusal = index.whyNotHold(ip, service) ?? index.restraints.whyNoMore(pool.name, familyOf(ip), service.namespace)\n',
+      '    const refusal = index.whyNotHold(ip, service) ?? index.restraints.counts.againstAny(pool.name, familyOf(ip), service.namespace)\n',
     tests: [`${ALLOCATE}/model-reserved`],
   },
   {

@@ -5,7 +5,7 @@
  * An address belongs to the holders of its claim; without one to the Services it was just planned for; without these to the oldest Service
  * whose status shows it, and those that may share it with that one (`occupancyOf`).
  */
-import type { Family, Ip } from '@clarion/inet'
+import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AllocationRequest, Refusal } from '../allocate/decision.ts'
 import {
   type ClaimView,
@@ -23,6 +23,7 @@ import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import type { Reservation } from '../reserve/reservations.ts'
 import { Restraints } from '../reserve/restraints.ts'
 import { type AddressRecord, AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
+import { findReplaced, findStayingNamespaces, type Uses } from './moves.ts'
 import { Namespaces, type PinnedPools } from './namespaces.ts'
 import { type RestingAddresses, whyKept } from './resting.ts'
 import {
@@ -61,6 +62,8 @@ export class AddressIndex {
   /** Services of this allocator. */
   readonly #services = new Map<ServiceKey, ServiceView>()
   readonly #planned = new Map<ServiceKey, readonly Ip[]>()
+  readonly #uses: Uses = { records: this.#records, givenTo: (key) => [...this.#claims.of(key), ...this.plannedOf(key)] }
+  readonly #requesters = new Set<ServiceKey>()
   readonly #namespaces = new Namespaces()
   #config: Configuration | undefined
 
@@ -84,6 +87,11 @@ export class AddressIndex {
   /** Services that a freed address may help, by their last decision. */
   get waiting(): ReadonlySet<ServiceKey> {
     return this.#waiting.forAddress
+  }
+
+  /** Services that request an address which their status does not show. */
+  get requesters(): ReadonlySet<ServiceKey> {
+    return this.#requesters
   }
 
   // Changes.
@@ -132,6 +140,8 @@ export class AddressIndex {
     let freed = before !== undefined && before.uid !== after?.uid && this.#forget(key)
     if (after === undefined) this.#services.delete(key)
     else this.#services.set(key, after)
+    if (after?.request.ips.some((ip) => !after.ips.includes(ip))) this.#requesters.add(key)
+    else this.#requesters.delete(key)
     for (const ip of after?.ips ?? []) {
       const { shownBy } = this.#records.at(ip)
       freed = this.#records.change(ip, { shownBy: this.#byAge([...without(shownBy, key), key]) }) || freed
@@ -229,10 +239,16 @@ export class AddressIndex {
     const record = this.#records.at(ip)
     if (this.#has(record, service)) return undefined
     const pool = this.poolAt(ip)?.name
-    return (
-      whyKept(record.claim, this.restRuleOf(ip), service, now) ??
-      this.restraints.whyRestrained(ip, service, pool, namespacesOf(record), now)
-    )
+    const refusal = whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
+    if (refusal !== undefined || pool === undefined || !this.restraints.hasQuotas) return refusal
+    const replaced = findReplaced(service, familyOf(ip), this.#uses)
+    return this.restraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
+  }
+
+  /** Why quotas keep the Service from the free addresses of a pool. */
+  whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
+    if (!this.restraints.hasQuotas) return undefined
+    return this.restraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
   /** A status counts: a Service keeps the address that it was found with, even if it was reserved since. */

@@ -152,10 +152,13 @@ function opens(before: Occupancy | undefined, after: Occupancy): boolean {
 
 const NO_NAMESPACES: ReadonlySet<string> = new Set()
 
-/** Namespaces whose Services have it. */
-export function namespacesOf({ claim, shownBy, plannedFor }: AddressRecord): ReadonlySet<string> {
+/** Namespaces whose Services have it. `counts` can leave Services out. */
+export function namespacesOf(
+  { claim, shownBy, plannedFor }: AddressRecord,
+  counts: (key: ServiceKey) => boolean = () => true,
+): ReadonlySet<string> {
   const keys = [...shownBy, ...(claim?.holders ?? []).map(({ service }) => service), ...plannedFor]
-  return keys.length === 0 ? NO_NAMESPACES : new Set(keys.map(namespaceOf))
+  return keys.length === 0 ? NO_NAMESPACES : new Set(keys.filter(counts).map(namespaceOf))
 }
 
 function onlyRests({ claim, ...others }: AddressRecord): boolean {

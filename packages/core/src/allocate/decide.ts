@@ -35,7 +35,8 @@ export function decide(service: ServiceView, index: AddressIndex, now: number): 
     const isShown = ips === service.ips
     if (isShown && typeof second !== 'string') return { decision: 'Kept', ips, pool, additional }
     const all = typeof second === 'string' ? [...ips, second] : ips
-    return { decision: 'Granted', ips: all, pool, how: isShown ? 'Additional' : 'Claimed', lost, additional }
+    const source = request.ips.length > 0 && index.plannedOf(service.key).length > 0 ? 'Requested' : 'Claimed'
+    return { decision: 'Granted', ips: all, pool, how: isShown ? 'Additional' : source, lost, additional }
   }
   const found = findAddress(request, index)
   if (!isRefusal(found)) return { decision: 'Granted', ...found, lost }

@@ -241,7 +241,7 @@ export function addressIn(
   const shared = index.shared.lowest(pool.name, family, service, mayHold)
   if (shared !== undefined) return shared
   if (reservation !== undefined) return index.lowestReserved(pool, family, reservation, service, now)
-  const limit = index.restraints.whyNoMore(pool.name, family, service.namespace)
+  const limit = index.whyNoMore(pool.name, family, service)
   if (limit !== undefined) return limit
 
   const group = sharingGroup(service)

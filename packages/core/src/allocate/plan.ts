@@ -25,7 +25,7 @@ import type { Effect } from '../effects.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 import { decide, waitsFor } from './decide.ts'
 import type { Decision, Refused, Withheld } from './decision.ts'
-import { effectsFor, releaseClaims } from './effects.ts'
+import { effectsFor, releaseClaims, type ServiceEffects } from './effects.ts'
 import { messagesFor, type ServiceEvent } from './messages.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
@@ -72,8 +72,13 @@ export function plan(facts: AllocationFacts, keys: Iterable<ServiceKey>): Plan {
   const effects = new Map<ServiceKey, readonly Effect[]>()
   let freed = false
   let unplanned = false
+  let requestsAreServed = facts.index.requesters.size === 0
   for (const key of [...new Set(keys)].sort(planOrder(facts.services))) {
     const service = facts.services.get(key)
+    if (!requestsAreServed && service !== undefined && gainsUnrequested(service, facts)) {
+      unplanned = setAsideRequested(facts) || unplanned
+      requestsAreServed = true
+    }
     const planned = service === undefined ? planGone(key, facts) : planService(service, facts)
     decisions.set(key, planned.decision)
     if (planned.effects.length > 0) effects.set(key, planned.effects)
@@ -97,6 +102,55 @@ export function planOrder(services: ReadonlyMap<ServiceKey, ServiceView>): (a: S
   }
 }
 
+function gainsUnrequested(service: ServiceView, { index, lbClass, now }: AllocationFacts): boolean {
+  return isOurs(service, lbClass) && service.request.ips.length === 0 && decide(service, index, now).decision === 'Granted'
+}
+
+/**
+ * Notes requested addresses as planned, before another Service takes them or the last room in their quota. The order of a pass is not
+ * enough, because a Service is in no pass while its writes are open. Returns true if a waiting Service may now be able to share one.
+ */
+function setAsideRequested(facts: AllocationFacts): boolean {
+  const { services, index, now } = facts
+  let opened = false
+  for (const key of [...index.requesters].sort(planOrder(services))) {
+    const service = services.get(key)
+    if (service === undefined) continue
+    const decision = decide(service, index, now)
+    const writes = effectsFor(service, decision, 'as-it-is', index, now)
+    if (askToWithhold(service, writes, facts) !== undefined) continue
+    const due = new Set([...index.plannedOf(key), ...writes.unclaimed, ...findFreedHalf(service, decision, facts)])
+    opened = index.notePlanned(key, [...due]) || opened
+  }
+  return opened
+}
+
+/** The two addresses of a Service are freed one after the other. A Service that requests both keeps the first while it waits for the second. */
+function findFreedHalf(service: ServiceView, decision: Decision, { services, index, now }: AllocationFacts): readonly Ip[] {
+  if (decision.decision !== 'Refused' || !('ip' in decision.refusal)) return []
+  const awaited = index.claimAt(decision.refusal.ip)
+  const isOrphaned = awaited?.phase === 'Assigned' && awaited.holders.every((holder) => !services.has(holder.service))
+  if (awaited?.phase !== 'Releasing' && !isOrphaned) return []
+  const hasNoHolder = (ip: Ip) => (index.claimAt(ip)?.holders.length ?? 0) === 0
+  const mayHave = (ip: Ip) => (index.whyNotGain(ip, service, now) ?? index.whyNotHold(ip, service)) === undefined
+  return service.request.ips.filter((ip) => hasNoHolder(ip) && mayHave(ip))
+}
+
+function askToWithhold(
+  service: ServiceView,
+  { effects, ips }: ServiceEffects,
+  { index, withhold }: AllocationFacts,
+): Withheld | undefined {
+  if (effects.length === 0) return undefined
+  return withhold?.({
+    key: service.key,
+    view: service,
+    loses: index.assignedTo(service).filter((ip) => !ips.includes(ip)),
+    takes: effects.some(takesAway),
+    shows: service.isLoadBalancer && service.ips.join() !== ips.join(),
+  })
+}
+
 interface Planned {
   readonly decision: Decision
   readonly effects: readonly Effect[]
@@ -105,7 +159,7 @@ interface Planned {
 }
 
 function planService(service: ServiceView, facts: AllocationFacts): Planned {
-  const { index, lbClass, now, withhold } = facts
+  const { index, lbClass, now } = facts
   const { key, uid, isLoadBalancer, allocatedFromPool: pool } = service
   if (!isOurs(service, lbClass) && (isLoadBalancer || (pool === undefined && index.claimsOf(key).length === 0))) {
     // A claim of a Service of another class may be another installation's: it is never changed, and no Service of ours gets its address.
@@ -119,20 +173,12 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
 
   const waits = waitsFor(decision)
   const { condition, ofWrite, standing } = messagesFor(service, decision)
-  const { effects, ips, unclaimed, writesStatus, frees } = effectsFor(service, decision, condition, index, now)
-  const withheld =
-    effects.length === 0
-      ? undefined
-      : withhold?.({
-          key,
-          view: service,
-          loses: index.assignedTo(service).filter((ip) => !ips.includes(ip)),
-          takes: effects.some(takesAway),
-          shows: isLoadBalancer && service.ips.join() !== ips.join(),
-        })
+  const writes = effectsFor(service, decision, condition, index, now)
+  const { effects, unclaimed, writesStatus, frees } = writes
+  const withheld = askToWithhold(service, writes, facts)
   if (withheld !== undefined) return stay(key, withheld, { ips: service.ips, pool }, index)
 
-  const unplanned = index.notePlanned(key, unclaimed)
+  const unplanned = index.notePlanned(key, [...unclaimed, ...findFreedHalf(service, decision, facts)])
   const isNews = index.noteDecided(key, textOf(standing), waits)
   const events = [...(writesStatus ? ofWrite : []), ...(isNews ? standing : [])]
   return {

@@ -74,6 +74,14 @@ export interface Bound {
   readonly size: bigint
 }
 
+/** An address that a Service gives up for the one that it gains. */
+export interface Replaced {
+  readonly ip: Ip
+  readonly pool: string
+  /** The namespaces of the other Services that have it. */
+  readonly keptBy: ReadonlySet<string>
+}
+
 export interface QuotaFacts {
   readonly quotas: readonly Quota[]
   /** Undefined while the namespace was not read. */
@@ -125,14 +133,20 @@ export class QuotaCounts {
   }
 
   /** Why a namespace may not gain an address; `held`: the namespaces that hold it already. */
-  against(ip: Ip, pool: string, namespace: string, held: ReadonlySet<string>): QuotaRefusal | undefined {
+  against(
+    ip: Ip,
+    pool: string,
+    namespace: string,
+    held: ReadonlySet<string>,
+    replaced: readonly Replaced[] = [],
+  ): QuotaRefusal | undefined {
     const { quotas, boundAt } = this.#facts
-    return quotas.length === 0 ? undefined : this.#against(pool, familyOf(ip), namespace, union(held, boundAt(ip)))
+    return quotas.length === 0 ? undefined : this.#against(pool, familyOf(ip), namespace, union(held, boundAt(ip)), replaced)
   }
 
   /** Why it may gain none of those that are nobody's. */
-  againstAny(pool: string, family: Family, namespace: string): QuotaRefusal | undefined {
-    return this.#facts.quotas.length === 0 ? undefined : this.#against(pool, family, namespace, new Set())
+  againstAny(pool: string, family: Family, namespace: string, replaced: readonly Replaced[] = []): QuotaRefusal | undefined {
+    return this.#facts.quotas.length === 0 ? undefined : this.#against(pool, family, namespace, new Set(), replaced)
   }
 
   /** By namespace, or under '' for all together. */
@@ -140,7 +154,13 @@ export class QuotaCounts {
     return this.#used.get(quota) ?? new Map()
   }
 
-  #against(pool: string, family: Family, namespace: string, counted: ReadonlySet<string>): QuotaRefusal | undefined {
+  #against(
+    pool: string,
+    family: Family,
+    namespace: string,
+    counted: ReadonlySet<string>,
+    replaced: readonly Replaced[],
+  ): QuotaRefusal | undefined {
     const about = this.#quotasOf(namespace)
     if (about === 'unknown') return { why: 'NamespaceUnknown', pool }
     for (const quota of about) {
@@ -148,10 +168,15 @@ export class QuotaCounts {
       if (limit === undefined || !countsPool(quota, pool)) continue
       const under = this.#under(quota, namespace)
       if (this.#underAll(quota, counted).has(under)) continue
+      if (replaced.some((old) => this.#makesRoom(old, quota, under))) continue
       const used = (this.#used.get(quota)?.get(under) ?? NOTHING)[family]
       if (used >= BigInt(limit)) return { why: 'QuotaExceeded', quota: quota.name, family, used: Number(used), limit }
     }
     return undefined
+  }
+
+  #makesRoom({ ip, pool, keptBy }: Replaced, quota: Quota, under: string): boolean {
+    return countsPool(quota, pool) && !this.#underAll(quota, union(keptBy, this.#facts.boundAt(ip))).has(under)
   }
 
   /** Counts addresses for namespaces, but not where they count for others already. */

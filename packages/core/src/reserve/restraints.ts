@@ -2,7 +2,7 @@
  * Limits that operators set: reserved addresses, and how many a namespace may have. Both stand against gaining
  * an address only; who holds one keeps it.
  */
-import type { Family, Ip } from '@clarion/inet'
+import type { Ip } from '@clarion/inet'
 import type { Refusal } from '../allocate/decision.ts'
 import { matches } from '../config/selector.ts'
 import type { Labels, ServiceKey, ServiceView } from '../facts.ts'
@@ -71,20 +71,8 @@ export class Restraints {
     return [...before].some((namespace) => !after.has(namespace))
   }
 
-  /** Why the Service may not gain an address. `held`: the namespaces that have it already. */
-  whyRestrained(
-    ip: Ip,
-    service: ServiceView,
-    pool: string | undefined,
-    held: ReadonlySet<string>,
-    now: number,
-  ): Refusal | undefined {
-    const reserved = this.#whyReserved(ip, service, now)
-    if (reserved !== undefined || pool === undefined || !this.hasQuotas) return reserved
-    return this.counts.against(ip, pool, service.namespace, held)
-  }
-
-  #whyReserved(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
+  /** Why a reservation keeps the Service from an address. */
+  whyReserved(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
     const reservation = this.#reserved.of(ip)
     if (reservation === undefined) return undefined
     const { name } = reservation
@@ -96,11 +84,6 @@ export class Restraints {
 
   isFor(reservation: Reservation, service: ServiceView): boolean {
     return isFor(reservation, service, this.#counted().labelsOf(service.namespace))
-  }
-
-  /** Why it may not gain those of a pool that nobody has. */
-  whyNoMore(pool: string, family: Family, namespace: string): Refusal | undefined {
-    return this.hasQuotas ? this.counts.againstAny(pool, family, namespace) : undefined
   }
 
   #count(): QuotaCounts {

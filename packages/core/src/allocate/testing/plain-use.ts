@@ -5,6 +5,7 @@ import type { ClaimView, ServiceKey, ServiceView } from '../../facts.ts'
 export interface Had {
   readonly ip: Ip
   readonly namespace: string
+  readonly key?: ServiceKey
 }
 
 /** By status or by claim. */
@@ -15,7 +16,7 @@ export function hadIn({
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly claims: ReadonlyMap<Ip, ClaimView>
 }): readonly Had[] {
-  const shown = [...services.values()].filter(isOurs).flatMap(({ ips, namespace }) => ips.map((ip) => ({ ip, namespace })))
+  const shown = [...services.values()].filter(isOurs).flatMap(({ ips, key }) => ips.map((ip) => hadBy({ ip, key })))
   const held = [...claims.values()].flatMap(({ address, holders }) =>
     holders.map(({ service }) => hadBy({ ip: address, key: service })),
   )
@@ -23,7 +24,7 @@ export function hadIn({
 }
 
 export function hadBy({ ip, key }: { readonly ip: Ip; readonly key: ServiceKey }): Had {
-  return { ip, namespace: key.slice(0, key.indexOf('/')) }
+  return { ip, key, namespace: key.slice(0, key.indexOf('/')) }
 }
 
 export function isOurs({ isLoadBalancer, loadBalancerClass }: ServiceView): boolean {

@@ -93,10 +93,12 @@ function checkBound(gained: readonly Ip[], view: ServiceView, seen: Restrained):
   throw new Error(`set apart: ${view.key} is bound, and is given ${gained}`)
 }
 
+/** A Service that gains an address gives up its others of that family. */
 function checkQuotas(gains: readonly Gain[], had: readonly Had[], seen: Restrained): void {
+  const kept = had.filter((old) => !gains.some(({ ip, key }) => key === old.key && familyOf(ip) === familyOf(old.ip)))
   for (const quota of seen.quotas) {
     const before = countedBy(quota, had, seen)
-    for (const [under, ips] of countedBy(quota, [...had, ...gains.map(hadBy)], seen)) {
+    for (const [under, ips] of countedBy(quota, [...kept, ...gains.map(hadBy)], seen)) {
       for (const { ip } of gains) {
         const limit = quota.spec[familyOf(ip)]
         const size = sizeOf(ips, ip)

@@ -1,6 +1,7 @@
 /** Quotas. p4 has 198.51.100.0 and .1; hold4, not assigned automatically, has .9; p6 has two of IPv6; dual has two of each. */
 import { quota, reservation } from '../../../reserve/testing/objects.ts'
 import { assigned, failed } from '../set-apart.ts'
+import { service } from '../views.ts'
 import { BOTH, dual, hold4, p4, type Scenario } from './scenario.ts'
 
 const full = (limit: number, used: number, family = 'IPv4') =>
@@ -78,6 +79,18 @@ export const COUNTED: readonly Scenario[] = [
     later: (store) => store.edit('shop/a', { isLoadBalancer: false, ips: [] }),
     expect: { a: 'NotOurs', b: '198.51.100.16 from dual' },
     events: [assigned('a', '198.51.100.16'), failed('b', full(1, 1)), assigned('b', '198.51.100.16')],
+  },
+  {
+    given: 'a Service moves at a full quota: another one may not join the address that it leaves',
+    pools: [p4],
+    quotas: team({ namespaces: ['shop'], ipv4: 1 }),
+    services: [{ name: 'a', share: 'k', ports: ['TCP/80'] }],
+    later(store) {
+      store.edit('shop/a', { request: service({ name: 'a', ask: ['198.51.100.1'] }).request })
+      store.put(service({ name: 'b', share: 'k', ports: ['TCP/81'], ask: ['198.51.100.0'] }))
+    },
+    expect: { a: '198.51.100.1 from p4', b: 'QuotaExceeded' },
+    events: [assigned('a', '198.51.100.0'), assigned('a', '198.51.100.1'), failed('b', full(1, 2)), failed('b', full(1, 1))],
   },
   {
     given: 'a shared address counts once',
