@@ -118,7 +118,7 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'two nodes that answer on different links are a problem',
-    file: 'packages/cli/src/commands/doctor/cluster-findings.ts',
+    file: 'packages/cli/src/cluster/speaker-answers.ts',
     find: 'a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)',
     replace: 'a !== b',
     tests: ['packages/cli/src/commands/doctor/findings.test'],
