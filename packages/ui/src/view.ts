@@ -14,7 +14,7 @@ export interface View {
   readonly verdict: Verdict
   readonly needs: readonly Need[]
   readonly moves: readonly MoveRow[]
-  /** The beginning of the history of moves. It is null if no speaker tells it. */
+  /** Earlier moves may be missing. It is null if no speaker tells its moves. */
   readonly movesSince: string | null
   /** Why moves or outages may be missing. */
   readonly limits: readonly string[]

@@ -17,6 +17,8 @@ export interface LiveConnection extends ClusterConnection {
   readonly polled: ReadonlySet<string>
   /** A sentence that says why the API server does not answer. The facts are the last known ones then. */
   readonly away: string | undefined
+  /** The last answer of the API server, in milliseconds since the epoch. */
+  readonly answeredAt?: number
 }
 
 type OnChange = (change: Change) => void
@@ -71,6 +73,9 @@ async function followApiServer(options: CommonOptions, onChange: OnChange): Prom
       client,
       get lease() {
         return leader.lease
+      },
+      get answeredAt() {
+        return leader.answeredAt
       },
       get away() {
         // A broken watch tells it sooner than the next request for the Lease.

@@ -15,6 +15,7 @@ export interface FollowedLease {
   /** A Lease that was not renewed for twice its duration has no holder here. */
   lease: ClusterConnection['lease']
   away: string | undefined
+  answeredAt: number
   /** It is called when the API server answers again. */
   onReturn?: () => void
   close(): void
@@ -33,6 +34,7 @@ export async function followLease(
   const followed: FollowedLease = {
     lease: undefined,
     away: undefined,
+    answeredAt: 0,
     close() {
       isClosed = true
       cancel()
@@ -42,7 +44,9 @@ export async function followLease(
     const answer = await client.request(asked)
     const wasAway = followed.away !== undefined
     followed.away = whyAway(answer)
-    if (wasAway && followed.away === undefined) followed.onReturn?.()
+    if (followed.away !== undefined) return answer
+    followed.answeredAt = Date.now()
+    if (wasAway) followed.onReturn?.()
     return answer
   }
   const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })

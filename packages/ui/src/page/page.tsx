@@ -124,7 +124,7 @@ function Moves({ moves, movesSince }: View): VNode {
           </li>
         ))}
       </ol>
-      <p class="soft">The list begins at {formatTime(movesSince)}.</p>
+      <p class="soft">The list is complete since {formatTime(movesSince)}.</p>
     </div>
   )
 }

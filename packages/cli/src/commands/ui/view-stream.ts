@@ -35,7 +35,8 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
   function update(): void {
     cancelUpdate = undefined
     const begun = clock.now()
-    view = build(view)
+    const isOutdated = begun - pauseEndsAt > 2 * REFRESH_EVERY_MS // No page was open for a while.
+    view = build(isOutdated ? undefined : view)
     pauseEndsAt = clock.now() + Math.max(LEAST_PAUSE_MS, PAUSE_PER_WORK * (clock.now() - begun))
     const fields = new Map(Object.entries(view).map(([name, value]) => [name, JSON.stringify(value)]))
     for (const [page, known] of pages) {

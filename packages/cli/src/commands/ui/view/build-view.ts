@@ -45,7 +45,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
     peers: listPeers(survey),
   }
   if (connection.away === undefined) return view
-  const since = last?.verdict.since ?? new Date(now).toISOString()
+  const since = new Date(connection.answeredAt ?? now).toISOString()
   const more = `${connection.away} The page shows the last known state.`
   return { ...(last ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
 }

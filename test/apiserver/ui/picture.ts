@@ -1,0 +1,27 @@
+/** `npm run ui-picture` writes docs/ui.png: the real page, after a real takeover. It looks best with Debian's fonts-inter. */
+import { join } from 'node:path'
+import { bundle } from '../../../scripts/build.ts'
+import { ROOT } from '../../../scripts/tools.ts'
+import { openBrowser, startUi } from '../../lab/browser.ts'
+import { continueIsolated } from '../../lab/isolation.ts'
+import { downloadFor } from '../../lanes/downloads.ts'
+import { awaitVerdict } from './reading.ts'
+import { FROM_FULL_POOL, openSmallCluster } from './small-cluster.ts'
+import { watchTakeover } from './takeover.ts'
+
+await continueIsolated(() => Promise.all([downloadFor(['test/apiserver/ui/']), bundle()]))
+const cluster = await openSmallCluster()
+const browser = await openBrowser()
+try {
+  const { address } = await startUi(['--kubeconfig', cluster.lane.server.kubeconfig('admin')], cluster.lifetime)
+  const page = await browser.newPage({ viewport: { width: 1400, height: 600 }, deviceScaleFactor: 1.5, reducedMotion: 'reduce' })
+  await page.goto(address)
+  await awaitVerdict(page, 'well', 'All 12 Services are announced')
+  await cluster.addService('shop/preview', FROM_FULL_POOL)
+  await watchTakeover(page, cluster)
+  await awaitVerdict(page, 'bad', /^1 Service waits\. Node n\d is lost\.$/)
+  await page.screenshot({ path: join(ROOT, 'docs', 'ui.png'), fullPage: true })
+} finally {
+  await browser.close()
+  await cluster.end()
+}

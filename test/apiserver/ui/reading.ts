@@ -1,0 +1,36 @@
+/** What a person reads on the page. Scripts for the browser are text, because this project's tests have no DOM types. */
+import assert from 'node:assert/strict'
+import axe from 'axe-core'
+import type { Locator, Page } from 'playwright-core'
+
+export const partOf = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true })
+
+export const needOf = (page: Page, hasText: string): Locator =>
+  partOf(page, 'Needs attention').getByRole('listitem').filter({ hasText })
+
+/** A failure quotes the whole page. */
+export async function awaitVerdict(page: Page, level: string, hasText: string | RegExp, timeout = 40_000): Promise<void> {
+  await page
+    .locator(`[data-level=${level}] h1`, { hasText })
+    .waitFor({ timeout })
+    .catch(async () => assert.fail(`no verdict "${hasText}" (${level}) in:\n${await page.innerText('body')}`))
+}
+
+/** Resolves with the time at which the page first has this text. Playwright's own waits look only twice a second. */
+export const timeOfText = (page: Page, text: string): Promise<number> =>
+  page.evaluate(`new Promise((resolve, reject) => {
+    const look = () => document.body.textContent.includes(${JSON.stringify(text)}) && resolve(Date.now())
+    new MutationObserver(look).observe(document.body, { subtree: true, childList: true, characterData: true })
+    setTimeout(() => reject(new Error(document.body.innerText)), 30000)
+  })`)
+
+/** Lists the elements that stick out of the window or hide a part of their contents, and the findings of axe. */
+export async function findBarriers(page: Page): Promise<readonly string[]> {
+  await page.evaluate(axe.source)
+  return page.evaluate(`axe.run({ preload: false }).then(({ violations }) => [
+    ...violations.map(({ id, nodes }) => id + ': ' + nodes[0].html),
+    ...[...document.querySelectorAll('body, body :not(.spoken)')]
+      .filter((one) => one.getBoundingClientRect().right > innerWidth || one.scrollWidth > one.clientWidth + 1)
+      .map((one) => 'cut off: ' + one.outerHTML.slice(0, 100)),
+  ])`)
+}

@@ -1,0 +1,102 @@
+/** Three speakers on a LAN and a controller, at an API server that forwards ports to the speakers. */
+import { join } from 'node:path'
+import type { PlainObject } from '@clarion/kube'
+import { type Faults, faultsOf } from '../../lab/faults.ts'
+import { relayHealthPort } from '../../lab/instruments.ts'
+import { NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
+import { buildLan, type Lan } from '../../lab/topology.ts'
+import { MERGE, METALLB_AT, serviceObject } from '../lane.ts'
+import { makeNode } from '../nodes.ts'
+import { startPortCarrier } from '../port-carrier.ts'
+import { makeReachable } from '../reach.ts'
+import { openStage, POOLS_AT, type Stage } from '../stage.ts'
+
+export interface SmallCluster extends Stage {
+  readonly lan: Lan
+  readonly faults: Faults
+  /** Creates the Service NAMESPACE/NAME with a ready endpoint. */
+  addService(key: string, annotations?: PlainObject): Promise<void>
+}
+
+const READY = { within: 60_000 }
+const CLARION_AT = '/apis/clarion.dev/v1alpha1'
+export const FROM_FULL_POOL = { 'metallb.io/address-pool': 'dmz' }
+
+/** The last byte of each Service's address. */
+const SERVICES = {
+  'ingress/public': 128,
+  'shop/api': 129,
+  'dns/resolver': 131,
+  'shop/web': 132,
+  'git/ssh': 133,
+  'media/stream': 134,
+  'monitoring/grafana': 135,
+  'iot/mqtt': 136,
+  'registry/images': 137,
+  'shop/search': 138,
+  'vpn/gateway': 200,
+  'mail/smtp': 201,
+}
+
+export async function openSmallCluster(): Promise<SmallCluster> {
+  const stage = await openStage(['192.0.2.128/26'])
+  const { lane, lifetime, programs } = stage
+  const lan = buildLan({ prefix: 'clarion-ui', nodes: 3, lifetime })
+  await Promise.all([configure(stage), registerNodes(stage, lan)])
+  const controller = await programs.controller({ args: ['--ml-secret-name', 'memberlist'] })
+  await controller.log.message('gossip secret created', READY)
+  // No address moves unless a test makes it move.
+  const speakers = lan.nodes.map((node) =>
+    programs.speaker(node, lane.server.kubeconfig('speaker'), ['--failover-return-after=never']),
+  )
+  await Promise.all(speakers.map(({ log }) => log.message('joined', READY)))
+  for (const [key, last] of Object.entries(SERVICES))
+    await addService(stage, key, { 'metallb.io/loadBalancerIPs': `192.0.2.${last}` })
+  return { ...stage, lan, faults: faultsOf(lan), addService: (key, annotations) => addService(stage, key, annotations) }
+}
+
+async function configure({ lane: { admin }, makePool }: Stage): Promise<void> {
+  const create = (path: string, kind: string, name: string, spec: PlainObject) =>
+    admin('POST', path, { apiVersion: path.split('/').slice(2, 4).join('/'), kind, metadata: { name }, spec })
+  await admin('DELETE', `${POOLS_AT}/web`)
+  await makePool('lan', ['192.0.2.128/26'])
+  await makePool('dmz', ['192.0.2.200/31'], { autoAssign: false })
+  await create(`${METALLB_AT}/l2advertisements`, 'L2Advertisement', 'all', {})
+  await create(`${CLARION_AT}/addressreservations`, 'AddressReservation', 'printers', {
+    mode: 'Exclude',
+    addresses: ['192.0.2.184/29'],
+  })
+  await create(`${CLARION_AT}/addressquotas`, 'AddressQuota', 'teams', {
+    scope: 'EachNamespace',
+    namespaceSelectors: [{}],
+    ipv4: 8,
+  })
+}
+
+async function registerNodes({ lane, lifetime }: Stage, { nodes }: Lan): Promise<void> {
+  const { server } = lane
+  const socketOf = (pod: string) => join(server.folder, `${pod.replace(`${NAMESPACE}/speaker-`, '')}.sock`)
+  const { port: Port } = await startPortCarrier(server, socketOf, lifetime)
+  const status = { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port } } }
+  await makeReachable(server.port, nodes, join(server.folder, 'reach'), lifetime)
+  for (const node of nodes) {
+    await relayHealthPort(node, server.folder, lifetime)
+    await makeNode(lane, node)
+    await lane.admin('PATCH', `/api/v1/nodes/${node.name}/status`, { status }, MERGE)
+  }
+}
+
+async function addService({ lane }: Stage, key: string, annotations: PlainObject = {}): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/')
+  const ports = [{ protocol: 'UDP', port: UDP_PORT }]
+  await lane.ask('POST', '/api/v1/namespaces', { metadata: { name: namespace } }) // It may exist already.
+  await lane.admin('POST', `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
+    metadata: { name, labels: { 'kubernetes.io/service-name': name } },
+    addressType: 'IPv4',
+    endpoints: [{ addresses: ['198.51.100.1'], conditions: { ready: true } }],
+  })
+  await lane.admin('POST', `/api/v1/namespaces/${namespace}/services`, {
+    ...serviceObject(name, { ports }),
+    metadata: { name, annotations },
+  })
+}

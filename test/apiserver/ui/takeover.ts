@@ -1,0 +1,44 @@
+import type { Page } from 'playwright-core'
+import { serve, startMeter } from '../../lab/instruments.ts'
+import { HTTP_PORT, UDP_PORT } from '../../lab/manifests.ts'
+import { partOf, timeOfText } from './reading.ts'
+import type { SmallCluster } from './small-cluster.ts'
+
+export interface Takeover {
+  readonly node: string
+  readonly addresses: readonly string[]
+  /** The time from the first answer of the new node to the move on the page. */
+  readonly delayMs: number
+  readonly shownOutageMs: number
+  readonly meteredOutageMs: number
+}
+
+/** Pulls the cable of the node for which the page shows the most addresses, while a client sends to one of them. */
+export async function watchTakeover(page: Page, { lan, faults, lifetime }: SmallCluster): Promise<Takeover> {
+  const readCard = async (node: string) => ({
+    node,
+    addresses: await partOf(page, `Node ${node}`).locator('.code').allInnerTexts(),
+  })
+  const cards = await Promise.all(lan.nodes.map(({ name }) => readCard(name)))
+  const { node, addresses } = cards.reduce((a, b) => (a.addresses.length >= b.addresses.length ? a : b))
+  await Promise.all(lan.nodes.map((host) => serve(host, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
+  const meter = await startMeter(lan.client, { address: addresses[0] ?? '', port: UDP_PORT, rate: 200 }, lifetime)
+  await meter.answeredBy(node, 10_000)
+  await meter.lap()
+  const shown = timeOfText(page, `Came from ${node}`)
+  faults.pullCable(lan.node(node))
+  const shownAt = await shown
+  const { longestGap } = await meter.stop()
+  const outage = await partOf(page, 'Moves')
+    .getByRole('link', { name: `${node} was lost` })
+    .getByText(/ s outage/)
+    .first()
+    .innerText()
+  return {
+    node,
+    addresses,
+    delayMs: Math.round(shownAt - longestGap.from - longestGap.ms),
+    shownOutageMs: Math.round(1_000 * Number.parseFloat(outage)),
+    meteredOutageMs: Math.round(longestGap.ms),
+  }
+}

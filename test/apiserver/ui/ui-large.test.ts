@@ -1,0 +1,50 @@
+/** `npm run bench -- ui` measures the same. Bounds on time are four times the goals. */
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import type { Browser, Page } from 'playwright-core'
+import { openBrowser, whyNoBrowser } from '../../lab/browser.ts'
+import { openLifetime } from '../../lab/lifetime.ts'
+import { type LargeCluster, measureRest, openLargeCluster } from './large-cluster.ts'
+import { awaitVerdict, findBarriers } from './reading.ts'
+
+describe('the page with 10,000 Services on 200 nodes', { skip: whyNoBrowser() ?? false, timeout: 400_000 }, () => {
+  const lifetime = openLifetime()
+  let cluster: LargeCluster
+  let browser: Browser
+  let page: Page
+
+  before(async () => {
+    cluster = await openLargeCluster(lifetime)
+    browser = await openBrowser()
+    page = await browser.newPage({ viewport: { width: 1400, height: 900 } })
+    await page.goto(cluster.ui.address)
+    await awaitVerdict(page, 'well', 'All 10,000 Services are announced')
+  })
+  after(async () => {
+    await browser?.close()
+    lifetime.end()
+  })
+
+  test('needs little at rest, and shows a change of one Service at once', async (t) => {
+    const { tab, command } = await measureRest(browser, cluster.ui, 10_000)
+    const delayMs = await cluster.changeService(page, 'nowhere')
+    t.diagnostic(JSON.stringify({ tab, command, delayMs }))
+    assert.ok(tab.megabytes < 100 && tab.cpuPercent < 20, JSON.stringify(tab))
+    assert.ok(command.cpuPercent < 20, JSON.stringify(command))
+    assert.ok(delayMs < 4_000, `${delayMs} ms`)
+  })
+
+  test('has a tile for each node: one stop of Tab, and arrows as the eye sees them', async () => {
+    await page.getByRole('link', { name: 'lan', exact: true }).focus()
+    for (const key of ['Shift+Tab', 'ArrowRight', 'ArrowDown']) await page.keyboard.press(key)
+    assert.equal(await page.locator(':focus').getAttribute('aria-label'), 'n22: 50 addresses')
+    await page.setViewportSize({ width: 360, height: 740 })
+    assert.deepEqual(await findBarriers(page), [])
+  })
+
+  test('gets only the first hits of a search', async () => {
+    await page.getByRole('searchbox').fill('many/')
+    await page.getByText('and 9,950 more').waitFor()
+    assert.equal(await page.getByRole('row').count(), 50)
+  })
+})

@@ -1,0 +1,227 @@
+/** What a person does with `clarion ui`, in Chromium. The tests share one cluster and one open page, and run in this order. */
+import assert from 'node:assert/strict'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { textAt } from '@clarion/kube'
+import type { Browser, Page } from 'playwright-core'
+import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '../../lab/browser.ts'
+import { whyNoLan } from '../../lab/lane.ts'
+import { NAMESPACE } from '../../lab/manifests.ts'
+import { readAudit, rightsOf, unused } from '../audit.ts'
+import { clarion } from '../clarion.ts'
+import { eventually, MERGE } from '../lane.ts'
+import { ROLES } from '../roles.ts'
+import { POOLS_AT } from '../stage.ts'
+import { awaitVerdict, findBarriers, needOf, partOf } from './reading.ts'
+import { FROM_FULL_POOL, openSmallCluster, type SmallCluster } from './small-cluster.ts'
+import { watchTakeover } from './takeover.ts'
+
+const RBAC = 'rbac.authorization.k8s.io'
+const VIEWER_ROLES = ROLES.filter(({ metadata }) => /^clarion-(view|ask-speakers)$/.test(textAt(metadata, 'name') ?? ''))
+
+/** The page's name for each right. ServiceCIDRs are missing here: many clusters have none, and no verdict depends on them. */
+const RIGHTS = {
+  services: 'Service',
+  namespaces: 'Namespace',
+  nodes: 'Node',
+  endpointslices: 'EndpointSlice',
+  addressclaims: 'AddressClaim',
+  addressreservations: 'AddressReservation',
+  addressquotas: 'AddressQuota',
+  ipaddresspools: 'IPAddressPool',
+  l2advertisements: 'L2Advertisement',
+  bgpadvertisements: 'BGPAdvertisement',
+  servicel2statuses: 'ServiceL2Status',
+  configurationstates: 'ConfigurationState',
+  pods: 'Pod',
+  leases: 'Lease',
+  'pods/portforward': 'Speakers',
+}
+
+describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480_000 }, () => {
+  let cluster: SmallCluster
+  let browser: Browser
+  let ui: RunningUi
+  let page: Page
+  const requested: string[] = []
+  const errors: Error[] = []
+
+  const as = (user: 'viewer' | 'stranger') => ['--kubeconfig', cluster.lane.server.kubeconfig(user)]
+  const fileOf = (name: string) => join(cluster.lane.server.folder, name)
+
+  function bind(kind: string, name: string, user: string): Promise<unknown> {
+    const path = kind === 'Role' ? `namespaces/${NAMESPACE}/rolebindings` : 'clusterrolebindings'
+    const binding = { roleRef: { apiGroup: RBAC, kind, name }, subjects: [{ apiGroup: RBAC, kind: 'User', name: user }] }
+    return cluster.lane.admin('POST', `/apis/${RBAC}/v1/${path}`, { metadata: { name }, ...binding })
+  }
+
+  /** Starts the command for an account that has the viewer's rights without this resource or verb. */
+  async function startWithout(word: string): Promise<RunningUi> {
+    const rules = JSON.parse(JSON.stringify(VIEWER_ROLES.flatMap((role) => role.rules)).replaceAll(`"${word}"`, '"none"'))
+    await cluster.lane.admin('PUT', `/apis/${RBAC}/v1/clusterroles/fewer`, { metadata: { name: 'fewer' }, rules })
+    return startUi(as('stranger'), cluster.lifetime)
+  }
+
+  before(async () => {
+    cluster = await openSmallCluster()
+    for (const { kind, metadata } of VIEWER_ROLES) await bind(String(kind), textAt(metadata, 'name') ?? '', 'viewer')
+    await bind('ClusterRole', 'fewer', 'stranger')
+    writeFileSync(fileOf('browser'), '#!/bin/sh\necho "$1" > "$0.new" && mv "$0.new" "$0.txt"\n', { mode: 0o755 })
+    ui = await startUi(as('viewer'), cluster.lifetime, { BROWSER: fileOf('browser') })
+    browser = await openBrowser()
+    page = await browser.newPage()
+    page.on('pageerror', (error) => errors.push(error))
+  })
+  after(async () => {
+    await browser?.close()
+    await cluster?.end()
+  })
+
+  test('opens in the browser and says that all is well; without the secret there is no page', async () => {
+    await eventually('the browser is started', async () => existsSync(fileOf('browser.txt')))
+    const given = readFileSync(fileOf('browser.txt'), 'utf8').trim()
+    await page.goto(given)
+    page.on('request', (request) => requested.push(request.url()))
+    assert.equal(page.url(), ui.address)
+    await awaitVerdict(page, 'well', 'All 12 Services are announced')
+    assert.equal(await page.innerText('.pace'), 'live')
+    assert.match(
+      await partOf(page, 'Address pools').innerText(),
+      /dmz\s+2 used\s+none free\s+lan\s+10 used\s+8 reserved\s+46 free/,
+    )
+    assert.match(await partOf(page, 'Reservations').innerText(), /printers\s+192\.0\.2\.184\/29\s+excluded/)
+    assert.match(await partOf(page, 'Quotas').innerText(), /teams\s+3 of 8 IPv4 addresses\s+in shop/)
+    for (const address of [given, new URL('/', given), new URL('/events', given)])
+      assert.equal((await fetch(address)).status, 404)
+  })
+
+  test('finds a Service by a part of its address, opens and closes it, by keyboard alone', async () => {
+    await page.keyboard.press('Tab')
+    await page.keyboard.type('2.135')
+    await page.keyboard.press('Enter')
+    const details = page.getByRole('dialog')
+    await details.getByRole('heading', { name: 'monitoring/grafana' }).waitFor()
+    assert.match(await details.getByRole('table', { name: 'Announced by' }).innerText(), /192\.0\.2\.135\s+n\d\s+on eth0/)
+    await page.keyboard.press('Escape')
+    await details.waitFor({ state: 'hidden' })
+    assert.equal(await page.locator(':focus').inputValue(), '2.135')
+    await page.keyboard.press('Escape')
+    await page.getByText('1 found').waitFor({ state: 'hidden' })
+  })
+
+  test('names each right that the account lacks, and is not green without it', async () => {
+    const other = await browser.newPage()
+    for (const [resource, name] of Object.entries(RIGHTS)) {
+      const limited = await startWithout(resource)
+      await other.goto(limited.address)
+      await awaitVerdict(other, 'unknown', name === 'Speakers' ? 'All 12 Services were announced when last written' : /./)
+      assert.match(await needOf(other, 'you may not').innerText(), new RegExp(`^${name} not .*bind the role clarion-`, 's'))
+      assert.equal(await limited.stop(), 'ended with code 0')
+    }
+    await other.close()
+  })
+
+  test('gives the reason and remedy of explain for a full pool, until the pool grows; also without the right to watch', async () => {
+    const [other, polling] = await Promise.all([browser.newPage(), startWithout('watch')])
+    await other.goto(polling.address)
+    await other.getByText('every 10 s').waitFor()
+    await cluster.addService('shop/preview', FROM_FULL_POOL)
+    const { no } = JSON.parse((await clarion(['explain', 'shop/preview', '-o', 'json', ...as('viewer')])).printed).decision
+    assert.equal(no.why, 'PoolExhausted')
+    for (const one of [page, other]) {
+      await awaitVerdict(one, 'bad', '1 Service waits.')
+      assert.deepEqual(await needOf(one, 'shop/preview').locator('dd').allInnerTexts(), [no.message, no.remedy])
+    }
+    await Promise.all([other.close(), polling.stop()])
+    await cluster.lane.admin('PATCH', `${POOLS_AT}/dmz`, { spec: { addresses: ['192.0.2.200/30'] } }, MERGE)
+    await awaitVerdict(page, 'well', 'All 13 Services are announced')
+    assert.equal(await partOf(page, 'Needs attention').count(), 0)
+  })
+
+  test('is not green without the API server, and is live again without a reload', async () => {
+    await cluster.lane.server.stop()
+    await awaitVerdict(page, 'unknown', /^Not known since .*\d\d:\d\d/, 12_000)
+    assert.equal(await page.innerText('.pace'), 'not live')
+    assert.equal(await page.locator('.old .card li').count(), 13)
+    await cluster.lane.server.start()
+    await awaitVerdict(page, 'well', 'All 13 Services are announced', 90_000)
+    assert.equal(await page.innerText('.pace'), 'live')
+  })
+
+  test('shows a takeover at once, with the outage that a client measured', async (t) => {
+    const takeover = await watchTakeover(page, cluster)
+    t.diagnostic(JSON.stringify(takeover))
+    await awaitVerdict(page, 'bad', `Node ${takeover.node} is lost.`)
+    const came = await page
+      .locator('.came', { hasText: `Came from ${takeover.node}` })
+      .locator('.code')
+      .allInnerTexts()
+    assert.deepEqual(
+      takeover.addresses.filter((address) => !came.includes(address)),
+      [],
+    )
+    assert.ok(takeover.delayMs < 4_000, 'four times the goal')
+    assert.ok(Math.abs(takeover.shownOutageMs - takeover.meteredOutageMs) <= 100, JSON.stringify(takeover))
+  })
+
+  test('shows markup in an annotation as text, and requests nothing for it', async () => {
+    await cluster.addService(`shop/${'long'.repeat(15)}`, { 'metallb.io/loadBalancerIPs': '<img src=x>\u202e' })
+    await needOf(page, '<img src=x>\\u202e').getByRole('link').click()
+    await page.getByRole('dialog').getByText('<img src=x>\\u202e').first().waitFor()
+    assert.equal(await page.locator('img').count(), 0)
+    const paths = new Set(requested.map((url) => url.replace(ui.address, '').split('?')[0]))
+    assert.deepEqual(
+      [...paths].filter((path) => path !== 'events'),
+      ['find', 'service'],
+    )
+  })
+
+  test('cuts nothing off and passes axe: narrow and dark, at 200 % zoom, and wide', async () => {
+    const screens = [
+      { viewport: { width: 360, height: 740 }, colorScheme: 'dark', reducedMotion: 'reduce' },
+      { viewport: { width: 640, height: 400 }, deviceScaleFactor: 2 },
+      { viewport: { width: 1100, height: 800 } },
+    ] as const
+    for (const screen of screens) {
+      const other = await browser.newPage(screen)
+      await other.goto(ui.address)
+      await other.getByRole('searchbox').fill('shop')
+      await other.getByText('5 found').waitFor()
+      assert.deepEqual(await findBarriers(other), [])
+      await other.getByRole('link', { name: 'shop/web' }).first().click()
+      await other.getByText('The same in a terminal').waitFor()
+      assert.deepEqual(await findBarriers(other), [])
+      await other.close()
+    }
+  })
+
+  if (process.env.CLARION_LONG !== undefined)
+    test('notices connections that have died silently, as after a change of the VPN, and replaces its watches', async () => {
+      const { server, proxy } = cluster.lane
+      const { address } = await startUi(['--kubeconfig', server.kubeconfig('admin', proxy.url)], cluster.lifetime)
+      const other = await browser.newPage()
+      await other.goto(address)
+      await awaitVerdict(other, 'bad', '1 Service waits.')
+      proxy.freeze()
+      await cluster.addService('shop/missed', { 'metallb.io/address-pool': 'nowhere' })
+      await awaitVerdict(other, 'unknown', 'Not known since', 12_000)
+      await awaitVerdict(other, 'bad', '2 Services wait.', 90_000)
+    })
+
+  test('says when the command has ended, which has only read, and no Secret', async () => {
+    assert.equal(await ui.stop(), 'ended with code 0')
+    await awaitVerdict(page, 'unknown', 'clarion ui has ended')
+    const asked = readAudit(cluster.lane.server).filter(({ user }) => user === 'viewer')
+    assert.deepEqual(new Set(asked.map(({ verb }) => verb)), new Set(['get', 'list', 'watch']))
+    assert.deepEqual(
+      unused(
+        rightsOf(VIEWER_ROLES).filter(({ verb }) => verb === 'watch'),
+        asked,
+      ),
+      [],
+    )
+    assert.doesNotMatch(JSON.stringify(asked), /secrets/)
+    assert.deepEqual([errors, ui.complaints.lines], [[], []])
+  })
+})
