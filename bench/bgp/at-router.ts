@@ -49,7 +49,7 @@ export async function measureCut(cluster: BgpCluster): Promise<Measured> {
   await cluster.startEchoes()
   return compareWithBird(lan.node('n1'), lan.node('n2'), async (node) => {
     await becomes(() => [router.bfdUp(), lan.nextHops(WEB_ROUTE).length], [2, 2])
-    await sleep(500) // The poll sequence for the short intervals ends.
+    await sleep(2_000) // The poll sequence for the short intervals ends.
     return (await cutNode(cluster, node)).lossMs
   })
 }

@@ -36,6 +36,7 @@ clusterTest("the routes of MetalLB's FRR mode", 'bird', 2, async (cluster, t) =>
       cluster.write('peers', peers)
       stage.apply(peers)
       const router = await cluster.startRouter('bird')
+      await lan.routedTo(WEB_ROUTE, lan.nodes)
       await becomes(() => PREFIXES.map((prefix) => lan.nextHops(prefix).length), [2, 2, 2, 2])
       for (const prefix of PREFIXES) {
         const [one, other] = router.paths(prefix).map(({ nextHop: _, ...attributes }) => attributes)
