@@ -64,4 +64,11 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replace: '',
     tests: ['packages/speaker/src/worker/bgp'],
   },
+  {
+    name: "a restarted speaker dials while the router has its predecessor's BFD session",
+    file: 'packages/speaker/src/worker/bgp/bgp-announcer.ts',
+    find: ' + bfdWaitMs(config)',
+    replace: '',
+    tests: ['packages/speaker/src/worker/bgp'],
+  },
 ]

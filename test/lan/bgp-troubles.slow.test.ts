@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { cutNode, restartSpeaker } from '../lab/bgp/events.ts'
 import { bgpPeer, manyServices, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
 import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
+import { settleBfd } from '../lab/bgp/routers.ts'
 import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
 import { epoch } from '../lab/epoch.ts'
 import { freeze } from '../lab/processes.ts'
@@ -74,8 +75,15 @@ clusterTest('a speaker that restarts within the detection time of BFD loses noth
   await cluster.startEchoes()
   await cluster.lan.routedTo(WEB_ROUTE, [n1])
   for (let run = 0; run < 3; run++) {
-    await becomes(router.bfdUp, 1)
+    await settleBfd(router)
     assert.equal((await restartSpeaker(cluster, n1, 'kill')).lost, 0)
+    const { log } = cluster.speaker(n1)
+    await log.message('BFD session up', { within: 30_000 })
+    await settleBfd(router)
+    assert.deepEqual(
+      log.lines.filter(({ fields }) => fields.event === 'sessionDown'),
+      [],
+    )
   }
 })
 

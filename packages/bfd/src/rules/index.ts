@@ -1,2 +1,3 @@
 export type { Profile } from './session.ts'
+export { detectionAtPeerMs } from './session.ts'
 export type { BfdStatus } from './status.ts'

@@ -23,6 +23,8 @@ import { MOST_PASSWORD_BYTES } from './transport.ts'
 export interface PeerPorts extends Pick<SessionPorts, 'clock' | 'random' | 'transport' | 'routes' | 'onTooLong'> {
   /** The BGP identifier of a session that has no IPv4 address. */
   readonly fallbackId: Ip
+  /** The peer is not dialled before this time of the clock. */
+  readonly firstDialAt?: number
   /** `status` or `ends` has changed, apart from counts. */
   onChange(): void
   onDrop(reason: string): void
@@ -172,7 +174,8 @@ export class Peer {
   #dialAfter(ms: number): void {
     this.#cancelDial()
     let isWanted = true
-    const cancelTimer = this.#ports.clock.after(ms, async () => {
+    const { clock, firstDialAt = 0 } = this.#ports
+    const cancelTimer = clock.after(Math.max(ms, firstDialAt - clock.now()), async () => {
       const target = await this.#findTarget().catch((error): Down => ({ reason: 'InternalError', detail: String(error) }))
       if (!isWanted) return
       if ('reason' in target) this.#becomeActive(target)

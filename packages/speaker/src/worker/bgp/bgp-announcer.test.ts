@@ -102,6 +102,13 @@ test('before a restart, BGP and BFD fall silent and the routes stay', async () =
   expect([await medAfter(29_000), await medAfter(2_000), bfdFailures]).toEqual([0, undefined, ['BfdTimeExpired']])
 })
 
+test.each([
+  [true, 150],
+  [false, 100],
+])('with graceful restart (%s), the first dial waits for the detection time of BFD', async (gracefulRestart, dialledAt) => {
+  expect((await startAnnouncer({ gracefulRestart })).neighbor.dialledAt).toEqual([dialledAt])
+})
+
 test('silent BFD ends the session once; BGP then runs without it', async () => {
   const { routerBfd, clock, log } = await startAnnouncer()
   routerBfd.close()

@@ -1,6 +1,6 @@
 /** BGP in the fast worker: a `Peer` for each BGPPeer, BFD beside it, the reports about both, and the way out when the speaker stops. */
 import { crc32 } from 'node:zlib'
-import { BfdSessions, type OpenUdp, sessionKey, type WantedSession } from '@clarion/bfd'
+import { BfdSessions, detectionAtPeerMs, type OpenUdp, sessionKey, type WantedSession } from '@clarion/bfd'
 import { type Ends, isOnLink, Peer, type Transport } from '@clarion/bgp'
 import { type Ip, ipv4At } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -18,6 +18,8 @@ const WITHDRAWN_MS = 200
 const CEASED_MS = 50
 /** FRR replaces its BFD session when BGP comes up, and sends Down on the old one. */
 const BFD_REPLACED_WITHIN_MS = 3_000
+/** A longer wait for BFD would use up too much of the 30 s of a graceful restart. */
+const LONGEST_BFD_WAIT_MS = 10_000
 
 export interface BgpOptions {
   readonly node: string
@@ -42,6 +44,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   readonly #options: BgpOptions
   readonly #transport: Transport
   readonly #bfd: BfdSessions
+  readonly #startedAt: number
   readonly #table = new RouteTable()
   readonly #running = new Map<string, Running>()
   #configs: readonly ResolvedPeer[] = []
@@ -56,6 +59,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   constructor(options: BgpOptions, { transport, openUdp }: BgpSockets) {
     this.#options = options
     this.#transport = transport
+    this.#startedAt = options.clock.now()
     this.#bfd = new BfdSessions({
       ...this.#commonPorts(),
       openUdp,
@@ -154,6 +158,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
       transport: this.#transport,
       routes: this.#table.routesFor(config.name),
       fallbackId: identifierOf(node),
+      firstDialAt: this.#startedAt + bfdWaitMs(config),
       onTooLong: (prefix) =>
         report({ type: 'log', level: 'error', msg: 'route has too many communities', fields: { peer: config.name, prefix } }),
     })
@@ -214,6 +219,14 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #statusOf({ config, peer }: Running): PeerStatus {
     return { name: config.name, ...peer.status, bfd: config.bfd && this.#bfd.statusOf(peer.ends) }
   }
+}
+
+/**
+ * FRR ignores a new speaker's BFD until the session of the last speaker has timed out. If BGP is up again by then, FRR resets it and drops
+ * the routes. So a speaker that may be restarting waits for that time before it dials.
+ */
+function bfdWaitMs({ bfd, gracefulRestart }: ResolvedPeer): number {
+  return gracefulRestart && bfd !== undefined ? Math.min(LONGEST_BFD_WAIT_MS, detectionAtPeerMs(bfd)) : 0
 }
 
 /** MetalLB derives the same identifier for a node without an IPv4 address. */
