@@ -11,6 +11,8 @@ import type { Mutant } from '../mutants.ts'
 const COPIED = ['packages', 'test', 'scripts', 'docs', 'charts', 'kustomize', 'package.json', 'jest.config.mjs']
 const LEFT_OUT: ReadonlySet<string> = new Set(['lan', 'apiserver'].map((name) => join(ROOT, 'test', name)))
 const LONGEST_RUN_MS = 300_000
+/** The run without a bug covers the tests of hundreds of bugs. */
+const LONGEST_CONTROL_RUN_MS = 1_800_000
 const UNTIL_FIRST_FAILURE = [
   '--bail',
   '--env=./scripts/mutants/run/first-failure.mjs',
@@ -40,7 +42,7 @@ export function copyTree(): string {
 }
 
 /** Returns the failures as `FILE: TEST`, or as `FILE` if the file could not be loaded. A run that hangs is a failure too. */
-async function runJest(folder: string, args: readonly string[]): Promise<readonly string[]> {
+async function runJest(folder: string, args: readonly string[], timeoutMs: number): Promise<readonly string[]> {
   const { failures } = await collectTally('jest', async (env) => {
     const child = spawn(
       join(ROOT, 'node_modules', '.bin', 'jest'),
@@ -49,7 +51,7 @@ async function runJest(folder: string, args: readonly string[]): Promise<readonl
         cwd: folder,
         env: { ...TOOL_ENV, ...JEST_ENV, NODE_COMPILE_CACHE: join(folder, 'cache'), ...env },
         stdio: 'ignore',
-        timeout: LONGEST_RUN_MS,
+        timeout: timeoutMs,
         killSignal: 'SIGKILL',
       },
     )
@@ -67,7 +69,7 @@ export async function plantBug(folder: string, { file, find, replace, tests }: M
   if (parts.length !== 2) return 'could not be planted'
   writeFileSync(path, parts.join(replace))
   try {
-    const [noticedBy] = await runJest(folder, [...UNTIL_FIRST_FAILURE, '--', ...tests])
+    const [noticedBy] = await runJest(folder, [...UNTIL_FIRST_FAILURE, '--', ...tests], LONGEST_RUN_MS)
     return noticedBy === undefined ? 'survived' : { noticedBy }
   } finally {
     writeFileSync(path, parts.join(find))
@@ -90,7 +92,8 @@ export async function findFalseAlarms(folder: string, noticed: ReadonlyMap<Mutan
       names.add(escapePattern(name))
     }
   }
-  const passAlone = files.size === 0 || (await runJest(folder, ['-t', `^(${[...names].join('|')})`, ...files])).length === 0
+  const run = (args: readonly string[]) => runJest(folder, args, LONGEST_CONTROL_RUN_MS)
+  const passAlone = files.size === 0 || (await run(['-t', `^(${[...names].join('|')})`, ...files])).length === 0
   const patterns = passAlone ? [...whole] : [...whole, ...files]
-  return patterns.length === 0 ? [] : runJest(folder, patterns)
+  return patterns.length === 0 ? [] : run(patterns)
 }
