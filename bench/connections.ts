@@ -51,7 +51,7 @@ async function measureSubjects(): Promise<void> {
   const runs: Record<string, RunsByEvent> = {}
   try {
     for (const [index, [subject, install]] of subjects.entries()) {
-      if (index > 0) await removeLoadBalancer(cluster)
+      if (index > 0) await resetCluster(cluster)
       await install(cluster)
       runs[subject] = await measureEvents(cluster, subject)
     }
@@ -81,10 +81,13 @@ async function measureEvents(cluster: KubeCluster, subject: string): Promise<Run
   return byEvent
 }
 
-async function removeLoadBalancer(cluster: KubeCluster): Promise<void> {
+/** Removes the load balancer, and the remains of broken connections in pods and nodes: the next client uses the same source ports. */
+async function resetCluster(cluster: KubeCluster): Promise<void> {
   const helm = openClusterHelm(cluster, NAMESPACE)
   await cluster.kubectl('delete service -l app=echo --timeout=60s')
   await helm(`uninstall ${(await helm('list --short')).trim()} --wait`)
   await cluster.kubectl('delete customresourcedefinitions --all --timeout=60s')
   await cluster.kubectl(`delete namespace ${NAMESPACE} --timeout=120s`)
+  await cluster.kubectl('delete pods -l app=echo --timeout=60s')
+  for (const { machine } of cluster.nodes) await machine.run('conntrack', ['--flush'])
 }

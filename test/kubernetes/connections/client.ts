@@ -19,14 +19,16 @@ const print = (line: object): void => void process.stdout.write(`${JSON.stringif
 const attempts = new Set<Promise<void>>()
 /** `answeredAt` is the time at which the last answered word was sent. */
 const slots = addresses.flatMap((address) => Array.from({ length: Number(held) }, () => ({ address, answeredAt: 0 })))
-let sockets = 0
+const socketsTo = new Map<string, number>()
 
 /**
  * Source ports are used in turn, so each attempt is a new flow, like that of another client. A port that the kernel chooses can repeat
  * within seconds, and the node's connection tracking then sends the attempt to the same dead pod as before.
  */
 function openSocket(host: string): Socket {
-  const localPort = SOURCE_PORTS.first + (sockets++ % SOURCE_PORTS.count)
+  const opened = socketsTo.get(host) ?? 0
+  socketsTo.set(host, opened + 1)
+  const localPort = SOURCE_PORTS.first + (opened % SOURCE_PORTS.count)
   return connect({ host, port: ECHO_PORT, localPort }).on('error', () => {}) // `close` follows
 }
 

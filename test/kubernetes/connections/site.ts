@@ -21,7 +21,6 @@ export const SPEAKERS = `-n ${NAMESPACE} -l app.kubernetes.io/component=speaker`
 
 /** The Helm values that keep connections. */
 export const OPTIONS_ON = {
-  controller: { replicas: 2 },
   speaker: { standInDuringUpdates: true, failoverReturnAfter: 'never' },
   markPodsOfLostNodes: { enabled: true },
 }

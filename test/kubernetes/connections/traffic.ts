@@ -26,8 +26,8 @@ export interface Harm {
 export interface Traffic {
   /** Resolves when no connection has failed or broken for three seconds from now. */
   waitForCalm(): Promise<void>
-  /** Waits for calm, runs the action, and counts until its end. */
-  measureHarm(act: () => Promise<unknown>): Promise<Harm>
+  /** Waits for calm, runs the action, and counts until its end: at one address, or else at all. */
+  measureHarm(act: () => Promise<unknown>, address?: string): Promise<Harm>
   stop(): Promise<unknown>
 }
 
@@ -44,12 +44,13 @@ export function startTraffic({ lan, lifetime }: KubeCluster, addresses: readonly
   }
   return {
     waitForCalm,
-    async measureHarm(act) {
+    async measureHarm(act, address) {
       await waitForCalm()
       const [since, startedAt] = [log.mark(), epoch()]
       await act()
       await checkConnections()
-      return countHarm(log.lines.slice(since), startedAt)
+      const lines = log.lines.slice(since).filter(({ fields }) => address === undefined || fields.address === address)
+      return countHarm(lines, startedAt)
     },
     stop: kill,
   }
