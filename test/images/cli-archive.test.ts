@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { VERSION } from '@clarion/program'
 import { architectureOf } from '../../scripts/image/architecture.ts'
+import { assertServesPage } from './page.ts'
 import { releaseFolder } from './release.ts'
 import { type Unprivileged, unprivileged } from './unprivileged.ts'
 
@@ -25,7 +26,7 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
     assert.equal(lines.length, 11)
   })
 
-  test('runs by both names, and its doctor opens sockets', () => {
+  test('runs by both names, serves its page, and its doctor opens sockets', async () => {
     const folder = user.emptyFolder('cli')
     user.run(folder, 'tar', '--extract', '--gzip', '--file', join(release, 'cli', `${NAME}.tar.gz`))
     for (const name of ['clarion', 'kubectl-clarion']) {
@@ -33,6 +34,7 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
       assert.equal(user.run(folder, 'env', '-i', 'PATH=/usr/bin:/bin', join(folder, name), '--version').trim(), VERSION)
     }
     writeFileSync(join(folder, 'pool.yaml'), POOL)
+    await assertServesPage(join(folder, 'clarion'), folder, user)
     const said = user.run(folder, join(folder, 'clarion'), 'doctor', '--cluster', `folder:${folder}`)
     assert.match(said, /^ok +netlink +links can be listed and watched$/m)
     assert.match(said, /^(ok +packet-socket|skipped +packet-socket +packet sockets need CAP_NET_RAW)/m)

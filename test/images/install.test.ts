@@ -9,6 +9,7 @@ import { ROOT } from '../../scripts/tools.ts'
 import { type Lifetime, openLifetime } from '../lab/lifetime.ts'
 import { clusterManifests, SPEAKER_LABELS, WEB } from '../lab/manifests.ts'
 import { start } from '../lab/processes.ts'
+import { assertServesPage } from './page.ts'
 import { releaseFolder } from './release.ts'
 import { type Unprivileged, unprivileged } from './unprivileged.ts'
 
@@ -40,7 +41,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
     'a release': () => packed('clarion'),
   }
   for (const [source, make] of Object.entries(sources)) {
-    test(`from ${source}: the command line, the demo, a controller and a speaker on a folder`, async (t) => {
+    test(`from ${source}: the command line, its page, the demo, a controller and a speaker on a folder`, async (t) => {
       const folder = user.emptyFolder(source.replace(' ', '-'))
       user.run(folder, 'npm', 'install', '--no-audit', '--no-fund', make())
       assert.equal(user.run(folder, 'npx', 'clarion', '--version').trim(), VERSION)
@@ -52,6 +53,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
       const files = clusterManifests({ nodes: [NODE], addresses: ['192.0.2.128/25'], secret: 'two-and-twenty-letters' })
       for (const [name, text] of files) writeFileSync(join(manifests, name), text)
       const command = join(folder, 'node_modules', '.bin', 'clarion')
+      await assertServesPage(command, manifests, user)
       const common = ['--cluster', `folder:${manifests}`, '--port', '0', '--health-probe-port', '0']
       const controller = start({ name: 'controller', ...user.start, command, args: ['controller', ...common] }, lifetime)
       const { fields } = await controller.log.message('ip allocated', { within: WITHIN }, ({ service }) => service === WEB)
