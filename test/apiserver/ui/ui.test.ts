@@ -17,6 +17,8 @@ import { awaitVerdict, findBarriers, needOf, partOf } from './reading.ts'
 import { FROM_FULL_POOL, openSmallCluster, type SmallCluster } from './small-cluster.ts'
 import { watchTakeover } from './takeover.ts'
 
+/** The shown outage begins at the last heartbeat, up to 100 ms before the cut. It is also rounded, and is that of the slowest address. */
+const OUTAGE_TOLERANCE_MS = 150
 const RBAC = 'rbac.authorization.k8s.io'
 const VIEWER_ROLES = ROLES.filter(({ metadata }) => /^clarion-(view|ask-speakers)$/.test(textAt(metadata, 'name') ?? ''))
 
@@ -162,7 +164,7 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
       [],
     )
     assert.ok(takeover.delayMs < 4_000, 'four times the goal')
-    assert.ok(Math.abs(takeover.shownOutageMs - takeover.meteredOutageMs) <= 100, JSON.stringify(takeover))
+    assert.ok(Math.abs(takeover.shownOutageMs - takeover.meteredOutageMs) <= OUTAGE_TOLERANCE_MS, JSON.stringify(takeover))
   })
 
   test('shows markup in an annotation as text, and requests nothing for it', async () => {
