@@ -42,7 +42,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
   const services = new Gauge({ name: 'metallb_allocator_services_allocated_total', help: 'Services with an address.', registers })
   const notAdvertised = new Gauge({
     name: 'clarion_services_not_advertised',
-    help: 'Services with an address that no L2Advertisement covers.',
+    help: 'Services with an address that no advertisement covers, or only one for BGP without a peer.',
     labelNames: ['reason'],
     registers,
   })
@@ -54,7 +54,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
   })
   const notAnnounced = new Gauge({
     name: 'clarion_services_not_announced',
-    help: 'Services with an address that an L2Advertisement covers and no node answers for.',
+    help: 'Advertised Services for which no node answers or sends a route.',
     labelNames: [],
     registers,
   })

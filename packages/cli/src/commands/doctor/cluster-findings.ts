@@ -106,7 +106,7 @@ function heartbeatFindings(states: readonly SpeakerState[]): readonly Finding[] 
   const unheard = states.flatMap(unheardFindings)
   if (sending.length < 2) return unheard
   const deaf = sending.filter(({ heartbeatsFrom }) => heartbeatsFrom.items.length === 0)
-  const remedy = 'let frames of EtherType 0x88B5 pass between the nodes (docs/network.md); until then failover takes 5 to 7 s'
+  const remedy = 'let frames of EtherType 0x88B5 pass between the nodes (docs/network.md); until then failover takes seconds'
   const problems = [
     ...deaf.map(({ node }) => problem('heartbeats', `${node} hears no heartbeats of other nodes`, remedy)),
     ...unheard,
