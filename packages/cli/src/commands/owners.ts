@@ -1,5 +1,12 @@
 /** The node that answers for each address: from the speakers, else from their ServiceL2Status objects. `-o json` prints it. */
-import { type AddressState, peersInCondition, type ServiceKey, type ServiceView, type SpeakerState } from '@clarion/core'
+import {
+  type AddressState,
+  type LinkState,
+  peersInCondition,
+  type ServiceKey,
+  type ServiceView,
+  type SpeakerState,
+} from '@clarion/core'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
 import { indexAnswering, readStates, silenceNotes } from '../cluster/speaker-answers.ts'
 import type { Paint } from '../output/paint.ts'
@@ -92,9 +99,10 @@ function ownersOf(
   const written = statusesOf(key, connection).filter(({ node }) => trustsStatus(node, address))
   const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []
+    const standsInFor = because === 'StandsIn' ? member : null
     return interfaces === undefined
       ? []
-      : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor: null, from: 'status' }]
+      : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }]
   })
   const all = [...said, ...last]
   if (all.length > 0) return all
@@ -121,11 +129,15 @@ const reasonOf = ({ announcedCondition: said }: ServiceView): string | null =>
 const statusesOf = (key: ServiceKey, { facts }: ClusterConnection) => facts.announced.get(key) ?? []
 
 function complaints({ node, missing, links, addresses }: SpeakerState): readonly string[] {
-  const dark = links.items.filter(({ carrier }) => carrier === false).map(({ name }) => name)
+  const unnamed = addresses.more > 0 ? [`${node} holds ${addresses.more} more addresses than it names`] : []
+  return [...describeTroubles(node, missing, links.items), ...unnamed]
+}
+
+export function describeTroubles(node: string, missing: readonly string[], links: readonly LinkState[]): readonly string[] {
+  const dark = links.filter(({ carrier }) => carrier === false).map(({ name }) => name)
   return [
     ...(missing.length > 0 ? [`${node} is not ready: ${missing.join(', ')}`] : []),
     ...(dark.length > 0 ? [`${node} has no carrier on ${dark.join(', ')}`] : []),
-    ...(addresses.more > 0 ? [`${node} holds ${addresses.more} more addresses than it names`] : []),
   ]
 }
 
@@ -144,7 +156,7 @@ export function renderOwners({ at, owners, notes }: OwnerReports, paint: Paint):
       node ?? (one.from === 'bgp' ? '-' : paint.bad('nobody')),
       interfaces.join(',') || '-',
       long,
-      why(one),
+      describeCause(one),
     ]
   })
   const head = ['ADDRESS', 'SERVICE', 'NODE', 'INTERFACES', 'SINCE', 'WHY']
@@ -158,9 +170,9 @@ export function renderOwners({ at, owners, notes }: OwnerReports, paint: Paint):
   ].join('')
 }
 
-function why({ from, because, member, standsInFor }: OwnerReport): string {
-  if (standsInFor !== null) return `stands in for ${standsInFor}`
+export function describeCause({ from, because, member, standsInFor }: OwnerReport): string {
   if (from === 'nobody' || from === 'bgp') return because ?? '-'
-  const cause = [because, member].filter((word) => word !== null).join(' ')
+  const cause =
+    standsInFor !== null ? `stands in for ${standsInFor}` : [because, member].filter((word) => word !== null).join(' ')
   return from === 'speaker' ? cause : `${cause === '' ? '' : `${cause}, `}as its ServiceL2Status says`
 }

@@ -130,7 +130,7 @@ export function describeAddress(owned: Owned, node: string, observed: Observed):
 }
 
 const ownerState = (
-  { address, owner, since, because, member, holders = new Map() }: Owned,
+  { address, owner, since, because, member, standsInFor, holders = new Map() }: Owned,
   links: readonly Link[],
 ): OwnerState => ({
   address,
@@ -138,6 +138,7 @@ const ownerState = (
   since: stamp(since),
   because,
   member: member ?? null,
+  standsInFor,
   inSubnet: findInSubnet(address, links),
   ...(new Set(holders.values()).size > 1 && { holders: Array.from(holders, ([name, node]) => ({ interface: name, node })) }),
 })

@@ -137,12 +137,13 @@ function ownerParts(
   return [{ ...partOf(owned), node: owner !== null && asked.has(owner) ? null : owner, interfaces: [] }]
 }
 
-const partOf = ({ address, owner, since, because, member }: OwnerState): Omit<OwnerPart, 'interfaces'> => ({
+const partOf = ({ address, owner, since, because, member, standsInFor }: OwnerState): Omit<OwnerPart, 'interfaces'> => ({
   address,
   node: owner,
   since,
   because,
   member,
+  standsInFor,
 })
 
 const holds = ({ node, addresses }: ServiceState): boolean => addresses.some(({ owner }) => owner === node)

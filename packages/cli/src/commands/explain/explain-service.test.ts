@@ -118,6 +118,18 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     expect(text).toMatch(/ {2}NoIPAllocated: the Service has no address\n$/) // not: "clarion explain shows why"
   })
 
+  test('a Service that requests a full pool is not told to request it', async () => {
+    const manual = poolYaml('manual', '192.0.2.140/32', ', autoAssign: false') + serviceYaml('old', { ip: '192.0.2.140' })
+    const { text } = await explained(manual + serviceYaml('web', { day: '02', annotations: 'metallb.io/address-pool: manual' }))
+    expect(text).toMatch(/manual +Full +ipv4 +add addresses\n/)
+  })
+
+  test('a stand-in is named with the node that keeps the traffic', async () => {
+    const held = { address: '192.0.2.128', owner: 'n2', since: AT, because: 'StandsIn', member: 'n1', standsInFor: 'n1' }
+    const { text } = await explained(LAN + WITH_ADDRESS, {}, [said('n2', 'n2', { addresses: [held] })])
+    expect(text).toContain('traffic stays on n1: n2 stands in while its speaker restarts')
+  })
+
   test('kinds and fields of a folder that no program reads are among the notes', async () => {
     const unknownNames = ['IpAddressPool/lan: metallb.io has no kind IpAddressPool']
     expect((await explained(serviceYaml('web'), { unknownNames })).explanation.notes).toEqual(unknownNames)

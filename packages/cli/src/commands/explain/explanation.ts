@@ -78,6 +78,8 @@ export interface OwnerPart {
   readonly since: string | null
   readonly because: string | null
   readonly member: string | null
+  /** `node` answers with the MAC of this node, whose speaker restarts. */
+  readonly standsInFor?: string | null | undefined
 }
 
 export interface BgpPart {

@@ -60,12 +60,14 @@ function source({ from, at }: AnnouncementPart): string {
 function renderAnnouncement({ at, no, advertisements, candidates, owners, notes }: AnnouncementPart, paint: Paint): string {
   const now = Date.parse(at)
   return [
-    ...owners.map(({ address, node, interfaces, since, because, member }) => {
+    ...owners.map(({ address, node, interfaces, since, because, member, standsInFor = null }) => {
       const on = interfaces.length > 0 ? ` on ${interfaces.join(', ')}` : ''
       const by = `by ${node}${on} with ${isIPv6(address) ? 'NDP' : 'ARP'}`
       const long = since === null ? '' : `, since ${age(Date.parse(since), now)}`
       const why = because === null ? '' : ` (${because}${member === null ? '' : ` ${member}`})`
-      return `  ${address} ${node === null ? paint.bad('by nobody') : paint.good(by)}${long}${why}\n`
+      const standIn =
+        standsInFor === null ? '' : `  traffic stays on ${standsInFor}: ${node} stands in while its speaker restarts\n`
+      return `  ${address} ${node === null ? paint.bad('by nobody') : paint.good(by)}${long}${why}\n${standIn}`
     }),
     no === null ? '' : no.why === 'NoIPAllocated' ? `  ${no.why}: ${no.message}\n` : renderReason(no, paint), // its remedy is above
     ...(advertisements.length > 0 ? [`  under ${advertisements.join(', ')}\n`] : []),

@@ -27,6 +27,8 @@ export class History {
   readonly #lost = new Map<string, number>()
   /** The last owners of addresses that have none now, the oldest first. */
   readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
+  /** The nodes that keep the traffic of addresses while a neighbour stands in. */
+  readonly #stoodInFor = new Map<Ip, string>()
   /** Takeovers by this node that wait for their first announcement. */
   readonly #unmeasured = new Map<Ip, KeptMove>()
   #members: readonly string[] | undefined
@@ -52,8 +54,9 @@ export class History {
       this.#members = message.members
       this.#setLost(message.name, message.change === 'lost')
     } else if (message.type === 'verdict') {
-      // The heartbeats of a member that has left end too.
-      if (this.#members?.includes(message.node) !== false) this.#setLost(message.node, message.verdict === 'lost')
+      const { node, verdict, heardNodes } = message
+      const hasLeft = this.#members?.includes(node) === false
+      if (!hasLeft) this.#setLost(node, verdict === 'lost' && !heardNodes?.includes(node))
     } else if (message.type === 'counters') {
       for (const node of message.counters.heardNodes ?? []) this.#lost.delete(node)
       this.#forgetVacated()
@@ -77,10 +80,13 @@ export class History {
   }
 
   #noteChange(change: OwnerChange, at: number): KeptMove | undefined {
-    const { address, service, owner: to } = change
-    const from = this.#findFormerOwner(change)
+    const { address, service, owner, standsInFor } = change
+    const from = this.#stoodInFor.get(address) ?? this.#findFormerOwner(change)
+    const to = standsInFor ?? owner
+    if (standsInFor === undefined) this.#stoodInFor.delete(address)
+    else this.#stoodInFor.set(address, standsInFor)
     this.#vacated.delete(address)
-    if (from === undefined || from === to) return undefined
+    if (from === undefined || from === to || change.because === 'SpeakerBack') return undefined
     this.#unmeasured.delete(address)
     if (to === undefined) return void this.#vacated.set(address, { service, from, at })
     const because = change.because === 'AnotherHolds' && this.#lost.has(from) ? 'MemberLost' : change.because
