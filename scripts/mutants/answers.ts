@@ -19,6 +19,27 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
     tests: SPOKEN,
   },
   {
+    name: 'followed speakers: the last report of a dead speaker counts against its successor',
+    file: 'packages/cli/src/feed/weigh-testimonies.ts',
+    find: 'other.since > claim.since',
+    replace: 'false',
+    tests: ['test/unit/feed/follow-speakers.test'],
+  },
+  {
+    name: 'followed speakers: a move without a measurement has an outage of 0',
+    file: 'packages/cli/src/feed/move-log.ts',
+    find: '? null : Math.max',
+    replace: '? 0 : Math.max',
+    tests: ['test/unit/feed/follow-speakers.test'],
+  },
+  {
+    name: 'followed speakers: a stand-in counts as a move',
+    file: 'packages/speaker/src/main/owners/history.ts',
+    find: 'standsInFor ?? owner',
+    replace: 'owner',
+    tests: ['test/unit/feed/follow-speakers.test'],
+  },
+  {
     name: 'pages answer any method',
     file: 'packages/program/src/http/endpoints.ts',
     find: "request.method === 'GET' ? URL.parse(request.url ?? '', 'http://host') : null",

@@ -14,6 +14,7 @@ import { explainService } from './commands/explain/explain-service.ts'
 import { renderExplanation } from './commands/explain/render.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
 import { ownerReports, renderOwners } from './commands/owners.ts'
+import { watchOwners } from './commands/owners-watch.ts'
 import { findRouter } from './commands/peers/find-router.ts'
 import { peerReports, renderPeers } from './commands/peers/peers.ts'
 import { routerConfig } from './commands/peers/router-config.ts'
@@ -96,13 +97,15 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
       return { value: reports, text: (paint) => renderPools(reports, output === 'wide', namespace, paint), code: 0 }
     },
   )
-  answering(
-    program.command('owners').description('show which node answers for each address, since when and why'),
-    async (connection, { lbClass }: CommonOptions) => {
-      const reports = await ownerReports(connection, lbClass, new Date().toISOString())
-      return { value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }
-    },
-  )
+  addCommonOptions(program.command('owners').description('show which node answers for each address, since when and why'))
+    .option('-w, --watch', 'then show the last moves with their outage, and each change as it happens', false)
+    .action(async (options: CommonOptions & { readonly watch: boolean }) => {
+      if (options.watch) return watchOwners(options, say)
+      const connection = await connectCluster(options)
+      const { lbClass } = connection.settings ?? options
+      const reports = await ownerReports(connection, lbClass, new Date().toISOString()).finally(connection.close)
+      take({ value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }, options)
+    })
   answering(
     program
       .command('peers')

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream'
 import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
+import { printEvent, trackEvents } from '../../../packages/cli/src/commands/owners-watch.ts'
 import { answered } from '../../../packages/kube/src/client/failure.ts'
 import { MOST_MOVES } from '../../../packages/speaker/src/main/owners/history.ts'
 import { MOST_CLIENTS } from '../../../packages/speaker/src/main/owners/owners-page.ts'
@@ -87,6 +88,56 @@ test.each([
   n2.sees(WEB, 'n2')
   await clock.pass(100)
   expect(screen.shown.moves).toMatchObject(moves)
+})
+
+describe('a stand-in', () => {
+  async function standIn() {
+    const stage = await openStage()
+    const screen = await stage.follow()
+    stage.n1.sees(WEB, 'n2', { standsInFor: 'n1' })
+    stage.n2.sees(WEB, 'n2', { because: 'StandsIn', member: 'n1', standsInFor: 'n1' })
+    for (const { report } of [stage.n2, stage.n3]) report({ type: 'member', change: 'leave', name: 'n1', members: ['n2', 'n3'] })
+    await stage.clock.pass(100)
+    return { ...stage, screen }
+  }
+
+  test('and its end are no move, and the node is not lost', async () => {
+    const { clock, n1, n2, screen } = await standIn()
+    expect(screen.shown.nodes[0]).toMatchObject({ lost: null, standIns: ['n2'] })
+    expect(screen.shown.owners[1]).toMatchObject({ node: 'n2', standsInFor: 'n1' })
+    n1.sees(WEB, 'n1', { because: 'SpeakerBack', member: 'n2' })
+    n2.sees(WEB, 'n1')
+    await clock.pass(100)
+    expect([screen.holders(), screen.shown.moves]).toEqual([['n1'], []])
+  })
+
+  test('that gives up moves the address', async () => {
+    const { clock, n2, screen } = await standIn()
+    n2.sees(WEB, 'n2', { because: 'StandInTimeUp', member: 'n1' })
+    await clock.pass(100)
+    expect(screen.shown.moves).toMatchObject([{ because: 'StandInTimeUp', from: ['n1'], to: ['n2'] }])
+  })
+})
+
+test('owners --watch prints each change once', async () => {
+  const { clock, n1, facts, follow, takeOver } = await openStage()
+  const [screen, findEvents] = [await follow(), trackEvents()]
+  const print = (...notes: string[]) =>
+    findEvents(screen.feed.report(), notes, '2026-05-01T10:01:01Z')
+      .map((event) => printEvent(event, 'table'))
+      .join('')
+  expect(print('a\u001b[2J')).toContain('a?[2J')
+  n1.machine.hasPower = false
+  takeOver()
+  facts.services = new Map([...facts.services].filter(([key]) => key === 'shop/web'))
+  await clock.pass(100)
+  expect(print()).toBe(`2026-05-01T10:01:01Z   192.0.2.129 of shop/voice: released
+2026-05-01T10:01:01Z   no longer: a?[2J
+2026-05-01T10:01:00Z   n1 is lost
+2026-05-01T10:01:00Z   2 addresses moved from n1 to n2, n3 (MemberLost), outage 0.37 s
+2026-05-01T10:01:01Z   192.0.2.128 of shop/web: n2 on eth0 (MemberLost n1)
+`)
+  expect(print()).toBe('')
 })
 
 describe('a lost node', () => {

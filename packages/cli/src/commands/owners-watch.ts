@@ -1,0 +1,127 @@
+/** `clarion owners --watch`: the table, the known moves, and then a line for each change. `-o json` prints one event per line. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { stringify } from 'yaml'
+import { whyUnread } from '../cluster/connection.ts'
+import { followCluster, type LiveConnection } from '../cluster/follow-cluster.ts'
+import { nameSome, silenceNotes } from '../cluster/speaker-answers.ts'
+import { followSpeakers } from '../feed/follow-speakers.ts'
+import type { Move, SpeakersReport } from '../feed/report.ts'
+import type { CommonOptions } from '../options.ts'
+import { CommandRefused, type Format } from '../output/answer.ts'
+import { PLAIN } from '../output/paint.ts'
+import { timeText } from '../output/times.ts'
+import { describeCause, describeTroubles, type OwnerReport, renderOwners } from './owners.ts'
+
+/** The reports of several speakers about one move arrive within this time. */
+const GATHER_MS = 200
+
+export type OwnersEvent = {
+  readonly at: string
+} /** All rows of one address of a Service. None: the Service no longer has it. */ & (
+  | { readonly type: 'address'; readonly address: string; readonly service: string; readonly owners: readonly OwnerReport[] }
+  | { readonly type: 'node'; readonly node: string; readonly lost: boolean }
+  | ({ readonly type: 'move' } & Move)
+  | { readonly type: 'note'; readonly note: string; readonly over: boolean }
+)
+
+/** Runs until a signal ends the process. */
+export async function watchOwners(options: CommonOptions, write: (text: string) => void): Promise<never> {
+  const { output } = options
+  let changed = Promise.withResolvers<void>()
+  const onChange = (): void => changed.resolve()
+  const connection = await followCluster(options, onChange)
+  const unreadServices = connection.unread.get('Service')
+  if (unreadServices !== undefined) {
+    connection.close()
+    throw new CommandRefused(whyUnread(unreadServices))
+  }
+  const feed = followSpeakers(connection, { lbClass: connection.settings.lbClass, onChange })
+  const findEvents = trackEvents()
+  await feed.ready
+  for (let isFirst = true; ; isFirst = false) {
+    changed = Promise.withResolvers()
+    const [report, at] = [feed.report(), new Date().toISOString()]
+    const events = findEvents(report, listClusterNotes(connection), at)
+    const hasTable = isFirst && (output === 'table' || output === 'wide')
+    if (hasTable) write(`${renderOwners({ cluster: connection.name, at, owners: report.owners, notes: [] }, PLAIN)}\n`)
+    for (const event of events) if (!(hasTable && event.type === 'address')) write(printEvent(event, output))
+    await changed.promise
+    await sleep(GATHER_MS)
+  }
+}
+
+function listClusterNotes({ away, unread, facts }: LiveConnection): readonly string[] {
+  if (away !== undefined) return [away]
+  const kinds = ['Service', 'Pod', 'ServiceL2Status'].flatMap((kind) => unread.get(kind) ?? [])
+  return [...kinds.map(whyUnread), ...facts.faults.map(({ where, message }) => `${where}: ${message}`)]
+}
+
+/** Returns a function that lists what has changed since its last call. */
+export function trackEvents(): (report: SpeakersReport, notes: readonly string[], at: string) => readonly OwnersEvent[] {
+  let known: ReadonlyMap<string, OwnersEvent> = new Map()
+  return (report, notes, at) => {
+    const [before, now] = [known, listPresent(report, notes, at)]
+    known = now
+    const ended = [...before].flatMap(([key, event]) => (now.has(key) ? [] : (endEvent(event, at) ?? [])))
+    const changed = [...now].flatMap(([key, event]) => {
+      const former = before.get(key)
+      return former !== undefined && describeEvent(former) === describeEvent(event) ? [] : event
+    })
+    return [...ended, ...changed]
+  }
+}
+
+function listPresent(report: SpeakersReport, clusterNotes: readonly string[], at: string): ReadonlyMap<string, OwnersEvent> {
+  const events = new Map<string, OwnersEvent>()
+  for (const { name: node, lost } of report.nodes)
+    if (lost !== null) events.set(`node ${node}`, { type: 'node', at: lost.since ?? at, node, lost: true })
+  for (const move of report.moves.toReversed()) events.set(`move ${move.id}`, { type: 'move', ...move })
+  for (const [key, owners] of Map.groupBy(report.owners, ({ address, service }) => `${address} ${service}`)) {
+    const [address = '', service = ''] = key.split(' ')
+    events.set(key, { type: 'address', at, address, service, owners })
+  }
+  const troubles = report.nodes.flatMap(({ name, missing, links }) => describeTroubles(name, missing, links))
+  const addNote = (subject: string, note: string) => events.set(`note ${subject}`, { type: 'note', at, note, over: false })
+  for (const note of clusterNotes) addNote(note, note)
+  // A note about speakers is not over when only its details change, which follow the colon.
+  for (const note of [...troubles, ...silenceNotes(report.silent), ...report.notes]) addNote(note.replace(/: .*/s, ''), note)
+  return events
+}
+
+function endEvent(event: OwnersEvent, at: string): OwnersEvent | undefined {
+  if (event.type === 'address') return { ...event, at, owners: [] }
+  if (event.type === 'node') return { ...event, at, lost: false }
+  return event.type === 'note' ? { ...event, at, over: true } : undefined
+}
+
+export function printEvent(event: OwnersEvent, format: Format): string {
+  if (format === 'json') return `${JSON.stringify(event)}\n`
+  if (format === 'yaml') return `---\n${stringify(event, { aliasDuplicateObjects: false })}`
+  return `${timeText(Date.parse(event.at))}   ${describeEvent(event).replaceAll(/\p{C}/gu, '?')}\n`
+}
+
+function describeEvent(event: OwnersEvent): string {
+  switch (event.type) {
+    case 'address':
+      return `${event.address} of ${event.service}: ${event.owners.map(describeOwner).join(' and ') || 'released'}`
+    case 'node':
+      return `${event.node} is ${event.lost ? 'lost' : 'no longer lost'}`
+    case 'move':
+      return describeMove(event)
+    case 'note':
+      return event.over ? `no longer: ${event.note}` : event.note
+  }
+}
+
+function describeOwner(owner: OwnerReport): string {
+  const { node, interfaces, from } = owner
+  const cause = describeCause(owner)
+  if (from === 'bgp') return cause
+  return `${node ?? 'nobody'}${interfaces.length > 0 ? ` on ${interfaces.join(',')}` : ''}${cause === '-' ? '' : ` (${cause})`}`
+}
+
+function describeMove({ addresses, from, to, because, outageMs }: Move): string {
+  const what = addresses.length === 1 ? addresses[0]?.address : `${addresses.length} addresses`
+  const outage = outageMs === null ? 'not measured' : `${(outageMs / 1_000).toFixed(2)} s`
+  return `${what} moved from ${nameSome(from)} to ${nameSome(to)} (${because}), outage ${outage}`
+}
