@@ -11,6 +11,7 @@ describe('arguments of the demo', () => {
       simulated: false,
       bgp: true,
     }))
+  test('of the page', () => expect(demoArguments(['--ui', '--port', '8080'])).toMatchObject({ ui: ['--port=8080'] }))
   test('help', () => expect(demoArguments(['--help'])).toMatchObject({ code: 0, print: expect.stringContaining('--nodes N') }))
 
   test.each([['1'], ['10'], ['2.5'], ['three'], ['']])('--nodes=%s is refused in one sentence', (nodes) => {
@@ -19,7 +20,8 @@ describe('arguments of the demo', () => {
       print: `--nodes must be a whole number from 2 to 9, not "${nodes}". See --help.`,
     })
   })
-  test.each([[['--speed']], [['--nodes']], [['extra']], [['--bgp', '--simulated']]])('%j is refused', (argv) =>
-    expect(demoArguments(argv)).toMatchObject({ code: 2, print: expect.stringMatching(/ See --help\.$/) }),
+  test.each([[['--speed']], [['--nodes']], [['extra']], [['--bgp', '--simulated']], [['--ui', '--json']], [['--no-open']]])(
+    '%j is refused',
+    (argv) => expect(demoArguments(argv)).toMatchObject({ code: 2, print: expect.stringMatching(/ See --help\.$/) }),
   )
 })

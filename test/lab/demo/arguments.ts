@@ -7,6 +7,8 @@ export interface DemoArguments {
   /** Played in memory even if namespaces are available. */
   readonly simulated: boolean
   readonly bgp: boolean
+  /** The options for `clarion ui`, if the demo has the page. */
+  readonly ui: readonly string[] | undefined
 }
 
 /** Arguments, or a text to print with its exit code. */
@@ -16,7 +18,7 @@ const LEAST_NODES = 2
 const MOST_NODES = 9
 const DEFAULT_NODES = 3
 
-const help = (command: string) => `${command} [--nodes N] [--keep] [--json] [--simulated | --bgp]
+const help = (command: string) => `${command} [--nodes N] [--keep] [--json] [--simulated | --bgp | --ui]
 
 A LAN of network namespaces on this machine: a Service gets an address, one of
 the nodes answers for it, its cable is pulled, another node takes over.
@@ -27,6 +29,8 @@ the nodes answers for it, its cable is pulled, another node takes over.
   --simulated the same rules in one process, without a network: what is played
               anyway where nobody may make namespaces
   --bgp       announce by BGP to a real BIRD, which spreads traffic over the nodes
+  --ui        show the LAN live in your browser, then let you pull and plug cables;
+              --no-open and --port N are those of clarion ui
   --help      this text`
 
 const refuse = (sentence: string) => ({ print: `${sentence} See --help.`, code: 2 }) as const
@@ -39,6 +43,9 @@ export function demoArguments(argv: readonly string[], command = 'npm run demo -
     json: { type: 'boolean', default: false },
     simulated: { type: 'boolean', default: false },
     bgp: { type: 'boolean', default: false },
+    ui: { type: 'boolean', default: false },
+    'no-open': { type: 'boolean', default: false },
+    port: { type: 'string' },
     help: { type: 'boolean', default: false },
   } as const
   try {
@@ -49,7 +56,11 @@ export function demoArguments(argv: readonly string[], command = 'npm run demo -
       return refuse(`--nodes must be a whole number from ${LEAST_NODES} to ${MOST_NODES}, not ${JSON.stringify(values.nodes)}.`)
     }
     if (values.bgp && values.simulated) return refuse('--bgp runs a real router, and cannot be simulated.')
-    return { nodes, keep: values.keep, json: values.json, simulated: values.simulated, bgp: values.bgp }
+    const { keep, json, simulated, bgp, ui, port } = values
+    const uiArgs = [...(values['no-open'] ? ['--no-open'] : []), ...(port === undefined ? [] : [`--port=${port}`])]
+    if (ui && (json || simulated || bgp)) return refuse('--ui does not go with --json, --simulated or --bgp.')
+    if (!ui && uiArgs.length > 0) return refuse('--no-open and --port need --ui.')
+    return { nodes, keep, json, simulated, bgp, ui: ui ? uiArgs : undefined }
   } catch (error) {
     return refuse(error instanceof Error ? `${error.message.split('. ')[0]}.` : String(error))
   }

@@ -1,7 +1,7 @@
 /** The stage of namespaces: real kernels, real sockets, the bundled programs as processes. */
 import { epoch } from '../epoch.ts'
 import { faultsOf } from '../faults.ts'
-import { compareAnswerTimes, getHttp, serve, startMeter, watchArp } from '../instruments.ts'
+import { compareAnswerTimes, getHttp, relayHealthPort, serve, startMeter, watchArp } from '../instruments.ts'
 import type { Lifetime } from '../lifetime.ts'
 import { HTTP_PORT, UDP_PORT } from '../manifests.ts'
 import type { Privileges } from '../privileges.ts'
@@ -13,8 +13,9 @@ const ASK_EVERY_MS = 20
 const POOL = '192.0.2.128/25'
 const POOL6 = '2001:db8:1:0:8000::/80'
 
-export function openLanStage(nodes: number, privileges: Privileges, lifetime: Lifetime): DemoStage {
-  const programs = openPrograms(lifetime)
+/** `sharedHome` is the folder in which `clarion ui` expects the cluster and the speakers' sockets. */
+export function openLanStage(nodes: number, privileges: Privileges, lifetime: Lifetime, sharedHome?: string): DemoStage {
+  const programs = openPrograms(lifetime, sharedHome)
   const lan = buildLan({ prefix: 'clarion-demo', nodes, lifetime })
   const faults = faultsOf(lan)
   const hostOf = ({ name }: { readonly name: string }): Host => lan.node(name)
@@ -36,6 +37,7 @@ export function openLanStage(nodes: number, privileges: Privileges, lifetime: Li
     async startSpeaker(node) {
       const host = hostOf(node)
       await serve(host, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)
+      if (sharedHome !== undefined) await relayHealthPort(host, sharedHome, lifetime)
       return programs.speaker(host, [`--failover-return-after=${RETURN_AFTER}`]).log
     },
     watch: (addresses) => watchArp(lan.watcher, addresses, ASK_EVERY_MS, lifetime),

@@ -9,6 +9,7 @@ import { metersAreUrgent } from '../processes.ts'
 import { ensure, LAB_NEEDS } from '../requirements.ts'
 import { type DemoArguments, demoArguments } from './arguments.ts'
 import { openLanStage, wayInto } from './lan-stage.ts'
+import { findSharedHome, playBesidePage, takeCommands } from './page.ts'
 import { play } from './play.ts'
 import { playBgp } from './play-bgp.ts'
 import { openSimulatedStage } from './simulated.ts'
@@ -23,6 +24,8 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
     ;(args.code === 0 ? console.log : console.error)(args.print)
     return args.code
   }
+  if (args.ui !== undefined)
+    return findSharedHome() === undefined ? await startWithPage(args.ui, build) : await perform(args, async () => {})
   const why = args.simulated ? 'as was asked for' : whyNoNamespaces()
   const whyNoBgp = args.bgp ? (why ?? whyNoRouter('bird')) : undefined
   if (whyNoBgp !== undefined) {
@@ -34,6 +37,16 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
   return canMakeNamespaces(privileges) ? await perform(args, build) : await runAgain(inOwnNamespaces(privileges))
 }
 
+async function startWithPage(uiArgs: readonly string[], build: () => Promise<void>): Promise<number> {
+  const why = whyNoNamespaces()
+  if (why !== undefined) {
+    complain(`--ui needs network namespaces: ${why}`)
+    return 1
+  }
+  await build()
+  return await playBesidePage(uiArgs, findPrivileges())
+}
+
 function whyNoNamespaces(): string | undefined {
   const missing = ensure(LAB_NEEDS, complain)
   if (missing !== undefined) return missing
@@ -43,7 +56,7 @@ function whyNoNamespaces(): string | undefined {
 
 /** Plays on a LAN of namespaces, or in memory if that is not possible. */
 async function perform(
-  { nodes, keep, json, bgp }: DemoArguments,
+  { nodes, keep, json, bgp, ui }: DemoArguments,
   build: () => Promise<void>,
   whySimulated?: string,
 ): Promise<number> {
@@ -65,10 +78,13 @@ async function perform(
       return 0
     }
     const stage =
-      whySimulated === undefined ? openLanStage(nodes, findPrivileges(), lifetime) : openSimulatedStage(nodes, lifetime)
+      whySimulated === undefined
+        ? openLanStage(nodes, findPrivileges(), lifetime, ui && findSharedHome())
+        : openSimulatedStage(nodes, lifetime)
     const figures = whySimulated === undefined ? conditions() : 'simulated, so no figure is of a network'
     await play(stage, story, randomBytes(16).toString('base64').replace(/=+$/, ''), figures)
-    if (keep && !stage.simulated) await stayUp(stage.wayIn)
+    if (ui !== undefined) await takeCommands(stage)
+    else if (keep && !stage.simulated) await stayUp(stage.wayIn)
     return 0
   } catch (error) {
     story.broke(error)
