@@ -1,4 +1,4 @@
-/** What one release has kept opens in the other. The earlier release reads and writes with its own code. */
+/** The kept files of one release open in the other. The earlier release reads and writes with its own code. */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

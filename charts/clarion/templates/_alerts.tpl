@@ -126,7 +126,7 @@
   {{- end }}
   annotations:
     summary: "{{ "{{" }} $labels.pod }} hears no heartbeats"
-    description: Other speakers are in its gossip cluster. If a node fails, its addresses move after 5 to 7 s, not after a third of a second.
+    description: Other speakers are in its gossip cluster. If a node fails, its addresses move after several seconds, not after a third of a second.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionheartbeatsmissing
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.heartbeatsLate.enabled }}

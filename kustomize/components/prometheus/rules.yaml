@@ -107,7 +107,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: '{{ $labels.pod }} hears no heartbeats'
-            description: 'Other speakers are in its gossip cluster. If a node fails, its addresses move after 5 to 7 s, not after a third of a second.'
+            description: 'Other speakers are in its gossip cluster. If a node fails, its addresses move after several seconds, not after a third of a second.'
             runbook_url: docs/monitoring.md#clarionheartbeatsmissing
         - alert: ClarionHeartbeatsLate
           expr: histogram_quantile(0.9, sum by (namespace, pod, job, le) (rate(clarion_failover_timer_lateness_seconds_bucket[5m]))) > 0.05

@@ -1,4 +1,4 @@
-/** What early marking reads and writes at the API server. It has watches of its own, so a missing right holds up no address. */
+/** Early marking reaches the API server through this port. It has watches of its own, so a missing right holds up no address. */
 import { createHash } from 'node:crypto'
 import type { BackendSlice, MarkingFacts, Outcome, PodRef, SpeakerPodView } from '@clarion/core'
 import { type ApiLog, healthLine } from './api-cluster.ts'

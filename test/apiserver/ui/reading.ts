@@ -1,4 +1,4 @@
-/** What a person reads on the page. Scripts for the browser are text, because this project's tests have no DOM types. */
+/** Reads the page as a person does. Scripts for the browser are text, because this project's tests have no DOM types. */
 import assert from 'node:assert/strict'
 import axe from 'axe-core'
 import type { Locator, Page } from 'playwright-core'

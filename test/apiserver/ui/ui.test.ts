@@ -1,4 +1,4 @@
-/** What a person does with `clarion ui`, in Chromium. The tests share one cluster and one open page, and run in this order. */
+/** Uses `clarion ui` as a person does, in Chromium. The tests share one cluster and one open page, and run in this order. */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** What the router, the API server and the controllers' logs show while a test acts on the cluster. */
+/** Watches the router, the API server and the controllers' logs while a test acts on the cluster. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { toolPath } from '../../apiserver/kubernetes/kubectl.ts'

@@ -12,7 +12,7 @@ const LONGEST_PAUSE_MS = 60_000
 /** A smaller difference between the speaker's clock and ours may be the delay of the line, so it is not corrected. */
 export const LEAST_SKEW_MS = 1_000
 
-/** What a speaker reports at present. Its times are those of our clock. */
+/** The present report of a speaker. Its times are those of our clock. */
 export interface Testimony {
   readonly speaker: SpeakerSummary
   readonly addresses: ReadonlyMap<string, AddressState>

@@ -1,4 +1,4 @@
-/** What the speakers report together. Times are RFC 3339 by the clock of this machine. */
+/** Joins the reports of all speakers. Times are RFC 3339 by the clock of this machine. */
 import type { AddressMove, LinkState } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../commands/owners.ts'

@@ -1,4 +1,4 @@
-/** What needs attention. Reasons and remedies are those of `explain` and `peers`. */
+/** Lists the troubles that need attention. Reasons and remedies are those of `explain` and `peers`. */
 import { readUnanswered, type ServiceView, standingRemedy } from '@clarion/core'
 import { isBgpKind, type Unread } from '@clarion/kube'
 import { type Cell, countOf, type Need } from '@clarion/ui'
