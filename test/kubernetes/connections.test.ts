@@ -85,6 +85,17 @@ describe('connections, kube-proxy in mode iptables', { skip, timeout: 900_000 },
     assert.deepEqual([stayed, neighbours.listMacs()], [NO_HARM, [next.mac]])
   })
 
+  test('owners, owners --watch and explain learn of a stand-in through the kubelets', async () => {
+    const shell = openShell(cluster)
+    await withoutSpeakerPod(owner, async () => {
+      const { owners } = JSON.parse(await shell('clarion owners -o json'))
+      const { from, standsInFor } = owners.find(({ address }: { address: string }) => address === addresses[0])
+      assert.deepEqual([from, standsInFor], ['speaker', owner.name])
+      assert.match(await shell('clarion explain service default/ipv4'), new RegExp(`traffic stays on ${owner.name}`))
+      assert.match(await shell('timeout 10 clarion owners --watch || true'), new RegExp(`stands in for ${owner.name}$`, 'm'))
+    })
+  })
+
   test('a node dies during the stand-in: its addresses move at once', async () => {
     const neighbours = await watchNeighbours(cluster.lan.watcher, addresses, lifetime)
     await withoutSpeakerPod(owner, async () => {
