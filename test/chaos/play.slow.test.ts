@@ -21,13 +21,14 @@ const inReports =
   (stage) => ({
     readReports: (node, services) => stage.readReports(node, services).then((reports) => reports && { ...reports, ...change }),
   })
-const fromN2 = (claim: Claim): Claim => ({ ...claim, mac: macOf('n2', 0) })
+const fromN2 = (claim: Claim): Claim => ({ ...claim, mac: macOf('n2', 0), from: macOf('n2', 0) })
 
 test.each<[string | undefined, Lie]>([
   [undefined, () => ({})],
   ['Unanswered', inClaims((claim) => (claim.address.includes(':') ? [] : claim))],
   ['AnsweredTwice', inClaims((claim) => [claim, fromN2(claim)])],
   ['WrongNode', inClaims(fromN2)],
+  ['WrongStandIn', inClaims((claim) => ({ ...claim, mac: macOf('n2', 0) }))],
   ['ClientNotTold', inClaims((claim) => (claim.isAnswer ? claim : fromN2(claim)))],
   ['WrongNextHops', (stage) => ({ readNextHops: (prefix) => [...stage.readNextHops(prefix), '192.0.2.12'] })],
   ['WrongLog', inReports({ log: [] })],
