@@ -60,6 +60,12 @@ test.each(['cable-out', 'uplink-cut'])(
   },
 )
 
+test.each(['cable-out', 'uplink-cut'])('a failed switch marks no pod, although one port returns late: %s', async (fault) => {
+  const play = await begin('marking')
+  await play(4_500, ...['n1', 'n2', 'n3'].map((node) => `${fault} ${node} lan`))
+  expect(await play(4_000, `end ${fault} n1 lan`, `end ${fault} n2 lan`)).toEqual([])
+})
+
 test('a node that dies after its speaker is marked', async () => {
   const play = await begin('marking')
   await play(5_000, 'crash n3')

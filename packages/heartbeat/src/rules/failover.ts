@@ -187,10 +187,10 @@ export class Failover {
 
   // Results
 
-  /** Other nodes that are heard on any link. */
+  /** Other nodes that are heard on any link. A link without a carrier judges nobody, so its members only seem to be heard. */
   heardNodes(): ReadonlySet<NodeId> {
-    const { node: self } = this.#common.self
-    return new Set(this.#allMembers().flatMap(({ node, state }) => (state === 'heard' && node !== self ? [node] : [])))
+    const heard = this.#links.values().flatMap(({ index, hasCarrier }) => (hasCarrier ? this.heardOn(index) : []))
+    return new Set(heard.map(({ node }) => node))
   }
 
   /** Links of other nodes that are heard on a link. */
