@@ -93,6 +93,7 @@ function throughParent(parent: Program): Program {
   const signal = (name: NodeJS.Signals) => {
     const child = childOf(parent.pid)
     if (child !== undefined) process.kill(child, name)
+    if (name === 'SIGCONT') parent.signal(name) // nsenter has stopped with its child, and would never reap it.
   }
   return {
     ...parent,
