@@ -7,7 +7,7 @@ import { useFetched } from './hooks.ts'
 import { Needs, Rows } from './parts.tsx'
 
 function readSubject(): Subject | undefined {
-  const fragment = new URLSearchParams(location.hash.slice(1))
+  const fragment = new URLSearchParams(location.hash.slice('#/'.length))
   const kind = SUBJECT_KINDS.find((one) => fragment.has(one))
   return kind && { kind, name: fragment.get(kind) ?? '' }
 }

@@ -4,7 +4,8 @@ import { formatAge, formatCount, reveal, shortenName } from '../format.ts'
 import type { Cell, Need, Subject, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
 
-export const linkTo = (kind: Subject['kind'], name: string): string => `#${kind}=${encodeURIComponent(name)}`
+/** The slash marks a route. Without it, tools for accessibility look for an element of that name. */
+export const linkTo = (kind: Subject['kind'], name: string): string => `#/${kind}=${encodeURIComponent(name)}`
 
 export function Text({ text, kind, look }: Cell): VNode {
   if (kind === undefined) return <span class={look}>{reveal(text)}</span>
