@@ -1,20 +1,66 @@
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from '@jest/globals'
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { findConnection } from './connect.ts'
 
+let folder: string
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'clarion-connect-'))
+})
+afterEach(() => rmSync(folder, { recursive: true }))
+
 test('a person without a kubeconfig learns of the one that K3s wrote; a pod does not look for it', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'clarion-connect-'))
-  try {
-    const theirs = join(folder, 'k3s.yaml')
-    const options = { env: { HOME: folder }, now: () => 0, ofDistributions: [join(folder, 'rke2.yaml'), theirs] }
-    const own = `there is no kubeconfig ${join(folder, '.kube', 'config')}`
-    await expect(findConnection({ ...options, interactive: true })).rejects.toThrow(own)
-    writeFileSync(theirs, '')
-    await expect(findConnection({ ...options, interactive: true })).rejects.toThrow(`add --kubeconfig ${theirs}`)
-    await expect(findConnection(options)).rejects.toThrow(own)
-  } finally {
-    rmSync(folder, { recursive: true })
+  const theirs = join(folder, 'k3s.yaml')
+  const options = { env: { HOME: folder }, now: () => 0, ofDistributions: [join(folder, 'rke2.yaml'), theirs] }
+  const own = `there is no kubeconfig ${join(folder, '.kube', 'config')}`
+  await expect(findConnection({ ...options, interactive: true })).rejects.toThrow(own)
+  writeFileSync(theirs, '')
+  await expect(findConnection({ ...options, interactive: true })).rejects.toThrow(`add --kubeconfig ${theirs}`)
+  await expect(findConnection(options)).rejects.toThrow(own)
+})
+
+describe('after the server has refused the credentials', () => {
+  const path = () => join(folder, 'config')
+  const kubeconfig = (user: string, { server = '192.0.2.1', current = 'lab' } = {}) => `current-context: ${current}
+contexts: [{name: lab, context: {cluster: c, user: me}}, {name: root, context: {cluster: c, user: root}}]
+clusters: [{name: c, cluster: {server: 'https://${server}'}}]
+users: [{name: me, user: {${user}}}, {name: root, user: {token: root}}]
+`
+
+  /** Resolves with a function that reads the header again. */
+  async function connectAndRefuse() {
+    const { credentials } = await findConnection({ kubeconfig: path(), env: {}, now: () => 0, interactive: true })
+    credentials.forget()
+    return async () => (await credentials.read()).headers.authorization
   }
+
+  test.each([
+    ['a new login counts', kubeconfig('token: new'), 'new'],
+    ['the context stays the same', kubeconfig('token: new', { current: 'root' }), 'new'],
+    ['the token for another server is not sent', kubeconfig('token: new', { server: '192.0.2.2' }), 'old'],
+    ['a half-written file changes nothing', 'users: [', 'old'],
+  ])('%s', async (_, text, token) => {
+    writeFileSync(path(), kubeconfig('token: old'))
+    const readHeader = await connectAndRefuse()
+    writeFileSync(path(), text)
+    expect(await readHeader()).toBe(`Bearer ${token}`)
+  })
+
+  test('a failed login is followed by another one', async () => {
+    writeFileSync(path(), kubeconfig('token: old'))
+    const readHeader = await connectAndRefuse()
+    writeFileSync(path(), kubeconfig('auth-provider: {name: oidc}'))
+    await expect(readHeader()).rejects.toThrow('any command of kubectl renews it')
+    writeFileSync(path(), kubeconfig('token: new'))
+    expect(await readHeader()).toBe('Bearer new')
+  })
+
+  test('a pipe is not read twice', async () => {
+    execFileSync('mkfifo', [path()])
+    const [readHeader] = await Promise.all([connectAndRefuse(), writeFile(path(), kubeconfig('token: old'))])
+    expect(await readHeader()).toBe('Bearer old')
+  })
 })

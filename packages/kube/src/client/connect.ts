@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { systemClock } from '@clarion/program/clock'
@@ -7,7 +7,7 @@ import { codeOf, isAbsence } from '../error-of.ts'
 import { ApiClient } from './client.ts'
 import type { Connection } from './kubeconfig/connection.ts'
 import { inCluster } from './kubeconfig/in-cluster.ts'
-import { readKubeconfig } from './kubeconfig/read-kubeconfig.ts'
+import { type KubeconfigContext, readKubeconfig } from './kubeconfig/read-kubeconfig.ts'
 
 export interface ConnectOptions {
   /** A kubeconfig; without it KUBECONFIG, then the pod's service account, then `~/.kube/config`. */
@@ -57,6 +57,21 @@ export async function findConnection(options: ConnectionOptions): Promise<Connec
 }
 
 async function fromFiles(paths: readonly string[], options: ConnectionOptions): Promise<Connection> {
+  const context = await readContext(paths, options.context)
+  const { authentication } = await import('./kubeconfig/authenticate.ts')
+  const credentials = authentication(() => renewContext(paths, context).catch(() => context), options)
+  if (options.interactive) await credentials.read() // a person may need longer than the time limit of a request
+  return { server: new URL(context.cluster.server), credentials, namespace: context.namespace }
+}
+
+/** A login writes new credentials into the file. Those of another server must not be sent to this one, and a pipe can be read only once. */
+async function renewContext(paths: readonly string[], first: KubeconfigContext): Promise<KubeconfigContext> {
+  if (paths.some((path) => existsSync(path) && !statSync(path).isFile())) return first
+  const present = await readContext(paths, first.name)
+  return present.cluster.server === first.cluster.server ? present : first
+}
+
+async function readContext(paths: readonly string[], name: string | undefined): Promise<KubeconfigContext> {
   const files = await Promise.all(
     paths.map(async (path) => {
       const bytes = await readFile(path).catch((error: unknown) => {
@@ -67,9 +82,5 @@ async function fromFiles(paths: readonly string[], options: ConnectionOptions): 
     }),
   )
   if (files.every((found) => found.length === 0)) throw new Error(`there is no kubeconfig ${paths.join(', ')}`)
-  const context = readKubeconfig(files.flat(), options.context)
-  const { authentication } = await import('./kubeconfig/authenticate.ts')
-  const credentials = authentication(context, options)
-  if (options.interactive) await credentials.read() // a person may need longer than the time limit of a request
-  return { server: new URL(context.cluster.server), credentials, namespace: context.namespace }
+  return readKubeconfig(files.flat(), name)
 }

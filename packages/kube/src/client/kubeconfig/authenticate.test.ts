@@ -31,7 +31,7 @@ users: [{name: u, user: {${user}}}]
 `
 const of = (user: string, cluster = CLUSTER, env = {}): Source<Credentials> => {
   const context = readKubeconfig([{ path: join(folder, 'config'), folder, text: kubeconfig(user, cluster) }], undefined)
-  return authentication(context, { env: { PATH: process.env.PATH, ...env }, now: () => 0 })
+  return authentication(async () => context, { env: { PATH: process.env.PATH, ...env }, now: () => 0 })
 }
 const exec = (more = '') => `exec: {apiVersion: ${V1}, command: ./login${more}}`
 const base64 = (text: string) => Buffer.from(text).toString('base64')

@@ -18,12 +18,18 @@ export interface LoginEnvironment {
   readonly interactive?: boolean | undefined
 }
 
-/** Credentials of a context's user. `read` rejects with a sentence that has no secret. */
-export function authentication(context: KubeconfigContext, surroundings: LoginEnvironment): Source<Credentials> {
-  let login: Promise<() => Promise<Credentials>> | undefined
+/** Credentials of a context's user. Each new login reads the context. `read` rejects with a sentence that has no secret. */
+export function authentication(
+  readContext: () => Promise<KubeconfigContext>,
+  surroundings: LoginEnvironment,
+): Source<Credentials> {
+  let login: (() => Promise<Credentials>) | undefined
   const credentials = rotating(async () => {
-    login ??= loginOf(context, surroundings)
-    return (await login)()
+    login ??= await loginOf(await readContext(), surroundings)
+    return login().catch((error: unknown) => {
+      login = undefined
+      throw error
+    })
   }, surroundings.now)
   return {
     read: () => credentials.read(),

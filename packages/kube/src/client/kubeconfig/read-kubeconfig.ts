@@ -56,6 +56,7 @@ export type LoginPlugin = z.output<typeof exec>
 
 /** One context with its cluster and user; its paths are absolute. */
 export interface KubeconfigContext {
+  readonly name: string
   readonly cluster: KubeconfigCluster
   readonly user: KubeconfigUser
   readonly namespace: string | undefined
@@ -89,6 +90,7 @@ export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string 
   const home = find('cluster', chosen.cluster, cluster)
   const who = chosen.user === undefined ? { entry: user.parse({}), folder: '' } : find('user', chosen.user, user)
   return {
+    name,
     cluster: { ...home.entry, 'certificate-authority': absolute(home.entry['certificate-authority'], home.folder) },
     user: {
       ...who.entry,
