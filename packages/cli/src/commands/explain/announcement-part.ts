@@ -63,12 +63,18 @@ export function reportedPart(
     ? undefined
     : reports.find(({ node, interfaces }) => node === owner && interfaces === undefined)
   const no = readUnanswered(silentOwner?.unanswered ?? '') ?? null
+  const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
     from: 'speakers',
     at,
     no: best.unanswered ?? (best.refused === null ? no : { why: best.refused, ...unansweredBecause(best.refused) }),
     advertisements: best.advertisements,
-    candidates: best.candidates.items.map((one): CandidatePart => ({ ...one, remedy: standingRemedy(one.standing) })),
+    candidates: best.candidates.items.map(
+      (one): CandidatePart => ({
+        ...one,
+        remedy: restarting.has(one.node) ? 'wait: its speaker restarts' : standingRemedy(one.standing),
+      }),
+    ),
     owners: best.addresses.flatMap((owned) =>
       silentOwner === undefined ? ownerParts(owned, near, nearReports) : [{ ...partOf(owned), node: null, interfaces: [] }],
     ),

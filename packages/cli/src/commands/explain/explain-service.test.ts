@@ -126,8 +126,10 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
 
   test('a stand-in is named with the node that keeps the traffic', async () => {
     const held = { address: '192.0.2.128', owner: 'n2', since: AT, because: 'StandsIn', member: 'n1', standsInFor: 'n1' }
-    const { text } = await explained(LAN + WITH_ADDRESS, {}, [said('n2', 'n2', { addresses: [held] })])
+    const candidates = { items: [{ node: 'n1', rank: 1, standing: 'NoSpeaker' }], more: 0 }
+    const { text } = await explained(LAN + WITH_ADDRESS, {}, [said('n2', 'n2', { addresses: [held], candidates })])
     expect(text).toContain('traffic stays on n1: n2 stands in while its speaker restarts')
+    expect(text).toMatch(/n1 +NoSpeaker +wait: its speaker restarts\n/)
   })
 
   test('kinds and fields of a folder that no program reads are among the notes', async () => {
