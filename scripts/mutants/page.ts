@@ -31,6 +31,20 @@ export const PAGE_MUTANTS: readonly Mutant[] = [
     tests: ['packages/cli/src/commands/ui/view-stream'],
   },
   {
+    name: 'a new login at another server is sent to the first one',
+    file: 'packages/kube/src/client/connect.ts',
+    find: '? present : first',
+    replace: '? present : present',
+    tests: ['packages/kube/src/client/connect'],
+  },
+  {
+    name: 'the page advises an L2Advertisement for a Service of BGP',
+    file: 'packages/cli/src/commands/ui/view/troubles.ts',
+    find: '? announcement.no : bgp?.no',
+    replace: '? announcement.no : announcement.no',
+    tests: ['packages/cli/src/commands/ui/view/build-view'],
+  },
+  {
     name: 'the page is green although no speaker is heard',
     file: 'packages/cli/src/commands/ui/view/build-view.ts',
     find: 'if (!speakers.isLive)',

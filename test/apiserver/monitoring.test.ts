@@ -16,10 +16,10 @@ import { eventually, METALLB_AT } from './lane.ts'
 import { collectionAt } from './manifest.ts'
 import { CONTROLLER, makePod, runPod, runSpeakerPod, SPEAKER } from './manifest-pods.ts'
 import { type Prometheus, startPrometheus } from './monitoring-prometheus.ts'
-import { addRouter } from './monitoring-router.ts'
 import { makeServed } from './nodes.ts'
 import { makeReachable } from './reach.ts'
 import { playStory, RECORDS, writeRecording } from './record-dashboard.ts'
+import { addRouter } from './router.ts'
 import { openStage, type Stage } from './stage.ts'
 
 const program = findInPrometheus('prometheus')
@@ -85,7 +85,7 @@ describe('a real Prometheus', {
     await makePod(lane, CONTROLLER, 'controller-0', 'n1', home.ip)
     const everybody = [...lan.nodes, home, monitor]
     await makeReachable(lane.server.port, everybody, join(lane.server.folder, 'reach'), lifetime)
-    router = await addRouter(stage, monitor, lan.nodes)
+    router = await addRouter(stage, monitor, lan.nodes, 'web')
 
     const args = ['--kubeconfig', lane.server.kubeconfig('controller'), '--webhook-mode', 'disabled']
     controller = runPod(CONTROLLER, { fields: { 'metadata.name': 'controller-0' }, args, host: home }, lifetime)

@@ -23,7 +23,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/apiserver\/ui\//, whyNoBrowser],
   [/\/apiserver\/alerts/, () => findInPrometheus('promtool')],
   [/\/apiserver\/monitoring/, () => findInPrometheus('prometheus')],
-  [/\/apiserver\/monitoring|\/lan\/bgp\./, () => whyNoRouter('bird')],
+  [/\/apiserver\/monitoring|ui-bgp|\/lan\/bgp\./, () => whyNoRouter('bird')],
   [/\/kubernetes\//, () => kubernetesBinaries(progress, FULL)],
   [/\/lan\/bgp-|metallb-(routes|bgp)/, () => whyNoRouter('bird') ?? whyNoRouter('frr')],
   [/metallb-(routes|bgp)/, whyNoFrrMode],

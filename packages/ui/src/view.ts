@@ -19,6 +19,8 @@ export interface View {
   /** Why moves or outages may be missing. */
   readonly limits: readonly string[]
   readonly nodes: readonly NodeCard[]
+  /** The addresses that only BGP announces. They have no single owner. */
+  readonly routed: Table
   readonly pools: readonly PoolRow[]
   /** The pools cannot be counted now, and these are their last counts. */
   readonly arePoolsOld: boolean
@@ -83,6 +85,8 @@ export interface NodeCard {
   readonly zone: string | null
   readonly links: string
   readonly isLost: boolean
+  /** It is null for a node without BGP peers. */
+  readonly sessions: SessionCount | null
   /** The number of its addresses, of which `rows` has the first ones. */
   readonly count: number
   readonly rows: readonly AddressRow[]
@@ -106,8 +110,11 @@ export interface PoolRow {
   readonly free: number
 }
 
-export interface PeerRow {
+export interface PeerRow extends SessionCount {
   readonly name: string
+}
+
+export interface SessionCount {
   readonly up: number
   readonly all: number
   readonly isBad: boolean

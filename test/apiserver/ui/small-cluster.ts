@@ -1,25 +1,30 @@
 /** Three speakers on a LAN and a controller, at an API server that forwards ports to the speakers. */
 import { join } from 'node:path'
-import type { PlainObject } from '@clarion/kube'
+import { type PlainObject, textAt } from '@clarion/kube'
 import { type Faults, faultsOf } from '../../lab/faults.ts'
 import { relayHealthPort } from '../../lab/instruments.ts'
 import { NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
+import type { Program } from '../../lab/processes.ts'
 import { buildLan, type Lan } from '../../lab/topology.ts'
 import { MERGE, METALLB_AT, serviceObject } from '../lane.ts'
 import { makeNode } from '../nodes.ts'
 import { startPortCarrier } from '../port-carrier.ts'
 import { makeReachable } from '../reach.ts'
+import { ROLES } from '../roles.ts'
 import { openStage, POOLS_AT, type Stage } from '../stage.ts'
 
 export interface SmallCluster extends Stage {
   readonly lan: Lan
   readonly faults: Faults
+  readonly speakers: readonly Program[]
   /** Creates the Service NAMESPACE/NAME with a ready endpoint. */
   addService(key: string, annotations?: PlainObject): Promise<void>
 }
 
 const READY = { within: 60_000 }
 const CLARION_AT = '/apis/clarion.dev/v1alpha1'
+export const RBAC = 'rbac.authorization.k8s.io'
+export const VIEWER_ROLES = ROLES.filter(({ metadata }) => /^clarion-(view|ask-speakers)$/.test(textAt(metadata, 'name') ?? ''))
 export const FROM_FULL_POOL = { 'metallb.io/address-pool': 'dmz' }
 
 /** The last byte of each Service's address. */
@@ -52,7 +57,17 @@ export async function openSmallCluster(): Promise<SmallCluster> {
   await Promise.all(speakers.map(({ log }) => log.message('joined', READY)))
   for (const [key, last] of Object.entries(SERVICES))
     await addService(stage, key, { 'metallb.io/loadBalancerIPs': `192.0.2.${last}` })
-  return { ...stage, lan, faults: faultsOf(lan), addService: (key, annotations) => addService(stage, key, annotations) }
+  return { ...stage, lan, speakers, faults: faultsOf(lan), addService: (key, annotations) => addService(stage, key, annotations) }
+}
+
+export async function bindViewerRoles(stage: Stage, user: string): Promise<void> {
+  for (const { kind, metadata } of VIEWER_ROLES) await bindRole(stage, String(kind), textAt(metadata, 'name') ?? '', user)
+}
+
+export function bindRole({ lane }: Stage, kind: string, name: string, user: string): Promise<unknown> {
+  const path = kind === 'Role' ? `namespaces/${NAMESPACE}/rolebindings` : 'clusterrolebindings'
+  const binding = { roleRef: { apiGroup: RBAC, kind, name }, subjects: [{ apiGroup: RBAC, kind: 'User', name: user }] }
+  return lane.admin('POST', `/apis/${RBAC}/v1/${path}`, { metadata: { name }, ...binding })
 }
 
 async function configure({ lane: { admin }, makePool }: Stage): Promise<void> {

@@ -3,24 +3,27 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { textAt } from '@clarion/kube'
 import type { Browser, Page } from 'playwright-core'
 import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '../../lab/browser.ts'
 import { whyNoLan } from '../../lab/lane.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
 import { readAudit, rightsOf, unused } from '../audit.ts'
 import { clarion } from '../clarion.ts'
 import { eventually, MERGE } from '../lane.ts'
-import { ROLES } from '../roles.ts'
 import { POOLS_AT } from '../stage.ts'
 import { awaitVerdict, findBarriers, needOf, partOf } from './reading.ts'
-import { FROM_FULL_POOL, openSmallCluster, type SmallCluster } from './small-cluster.ts'
+import {
+  bindRole,
+  bindViewerRoles,
+  FROM_FULL_POOL,
+  openSmallCluster,
+  RBAC,
+  type SmallCluster,
+  VIEWER_ROLES,
+} from './small-cluster.ts'
 import { watchTakeover } from './takeover.ts'
 
 /** The shown outage begins at the last heartbeat, up to 100 ms before the cut. It is also rounded, and is that of the slowest address. */
 const OUTAGE_TOLERANCE_MS = 150
-const RBAC = 'rbac.authorization.k8s.io'
-const VIEWER_ROLES = ROLES.filter(({ metadata }) => /^clarion-(view|ask-speakers)$/.test(textAt(metadata, 'name') ?? ''))
 
 /** The page's name for each right. ServiceCIDRs are missing here: many clusters have none, and no verdict depends on them. */
 const RIGHTS = {
@@ -52,12 +55,6 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
   const as = (user: 'viewer' | 'stranger') => ['--kubeconfig', cluster.lane.server.kubeconfig(user)]
   const fileOf = (name: string) => join(cluster.lane.server.folder, name)
 
-  function bind(kind: string, name: string, user: string): Promise<unknown> {
-    const path = kind === 'Role' ? `namespaces/${NAMESPACE}/rolebindings` : 'clusterrolebindings'
-    const binding = { roleRef: { apiGroup: RBAC, kind, name }, subjects: [{ apiGroup: RBAC, kind: 'User', name: user }] }
-    return cluster.lane.admin('POST', `/apis/${RBAC}/v1/${path}`, { metadata: { name }, ...binding })
-  }
-
   /** Starts the command for an account that has the viewer's rights without this resource or verb. */
   async function startWithout(word: string): Promise<RunningUi> {
     const rules = JSON.parse(JSON.stringify(VIEWER_ROLES.flatMap((role) => role.rules)).replaceAll(`"${word}"`, '"none"'))
@@ -67,8 +64,8 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
 
   before(async () => {
     cluster = await openSmallCluster()
-    for (const { kind, metadata } of VIEWER_ROLES) await bind(String(kind), textAt(metadata, 'name') ?? '', 'viewer')
-    await bind('ClusterRole', 'fewer', 'stranger')
+    await bindViewerRoles(cluster, 'viewer')
+    await bindRole(cluster, 'ClusterRole', 'fewer', 'stranger')
     writeFileSync(fileOf('browser'), '#!/bin/sh\necho "$1" > "$0.new" && mv "$0.new" "$0.txt"\n', { mode: 0o755 })
     ui = await startUi(as('viewer'), cluster.lifetime, { BROWSER: fileOf('browser') })
     browser = await openBrowser()
@@ -197,19 +194,6 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
       await other.close()
     }
   })
-
-  if (process.env.CLARION_LONG !== undefined)
-    test('notices connections that have died silently, as after a change of the VPN, and replaces its watches', async () => {
-      const { server, proxy } = cluster.lane
-      const { address } = await startUi(['--kubeconfig', server.kubeconfig('admin', proxy.url)], cluster.lifetime)
-      const other = await browser.newPage()
-      await other.goto(address)
-      await awaitVerdict(other, 'bad', '1 Service waits.')
-      proxy.freeze()
-      await cluster.addService('shop/missed', { 'metallb.io/address-pool': 'nowhere' })
-      await awaitVerdict(other, 'unknown', 'Not known since', 12_000)
-      await awaitVerdict(other, 'bad', '2 Services wait.', 90_000)
-    })
 
   test('says when the command has ended, which has only read, and no Secret', async () => {
     assert.equal(await ui.stop(), 'ended with code 0')

@@ -3,7 +3,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, formatCount, reveal } from '../format.ts'
 import { type AddressRow, MOST_CARDS, type NodeCard } from '../view.ts'
-import { linkTo, Names, Text } from './parts.tsx'
+import { linkTo, Names, Sessions, Text } from './parts.tsx'
 
 const TILES_IN_ROW = 10
 const DARKEST_PERCENT = 38
@@ -21,7 +21,7 @@ export function Nodes({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   )
 }
 
-function Card({ name, links, isLost, count, rows }: NodeCard): VNode {
+function Card({ name, links, isLost, sessions, count, rows }: NodeCard): VNode {
   return (
     <section class={isLost ? 'card lost' : 'card'} aria-label={`Node ${name}`}>
       <h3>
@@ -30,7 +30,8 @@ function Card({ name, links, isLost, count, rows }: NodeCard): VNode {
         </b>
         {isLost ? <Text look="bad" text="lost" /> : <Text look="soft" text={links} />}
       </h3>
-      {count === 0 && <p class="soft">answers for no address</p>}
+      {sessions !== null && <Sessions {...sessions} />}
+      {sessions === null && count === 0 && <p class="soft">answers for no address</p>}
       {Array.from(
         Map.groupBy(rows, ({ from }) => from),
         ([from, some]) => (

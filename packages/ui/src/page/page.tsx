@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import { formatTime, reveal } from '../format.ts'
-import type { Verdict, View } from '../view.ts'
+import type { Table, Verdict, View } from '../view.ts'
 import { DetailsOfLocation } from './details.tsx'
 import { useThrottled } from './hooks.ts'
 import { Nodes } from './nodes.tsx'
@@ -19,7 +19,7 @@ const ICONS = {
 }
 
 export function Page({ view }: { view: View }): VNode {
-  const { revision, cluster, pace, verdict, needs, nodes, reservations, quotas, peers } = view
+  const { revision, cluster, pace, verdict, needs, nodes, routed, reservations, quotas, peers } = view
   const isOld = pace === 'not live'
   return (
     <>
@@ -51,6 +51,7 @@ export function Page({ view }: { view: View }): VNode {
             <Part title="Who announces what">
               <Nodes nodes={nodes} />
             </Part>
+            <TablePart {...routed} />
             <Part title="Address pools">
               <Pools {...view} />
             </Part>
@@ -59,13 +60,8 @@ export function Page({ view }: { view: View }): VNode {
                 <Peers peers={peers} />
               </Part>
             )}
-            {[reservations, quotas]
-              .filter(({ rows }) => rows.length > 0)
-              .map((table) => (
-                <Part key={table.title} title={table.title}>
-                  <Rows {...table} />
-                </Part>
-              ))}
+            <TablePart {...reservations} />
+            <TablePart {...quotas} />
           </div>
         </div>
       </main>
@@ -80,6 +76,13 @@ const Part = ({ title, children }: { title: string; children: ComponentChildren 
     {children}
   </section>
 )
+
+const TablePart = (table: Table): VNode | null =>
+  table.rows.length === 0 ? null : (
+    <Part title={table.title}>
+      <Rows {...table} />
+    </Part>
+  )
 
 function Headline({ level, title, since, more }: Verdict): VNode {
   const text = reveal(since === undefined ? title : `${title} ${formatTime(since)}`)

@@ -1,7 +1,7 @@
 /** The pieces that the page, the search and the details share. */
 import type { VNode } from 'preact'
-import { formatAge, formatCount, reveal, shortenName } from '../format.ts'
-import type { Cell, Need, Subject, Table } from '../view.ts'
+import { countOf, formatAge, formatCount, reveal, shortenName } from '../format.ts'
+import type { Cell, Need, SessionCount, Subject, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
 
 /** The slash marks a route. Without it, tools for accessibility look for an element of that name. */
@@ -47,6 +47,12 @@ export function Rows({ title, rows, more }: Table): VNode {
     </>
   )
 }
+
+export const Sessions = ({ up, all, isBad }: SessionCount): VNode => (
+  <p class={isBad ? 'bad' : 'soft'}>
+    {up} of {countOf(all, 'BGP session')} up
+  </p>
+)
 
 const Age = ({ since }: { since: string }): VNode => <> {formatAge(useAgeMs(since))}</>
 

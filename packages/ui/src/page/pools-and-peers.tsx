@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
-import { countOf, formatCount } from '../format.ts'
+import { formatCount } from '../format.ts'
 import type { PeerRow, PoolRow, View } from '../view.ts'
-import { Text } from './parts.tsx'
+import { Sessions, Text } from './parts.tsx'
 
 const UNFOLDED_ROWS = 4
 /** The bar of a larger pool would always look empty. */
@@ -61,14 +61,12 @@ function Pool(pool: PoolRow): VNode {
 }
 
 export function Peers({ peers }: { peers: readonly PeerRow[] }): VNode {
-  const rows = peers.map(({ name, up, all, isBad }) => (
+  const rows = peers.map(({ name, ...sessions }) => (
     <li key={name}>
       <b>
         <Text kind="peer" text={name} />
       </b>
-      <p class={isBad ? 'bad' : 'soft'}>
-        {up} of {countOf(all, 'session')} up
-      </p>
+      <Sessions {...sessions} />
     </li>
   ))
   const shown = Math.max(UNFOLDED_ROWS, peers.findLastIndex(({ up, all }) => up < all) + 1)

@@ -100,3 +100,7 @@ export interface RoutePart {
   readonly standing: string
   readonly remedy: string
 }
+
+/** A Service that only BGP should announce has no L2Advertisement, and that is no fault. */
+export const usesLayer2 = ({ bgp, announcement }: Pick<Explanation, 'bgp' | 'announcement'>): boolean =>
+  bgp === undefined || announcement.advertisements.length + announcement.owners.length > 0

@@ -3,11 +3,17 @@ import { isIPv6 } from 'node:net'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 import { age } from '../../output/times.ts'
-import type { AnnouncementPart, BgpPart, DecisionPart, Explanation, Reason } from './explanation.ts'
+import {
+  type AnnouncementPart,
+  type BgpPart,
+  type DecisionPart,
+  type Explanation,
+  type Reason,
+  usesLayer2,
+} from './explanation.ts'
 
 export function renderExplanation(explanation: Explanation, paint: Paint): string {
   const { service, addresses, claims, rests, decision, announcement, bgp, notes } = explanation
-  const hasLayer2 = bgp === undefined || announcement.advertisements.length + announcement.owners.length > 0
   return [
     `${paint.strong(`Service ${service}`)}\n`,
     table(
@@ -22,7 +28,9 @@ export function renderExplanation(explanation: Explanation, paint: Paint): strin
     ...(notes.length > 0 ? ['\nTo know\n', ...notes.map((note) => `  ${note}\n`)] : []),
     `\n${paint.strong('Allocation')}\n`,
     renderDecision(decision, paint),
-    hasLayer2 ? `\n${paint.strong('Announcement')}, ${source(announcement)}\n${renderAnnouncement(announcement, paint)}` : '',
+    usesLayer2(explanation)
+      ? `\n${paint.strong('Announcement')}, ${source(announcement)}\n${renderAnnouncement(announcement, paint)}`
+      : '',
     bgp === undefined ? '' : `\n${paint.strong('BGP')}\n${renderBgp(bgp, paint)}`,
   ].join('')
 }

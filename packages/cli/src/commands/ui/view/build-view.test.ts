@@ -135,6 +135,16 @@ test.each(SUBJECT_KINDS)('a %s has details, and an unknown one gets a sentence a
   expect(await describeSubject({ kind, name: 'gone' }, known, [])).toMatchObject({ notes: [expect.any(String)], command: null })
 })
 
+test('a Service that only BGP should announce gets the reason of BGP, and no advice about layer 2', async () => {
+  const routed =
+    '---\n{apiVersion: metallb.io/v1beta1, kind: BGPAdvertisement, metadata: {name: all, namespace: metallb-system}}\n'
+  const unpeered = await survey(POOL + WEB + endpointsYaml('web', 'n1') + routed)
+  const details = await describeSubject({ kind: 'service', name: 'shop/web' }, unpeered, [])
+  for (const { needs } of [buildView(unpeered, undefined, NOW), details])
+    expect(needs.map(({ helps }) => helps)).toEqual([bgpWords('NoPeer').remedy])
+  expect(JSON.stringify(details.tables)).not.toContain('L2Advertisement')
+})
+
 test('the password of a BGPPeer stays in the command', async () => {
   const peer = `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
     spec: {myASN: 64512, peerASN: 64513, peerAddress: 192.0.2.254, password: hunter2, passwordSecret: {name: too}}}\n`

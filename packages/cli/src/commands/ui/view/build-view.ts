@@ -7,12 +7,15 @@ import {
   type Need,
   type NodeCard,
   type PeerRow,
+  type SessionCount,
+  type Table,
   type Verdict,
   type View,
 } from '@clarion/ui'
 import type { Move, NodeReport } from '../../../feed/report.ts'
-import type { OwnerReport } from '../../owners.ts'
-import { MOST_NAMED, nameNodes } from './cells.ts'
+import { describeCause, type OwnerReport } from '../../owners.ts'
+import type { PeerSession } from '../../peers/peers.ts'
+import { code, link, MOST_NAMED, nameNodes, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
 import { findDoubts, findProblems, groupTroubles, isFaulty, type Problem, type Trouble } from './troubles.ts'
@@ -38,6 +41,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
     movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
     nodes: listNodes(survey, now),
+    routed: tabulateRouted(survey),
     pools: allocation.pools ?? last?.pools ?? [],
     arePoolsOld: allocation.pools === undefined,
     reservations: allocation.reservations,
@@ -96,18 +100,21 @@ function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
 
 function listNodes({ connection, speakers }: Survey, now: number): readonly NodeCard[] {
   const owned = Map.groupBy(speakers.owners, nodeWithTraffic)
+  const peered = Map.groupBy(speakers.sessions, ({ node }) => node)
   const reports = new Map(speakers.nodes.map((node) => [node.name, node]))
   const names = [...new Set([...reports.keys(), ...owned.keys()])].filter((name) => name !== null)
   const fresh = speakers.moves.filter((move) => isFresh(move, now))
   const { compare } = new Intl.Collator('en', { numeric: true })
   return names.sort(compare).map((name) => {
     const report = reports.get(name)
+    const sessions = peered.get(name)
     const byAddress = Map.groupBy(owned.get(name) ?? [], ({ address }) => address)
     return {
       name,
       zone: connection.facts.nodes.get(name)?.labels.get(ZONE_LABEL) ?? null,
       links: report === undefined ? '' : describeLinks(report),
       isLost: report !== undefined && report.lost !== null,
+      sessions: sessions === undefined ? null : countSessions(sessions),
       count: byAddress.size,
       rows: names.length > MOST_CARDS ? [] : listAddresses(name, byAddress, fresh),
     }
@@ -137,13 +144,22 @@ function listAddresses(
     .slice(0, MOST_ADDRESSES_ON_CARD)
 }
 
+const tabulateRouted = ({ speakers }: Survey): Table =>
+  tabulate(
+    'Announced only by BGP',
+    speakers.owners.filter(({ from }) => from === 'bgp'),
+    (owner) => [code(owner.address), link('service', owner.service), soft(describeCause(owner))],
+    MOST_ADDRESSES_ON_CARD,
+  )
+
+const countSessions = (sessions: readonly PeerSession[]): SessionCount => ({
+  up: sessions.filter(({ state }) => state === 'Up').length,
+  all: sessions.length,
+  isBad: sessions.some(isFaulty),
+})
+
 const listPeers = ({ speakers }: Survey): readonly PeerRow[] =>
   Array.from(
     Map.groupBy(speakers.sessions, ({ peer }) => peer),
-    ([name, sessions]) => ({
-      name,
-      up: sessions.filter(({ state }) => state === 'Up').length,
-      all: sessions.length,
-      isBad: sessions.some(isFaulty),
-    }),
+    ([name, sessions]) => ({ name, ...countSessions(sessions) }),
   ).sort((a, b) => Number(b.isBad) - Number(a.isBad) || a.up / a.all - b.up / b.all)

@@ -3,7 +3,7 @@ import type { Cell, Details, Subject, Table } from '@clarion/ui'
 import { reachPorts } from '../../../cluster/ask-speakers.ts'
 import { CommandRefused } from '../../../output/answer.ts'
 import { explainService } from '../../explain/explain-service.ts'
-import type { Explanation, OwnerPart } from '../../explain/explanation.ts'
+import { type Explanation, type OwnerPart, usesLayer2 } from '../../explain/explanation.ts'
 import type { PeerSession } from '../../peers/peers.ts'
 import { poolReports } from '../../pools.ts'
 import { bad, code, link, plain, soft, tabulate } from './cells.ts'
@@ -79,7 +79,7 @@ function listReasons({ addresses, decision, announcement, bgp }: Explanation): r
   const parts = {
     Allocation: [decision.no, decision.lost],
     'Second address': [decision.additional],
-    Announcement: addresses.length === 0 ? [] : [announcement.no],
+    Announcement: addresses.length > 0 && usesLayer2({ bgp, announcement }) ? [announcement.no] : [],
     BGP: [bgp?.no, bgp?.warning],
   }
   return Object.entries(parts).flatMap(([part, reasons]) =>
@@ -88,7 +88,8 @@ function listReasons({ addresses, decision, announcement, bgp }: Explanation): r
 }
 
 function tabulateExplanation({ addresses, pool, rests, decision, announcement, bgp }: Explanation): readonly Table[] {
-  const { from, owners, candidates, advertisements } = announcement
+  const { from, owners, advertisements } = announcement
+  const candidates = usesLayer2({ bgp, announcement }) ? announcement.candidates : []
   return [
     tabulate('Address and pool', addresses, (address) => [code(address), pool === null ? plain('') : link('pool', pool)]),
     tabulate('Kept for it', rests, ({ address, until }) => [code(address), plain(`until ${until}`)]),

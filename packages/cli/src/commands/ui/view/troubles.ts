@@ -4,7 +4,9 @@ import { isBgpKind, type Unread } from '@clarion/kube'
 import { type Cell, countOf, type Need } from '@clarion/ui'
 import { mayBeMeant } from '../../doctor/session-findings.ts'
 import { computedPart } from '../../explain/announcement-part.ts'
+import { bgpPart } from '../../explain/bgp-part.ts'
 import { whyNotYet } from '../../explain/explain-service.ts'
+import { usesLayer2 } from '../../explain/explanation.ts'
 import { remedyFor } from '../../explain/remedies.ts'
 import type { PeerSession } from '../../peers/peers.ts'
 import { code, link, MOST_NAMED, nameNodes, plain } from './cells.ts'
@@ -83,13 +85,17 @@ function findUnanswered({ connection, allocation, services, speakers }: Survey):
     readUnanswered(
       facts.announced.get(key)?.find(({ unanswered }) => unanswered)?.unanswered ?? announcedCondition?.message ?? '',
     )
-  const elect = ({ key }: ServiceView, i: number) =>
-    i < MOST_ELECTIONS && !allocation.isBlind ? computedPart(key, connection, allocation, options).no : null
+  const computeReason = (view: ServiceView, i: number) => {
+    if (i >= MOST_ELECTIONS || allocation.isBlind) return null
+    const announcement = computedPart(view.key, connection, allocation, options)
+    const bgp = bgpPart(view, connection, allocation.config, options)
+    return usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no
+  }
   const areOwnersKnown = speakers.isLive || !unread.has('ServiceL2Status')
   const troubles = (areOwnersKnown ? services.unanswered : []).map((view, i) => ({
     name: link('service', view.key),
     state: 'not announced',
-    ...(readReported(view) ?? elect(view, i) ?? UNREPORTED),
+    ...(readReported(view) ?? computeReason(view, i) ?? UNREPORTED),
   }))
   return counted(troubles, 'Service is not announced', 'Services are not announced')
 }

@@ -1,0 +1,75 @@
+/** The page for a cluster that announces by BGP to a real BIRD. The tests share one open page, and run in this order. */
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import type { Browser, Page } from 'playwright-core'
+import { whyNoRouter } from '../../lab/bgp/routers.ts'
+import { openBrowser, startUi, whyNoBrowser } from '../../lab/browser.ts'
+import { whyNoLan } from '../../lab/lane.ts'
+import { freeze, type Program } from '../../lab/processes.ts'
+import { clarion } from '../clarion.ts'
+import { MERGE, METALLB_AT } from '../lane.ts'
+import { addRouter } from '../router.ts'
+import { awaitVerdict, findBarriers, needOf, partOf } from './reading.ts'
+import { bindViewerRoles, openSmallCluster, type SmallCluster } from './small-cluster.ts'
+
+describe('the page with BGP', { skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRouter('bird') ?? false, timeout: 300_000 }, () => {
+  let cluster: SmallCluster
+  let router: Program
+  let browser: Browser
+  let page: Page
+
+  const asViewer = () => ['--kubeconfig', cluster.lane.server.kubeconfig('viewer')]
+  const awaitText = (part: string, text: string) => partOf(page, part).getByText(text).waitFor()
+
+  before(async () => {
+    cluster = await openSmallCluster()
+    await bindViewerRoles(cluster, 'viewer')
+    router = await addRouter(cluster, cluster.lan.watcher, cluster.lan.nodes, 'lan')
+    await cluster.lane.admin('PATCH', `${METALLB_AT}/l2advertisements/all`, { spec: { ipAddressPools: ['dmz'] } }, MERGE)
+    browser = await openBrowser()
+    page = await browser.newPage()
+    await page.goto((await startUi(asViewer(), cluster.lifetime)).address)
+  })
+  after(async () => {
+    await browser?.close()
+    await cluster?.end()
+  })
+
+  test('shows the sessions of each peer and node, and the addresses that the peer gets', async () => {
+    await awaitText('BGP peers', '3 of 3 BGP sessions up')
+    await awaitText('Node n1', '1 of 1 BGP session up')
+    const rows = partOf(page, 'Announced only by BGP').getByRole('row')
+    await rows.nth(9).waitFor()
+    assert.match(await rows.first().innerText(), /^192\.0\.2\.131\s+dns\/resolver\s+sent by BGP to tor$/)
+    await awaitVerdict(page, 'well', 'All 12 Services are announced')
+    assert.deepEqual(await findBarriers(page), [])
+  })
+
+  test('finds no fault in the details of a Service that only BGP announces', async () => {
+    await page.getByRole('link', { name: 'shop/web' }).click()
+    const details = page.getByRole('dialog')
+    await details.getByRole('link', { name: 'tor' }).waitFor()
+    const faults = await details.locator('.needs li, .bad').allInnerTexts()
+    await page.keyboard.press('Escape')
+    assert.deepEqual(faults, [])
+  })
+
+  test('gives the reason and remedy of peers while the router hangs', async () => {
+    const thaw = freeze(router)
+    try {
+      await awaitVerdict(page, 'bad', '10 Services are not announced. 3 BGP sessions are down.')
+      const { problem } = JSON.parse((await clarion(['peers', '-o', 'json', ...asViewer()])).printed).sessions[0]
+      assert.deepEqual(await needOf(page, 'down on n1').locator('dd').allInnerTexts(), [problem.message, problem.remedy])
+    } finally {
+      thaw()
+    }
+    await awaitVerdict(page, 'well', 'All 12 Services are announced')
+  })
+
+  test('does not count the session of a dead node, whose last report says that it is up', async () => {
+    await cluster.speakers[0]?.kill()
+    await awaitVerdict(page, 'bad', 'Node n1 is lost.')
+    await awaitText('BGP peers', '2 of 3 BGP sessions up')
+    await awaitText('Node n1', '0 of 1 BGP session up')
+  })
+})
