@@ -8,6 +8,7 @@ import { Agent, createServer, request } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { connect } from 'node:tls'
 import type { ApiServer } from './apiserver.ts'
 
 /** The treatment of a request. */
@@ -124,6 +125,15 @@ export async function startProxy(server: ApiServer): Promise<FaultyProxy> {
       } else pass(asked, answer, fault)
     },
   )
+  // A port-forward is a WebSocket.
+  listener.on('upgrade', ({ method, url, headers }: IncomingMessage, socket: Duplex) => {
+    const onwards = connect({ host: '127.0.0.1', port: server.port, ca: readFileSync(server.certificate) })
+    const fields = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+    onwards.write(`${method} ${url} HTTP/1.1\r\n${fields.join('')}\r\n`)
+    onwards.on('data', (chunk: Buffer) => frozen.has(socket) || socket.write(chunk))
+    onwards.on('error', () => {}).on('close', () => frozen.has(socket) || socket.end())
+    socket.on('close', () => onwards.destroy()).pipe(onwards)
+  })
   listener.on('secureConnection', () => connections++)
   listener.on('connection', (socket: Socket) => {
     sockets.add(socket)

@@ -1,0 +1,69 @@
+/** A page that stays open for a day meets these troubles. After each, it is live again without a reload or a restart. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { after, before, describe, test } from 'node:test'
+import { textAt } from '@clarion/kube'
+import type { Browser, Page } from 'playwright-core'
+import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '../../lab/browser.ts'
+import { whyNoLan } from '../../lab/lane.ts'
+import { freeze } from '../../lab/processes.ts'
+import { awaitVerdict } from './reading.ts'
+import { bindViewerRoles, openSmallCluster, type SmallCluster } from './small-cluster.ts'
+
+const ACCOUNTS_AT = '/api/v1/namespaces/default/serviceaccounts'
+
+describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480_000 }, () => {
+  let cluster: SmallCluster
+  let kubeconfig: string
+  let browser: Browser
+  let ui: RunningUi
+  let page: Page
+  let services = 12
+
+  const addService = () => cluster.addService(`team-${++services}/web`)
+  const awaitWell = () => awaitVerdict(page, 'well', `All ${services} Services are announced`, 90_000)
+
+  async function logIn(): Promise<void> {
+    await cluster.lane.admin('POST', ACCOUNTS_AT, { metadata: { name: 'operator' } })
+    const token = textAt(await cluster.lane.admin('POST', `${ACCOUNTS_AT}/operator/token`, { spec: {} }), 'status', 'token')
+    writeFileSync(kubeconfig, readFileSync(kubeconfig, 'utf8').replace(/token: '.*'/, `token: '${token}'`))
+  }
+
+  before(async () => {
+    cluster = await openSmallCluster()
+    kubeconfig = cluster.lane.server.kubeconfig('stranger', cluster.lane.proxy.url)
+    await bindViewerRoles(cluster, 'system:serviceaccount:default:operator')
+    await logIn()
+    ui = await startUi(['--kubeconfig', kubeconfig], cluster.lifetime)
+    browser = await openBrowser()
+    page = await browser.newPage()
+    await page.goto(ui.address)
+    await awaitWell()
+  })
+  after(async () => {
+    await browser?.close()
+    await cluster?.end()
+  })
+
+  test('connections die silently, as after a change of the VPN', async () => {
+    cluster.lane.proxy.freeze()
+    await addService()
+    await awaitVerdict(page, 'unknown', 'Not known since', 12_000)
+    await awaitWell()
+  })
+
+  test('the laptop sleeps, and its connections die meanwhile', async () => {
+    const wake = freeze(ui)
+    cluster.lane.proxy.freeze()
+    await addService()
+    await awaitVerdict(page, 'unknown', 'clarion ui does not answer').finally(wake)
+    await awaitWell()
+  })
+
+  test('the login expires, and the user logs in again', async () => {
+    await cluster.lane.admin('DELETE', `${ACCOUNTS_AT}/operator`)
+    await page.getByText('The API server does not know you').waitFor()
+    await addService()
+    await logIn()
+    await awaitWell()
+  })
+})
