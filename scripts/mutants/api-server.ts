@@ -142,4 +142,11 @@ export const API_SERVER_MUTANTS: readonly Mutant[] = [
     replace: '        facts.clusterUid ??= uid\n',
     tests: ['packages/kube/src/api-cluster'],
   },
+  {
+    name: 'thousands of statuses try an absent server without a pause',
+    file: 'packages/kube/src/write/order.ts',
+    find: 'PAUSE_AFTER_FAILURE_MS = 1_000',
+    replace: 'PAUSE_AFTER_FAILURE_MS = 0',
+    tests: ['packages/kube/src/write/order'],
+  },
 ]

@@ -118,6 +118,21 @@ describe('effects that report', { timeout: 180_000 }, () => {
       await speaker.close()
     })
 
+    test('of many Services is tried at a bounded rate while the server fails, and written afterwards', async () => {
+      const speaker = await on.lane.open('speaker', { kinds: SPEAKER_KINDS, writer: 'speaker-n1', podName: 'speaker-n1' })
+      const mend = on.lane.proxy.inject({ status: 500 }, ({ method }) => method !== 'GET')
+      const [from, begun] = [on.lane.proxy.seen.length, performance.now()]
+      await Promise.all(
+        Array.from({ length: 100 }, (_, i) => speaker.cluster.perform({ ...write(['eth0']), service: `many/s${i}` })),
+      )
+      const tries = on.lane.proxy.seen.slice(from).filter(({ method }) => method !== 'GET').length
+      const seconds = (performance.now() - begun) / 1_000
+      mend()
+      assert.ok(tries <= 25 * (seconds + 1), `${tries} tries in ${seconds} s`)
+      await eventually('all statuses', async () => (await statuses()).filter(({ status }) => status !== undefined).length === 100)
+      await speaker.close()
+    })
+
     test('is not the controller’s to write', async () => {
       assert.equal(await on.refusal(write(['eth0'])), 'Forbidden')
     })

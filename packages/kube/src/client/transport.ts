@@ -1,5 +1,6 @@
 import { type IncomingMessage, Agent as PlainAgent, request as plainRequest, type RequestOptions } from 'node:http'
 import { request, Agent as TlsAgent } from 'node:https'
+import { createSecureContext } from 'node:tls'
 import { messageOf } from '../error-of.ts'
 import { type ApiFailure, noAnswer } from './failure.ts'
 import type { Connection, Credentials, Tls } from './kubeconfig/connection.ts'
@@ -30,6 +31,11 @@ export interface Dialling {
 
 /** All its connections are alike; Node would compare them by a text with all certificates, made several times for each request. */
 class OneServerAgent extends TlsAgent {
+  constructor(tls: Tls) {
+    // Without a shared context each connection parses the certificates, into memory that the garbage collector does not count.
+    super({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE, ...tls, secureContext: createSecureContext(tls) })
+  }
+
   override getName(): string {
     return 'server'
   }
@@ -158,12 +164,12 @@ export class ApiTransport {
   #agentFor(tls: Tls): PlainAgent | TlsAgent {
     const made = this.#made
     if (this.#agent !== undefined && tls.ca === made?.ca && tls.cert === made?.cert && tls.key === made?.key) return this.#agent
-    this.#made = tls
     // The former agent finishes its requests; the server closes its idle connections.
     this.#agent =
       this.#connection.server.protocol === 'https:'
-        ? new OneServerAgent({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE, ...tls })
+        ? new OneServerAgent(tls)
         : new PlainAgent({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE })
+    this.#made = tls
     return this.#agent
   }
 }

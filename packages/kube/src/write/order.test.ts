@@ -28,6 +28,23 @@ describe('writes of a state', () => {
     expect(clock.waiting()).toBe(0)
   })
 
+  test('of 1,000 objects try a server that is away 24 times a second, hold up no other write, and are all done later', async () => {
+    const { clock, one, attempt } = latest()
+    const outcomes: Outcome[] = []
+    const write = async () => {
+      const outcome = clock.now() < backAt ? AWAY : DONE
+      outcomes.push(outcome)
+      return outcome
+    }
+    const backAt = clock.now() + 10_000
+    for (let i = 0; i < 1_000; i++) void one.run(`status ${i}`, () => one.pace(write))
+    expect(await one.run('lost nodes', attempt('urgent'))).toEqual(DONE)
+    await clock.pass(12_000)
+    expect(outcomes.filter(({ done }) => !done)).toHaveLength(240)
+    expect(outcomes.filter(({ done }) => done)).toHaveLength(1_000)
+    expect(clock.waiting()).toBe(0)
+  })
+
   test('are not repeated if that would not help', async () => {
     const { clock, one, attempt } = latest()
     expect(await one.run('a', attempt('1', refuse('Forbidden', 'no')))).toMatchObject({ why: 'Forbidden' })

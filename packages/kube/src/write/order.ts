@@ -1,9 +1,11 @@
 import type { Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
 import { type Spacing, waitAfter } from '../client/backoff.ts'
+import { MOST, Slots } from '../client/window.ts'
 import { refuse } from '../cluster.ts'
 
 const AGAIN: Spacing = { first: 1_000, longest: 30_000 } // ms
+const PAUSE_AFTER_FAILURE_MS = 1_000
 
 type Attempt = () => Promise<Outcome>
 
@@ -21,6 +23,7 @@ export class Latest {
   readonly #clock: Clock
   readonly #random: () => number
   readonly #entries = new Map<string, Entry>()
+  readonly #slots = new Slots(() => MOST)
   #closed = false
 
   constructor(clock: Clock, random: () => number) {
@@ -43,6 +46,21 @@ export class Latest {
   /** Repeats a former write, unless a write of the object is under way: that one is newer. */
   repeat(object: string, attempt: Attempt): void {
     if (!this.#entries.has(object)) void this.run(object, attempt)
+  }
+
+  /**
+   * Runs an attempt of which there may be thousands. They wait here, before their requests are built. A failed one keeps its slot for a
+   * second, so that the tries at a server that is away do not grow with the number of Services.
+   */
+  pace(attempt: Attempt): Promise<Outcome> {
+    return new Promise((resolve, reject) => {
+      const runAndPause = async (): Promise<void> => {
+        const outcome = await attempt()
+        resolve(outcome)
+        if (mayHelp(outcome) && !this.#closed) await new Promise<void>((end) => this.#clock.after(PAUSE_AFTER_FAILURE_MS, end))
+      }
+      this.#slots.run(runAndPause).catch(reject)
+    })
   }
 
   close(): void {

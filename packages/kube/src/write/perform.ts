@@ -54,7 +54,9 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
       const { l2Statuses } = on
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       return writeReport(`ServiceL2Status ${effect.service}`, on, (writeAgain) =>
-        effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
+        on.latest.pace(() =>
+          effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
+        ),
       )
     }
     case 'write-bgp-status':
@@ -62,7 +64,9 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
       const { bgpStatuses } = on
       if (bgpStatuses === undefined) return refuse('Forbidden', 'only a speaker says what it routes')
       return writeReport(`ServiceBGPStatus ${effect.service}`, on, (writeAgain) =>
-        effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect),
+        on.latest.pace(() =>
+          effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect),
+        ),
       )
     }
     case 'write-pool-status':
