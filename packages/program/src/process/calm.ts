@@ -1,5 +1,5 @@
 /**
- * Both programs work for seconds and wait for hours. During work the heap may double before it is collected, because early collections cost
+ * Both programs work for seconds and wait for hours. During work the heap may grow by half before it is collected, because early collections cost
  * a fifth of the work. After the work it is collected as a whole, and may grow only a little from then on: otherwise the memory of a flood
  * would be kept for hours.
  */
@@ -9,6 +9,8 @@ import type { Clock } from '../clock.ts'
 
 const LOOKED_AT = 5_000 // ms
 const CALM = 0.25 // of the time since the last check that the thread was busy
+/** With 0, V8 chooses: little if it optimises for size, and otherwise up to 300. */
+const GROWTH_PERCENT = 50
 
 export interface HeapControl {
   /** The part of the time, from 0 to 1, that the main thread was busy since the last call. */
@@ -21,6 +23,7 @@ export interface HeapControl {
 
 export function collectWhenCalm(heap: HeapControl, clock: Clock): void {
   let isFree = true
+  heap.growFreely()
   const look = () => {
     const isBusy = heap.busy() > CALM
     if (isBusy && !isFree) heap.growFreely()
@@ -46,8 +49,8 @@ export function mainHeap(): HeapControl {
       then = now
       return utilization
     },
-    growFreely: () => setFlagsFromString('--no-optimize-for-size'),
-    growLate: () => setFlagsFromString('--optimize-for-size'),
+    growFreely: () => setFlagsFromString(`--no-optimize-for-size --heap-growing-percent=${GROWTH_PERCENT}`),
+    growLate: () => setFlagsFromString('--optimize-for-size --heap-growing-percent=0'),
     collect: () => void gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' }),
   }
 }
