@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Summary, summarize } from '../../test/lab/measure.ts'
 import type { Program } from '../../test/lab/processes.ts'
 import { layCable, runIp } from '../../test/lan/link/cable.ts'
-import { residentMegabytes } from '../lab/usage.ts'
+import { peakMegabytes, residentMegabytes } from '../lab/usage.ts'
 import { leaderLost } from './leader.ts'
 import { readOptions } from './options.ts'
 import { type Curve, pending } from './pending.ts'
@@ -152,6 +152,7 @@ async function present(setting: Setting, names: readonly string[], first: Awaite
   await settled(setting, services)
   await sleep(IDLE)
   note('RSS of the one that assigned them, after 30 s idle', services, `controller ${residentMegabytes(first)} MB`)
+  note('  its peak', services, `${peakMegabytes(first)} MB`)
   const asked = performance.now()
   await stop(first)
   const stopped = performance.now() - asked
@@ -166,11 +167,17 @@ async function present(setting: Setting, names: readonly string[], first: Awaite
   const answered = services - DELETED
   for (const until = performance.now() + 300_000; (await count(admin, L2_STATUSES)) < answered && performance.now() < until; )
     await sleep(500)
+  await Promise.all([quiet(server, 'speaker'), quiet(server, 'controller')])
   note('  ServiceL2Status objects', services, String(await count(admin, L2_STATUSES)))
   await sleep(IDLE)
   note('RSS after 30 s idle', services, `controller ${residentMegabytes(last)} MB, speaker ${residentMegabytes(speaker)} MB`)
+  note('  their peaks', services, `controller ${peakMegabytes(last)} MB, speaker ${peakMegabytes(speaker)} MB`)
   note('claims at the end', services, String(await count(admin, CLAIMS)))
-  await stop(speaker)
+  await speaker.kill()
+  const successor = setting.speaker()
+  await sleep(IDLE)
+  note('speaker killed: the peak of the next one in 30 s', services, `${peakMegabytes(successor)} MB`)
+  await stop(successor)
   await stop(last)
 }
 

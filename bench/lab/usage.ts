@@ -7,15 +7,14 @@ const TICKS = 100 // a second (man 5 proc)
 /** The name of the thread that answers and sends heartbeats. */
 const FAST = 'fast'
 
-/** Resident memory in MB (VmRSS). */
-export function residentMegabytes({ pid }: Running): number {
-  const [, kilobytes] = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
-  return Math.round(Number(kilobytes) / 1024)
-}
+export const residentMegabytes = (program: Running): number => readMegabytes(program, 'VmRSS')
+/** The highest resident memory since the start. */
+export const peakMegabytes = (program: Running): number => readMegabytes(program, 'VmHWM')
+/** Resident memory without mapped files: all processes of a browser share its code. */
+export const privateMegabytes = (program: Running): number => readMegabytes(program, 'RssAnon')
 
-/** Resident memory without mapped files, in MB (RssAnon): all processes of a browser share its code. */
-export function privateMegabytes({ pid }: Running): number {
-  const [, kilobytes] = /RssAnon:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
+function readMegabytes({ pid }: Running, field: string): number {
+  const [, kilobytes] = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
   return Math.round(Number(kilobytes) / 1024)
 }
 
