@@ -8,7 +8,7 @@ const MIB = 2 ** 20
 const LEAST_CORES = 1
 /** A speaker needs the most while it starts (docs/performance.md#limits). */
 const LEAST_MIB = 128
-const MIB_PER_SERVICE = 128 / 10_000
+const MIB_PER_SERVICE = 192 / 10_000
 const ROUNDED_TO_MIB = 16
 const MOST_NAMED = 3
 
