@@ -58,4 +58,11 @@ export const PAGE_MUTANTS: readonly Mutant[] = [
     replace: 'node',
     tests: ['packages/cli/src/commands/ui/view/build-view'],
   },
+  {
+    name: 'the page trusts its watches after the machine has slept',
+    file: 'packages/cli/src/cluster/follow-lease.ts',
+    find: ' || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS',
+    replace: '',
+    tests: ['packages/cli/src/cluster/follow-lease'],
+  },
 ]

@@ -1,5 +1,5 @@
 import type { ApiAnswer } from '@clarion/kube'
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts/net'
 import { followLease } from './follow-lease.ts'
 
@@ -16,6 +16,19 @@ test('a controller that dies leads no more, although the Lease still names it', 
   const followed = await follow(answer, clock, () => void changedAt.push(clock.now()))
   await clock.pass(60_000)
   expect([changedAt, followed.lease]).toMatchObject([[0, 39_000], { holder: '' }])
+})
+
+test('the first answer after the machine has slept is a return, although no request has failed', async () => {
+  const clock = virtualClock()
+  const wall = jest.spyOn(Date, 'now').mockImplementation(() => clock.now())
+  const returnedAt: number[] = []
+  const followed = await follow(() => ({ ok: true, body: {} }), clock)
+  followed.onReturn = () => void returnedAt.push(clock.now())
+  await clock.pass(31_000)
+  wall.mockImplementation(() => clock.now() + 60_000)
+  await clock.pass(30_000)
+  wall.mockRestore()
+  expect(returnedAt).toEqual([33_000])
 })
 
 test.each([

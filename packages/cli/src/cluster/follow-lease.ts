@@ -16,7 +16,7 @@ export interface FollowedLease {
   lease: ClusterConnection['lease']
   away: string | undefined
   answeredAt: number
-  /** It is called when the API server answers again. */
+  /** It is called when the API server answers again, after a failure or a long pause. */
   onReturn?: () => void
   close(): void
 }
@@ -42,7 +42,8 @@ export async function followLease(
   }
   const request = async (asked: ApiRequest) => {
     const answer = await client.request(asked)
-    const wasAway = followed.away !== undefined
+    // The watches may have died while this machine slept. Only the wall clock counts that time.
+    const wasAway = followed.away !== undefined || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS
     followed.away = whyAway(answer)
     if (followed.away !== undefined) return answer
     followed.answeredAt = Date.now()
