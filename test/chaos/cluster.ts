@@ -72,7 +72,9 @@ function nodeObject(facts: Facts, name: string): object {
     edge: String(!facts.has('unselect', name)),
     ...(facts.has('exclude', name) && { 'node.kubernetes.io/exclude-from-external-load-balancers': '' }),
   }
-  return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels }, spec: { unschedulable: facts.has('cordon', name) } }
+  const conditions = [{ type: 'NetworkUnavailable', status: facts.has('network-unavailable', name) ? 'True' : 'False' }]
+  const spec = { unschedulable: facts.has('cordon', name) }
+  return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels }, spec, status: { conditions } }
 }
 
 export const hasPod = (facts: Facts, node: string): boolean => !facts.has('stop', node) && !facts.has('replace', node)

@@ -41,7 +41,10 @@ const EPISODES_S = [0.1, 0.2, 0.3, 0.4, 0.6, 0.8, 1, 1.2, 1.5, 2, 3, 5, 12]
 /** This wait outlasts gossip's memory of the dead, and the return of addresses. */
 const LONG_WAIT_S = 100
 
-/** Half of the histories have faults that overlap, and half have one at a time. Most speakers that stop or crash in two of five are replaced instead. */
+/**
+ * A fifth of the histories have a fault that lasts. Half of the others have faults that overlap, and half have one at a time. Most speakers that
+ * stop or crash in two of five are replaced instead.
+ */
 export function drawHistory(seed: number): History {
   const history = drawLayer2(seed)
   if (!history.includes('bgp')) return history
@@ -57,14 +60,15 @@ function drawLayer2(seed: number): History {
     ...(seed % 17 < 3 ? ['stay-on-cordon'] : []),
     ...(seed % 19 < 5 ? ['switch-frames'] : []),
   ]
+  if (seed % 23 < 5) return [...options, ...drawLastingFaults(seed)]
   const history = [...options, ...(seed % 8 < 4 ? drawFaults(seed) : drawSingleFaults(seed))]
   const replaced = seed % 5 === 3 ? /\b(stop|crash) / : /\b(stop|pause) /
   return seed % 5 < 3 ? history : history.map((line) => line.replace(replaced, 'replace '))
 }
 
-/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
+/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. That release gives up at NetworkUnavailable. */
 export function drawMixedHistory(seed: number): History {
-  const history = drawHistory(seed).filter((line) => !/^(bgp|stay-on-cordon|without-ipv6)/.test(line))
+  const history = drawHistory(seed).filter((line) => !line.includes('network-unavailable'))
   const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
   const mixed = Array.from(released, (node) => `released ${node}`)
   for (const line of history) {
@@ -126,6 +130,38 @@ function drawEpisode(die: Dice, { nodes, services, networks }: Cast, hit: readon
     [2, [`api-away ${hit}`, `service s${40 + (Number(service.slice(1)) % 10)} ipv4`, wait(), `end api-away ${hit}`]],
     [1, episode([`local ${service} ${others}`])],
   ])
+}
+
+/** A node or the gateway is unwell for long, and another node often fails meanwhile. */
+function drawLastingFaults(seed: number): History {
+  const die = new Dice(seed)
+  const cast = drawCast(die, [2, 2, 2, 3, 3, 3, 4])
+  const [node, other] = [die.pick(cast.nodes), die.pick(cast.nodes)]
+  const setting = drawSetting(die, cast, seed)
+  const failure = die.pick([`power-off ${other}`, `power-off ${other}`, `crash ${other}`, `replace ${other}`, `uplink-cut ${other} lan`])
+  const failures = die.happens(0.75) ? [failure] : []
+  const lasting = (...facts: readonly string[]) => [
+    ...facts,
+    `after ${die.pick([0.2, 3, 12])}s`,
+    ...failures,
+    `after ${die.pick([3, 12, 12, 32])}s`,
+    ...facts.map((line) => `end ${line}`),
+  ]
+  const series = (fault: string) => {
+    const [awayS, backS] = [die.pick([0.25, 0.25, 0.4, 0.8]), die.pick([0.15, 0.25, 0.25, 0.6, 1.2])]
+    const turn = [fault, `after ${awayS}s`, `end ${fault}`, `after ${backS}s`]
+    return [...turn, ...turn, ...failures, ...Array.from({ length: Math.ceil(12 / (awayS + backS)) }, () => turn).flat()]
+  }
+  const unlessBgp = setting.includes('bgp') ? 0 : 1 // The router is a BGP peer too, and sessions need IP.
+  const faults = die.weighted<History>([
+    [4, series(`pause ${node}`)],
+    [1, series(`cable-out ${node} lan`)],
+    [1, series(`uplink-cut ${node} lan`)],
+    [4 * unlessBgp, lasting('silent-gateway')],
+    [4 * unlessBgp, lasting(`without-ip ${node}`)],
+    [3, lasting(...die.pick([[node], [node], cast.nodes]).map((one) => `network-unavailable ${one}`))],
+  ])
+  return [...setting, 'after 10s', ...faults, 'after 10s']
 }
 
 function drawFaults(seed: number): History {

@@ -33,6 +33,7 @@ const SETTING = [
   'bgp-unnumbered', // The BGPPeer names the interface of the LAN.
   'second-router', // The speakers have a second peer. A split leaves it with the client c2.
   'without-heartbeats',
+  'release [0-9a-f]{7}', // Released speakers are those of this commit, with its default flags.
   'no-stand-in',
   'no-return',
   'stay-on-cordon',
@@ -49,6 +50,7 @@ const CHANGES = [
   'cordon NODE',
   'exclude NODE', // The node has the label that excludes it from load balancers.
   'unselect NODE', // The node lacks the label that the advertisement selects.
+  'network-unavailable NODE', // The node has this condition, and forwards as before.
   'power-off NODE',
   'crash NODE', // The speaker gets SIGKILL, and its pod stays.
   'stop NODE', // The speaker gets SIGTERM, and the node has no pod.
@@ -60,6 +62,8 @@ const CHANGES = [
   'tunnel-down NODE', // No gossip passes. A simulated device also loses its carrier.
   'uplink-cut NODE NETWORK', // The carrier stays, and no frame passes.
   'deaf NODE', // The node sends on the LAN, and receives nothing there.
+  'without-ip NODE', // The node drops all IP packets, and its kernel still answers ARP and NDP.
+  'silent-gateway', // The router is dead, or ignores probes.
   'loss', // One of twenty frames between the nodes is lost.
   'split NETWORK NODES', // These nodes and the client c2 are on a switch of their own.
   'isolated-ports', // No frame passes from node to node on the LAN.

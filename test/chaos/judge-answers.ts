@@ -1,6 +1,6 @@
 /** Judges what a client sees. It knows the network and the operator's objects, and nothing about elections, gossip or heartbeats. */
 import { foreignAddresses, mayAnswer } from './cluster.ts'
-import { type Card, CLIENTS, cardsOf, gatewaysOf, hostCard, passes } from './network.ts'
+import { type Card, cardsOf, gatewaysOf, hostCard, passes } from './network.ts'
 import type { World } from './stages/stage.ts'
 
 /** The result of one request of one client. */
@@ -45,7 +45,7 @@ function nodesThatMay(world: World, { client, address }: Sight): readonly string
 const viewsOf = (world: World) => runningNodes(world).flatMap((node) => world.speakers.get(node)?.view ?? [])
 
 /** The client gets exactly one answer, if a node that it reaches may give one. */
-export function judgeAnswers(world: World, sight: Sight): Breach | undefined {
+export function judgeAnswers(world: World, sight: Sight, excuses: string[]): Breach | undefined {
   const { client, address, answers, named } = sight
   const allowed = nodesThatMay(world, sight)
   const breach = (kind: string) => ({
@@ -55,7 +55,8 @@ export function judgeAnswers(world: World, sight: Sight): Breach | undefined {
   })
   const [answer] = answers
   if (answer === undefined) return allowed.length > 0 ? breach('Unanswered') : undefined
-  if (answers.length > 1) return areHiddenFromEachOther(world, answers) ? undefined : breach('AnsweredTwice')
+  if (areHiddenFromEachOther(world, answers)) return void excuses.push('two answers behind isolated ports')
+  if (answers.length > 1) return breach('AnsweredTwice')
   const isNoCardBetter = address.includes(':') && world.facts.has('without-ipv6', answer.machine)
   if (named === undefined || (named.ips.length === 0 && !isNoCardBetter)) return breach('WrongCard')
   if (named !== answer && !mayStandIn(world, sight, answer, named)) return breach('WrongStandIn')
@@ -76,30 +77,23 @@ function mayStandIn(world: World, { client, address }: Sight, standIn: Card, nam
   return !facts.has('no-stand-in') && isFit && passes(facts, hostCard(client), named) && !(isBack && hears)
 }
 
-/** The node's gateway is gone, and no machine that reaches the card sends anything. */
-function seemsDeaf({ facts }: World, card: Card): boolean {
-  const reachesCard = (host: string) => passes(facts, hostCard(host), card)
-  return gatewaysOf(facts, card).length > 0 && !reachesCard('router') && !(facts.has('chatter') && CLIENTS.some(reachesCard))
-}
-
 /**
  * A client that does not ask learns of a move too. `worlds` are all since its last request. Limit: an announcement must have been able to
- * reach the client all the time, and no machine that the node cannot hear or control may have claimed the address. A node that
- * seems deaf to itself announces nothing.
+ * reach the client all the time, and no machine that the node cannot hear or control may have claimed the address.
  */
-export function judgeMemory(
-  worlds: readonly World[],
-  { client, address, answers, named, remembered }: Sight,
-): Breach | undefined {
+export function judgeMemory(worlds: readonly World[], sight: Sight, excuses: string[]): Breach | undefined {
+  const { client, address, answers, named, remembered } = sight
   const [answer, second] = answers
   if (answer === undefined || second !== undefined || remembered === undefined || remembered === named) return undefined
-  const couldTell = (world: World) =>
-    reaches(world, client, answer.machine) &&
-    !world.facts.has('isolated-ports') &&
-    !seemsDeaf(world, answer) &&
-    world.facts.all('deaf').every(([node = '']) => cardsOf(world.facts, node).every((card) => seemsDeaf(world, card))) &&
-    !foreignAddresses(world.facts).includes(address)
-  if (!worlds.every(couldTell)) return undefined
+  const limits = {
+    'not told: out of reach': (world: World) => !reaches(world, client, answer.machine),
+    'not told: isolated ports': ({ facts }: World) => facts.has('isolated-ports'),
+    'not told: a deaf card without a gateway': ({ facts }: World) =>
+      facts.all('deaf').some(([node = '']) => cardsOf(facts, node).some((card) => gatewaysOf(facts, card).length === 0)),
+    'not told: another machine has the address': ({ facts }: World) => foreignAddresses(facts).includes(address),
+  }
+  const [excuse] = Object.entries(limits).find(([, applies]) => worlds.some(applies)) ?? []
+  if (excuse !== undefined) return void excuses.push(excuse)
   return {
     kind: 'ClientNotTold',
     address,

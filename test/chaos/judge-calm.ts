@@ -4,7 +4,7 @@
  *
  *     NeedlessMove    an address has left a node that could serve it all the time, without a return
  *     Restless        one cause has moved an address more than once and back, or it has moved although nothing had changed
- *     ClientMisled    a client was told a node that cannot serve it, while another node can
+ *     ClientMisled    a client was told a node that cannot serve it, and its former node has not corrected that
  */
 import { mayAnswer } from './cluster.ts'
 import type { Facts } from './history.ts'
@@ -16,16 +16,14 @@ import type { World } from './stages/stage.ts'
 const CAUSE_LASTS_MS = 10_000
 /** The speaker of a node may pause for 2 s. The rest is for the phase of its heartbeats, and for a real clock. */
 const HARMLESS_PAUSE_MS = 1_700
-/** A node has waited for a silent speaker, and has probed for its addresses. */
-const GRACE_OVER_MS = 2_500
 /** Nodes are hit alike by a fault that lasts longer for one of them by no more than this time. */
 const ALIKE_WITHIN_MS = 150
 /** An address returns after 90 s, counted from a moment that the judge sees only roughly. */
 const RETURN_AFTER_MS = 85_000
 /** No client has a connection to a new address for this long. */
 const NEW_FOR_MS = 3_500
-/** A node needs this time to notice that nothing arrives. */
-const NOTICED_AFTER_MS = 1_500
+/** A holder corrects a wrong announcement within this time. The score counts the outage. */
+const CORRECTED_WITHIN_MS = 1_500
 /** A stand-in ends after 60 s, and a new speaker needs a moment to take its addresses back. */
 const STAND_IN_MS = 55_000
 
@@ -55,7 +53,13 @@ export class CalmJudge {
   readonly #last = new Map<string, Told>()
   readonly #moves = new Map<string, readonly Move[]>()
   readonly #firstAt = new Map<string, number>()
+  readonly #misled = new Map<string, Told>()
   readonly #breaches: Breach[] = []
+  readonly #excuses: string[]
+
+  constructor(excuses: string[]) {
+    this.#excuses = excuses
+  }
 
   /** A stage needs time to become a world, so the last world counts `until` then. */
   note(world: World, from: number, until: number): void {
@@ -66,40 +70,67 @@ export class CalmJudge {
 
   hear(told: Told): void {
     const key = `${told.client} ${told.address}`
+    if (!this.#firstAt.has(told.address)) this.#firstAt.set(told.address, told.at)
+    if (this.#isDeadEnd(told)) return void this.#misled.set(key, this.#misled.get(key) ?? told)
+    this.#endMisled(key, told.at)
     const from = this.#last.get(key)
     this.#last.set(key, told)
-    if (!this.#firstAt.has(told.address)) this.#firstAt.set(told.address, told.at)
     if (from === undefined || from.node === told.node) return
     const move = { ...told, from }
     const earlier = this.#moves.get(key) ?? []
     this.#moves.set(key, [...earlier, move])
-    const kind = this.#findBreach(move, earlier)
-    const text = `${told.client} was sent from ${from.node} to ${told.node} for ${told.address} at ${this.#formatTime(told.at)}`
-    if (kind !== undefined) this.#breaches.push({ kind, address: told.address, text })
+    this.#report(this.#findBreach(move, earlier), move)
   }
 
-  judge(): readonly Breach[] {
+  judge(now: number): readonly Breach[] {
+    for (const [key, { at }] of this.#misled) if (now - at > CORRECTED_WITHIN_MS) this.#endMisled(key, now)
     return this.#breaches.splice(0)
   }
 
-  #findBreach(move: Move, earlier: readonly Move[]): string | undefined {
-    const spans = this.#spansOf(Math.min(move.from.at, move.at - CAUSE_LASTS_MS), move.at)
-    if (spans.some(({ world }) => cannotKnow(world, move.from.node, move.node))) return undefined
-    if (this.#isMisled(move)) return 'ClientMisled'
-    if (this.#isReturn(move, earlier)) return undefined
-    if (move.at - (this.#firstAt.get(move.address) ?? move.at) < NEW_FOR_MS) return undefined
-    if (this.#isRestless(move, earlier)) return 'Restless'
-    const isCorrection = earlier.some(({ at, node }) => node === move.from.node && move.at - at < CAUSE_LASTS_MS)
-    const isUnaware = this.#hasMissedHolder(move) || this.#hasMissedStart(move)
-    return isCorrection || hasNeed(spans, move) || isUnaware ? undefined : 'NeedlessMove'
+  /** The node gets none of the client's packets, so it resets no connection. */
+  #isDeadEnd({ client, node, at }: Told): boolean {
+    return this.#spansOf(at, at).every(({ world }) => !reaches(world, client, node))
   }
 
-  #isMisled({ client, address, node, at }: Move): boolean {
-    return this.#spansOf(at - NOTICED_AFTER_MS, at).every(({ world }) => {
-      const serves = (one: string) => reaches(world, client, one) && isRunning(world, one) && !isUnfit(world, one, address)
-      return !reaches(world, client, node) && world.facts.nodes.some(serves)
-    })
+  #endMisled(key: string, until: number): void {
+    const [told, from] = [this.#misled.get(key), this.#last.get(key)]
+    this.#misled.delete(key)
+    if (told === undefined || from === undefined || until - told.at <= CORRECTED_WITHIN_MS) return
+    const { client, address, node, at } = told
+    const isWrong = ({ world }: Span) =>
+      !reaches(world, client, node) &&
+      reaches(world, client, from.node) &&
+      isRunning(world, from.node) &&
+      !isUnfit(world, from.node, address)
+    if (this.#spansOf(at, at + CORRECTED_WITHIN_MS).every(isWrong)) this.#report('ClientMisled', { ...told, from })
   }
+
+  #report(kind: string | undefined, move: Move): void {
+    if (kind === undefined) return
+    const { client, address, node, from, at } = move
+    const excuse = this.#findExcuse(kind, move)
+    const text = `${client} was sent from ${from.node} to ${node} for ${address} at ${this.#formatTime(at)}`
+    if (excuse === undefined) this.#breaches.push({ kind, address, text })
+    else this.#excuses.push(`${kind}: ${excuse}`)
+  }
+
+  #findBreach(move: Move, earlier: readonly Move[]): string | undefined {
+    if (this.#isReturn(move, earlier)) return undefined
+    if (this.#isRestless(move, earlier)) return 'Restless'
+    const isCorrection = earlier.some(({ at, node }) => node === move.from.node && move.at - at < CAUSE_LASTS_MS)
+    return isCorrection || hasNeed(this.#causesOf(move), move) ? undefined : 'NeedlessMove'
+  }
+
+  /** These are the limits of the promises. */
+  #findExcuse(kind: string, move: Move): string | undefined {
+    const { address, node, from, at } = move
+    const [limit] = this.#causesOf(move).flatMap(({ world }) => findLimit(world, from.node, node) ?? [])
+    if (limit !== undefined || kind === 'ClientMisled') return limit
+    if (at - (this.#firstAt.get(address) ?? at) < NEW_FOR_MS) return 'a new address'
+    return kind === 'NeedlessMove' && this.#hasMissedHolder(move) ? 'a holder that the node has missed' : undefined
+  }
+
+  #causesOf = ({ from, at }: Move): readonly Span[] => this.#spansOf(Math.min(from.at, at - CAUSE_LASTS_MS), at)
 
   /** The node has been able to serve for the whole wait, and has not had the address meanwhile. */
   #isReturn({ address, node, at }: Move, earlier: readonly Move[]): boolean {
@@ -118,13 +149,6 @@ export class CalmJudge {
     const before = this.#spans.slice(0, last + 1).findLast((span) => !isAway(span, node))
     if (before === undefined || before.until - before.from <= ALIKE_WITHIN_MS) return false
     return isAway(before, next) || !isRunning(before.world, next)
-  }
-
-  /** The next node was paused from the start of the holder's speaker until this moment, and answers a request that has waited. */
-  #hasMissedStart({ node: next, at, from: { node } }: Move): boolean {
-    const startedAt = this.#spans.findLast((span) => span.from <= at && isGone(span.world, node))?.until ?? at
-    const spans = this.#spansOf(startedAt, at - ALIKE_WITHIN_MS)
-    return spans.length > 0 && spans.every(({ world }) => isPaused(world, next))
   }
 
   /** Two candidates may take an address at the same moment, and the winner announces again. That counts as one move. */
@@ -159,11 +183,6 @@ function hasNeed(spans: readonly Span[], { address, node: next, from: { node } }
   if (spans.some(({ world }) => isUnfit(world, node, address))) return true
   if (spans.some(({ world }) => isGone(world, node))) return !isStoodInFor(spans, node)
   if (lasts((world) => isPaused(world, node)) > HARMLESS_PAUSE_MS && isWorse(isPaused)) return true
-  // The grace runs from the last heartbeat, so a filter that has just begun has used a part of it.
-  const isPausedUnheard = spans.some(({ world }) => hasFilter(world) && isPaused(world, node))
-  if (isPausedUnheard && lasts((world) => hasFilter(world) && !isPaused(world, node)) < GRACE_OVER_MS) return true
-  // A speaker that starts during the pause has never heard the holder, so it cannot ask that node's kernel.
-  if (spans.some(({ world }) => isPaused(world, node) && isGone(world, next))) return true
   const isSplit = (world: World) =>
     clientsOf(world, node).length === 1 && clientsOf(world, next).join() !== clientsOf(world, node).join()
   return (
@@ -218,19 +237,20 @@ const isOffCluster: Fault = ({ facts }, node) =>
 const hasFilter = ({ facts }: World): boolean =>
   [...facts.all('filter', 'heartbeats'), ...facts.all('filter', 'multicast')].length > 0
 
-/** These are the limits of the promises. */
-function cannotKnow(world: World, holder: string, next: string): boolean {
+/** Names the network in which the two nodes cannot know enough of each other. */
+function findLimit(world: World, holder: string, next: string): string | undefined {
   const { facts } = world
   // Nodes that exchange no frame on the LAN cannot know of each other, although a client reaches both.
-  if (facts.has('isolated-ports')) return true
+  if (facts.has('isolated-ports')) return 'isolated ports'
   // A card without a gateway cannot tell its own cut from a quiet LAN with a dead node.
   const isBlind = (card: Card) =>
     card.network === 'lan' && gatewaysOf(facts, card).length === 0 && !passes(facts, hostCard('c1'), card)
-  if ([holder, next].some((node) => cardsOf(facts, node).some(isBlind))) return true
+  if ([holder, next].some((node) => cardsOf(facts, node).some(isBlind))) return 'a card without a gateway'
   // Behind a filter of heartbeats, a pause or a second fault of the network makes both nodes answer until their probes have settled it.
   const lacksGossip = !connects(facts, holder, next, 'gossip')
   const isOtherPaused = facts.nodes.some((node) => node !== holder && isPaused(world, node)) // the next one, or its witness
-  return hasFilter(world) && (lacksGossip || isOtherPaused || clientsOf(world, next).length < CLIENTS.length)
+  const hasSecondFault = lacksGossip || isOtherPaused || clientsOf(world, next).length < CLIENTS.length
+  return hasFilter(world) && hasSecondFault ? 'a filter with a second fault' : undefined
 }
 
 function connects(facts: Facts, one: string, other: string, traffic: Traffic): boolean {

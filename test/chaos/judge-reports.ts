@@ -7,7 +7,7 @@ import { type L2StatusView, serviceL2StatusSchema, viewL2Status } from '../../pa
 import { type Service, servicesOf } from './cluster.ts'
 import { type Breach, reaches, type Sight } from './judge-answers.ts'
 import { CLIENTS, cardsOf } from './network.ts'
-import type { Reports, World } from './stages/stage.ts'
+import { LOGGED_ANSWERING, type Reports, type World } from './stages/stage.ts'
 
 /** `reports` has the running speakers that reach the API server. */
 export function judgeReports(world: World, sights: readonly Sight[], reports: ReadonlyMap<string, Reports>): readonly Breach[] {
@@ -36,13 +36,6 @@ interface Evidence {
   readonly sights: readonly Sight[]
   readonly statuses: readonly L2StatusView[]
   readonly pages: readonly ServiceState[]
-}
-
-const LOGGED_ANSWERING: Readonly<Record<string, boolean>> = {
-  announcing: true,
-  'took over': true,
-  'standing in': true,
-  withdrawn: false,
 }
 
 function* judgeNode({ facts }: World, node: string, { log, metrics }: Reports, evidence: Evidence): Iterable<Breach> {

@@ -6,11 +6,13 @@ import { bundle } from '../../scripts/build.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { continueIsolated } from '../lab/isolation.ts'
 import { DIST } from '../lab/programs.ts'
-import { earlierRelease } from '../lab/release.ts'
+import { earlierRelease, RELEASED, whyNoRelease } from '../lab/release.ts'
 import { drawHistory, drawMixedHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
-import { findBreach, listBreaches } from './play.ts'
+import { listBreaches, Notes, playByGossip, playByRelease } from './play.ts'
+import type { Score } from './score.ts'
+import { GOSSIP_ALONE, Scoreboard, THIS_CODE } from './scoreboard.ts'
 import { shrinkHistory } from './shrink.ts'
 import { openMemoryStage } from './stages/memory.ts'
 import { openNamespaceStage } from './stages/namespaces.ts'
@@ -25,10 +27,14 @@ const { values, positionals: files } = parseArgs({
     shrink: { type: 'string', default: '1' },
     namespaces: { type: 'boolean', default: false },
     mixed: { type: 'boolean', default: false },
+    beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
   },
 })
+
+/** The commits of the releases that play each history too. */
+const releases = values.beside.split(',').filter((commit) => commit !== '')
 
 function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | undefined {
   const text = values[flag]
@@ -47,11 +53,19 @@ function* drawHistories(): Iterable<readonly [name: string, history: History]> {
 }
 
 /** An exception of a simulated speaker would end the real one, so it is a breach too. */
-async function judge(history: History, open?: OpenStage): Promise<Breach | undefined> {
+async function judge(history: History, open?: OpenStage, notes?: Notes): Promise<Breach | undefined> {
   const thrown: unknown[] = []
   const note = (error: unknown) => void thrown.push(error)
   process.on('unhandledRejection', note)
-  const breach = await findBreach(history, open).catch(note)
+  let breach: Breach | undefined
+  try {
+    for await (const found of listBreaches(history, open, notes)) {
+      breach ??= found
+      if (notes === undefined || values.namespaces) break // The score needs the whole play, but a real one prints its story only if it ends early.
+    }
+  } catch (error) {
+    note(error)
+  }
   process.off('unhandledRejection', note)
   if (thrown.length === 0) return breach
   return { kind: 'Exception', text: inspect(thrown[0]).split(/\n\s*/, 5).join(' ') }
@@ -64,6 +78,13 @@ async function isExcused(history: History, { kind, address }: Breach): Promise<b
   for await (const other of listBreaches([...released, ...history.filter((line) => !line.includes('released'))]))
     if (other.kind === kind && other.address === address) return true
   return false
+}
+
+/** The other plays are always simulated. */
+async function compare(history: History, { meter, byGossip }: Notes): Promise<ReadonlyMap<string, Score>> {
+  const scores = new Map([[THIS_CODE, meter.score]])
+  for (const commit of releases) scores.set(`release ${commit}`, (await playByRelease(history, commit)).score)
+  return scores.set(GOSSIP_ALONE, (byGossip ?? (await playByGossip(history))).score)
 }
 
 /** Shrinking takes a hundred plays, so it is always simulated. */
@@ -81,9 +102,12 @@ async function playAll(open: OpenStage): Promise<number> {
   const written = files.map((file) => [file, parseHistory(readFileSync(file, 'utf8'))] as const)
   const mostShrunk = readNumber('shrink') ?? 0
   const failed = new Map<string, number>()
+  const scoreboard = new Scoreboard()
   let [played, excused] = [0, 0]
   for (const [name, history] of written.length > 0 ? written : drawHistories()) {
-    const breach = await judge(history, open)
+    const notes = new Notes()
+    const breach = await judge(history, open, notes)
+    scoreboard.add(name, await compare(history, notes), notes.excuses)
     played++
     if (breach === undefined) continue
     if (await isExcused(history, breach)) {
@@ -95,6 +119,7 @@ async function playAll(open: OpenStage): Promise<number> {
     failed.set(breach.kind, earlier + 1)
     if (earlier < mostShrunk && !values.log) await printShrunk(history, breach)
   }
+  for (const line of scoreboard.lines()) console.log(line)
   console.log(`${played} played: ${Array.from(failed, ([kind, count]) => `${count} ${kind}`).join(', ') || 'no breach'}`)
   if (excused > 0) console.log(`${excused} of them fail with the last release alone too, and do not count`)
   return failed.size > 0 ? 1 : 0
@@ -104,7 +129,7 @@ async function prepareNamespaces(): Promise<void> {
   const missing = whyNoRouter('bird')
   if (missing !== undefined) throw new Error(missing)
   if (values.dist === undefined) await bundle()
-  if (values.mixed) earlierRelease(console.error)
+  for (const commit of [...releases, ...(values.mixed ? [RELEASED] : [])]) earlierRelease(console.error, commit)
 }
 
 const { namespaces, dist, log } = values

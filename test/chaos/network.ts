@@ -81,11 +81,12 @@ export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'o
   if (to.network !== network || !isConnected(from) || !isConnected(to)) return false
   const [a, b] = [from.machine, to.machine]
   if (network === 'lan' && facts.has('deaf', b)) return false
+  if (facts.has('silent-gateway') && [a, b].includes('router')) return false
   const isSplitOff = (machine: string, side?: string) => (isNode(machine) ? isAmong(machine, side) : machine.endsWith('2'))
   if (facts.all('split', network).some(([side]) => isSplitOff(a, side) !== isSplitOff(b, side))) return false
   if (!isNode(a) || !isNode(b)) return true
   if (network === 'lan' && facts.has('isolated-ports')) return false
-  if (traffic === 'gossip' && [a, b].some((node) => isTunnelDown(facts, node))) return false
+  if (traffic === 'gossip' && [a, b].some((node) => isTunnelDown(facts, node) || facts.has('without-ip', node))) return false
   const filters = [...facts.all('filter', traffic), ...(traffic === 'multicast' ? facts.all('filter', 'heartbeats') : [])]
   return !filters.some(
     ([left, way, right]) => (isAmong(a, left) && isAmong(b, right)) || (way === '<>' && isAmong(b, left) && isAmong(a, right)),

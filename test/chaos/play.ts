@@ -5,9 +5,10 @@
  * 2. Where the same history has one answer without heartbeats, it has one with them.
  * 3. Log, condition, metrics and `explain` say what the wire shows (judge-reports.ts).
  *
- * All the time it checks that no address moves without need (judge-calm.ts).
+ * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (score.ts).
  * With BGP it also checks the paths of the routers (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
+import { RELEASED } from '../lab/release.ts'
 import { mayAnswer, nextSpeaker, reachesApi, servicesOf } from './cluster.ts'
 import { Facts, type History, waitOf } from './history.ts'
 import {
@@ -26,9 +27,11 @@ import { judgeReports } from './judge-reports.ts'
 import { judgeRoutes } from './judge-routes.ts'
 import { allCards, type Card, CLIENTS, isNode } from './network.ts'
 import { bgpRoutersOf } from './routers.ts'
+import { BEYOND_GOSSIP_MS, formatSeconds, Meter, type Score } from './score.ts'
 import type { HeardClaim } from './stages/host.ts'
 import { openMemoryStage } from './stages/memory.ts'
 import type { OpenStage, Reports, Stage, World } from './stages/stage.ts'
+import { watchClients } from './watch-clients.ts'
 
 export const SETTLED_AFTER_MS = 10_000
 /** An address may return to its node just before a check, and the reports follow it within this time. */
@@ -45,27 +48,61 @@ export async function findBreach(history: History, open: OpenStage = openMemoryS
   return undefined
 }
 
-/** Plays on for as long as the caller reads. The play without heartbeats is always simulated. */
-export async function* listBreaches(history: History, open: OpenStage = openMemoryStage): AsyncGenerator<Breach> {
-  let floor: readonly Check[] | undefined
+/** What a play leaves beside its breaches. */
+export class Notes {
+  readonly meter = new Meter()
+  /** One name for each breach that a limit of the promises has excused. */
+  readonly excuses: string[] = []
+  /** The same history with gossip alone, if a promise has needed it. */
+  byGossip: Play | undefined
+}
+
+export interface Play {
+  readonly checks: readonly Check[]
+  readonly score: Score
+}
+
+/** Plays on for as long as the caller reads. The play with gossip alone is always simulated. */
+export async function* listBreaches(
+  history: History,
+  open: OpenStage = openMemoryStage,
+  notes = new Notes(),
+): AsyncGenerator<Breach> {
   let count = 0
-  for await (const { world, sights, breaches } of playHistory(history, open)) {
+  for await (const { world, sights, breaches } of playHistory(history, open, notes)) {
     yield* breaches
     for (const [i, sight] of sights.entries()) {
       if (!couldBeBetter(world, sight)) continue
-      floor ??= await playWithoutHeartbeats(history)
-      const answers = floor[count]?.sights[i]?.answers ?? []
+      notes.byGossip ??= await playByGossip(history)
+      const answers = notes.byGossip.checks[count]?.sights[i]?.answers ?? []
       const text = `${sight.client} asks for ${sight.address}: ${nameCards(sight.answers)} answers; without heartbeats ${nameCards(answers)}`
       if (answers.length === 1) yield { kind: 'WorseThanGossip', address: sight.address, text }
     }
     count++
   }
+  const { ms, client, address, from } = notes.meter.score.longest
+  if (ms <= BEYOND_GOSSIP_MS) return
+  notes.byGossip ??= await playByGossip(history)
+  const gossipMs = notes.byGossip.score.longest.ms
+  const text = `${client} was not served at ${address} for ${formatSeconds(ms)} from ${formatSeconds(from)}; with gossip alone ${formatSeconds(gossipMs)} at most`
+  if (ms > gossipMs + BEYOND_GOSSIP_MS) yield { kind: 'LongOutage', address, text }
 }
 
-async function playWithoutHeartbeats(history: History): Promise<readonly Check[]> {
-  const checks: Check[] = []
-  for await (const check of playHistory(['without-heartbeats', ...history], openMemoryStage)) checks.push(check)
-  return checks
+export const playByGossip = (history: History): Promise<Play> => playLayer2(['without-heartbeats', ...history])
+
+/** Plays a history with the speakers of an earlier release on all nodes. */
+export function playByRelease(history: History, commit: string): Promise<Play> {
+  const released = new Facts(history).nodes.map((node) => `released ${node}`)
+  const others = history.filter((line) => !line.includes('released'))
+  return playLayer2([...(commit === RELEASED ? [] : [`release ${commit}`]), ...released, ...others])
+}
+
+/** Routers and marks change nothing for the clients of the LAN, and take time. */
+async function playLayer2(history: History): Promise<Play> {
+  const layer2 = history.filter((line) => !/^(bgp|second-router|marking)/.test(line))
+  const notes = new Notes()
+  const checks = await Array.fromAsync(playHistory(layer2, openMemoryStage, notes))
+  return { checks, score: notes.meter.score }
 }
 
 /** The first promise covers most of the second. What is left are nodes that may answer in their own view only. */
@@ -76,13 +113,13 @@ function couldBeBetter(world: World, { client, address, answers }: Sight): boole
   )
 }
 
-export async function* playHistory(history: History, open: OpenStage): AsyncGenerator<Check> {
+export async function* playHistory(history: History, open: OpenStage, notes = new Notes()): AsyncGenerator<Check> {
   const setting = new Facts(history)
   const stage = await open(setting)
   const marks = setting.has('marking') && !setting.has('without-heartbeats') ? new MarkJudge(stage, setting) : undefined
   const promisesCalm = !setting.has('without-heartbeats') && setting.all('released').length === 0
-  const calm = promisesCalm ? new CalmJudge() : undefined
-  const observer = new Observer(stage, setting, marks, calm)
+  const calm = promisesCalm ? new CalmJudge(notes.excuses) : undefined
+  const observer = new Observer(stage, setting, { marks, calm, notes })
   let world: World = { facts: new Facts(), speakers: new Map() }
   let isComplete = false
   try {
@@ -104,6 +141,7 @@ export async function* playHistory(history: History, open: OpenStage): AsyncGene
         if (left >= SETTLED_AFTER_MS) yield await observer.check(world)
       }
     }
+    observer.finish()
     isComplete = true
   } finally {
     await stage.close(!isComplete)
@@ -115,11 +153,20 @@ export function nextWorld({ facts, speakers }: World, ms: number): World {
   return { facts, speakers: new Map(facts.nodes.map((node) => [node, nextSpeaker(facts, node, speakers.get(node), ms)])) }
 }
 
+interface Judges {
+  readonly marks: MarkJudge | undefined
+  readonly calm: CalmJudge | undefined
+  readonly notes: Notes
+}
+
 /** Makes the clients ask, reads the reports, and passes both to the judges. */
 class Observer {
   readonly #stage: Stage
   readonly #marks: MarkJudge | undefined
   readonly #calm: CalmJudge | undefined
+  readonly #notes: Notes
+  readonly #watch: (world: World) => void
+  readonly #begunAt: number
   readonly #setting: Facts
   readonly #cards: ReadonlyMap<string, Card>
   /** Former addresses stay here, because no node may go on answering for them. */
@@ -128,7 +175,10 @@ class Observer {
   readonly #neighbours = new Map<string, Card | undefined>()
   #worldsSinceCheck: World[] = []
 
-  constructor(stage: Stage, setting: Facts, marks: MarkJudge | undefined, calm: CalmJudge | undefined) {
+  constructor(stage: Stage, setting: Facts, { marks, calm, notes }: Judges) {
+    this.#notes = notes
+    this.#begunAt = stage.clock.now()
+    this.#watch = watchClients(stage, notes.meter)
     this.#calm = calm
     this.#marks = marks
     this.#stage = stage
@@ -141,18 +191,23 @@ class Observer {
   }
 
   note(world: World): void {
+    this.#watch(world)
     this.#worldsSinceCheck.push(world)
     for (const { ips } of servicesOf(world.facts)) for (const ip of ips) this.#addresses.add(ip)
+  }
+
+  finish(): void {
+    for (const client of CLIENTS) this.#learn(client)
   }
 
   async check(world: World): Promise<Check> {
     const sights = await this.#ask()
     const breaches = [
-      ...sights.flatMap((sight) => judgeAnswers(world, sight) ?? []),
-      ...sights.flatMap((sight) => judgeMemory(this.#worldsSinceCheck, sight) ?? []),
+      ...sights.flatMap((sight) => judgeAnswers(world, sight, this.#notes.excuses) ?? []),
+      ...sights.flatMap((sight) => judgeMemory(this.#worldsSinceCheck, sight, this.#notes.excuses) ?? []),
       ...bgpRoutersOf(world.facts).flatMap(({ name }) => this.#judgeRoutes(world, name)),
       ...(this.#marks?.judge() ?? []),
-      ...(this.#calm?.judge() ?? []),
+      ...(this.#calm?.judge(this.#stage.clock.now()) ?? []),
     ]
     this.#worldsSinceCheck = [world]
     if (breaches.length > 0 || (await this.#judgeReports(world, sights)).length === 0) return { world, sights, breaches }
@@ -181,7 +236,9 @@ class Observer {
     for (const { address, mac, at } of claims) {
       const card = this.#cards.get(mac)
       this.#neighbours.set(`${client} ${address}`, card)
-      if (card !== undefined) this.#calm?.hear({ client, address, node: card.machine, at })
+      if (card === undefined) continue
+      this.#calm?.hear({ client, address, node: card.machine, at })
+      this.#notes.meter.learn(client, address, { mac, at: at - this.#begunAt })
     }
     return claims
   }

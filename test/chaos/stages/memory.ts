@@ -69,6 +69,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
       return clock.pass(ANSWERS_WITHIN_MS)
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
+    readAnswering: (node) => nodes.get(node)?.readAnswering() ?? new Map(),
     readPaths: (router, prefix) => routers.readPaths(router, prefix),
     readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],
     readReports: async (node, services) => nodes.get(node)?.readReports(services),
@@ -149,13 +150,15 @@ class MemoryNode {
     this.#revision = revision ?? this.#revision
     if (this.#process === undefined) {
       await clock.pass(random() * STARTS_WITHIN_MS)
-      const start = view.has('released', name) ? await loadReleasedSpeaker() : startSpeaker
+      const start = view.has('released', name) ? await loadReleasedSpeaker(view) : startSpeaker
       this.#process = this.#start(start, view, revision === undefined ? this.#kept : undefined)
     }
     if (revision !== undefined) this.#process.sync()
     this.#process.clock.resume()
     for (const port of ports) port.thaw()
   }
+
+  readAnswering = (): ReadonlyMap<string, readonly string[]> | undefined => this.#process?.speaker.answering()
 
   readState(): unknown {
     return this.#folder.state.entries().find(([path]) => path.includes('/configurationstates/'))?.[1]

@@ -15,16 +15,16 @@ import { epoch } from '../../lab/epoch.ts'
 import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
 import type { Program } from '../../lab/processes.ts'
 import { openPrograms, type Programs } from '../../lab/programs.ts'
-import { earlierRelease } from '../../lab/release.ts'
 import { SYSTEM_ENV } from '../../lab/run.ts'
 import { leash } from '../../sim/leash.ts'
 import { foreignAddresses, manifestsOf, type Speaker } from '../cluster.ts'
 import type { Facts } from '../history.ts'
-import { CLIENTS, gossipAddress, hostCard } from '../network.ts'
+import { CLIENTS, cardsOf, gossipAddress, hostCard } from '../network.ts'
 import { type HeardClaim, type Host, openHost } from './host.ts'
 import { buildNetwork, changeNetwork, namespaceOf } from './namespace-network.ts'
 import { startRouters } from './namespace-routers.ts'
-import { GRACE_MS, printTrace, type Reports, type Stage, speakerArgs } from './stage.ts'
+import { releaseOf } from './released.ts'
+import { GRACE_MS, LOGGED_ANSWERING, printTrace, type Reports, type Stage, speakerArgs } from './stage.ts'
 
 const ANSWERS_WITHIN_MS = 500
 const STARTS_WITHIN_MS = 30_000
@@ -68,6 +68,10 @@ export async function openNamespaceStage(setting: Facts, dist: string, isTraced:
       return sleep(ANSWERS_WITHIN_MS)
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
+    readAnswering(node) {
+      const interfaces = cardsOf(setting, node).map(({ name }) => name)
+      return new Map(nodes.get(node)?.readAnswered().map((address) => [address, interfaces]))
+    },
     readPaths,
     readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],
     readReports: async (node, services) => nodes.get(node)?.readReports(services),
@@ -124,10 +128,17 @@ class NamespaceNode {
     if (this.#speaker !== undefined) return this.#speaker.signal('SIGCONT')
     await this.#started.at(-1)?.ended
     const host = { name: this.#name, ns: namespaceOf(this.#name), ip: gossipAddress(view, this.#name) }
-    const dist = view.has('released', this.#name) ? earlierRelease(console.error).dist : this.#dist
+    const dist = view.has('released', this.#name) ? releaseOf(view).dist : this.#dist
     this.#speaker = this.#programs.speaker(host, speakerArgs(view, this.#name), [], dist)
     this.#started.push(this.#speaker)
     await this.#speaker.log.message('links', { within: STARTS_WITHIN_MS })
+  }
+
+  /** A request would change the history, so the log must do. It names no interfaces. */
+  readAnswered(): readonly string[] {
+    const lines = this.#speaker?.log.lines.map(({ fields }) => fields).filter(({ msg }) => String(msg) in LOGGED_ANSWERING) ?? []
+    const last = new Map(lines.map(({ ip, msg }) => [String(ip), LOGGED_ANSWERING[String(msg)]]))
+    return [...last].flatMap(([address, isAnswered]) => (isAnswered ? address : []))
   }
 
   readState(): unknown {

@@ -1,11 +1,22 @@
-/** The simulated speaker of the last release, loaded from that release's own source. Its reports are not read. */
+/** The speaker of an earlier release. The simulated one is loaded from that release's own source. Its reports are not read. */
 import { join } from 'node:path'
-import { earlierRelease } from '../../lab/release.ts'
+import { earlierRelease, RELEASED, type Release } from '../../lab/release.ts'
 import type { SimSpeaker, SpeakerOptions } from '../../sim/speaker.ts'
+import type { Facts } from '../history.ts'
 
 export type StartSpeaker = (options: SpeakerOptions) => SimSpeaker
 
-export async function loadReleasedSpeaker(): Promise<StartSpeaker> {
-  const { startSpeaker } = await import(join(earlierRelease(console.error).folder, 'test', 'sim', 'speaker.ts'))
+/** Each search for a release starts git. */
+const releases = new Map<string, Release>()
+
+export function releaseOf(facts: Facts): Release {
+  const [commit = RELEASED] = facts.all('release').flat()
+  const release = releases.get(commit) ?? earlierRelease(console.error, commit)
+  releases.set(commit, release)
+  return release
+}
+
+export async function loadReleasedSpeaker(facts: Facts): Promise<StartSpeaker> {
+  const { startSpeaker } = await import(join(releaseOf(facts).folder, 'test', 'sim', 'speaker.ts'))
   return startSpeaker
 }

@@ -39,6 +39,8 @@ export interface Stage {
   ask(addresses: readonly string[]): Promise<void>
   /** Returns the claims that the client has received since the last call. */
   takeClaims(client: string): readonly HeardClaim[]
+  /** Returns the interfaces on which the node's speaker would answer for each address now. No frame is sent. */
+  readAnswering(node: string): ReadonlyMap<string, readonly string[]>
   /** Returns the paths that a router has learnt by BGP. */
   readPaths(router: string, prefix: string): readonly Path[]
   /** Returns the nodes that the ConfigurationState of this node reports as lost. */
@@ -65,8 +67,16 @@ const OPTIONS = {
 
 export function speakerArgs(facts: Facts, node: string): readonly string[] {
   if (facts.has('without-heartbeats')) return ['--fast-failure-detection=false']
-  if (facts.has('released', node)) return facts.has('no-stand-in') ? [] : ['--stand-in-during-updates']
+  if (facts.has('released', node) && facts.all('release').length > 0) return []
   return Object.entries(OPTIONS).flatMap(([fact, flag]) => (facts.has(fact) ? flag : []))
+}
+
+/** The messages that say whether a speaker answers for the `ip` of the line. */
+export const LOGGED_ANSWERING: Readonly<Record<string, boolean>> = {
+  announcing: true,
+  'took over': true,
+  'standing in': true,
+  withdrawn: false,
 }
 
 export const printTrace = (ms: number, source: string, text: string): void =>
