@@ -2,7 +2,7 @@ import { type Family, type Ip, isDrop } from '@clarion/inet'
 import { backgroundClock, type Clock } from '@clarion/program/clock'
 import { sameIpSettings } from '../rules/diff-links.ts'
 import { type IpSettings, MOST_ADDRESSES } from '../rules/link.ts'
-import type { LinkAddress } from '../wire/address-message.ts'
+import type { AddressMessage, LinkAddress } from '../wire/address-message.ts'
 import {
   decodeNetlink,
   encodeAddressDump,
@@ -35,11 +35,13 @@ interface Listing {
   readonly sequence: number
   /** Lists that are still to be requested: the kernel makes one at a time for each socket. */
   readonly next: readonly ('addresses' | Family)[]
-  readonly found: Map<number, { readonly addresses: LinkAddress[]; readonly gateways: Ip[] }>
+  readonly found: Map<number, { readonly addresses: LinkAddress[]; readonly gateways: Ip[]; routed?: LinkAddress[] }>
+  /** The subnets that have a route so far. */
+  readonly subnets: Set<string>
   readonly interrupted: boolean
 }
 
-/** Lists addresses and default routes, and lists them again after any event: only the lists show the whole state. */
+/** Lists addresses and routes, and lists them again after any event: only the lists show the whole state. */
 export function watchIpSettings(
   open: OpenNetlink,
   { onChange, onFault, signal, clock = backgroundClock }: WatchIpSettingsOptions,
@@ -59,7 +61,7 @@ export function watchIpSettings(
     cancel = clock.after(ms, () => {
       isOutdated = false
       startedAt = clock.now()
-      ask({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), interrupted: false })
+      ask({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), subnets: new Set(), interrupted: false })
     })
   }
   const onNews = () => {
@@ -95,6 +97,7 @@ export function watchIpSettings(
         const { gateways } = ofLink(listing, linkIndex)
         if (gateways.length < MOST_ADDRESSES && !gateways.includes(ip)) gateways.push(ip)
       }
+      if (message.subnet !== undefined) addRoute(listing, message.subnet)
     } else if (message.kind === 'done' || message.kind === 'error') ask(listing) // a kernel without a family has none of its routes
   }
   const netlink = open(RTMGRP_ADDRESSES | RTMGRP_ROUTES, {
@@ -123,6 +126,15 @@ export function watchIpSettings(
     { once: true },
   )
   listAfter(0)
+}
+
+/** The kernel lists the routes to one subnet in the order in which it prefers them. */
+function addRoute(listing: Listing, { linkIndex, ...subnet }: AddressMessage): void {
+  const [settings, name] = [ofLink(listing, linkIndex), `${subnet.ip}/${subnet.prefixLength}`]
+  const { routed = [] } = settings
+  if (listing.subnets.has(name) || routed.length >= MOST_ADDRESSES) return
+  listing.subnets.add(name)
+  settings.routed = [...routed, subnet]
 }
 
 function ofLink({ found }: Listing, linkIndex: number) {

@@ -44,15 +44,18 @@ export function sameLink(a: Link, b: Link): boolean {
   )
 }
 
-/** The same addresses and gateways, in the same order. */
+/** The same addresses, gateways and routes, in the same order. */
 export function sameIpSettings(a: IpSettings, b: IpSettings): boolean {
   return (
-    a.addresses.length === b.addresses.length &&
     a.gateways.length === b.gateways.length &&
     a.gateways.every((ip, i) => ip === b.gateways[i]) &&
-    a.addresses.every((address, i) => sameAddress(address, b.addresses[i]))
+    sameAddresses(a.addresses, b.addresses) &&
+    sameAddresses(a.routed ?? [], b.routed ?? [])
   )
 }
+
+const sameAddresses = (a: readonly LinkAddress[], b: readonly LinkAddress[]): boolean =>
+  a.length === b.length && a.every((address, i) => sameAddress(address, b[i]))
 
 const sameAddress = (a: LinkAddress, b: LinkAddress | undefined): boolean =>
   a.ip === b?.ip && a.prefixLength === b.prefixLength && a.isTransient === b.isTransient

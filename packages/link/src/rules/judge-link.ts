@@ -1,5 +1,6 @@
 /** Whether a link can take the traffic of clients for an address. The speaker ranks its links by it, and `clarion doctor` reports it. */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
+import type { LinkAddress } from '../wire/address-message.ts'
 import type { Link } from './link.ts'
 
 /** The kernel's `rp_filter` for a link. It applies only to IPv4. */
@@ -17,8 +18,20 @@ export function judgeLink(link: Link, address: Ip): LinkFitness {
   return (family === 'ipv6' ? hasAddress(link) : own.length > 0) ? 'HasAddress' : 'NoAddress'
 }
 
-/** Among the links of a node on one LAN, the lowest rank answers. No filter makes a worse link better, so the rank needs none. */
-export const rankLink = (link: Link, address: Ip): number => FITNESS.indexOf(judgeLink(link, address))
+/**
+ * Among the links of a node on one LAN, the lowest rank answers. `routed` is the link by which replies leave: a strict filter of reverse paths
+ * drops the packets of clients on all others.
+ */
+export const rankLink = (link: Link, address: Ip, routed?: number): number =>
+  link.index === routed ? -1 : FITNESS.indexOf(judgeLink(link, address))
+
+/** Returns the index of the link by which the node reaches a neighbour with this address. The longest prefix wins. */
+export function findRoute(links: readonly Link[], address: Ip): number | undefined {
+  const routes = links.flatMap(({ index, routed = [] }) =>
+    routed.flatMap((subnet) => (contains(subnet, address) ? { index, ...subnet } : [])),
+  )
+  return routes.sort((a, b) => b.prefixLength - a.prefixLength)[0]?.index
+}
 
 /**
  * Returns the filter that the link needs in place of its own, or undefined if its own lets clients pass. A strict filter drops a packet
@@ -30,8 +43,10 @@ export function findNeededFilter(link: Link, filter: ReversePathFilter): Reverse
   return link.gateways.some((ip) => familyOf(ip) === 'ipv4') ? undefined : 'off'
 }
 
-export const isInSubnet = ({ addresses }: Link, address: Ip): boolean =>
-  addresses.some(({ ip, prefixLength }) => cidrContains(cidrOf(familyOf(ip), ipToInt(ip), prefixLength), address))
+export const isInSubnet = ({ addresses }: Link, address: Ip): boolean => addresses.some((own) => contains(own, address))
+
+const contains = ({ ip, prefixLength }: LinkAddress, address: Ip): boolean =>
+  cidrContains(cidrOf(familyOf(ip), ipToInt(ip), prefixLength), address)
 
 export const hasAddress = ({ addresses }: Link): boolean => addresses.some(({ ip }) => !ip.startsWith('fe80:'))
 

@@ -7,6 +7,8 @@ export interface IpSettings {
   readonly addresses: readonly LinkAddress[]
   /** Next hops of the default routes over this link; at most MOST_ADDRESSES. */
   readonly gateways: readonly Ip[]
+  /** The subnets that the main routing table reaches directly, and by this link before any other; at most MOST_ADDRESSES. */
+  readonly routed?: readonly LinkAddress[]
 }
 
 /** More are not listed: kube-proxy gives kube-ipvs0 one for each address of a Service. */

@@ -282,6 +282,13 @@ export const NETLINK_VECTORS: readonly NetlinkVector[] = [
     hex: `
       3c00000018000200080000005458000002180000fe02fd010000000008000f00fe00000008000100c000020008000700c000020b08000400
       03000000`,
-    value: { sequence: 8, multi: true, interrupted: false, kind: 'route', gateways: [] },
+    value: {
+      sequence: 8,
+      multi: true,
+      interrupted: false,
+      kind: 'route',
+      gateways: [],
+      subnet: { linkIndex: 3, ip: ip('192.0.2.0'), prefixLength: 24 },
+    },
   },
 ]

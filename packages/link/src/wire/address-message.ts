@@ -1,6 +1,6 @@
 /**
- * The payloads of RTM_NEWADDR (struct ifaddrmsg) and RTM_NEWROUTE (struct rtmsg), rtnetlink(7), for a node's own addresses and its default
- * routes. Attributes follow as in link-message.ts.
+ * The payloads of RTM_NEWADDR (struct ifaddrmsg) and RTM_NEWROUTE (struct rtmsg), rtnetlink(7), for a node's own addresses, its default
+ * routes and its routes to neighbours. Attributes follow as in link-message.ts.
  *
  *     0        1        2       3       4       8
  *     | family | prefix | flags | scope | index | attributes … |
@@ -13,7 +13,7 @@
  *     0        2       3      4       8
  *     | length | flags | hops | index | attributes … |
  */
-import { familyOf, type Ip, ipFromBytes, u8 } from '@clarion/inet'
+import { BITS, familyOf, type Ip, ipFromBytes, u8 } from '@clarion/inet'
 import { decodeAttributes, u32Attribute } from './link-message.ts'
 
 const ADDRESS_HEADER = 8
@@ -27,10 +27,16 @@ const IFA_F_DADFAILED = 0x08
 const IFA_F_DEPRECATED = 0x20
 const IFA_F_TENTATIVE = 0x40
 // linux/rtnetlink.h
+const RTA_DST = 1
 const RTA_OIF = 4
 const RTA_GATEWAY = 5
 const RTA_MULTIPATH = 9
+const RTA_VIA = 18
 const RTN_UNICAST = 1
+const RT_TABLE_MAIN = 254
+const RTNH_F_DEAD = 1
+/** RTPROT_KERNEL, BOOT, STATIC, RA and DHCP. The many routes of routing daemons are not decoded. */
+const LOCAL_PROTOCOLS = [2, 3, 4, 9, 16]
 
 export interface LinkAddress {
   readonly ip: Ip
@@ -79,6 +85,18 @@ export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undef
     at += (length + 3) & ~3
   }
   return gateways
+}
+
+/** The subnet of a route without a next hop in the main table. Routes to one host lead to pods, and every link has the link-local subnet. */
+export function decodeSubnet(b: Uint8Array): AddressMessage | undefined {
+  const [prefixLength, table, protocol, type, flags] = [u8(b, 1), u8(b, 4), u8(b, 5), u8(b, 7), u8(b, 8)]
+  const isUsed = table === RT_TABLE_MAIN && type === RTN_UNICAST && (flags & RTNH_F_DEAD) === 0
+  const attributes = isUsed && LOCAL_PROTOCOLS.includes(protocol) ? decodeAttributes(b, ROUTE_HEADER) : undefined
+  if (attributes === undefined || attributes.has(RTA_GATEWAY) || attributes.has(RTA_VIA)) return undefined
+  const [ip, linkIndex] = [ipFromBytes(attributes.get(RTA_DST) ?? new Uint8Array()), u32Attribute(attributes.get(RTA_OIF))]
+  if (ip === undefined || linkIndex === undefined || prefixLength === BITS[familyOf(ip)] || ip.startsWith('fe80:'))
+    return undefined
+  return { linkIndex, ip, prefixLength }
 }
 
 function gatewayOf(attributes: ReadonlyMap<number, Uint8Array>, linkIndex: number | undefined): readonly GatewayMessage[] {

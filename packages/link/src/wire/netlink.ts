@@ -6,7 +6,7 @@
  *     | length | type | flags | sequence | port | payload … |
  */
 import { type Drop, drop, type Family } from '@clarion/inet'
-import { type AddressMessage, decodeAddress, decodeGateways, type GatewayMessage } from './address-message.ts'
+import { type AddressMessage, decodeAddress, decodeGateways, decodeSubnet, type GatewayMessage } from './address-message.ts'
 import { decodeLink, type LinkMessage } from './link-message.ts'
 
 const HEADER = 16
@@ -47,8 +47,8 @@ export type NetlinkMessage = Envelope &
   (
     | { readonly kind: 'link' | 'link-gone'; readonly link: LinkMessage }
     | { readonly kind: 'address'; readonly address: AddressMessage }
-    /** A route that is new, or on a list: its next hops if it is a default route. */
-    | { readonly kind: 'route'; readonly gateways: readonly GatewayMessage[] }
+    /** A route that is new, or on a list: its next hops if it is a default route, or its subnet if it leads to neighbours. */
+    | { readonly kind: 'route'; readonly gateways: readonly GatewayMessage[]; readonly subnet?: AddressMessage }
     /** The end of a list; `errno` is 0 when it is whole. */
     | { readonly kind: 'done'; readonly errno: number }
     /** An answer to a request; 0 is success. */
@@ -101,7 +101,9 @@ function decodeMessage(view: DataView, at: number, payload: Uint8Array): Netlink
   }
   if (type === RTM_NEWROUTE) {
     const gateways = decodeGateways(payload)
-    return gateways === undefined ? drop('netlink-bad-route') : { ...envelope, kind: 'route', gateways }
+    if (gateways === undefined) return drop('netlink-bad-route')
+    const subnet = decodeSubnet(payload)
+    return { ...envelope, kind: 'route', gateways, ...(subnet && { subnet }) }
   }
   if (type !== RTM_NEWLINK && type !== RTM_DELLINK) return { ...envelope, kind: 'other', type }
   const link = decodeLink(payload)
