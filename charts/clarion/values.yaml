@@ -281,7 +281,7 @@ speaker:
   failoverProfile: fast
   # Only in Clarion. The seconds for which a node must be healthy before its IPs fail back, or `never`.
   failoverReturnAfter: 90
-  # Only in Clarion. While a speaker's pod is replaced, another answers with that node's MAC address, so open connections survive.
+  # Only in Clarion. While a speaker is replaced or restarted, another answers with that node's MAC address, so open connections survive.
   standInDuringUpdates: true
   # Only in Clarion. Move a node's IPs when it is cordoned. With `false`, they stay until its speaker stops.
   moveOnCordon: true

@@ -8,14 +8,14 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a member counts as lost although others hear it',
     file: 'packages/heartbeat/src/rules/member.ts',
-    find: 'witness.node === node || !isHeard(witness, now)) continue',
-    replace: 'witness !== undefined) continue',
+    find: "  if (said.has('HearsIt')) return 'Vouched'\n",
+    replace: '',
     tests: ['packages/heartbeat/src/rules/member'],
   },
   {
     name: 'a speaker that was paused counts the others as lost',
     file: 'packages/heartbeat/src/rules/member.ts',
-    find: 'now - link.listeningSince < verdictMs || ',
+    find: "  if (now - link.listeningSince < verdictMs) return 'Unjudged'\n",
     replace: '',
     tests: ['packages/heartbeat/src/rules/member', ...HISTORIES],
   },
@@ -43,7 +43,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'two speakers with different facts take an address from each other without end',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: "    if (why === 'AnotherHolds') this.#common.returns.noteLost(address, this.index, this.#now)\n",
+    find: "    if (why === 'AnotherHolds') this.#waits.noteLost(address, this.#now)\n",
     replace: '',
     tests: ['packages/heartbeat/src/rules/differing-facts'],
   },
@@ -57,7 +57,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'clients are not informed when the other holder has stopped',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'for (const address of stopped) if (this.holds.has(address)) this.announcements.announce(address)',
+    find: 'else this.announcements.announce(address)',
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
@@ -99,8 +99,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'addresses are refreshed on a link without arriving frames',
     file: 'packages/l2/src/net/responder.ts',
-    find: '(link) => options.refresh?.arrives(link) === true',
-    replace: '() => options.refresh !== undefined',
+    find: 'refreshNow(address, mayRepeat)',
+    replace: 'refreshNow(address, () => true)',
     tests: ['packages/l2/src/net/responder-questions'],
   },
   {
@@ -148,28 +148,28 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'addresses that a leaving node has handed over count as vacant',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'for (const address of beat.leaving ? stopped : [])',
-    replace: 'for (const address of [] as typeof stopped)',
+    find: 'of beat.leaving ? stopped : [])',
+    replace: 'of [] as typeof stopped)',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {
     name: 'a node that has left counts as leaving when its last heartbeat comes late',
     file: 'packages/heartbeat/src/rules/failover.ts',
-    find: ' && this.#members.isAlive(beat.node)\n    if (isLeaving',
-    replace: '\n    if (isLeaving',
+    find: ' && this.#members.isAlive(beat.node)\n',
+    replace: '\n',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {
     name: 'after an outage of a whole switch, no speaker waits for the former holder',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address)?.node)',
+    find: 'this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, now)',
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {
     name: 'an address that was taken in a silence is not announced afterwards',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'if (this.reception.isQuiet(this.#now)) this.announcements.takenInSilence()',
+    find: 'if (this.reception.isQuiet(now)) this.announcements.takenInSilence()',
     replace: '',
     tests: ['packages/heartbeat/src/rules/announcements'],
   },
@@ -196,7 +196,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'after an outage of a whole switch, no speaker waits while the former holder listens',
-    file: 'packages/heartbeat/src/rules/last-holders.ts',
+    file: 'packages/heartbeat/src/rules/waits.ts',
     find: 'backAt + AWAIT_FORMER_HOLDER_INTERVALS * intervalMs',
     replace: 'backAt',
     tests: ['packages/heartbeat/src/rules/failover'],
@@ -210,7 +210,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a node without a way to the pods waits without end for one that has it',
-    file: 'packages/heartbeat/src/rules/settle.ts',
+    file: 'packages/heartbeat/src/rules/ranking.ts',
     find: 'ms += intervalMs',
     replace: 'ms += tier < myTier ? Number.POSITIVE_INFINITY : intervalMs',
     tests: ['packages/heartbeat/src/rules/failover'],
@@ -225,7 +225,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'an island wins against a node that once started alone',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'term < FIRST_TERM && this.reception.confirmsHolds(this.#now)',
+    find: 'this.reception.stateAt(this.#now).mayConfirm',
     replace: 'false',
     tests: ['test/chaos/calm'],
   },
@@ -259,10 +259,10 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the terms of all addresses that ever were are remembered',
-    file: 'packages/heartbeat/src/rules/terms.ts',
+    file: 'packages/heartbeat/src/rules/standing.ts',
     find: 'if (!this.#isThere(known)) this.#terms.delete(known)',
     replace: 'this.#isThere(known)',
-    tests: ['packages/heartbeat/src/rules/terms'],
+    tests: ['packages/heartbeat/src/rules/standing'],
   },
   {
     name: 'a key that comes twice replaces a former one that others still use',

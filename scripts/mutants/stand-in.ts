@@ -27,8 +27,8 @@ export const STAND_IN_MUTANTS: readonly Mutant[] = [
   {
     name: 'a better candidate takes an address from its stand-in',
     file: 'packages/heartbeat/src/rules/settle.ts',
-    find: 'const isBest = absent === undefined && ',
-    replace: 'const isBest = ',
+    find: 'const staysForNow = absent !== undefined || ',
+    replace: 'const staysForNow = ',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {

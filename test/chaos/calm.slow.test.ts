@@ -3,7 +3,7 @@ import { inElectionOrder } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { ipOf, rank } from '../sim/speaker.ts'
 import { Facts } from './history.ts'
-import { allCards } from './network.ts'
+import { allCards, macOf } from './network.ts'
 import { nextWorld } from './play.ts'
 import { openMemoryStage } from './stages/memory.ts'
 import type { World } from './stages/stage.ts'
@@ -50,8 +50,6 @@ describe('a node that holds nothing takes nothing after', () => {
     ['a cut of 0.3 s', [...TWO, 'gateway ipv4', 'chatter'], 300, [`uplink-cut ${SECOND} lan`]],
     ['a cut of 1.2 s', [...THREE, 'chatter'], 1_200, [`uplink-cut ${THIRD} lan`]],
     ['a cut of 4 s', [...THREE, 'gateway ipv4'], 4_000, [`uplink-cut ${THIRD} lan`]],
-    ['it was deaf for 4 s', [...THREE, 'gateway ipv4'], 4_000, [`deaf ${THIRD}`]],
-    ['it got only the frames of its switch for 7 s', [...THREE, 'gateway ipv4', 'switch-frames'], 7_000, [`deaf ${THIRD}`]],
     ['a flap of the cluster network', [...TWO, 'two-networks', 'gateway ipv4'], 2_000, [`cable-out ${SECOND} cluster`]],
     [
       'the whole switch was silent',
@@ -61,8 +59,21 @@ describe('a node that holds nothing takes nothing after', () => {
     ],
     ['a filter of multicast', [...THREE, 'gateway ipv4'], 4_000, ['filter multicast all <> all']],
   ])('%s', async (_, setting, ms, faults) => expect(await repeat(setting, ms, faults)).toEqual([]))
+})
 
-  test('it has started deaf', async () => {
+describe('a deaf node announces once, and the holder corrects it', () => {
+  test('at once', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    await play(0, `deaf ${THIRD}`)
+    await play.stage.pass(9_000)
+    const claims = play.stage.takeClaims('c1')
+    const wrong = claims.filter(({ mac }) => mac === macOf(THIRD, 0))
+    expect(wrong).toHaveLength(2) // One round has both forms of ARP.
+    expect(claims.findLast(({ at }) => at <= (wrong[0]?.at ?? 0) + 50)?.mac).toBe(macOf(FIRST, 0))
+    expect(await play(5_000, `end deaf ${THIRD}`)).toEqual([])
+  })
+
+  test('also if it has started deaf', async () => {
     const play = await begin(...TWO, 'gateway ipv4', `deaf ${SECOND}`)
     expect([play.holder(), await play(5_000, `end deaf ${SECOND}`)]).toEqual([FIRST, []])
   })
@@ -90,19 +101,19 @@ describe.each([
   test('a speaker that pauses for 1.8 s keeps its address', async () =>
     expect(await repeat(setting, 1_800, [`pause ${FIRST}`])).toEqual([]))
 
-  test('a speaker that stays frozen loses it before a client gives up, and does not get it back', async () => {
+  test('a speaker that stays frozen loses it no later than by gossip, and does not get it back', async () => {
     const play = await begin(...setting)
-    expect([await play(2_500, `pause ${FIRST}`), await play(10_000), await play(10_000, `end pause ${FIRST}`)]).toEqual([
+    expect([await play(6_000, `pause ${FIRST}`), await play(10_000), await play(10_000, `end pause ${FIRST}`)]).toEqual([
       [SECOND],
       [],
       [],
     ])
   })
 
-  test('a node that dies during the grace is replaced as fast as any other', async () => {
+  test('a node that dies during the grace is replaced within a second', async () => {
     const play = await begin(...setting, 'gateway ipv4')
     await play(700, `pause ${FIRST}`)
-    expect(await play(450, `power-off ${FIRST}`)).toEqual([SECOND])
+    expect(await play(1_000, `power-off ${FIRST}`)).toEqual([SECOND])
   })
 
   test('a node that dies is replaced within 0.36 s', async () => {
@@ -111,22 +122,93 @@ describe.each([
   })
 })
 
-describe('the last node beside a dead gateway announces', () => {
-  async function loseFirst(...setting: readonly string[]) {
-    const play = await begin(...TWO, 'gateway ipv4', `split lan ${FIRST},${SECOND}`, ...setting)
-    play.stage.takeClaims('c2')
-    await play(4_000, `power-off ${FIRST}`)
-    return { play, hasAnnounced: () => play.stage.takeClaims('c2').some(({ isAnswer }) => !isAnswer) }
-  }
+test.each(['chatter', 'switch-frames', 'overlay'])(
+  'the last node beside a dead gateway announces within 2 s: %s',
+  async (setting) => {
+    const play = await begin(...TWO, 'gateway ipv4', setting)
+    expect(await play(2_000, `power-off ${FIRST}`, 'silent-gateway')).toEqual([SECOND])
+  },
+)
 
-  test('when other frames keep arriving', async () => expect((await loseFirst('chatter')).hasAnnounced()).toBe(true))
+describe.each([
+  ['power-off', 4_000],
+  ['stop', 4_000],
+  ['crash', 9_000],
+])('after %s of the holder, the other node announces within %i ms, although', (failure, withinMs) => {
+  test.each([
+    [`pause ${SECOND}`, 250, 250],
+    [`pause ${SECOND}`, 300, 60],
+    [`pause ${SECOND}`, 400, 900],
+    [`cable-out ${SECOND} lan`, 250, 250],
+    [`uplink-cut ${SECOND} lan`, 400, 300],
+  ])('%s lasts for %i ms, and comes back after %i ms', async (fault, awayMs, backMs) => {
+    const play = await begin(...TWO, 'gateway ipv4')
+    const turn = async (...more: readonly string[]) => [
+      ...(await play(awayMs, fault, ...more)),
+      ...(await play(backMs, `end ${fault}`)),
+    ]
+    const told = [...(await turn()), ...(await turn(`${failure} ${FIRST}`))]
+    for (let ms = awayMs + backMs; ms < withinMs; ms += awayMs + backMs) told.push(...(await turn()))
+    expect(told).toEqual([SECOND])
+  })
+})
 
-  test('on a silent LAN when the first client asks', async () => {
-    const { play, hasAnnounced } = await loseFirst()
-    expect(hasAnnounced()).toBe(false)
+test('a node that was unplugged for long lets the later holder go first when their switch is back', async () => {
+  const play = await begin(...TWO, 'gateway ipv4')
+  expect(await play(10_000, `cable-out ${FIRST} lan`)).toEqual([SECOND])
+  await play(5_000, `cable-out ${SECOND} lan`)
+  expect(await play(10_000, ...end(each([FIRST, SECOND], 'cable-out', 'lan')))).toEqual([])
+})
+
+describe('a node without IP', () => {
+  test.each([
+    ['three', THREE],
+    ['five', FIVE],
+  ])('loses its address with the verdict of gossip, and does not take it back: %s nodes', async (_, setting) => {
+    const play = await begin(...setting, 'gateway ipv4')
+    expect(await play(9_000, `without-ip ${FIRST}`)).toHaveLength(1)
+    expect(await play(120_000)).not.toContain(FIRST)
+  })
+
+  test('takes no address from the nodes that its own gossip has lost', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    expect(await play(40_000, `without-ip ${SECOND}`)).toEqual([])
+  })
+
+  test('is not assumed where a firewall stops all gossip, so updates keep their stand-in', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    expect([await play(40_000, 'filter gossip all <> all'), await play(5_000, `replace ${FIRST}`)]).toEqual([[], []])
+  })
+
+  test('is not assumed by either side of a partition of gossip', async () => {
+    const play = await begin(...FIVE, 'gateway ipv4')
+    expect(await play(40_000, `filter gossip ${FIRST},${SECOND} <> ${THIRD},${FOURTH},${FIFTH}`)).toEqual([])
+  })
+})
+
+describe('a node with the condition NetworkUnavailable', () => {
+  test('keeps its address for 30 s, each time anew', async () => {
+    const play = await begin(...TWO)
+    const [set, cleared] = [`network-unavailable ${FIRST}`, `end network-unavailable ${FIRST}`]
+    await play(90_000)
+    expect([await play(20_000, set), await play(1_000, cleared), await play(29_000, set), await play(4_000)]).toEqual([
+      [],
+      [],
+      [],
+      [SECOND],
+    ])
+  })
+
+  test('takes no address while another node can', async () => {
+    const play = await begin(...THREE, `network-unavailable ${SECOND}`)
+    expect([await play(1_000, `stop ${FIRST}`), await play(1_000, `stop ${THIRD}`)]).toEqual([[THIRD], [SECOND]])
+  })
+
+  test.each([[`local s1 ${FIRST}`], [`network-unavailable ${SECOND}`]])('keeps it for good beside %s', async (other) => {
+    const play = await begin(...TWO)
+    expect(await play(40_000, `network-unavailable ${FIRST}`, other)).toEqual([])
     await play.stage.ask(['192.0.2.131'])
-    await play(1_000)
-    expect(hasAnnounced()).toBe(true)
+    expect(play.stage.takeClaims('c1').map(({ mac }) => mac)).toEqual([macOf(FIRST, 0)])
   })
 })
 

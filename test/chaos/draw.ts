@@ -138,7 +138,13 @@ function drawLastingFaults(seed: number): History {
   const cast = drawCast(die, [2, 2, 2, 3, 3, 3, 4])
   const [node, other] = [die.pick(cast.nodes), die.pick(cast.nodes)]
   const setting = drawSetting(die, cast, seed)
-  const failure = die.pick([`power-off ${other}`, `power-off ${other}`, `crash ${other}`, `replace ${other}`, `uplink-cut ${other} lan`])
+  const failure = die.pick([
+    `power-off ${other}`,
+    `power-off ${other}`,
+    `crash ${other}`,
+    `replace ${other}`,
+    `uplink-cut ${other} lan`,
+  ])
   const failures = die.happens(0.75) ? [failure] : []
   const lasting = (...facts: readonly string[]) => [
     ...facts,

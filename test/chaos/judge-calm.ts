@@ -24,6 +24,8 @@ const RETURN_AFTER_MS = 85_000
 const NEW_FOR_MS = 3_500
 /** A holder corrects a wrong announcement within this time. The score counts the outage. */
 const CORRECTED_WITHIN_MS = 1_500
+/** A node keeps its addresses through 30 s of the condition NetworkUnavailable. */
+const UNAVAILABLE_FOR_MS = 29_000
 /** A stand-in ends after 60 s, and a new speaker needs a moment to take its addresses back. */
 const STAND_IN_MS = 55_000
 
@@ -118,7 +120,9 @@ export class CalmJudge {
     if (this.#isReturn(move, earlier)) return undefined
     if (this.#isRestless(move, earlier)) return 'Restless'
     const isCorrection = earlier.some(({ at, node }) => node === move.from.node && move.at - at < CAUSE_LASTS_MS)
-    return isCorrection || hasNeed(this.#causesOf(move), move) ? undefined : 'NeedlessMove'
+    const isUnavailable = ({ world }: Span) => world.facts.has('network-unavailable', move.from.node)
+    const hasLostNetwork = this.#spansOf(move.at - UNAVAILABLE_FOR_MS, move.at - ALIKE_WITHIN_MS).every(isUnavailable)
+    return isCorrection || hasLostNetwork || hasNeed(this.#causesOf(move), move) ? undefined : 'NeedlessMove'
   }
 
   /** These are the limits of the promises. */
@@ -127,7 +131,9 @@ export class CalmJudge {
     const [limit] = this.#causesOf(move).flatMap(({ world }) => findLimit(world, from.node, node) ?? [])
     if (limit !== undefined || kind === 'ClientMisled') return limit
     if (at - (this.#firstAt.get(address) ?? at) < NEW_FOR_MS) return 'a new address'
-    return kind === 'NeedlessMove' && this.#hasMissedHolder(move) ? 'a holder that the node has missed' : undefined
+    if (kind !== 'NeedlessMove') return undefined
+    if (this.#hasMissedHolder(move)) return 'a holder that the node has missed'
+    return this.#hasMissedStart(move) ? 'a start that the node has missed' : undefined
   }
 
   #causesOf = ({ from, at }: Move): readonly Span[] => this.#spansOf(Math.min(from.at, at - CAUSE_LASTS_MS), at)
@@ -149,6 +155,13 @@ export class CalmJudge {
     const before = this.#spans.slice(0, last + 1).findLast((span) => !isAway(span, node))
     if (before === undefined || before.until - before.from <= ALIKE_WITHIN_MS) return false
     return isAway(before, next) || !isRunning(before.world, next)
+  }
+
+  /** The next node was paused from the start of the holder's speaker until this moment, and answers a request that has waited. */
+  #hasMissedStart({ node: next, at, from: { node } }: Move): boolean {
+    const startedAt = this.#spans.findLast((span) => span.from <= at && isGone(span.world, node))?.until ?? at
+    const spans = this.#spansOf(startedAt, at - ALIKE_WITHIN_MS)
+    return spans.length > 0 && spans.every(({ world }) => isPaused(world, next))
   }
 
   /** Two candidates may take an address at the same moment, and the winner announces again. That counts as one move. */

@@ -20,7 +20,18 @@ const KUBELET_ROUND_MS = 10_000
 const PROBES_LAST_MS = 1_500
 /** Speakers have started and know each other by then. */
 const CALM_FOR_MS = 5_000
-const OBSTACLES = ['without-ip', 'cable-out', 'uplink-cut', 'deaf', 'split', 'filter', 'tunnel-down', 'api-away', 'off-lan', 'released']
+const OBSTACLES = [
+  'without-ip',
+  'cable-out',
+  'uplink-cut',
+  'deaf',
+  'split',
+  'filter',
+  'tunnel-down',
+  'api-away',
+  'off-lan',
+  'released',
+]
 
 const metrics = controllerMetrics('test')
 

@@ -14,7 +14,13 @@ export function judgeRoutes(world: World, router: string, address: string, paths
     facts.nodes.find((node) =>
       cardsOf(facts, node).some((card) => card.network === 'lan' && [...card.ips, linkLocalOf(card)].includes(nextHop)),
     ) ?? nextHop
-  const shouldAnnounce = (node: string) => reaches(world, router, node) && mayAnswer(viewOf(node), node, address)
+  const mayWithdraw = (node: string, view = viewOf(node)) =>
+    view.has('network-unavailable', node) &&
+    view.nodes.some((other) => !view.has('network-unavailable', other) && mayAnswer(view, other, address))
+  const shouldAnnounce = (node: string) =>
+    reaches(world, router, node) &&
+    mayAnswer(viewOf(node), node, address) &&
+    (!mayWithdraw(node) || paths.map(nodeOf).includes(node))
   const [seen, wanted] = [paths.map(nodeOf), runningNodes(world).filter(shouldAnnounce)].map(
     (nodes) => nodes.sort().join(', ') || 'no node',
   )

@@ -33,6 +33,7 @@ test.each<[string | undefined, Lie]>([
   ['WrongNode', inClaims(fromN2)],
   ['WrongStandIn', inClaims((claim) => ({ ...claim, mac: macOf('n2', 0) }))],
   ['ClientNotTold', inClaims((claim) => (claim.isAnswer ? claim : fromN2(claim)))],
+  ['LongOutage', () => ({ readAnswering: () => new Map() })],
   ['WrongNextHops', inPaths((path) => [path, { ...path, nextHop: '192.0.2.12' }])],
   ['WrongLog', inReports({ log: [] })],
   ['WrongMetric', inReports({ metrics: '' })],
@@ -78,7 +79,8 @@ describe('the judge of calm finds', () => {
     [[], ['after 10s'], []],
     [['NeedlessMove'], ['after 10s'], thereAndBack(12_000)],
     [['NeedlessMove'], ['pause n1', 'after 1s', 'end pause n1', 'after 10s'], thereAndBack(10_500)],
-    [['ClientMisled'], ['deaf n2', 'after 10s'], thereAndBack(15_000)],
+    [[], ['uplink-cut n2 lan', 'after 10s'], thereAndBack(17_000)],
+    [['ClientMisled'], ['uplink-cut n2 lan', 'after 10s'], [['n2', 17_000] as const, ['n1', 18_700] as const]],
     [['NeedlessMove', 'Restless'], ['after 10s'], [12, 13, 14, 15].flatMap((s) => thereAndBack(1_000 * s))],
   ])('%j after %j', async (kinds, changes, told) => expect(await judge(changes, told)).toEqual(kinds))
 })

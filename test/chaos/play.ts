@@ -5,7 +5,7 @@
  * 2. Where the same history has one answer without heartbeats, it has one with them.
  * 3. Log, condition, metrics and `explain` say what the wire shows (judge-reports.ts).
  *
- * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (score.ts).
+ * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (judge-outages.ts).
  * With BGP it also checks the paths of the routers (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
 import { RELEASED } from '../lab/release.ts'
@@ -23,15 +23,16 @@ import {
 } from './judge-answers.ts'
 import { CalmJudge } from './judge-calm.ts'
 import { MarkJudge } from './judge-marks.ts'
+import { type Epoch, judgeOutage } from './judge-outages.ts'
 import { judgeReports } from './judge-reports.ts'
 import { judgeRoutes } from './judge-routes.ts'
 import { allCards, type Card, CLIENTS, isNode } from './network.ts'
 import { bgpRoutersOf } from './routers.ts'
-import { BEYOND_GOSSIP_MS, formatSeconds, Meter, type Score } from './score.ts'
+import { BEYOND_GOSSIP_MS, Meter, type Score } from './score.ts'
 import type { HeardClaim } from './stages/host.ts'
 import { openMemoryStage } from './stages/memory.ts'
 import type { OpenStage, Reports, Stage, World } from './stages/stage.ts'
-import { watchClients } from './watch-clients.ts'
+import { ClientWatch } from './watch-clients.ts'
 
 export const SETTLED_AFTER_MS = 10_000
 /** An address may return to its node just before a check, and the reports follow it within this time. */
@@ -51,6 +52,7 @@ export async function findBreach(history: History, open: OpenStage = openMemoryS
 /** What a play leaves beside its breaches. */
 export class Notes {
   readonly meter = new Meter()
+  readonly epochs: Epoch[] = []
   /** One name for each breach that a limit of the promises has excused. */
   readonly excuses: string[] = []
   /** The same history with gossip alone, if a promise has needed it. */
@@ -80,12 +82,11 @@ export async function* listBreaches(
     }
     count++
   }
-  const { ms, client, address, from } = notes.meter.score.longest
-  if (ms <= BEYOND_GOSSIP_MS) return
+  const { longest } = notes.meter.score
+  if (longest.ms <= BEYOND_GOSSIP_MS) return
   notes.byGossip ??= await playByGossip(history)
-  const gossipMs = notes.byGossip.score.longest.ms
-  const text = `${client} was not served at ${address} for ${formatSeconds(ms)} from ${formatSeconds(from)}; with gossip alone ${formatSeconds(gossipMs)} at most`
-  if (ms > gossipMs + BEYOND_GOSSIP_MS) yield { kind: 'LongOutage', address, text }
+  const breach = judgeOutage(longest, notes.byGossip.score.longest, notes.epochs, notes.excuses)
+  if (breach !== undefined) yield breach
 }
 
 export const playByGossip = (history: History): Promise<Play> => playLayer2(['without-heartbeats', ...history])
@@ -101,7 +102,8 @@ export function playByRelease(history: History, commit: string): Promise<Play> {
 async function playLayer2(history: History): Promise<Play> {
   const layer2 = history.filter((line) => !/^(bgp|second-router|marking)/.test(line))
   const notes = new Notes()
-  const checks = await Array.fromAsync(playHistory(layer2, openMemoryStage, notes))
+  const checks: Check[] = []
+  for await (const check of playHistory(layer2, openMemoryStage, notes)) checks.push(check)
   return { checks, score: notes.meter.score }
 }
 
@@ -133,6 +135,7 @@ export async function* playHistory(history: History, open: OpenStage, notes = ne
       world = nextWorld(world, ms)
       marks?.note(world)
       const from = stage.clock.now()
+      observer.watch.sample()
       await stage.become(world)
       calm?.note(world, from, stage.clock.now())
       observer.note(world)
@@ -165,7 +168,7 @@ class Observer {
   readonly #marks: MarkJudge | undefined
   readonly #calm: CalmJudge | undefined
   readonly #notes: Notes
-  readonly #watch: (world: World) => void
+  readonly watch: ClientWatch
   readonly #begunAt: number
   readonly #setting: Facts
   readonly #cards: ReadonlyMap<string, Card>
@@ -178,7 +181,7 @@ class Observer {
   constructor(stage: Stage, setting: Facts, { marks, calm, notes }: Judges) {
     this.#notes = notes
     this.#begunAt = stage.clock.now()
-    this.#watch = watchClients(stage, notes.meter)
+    this.watch = new ClientWatch(stage, notes.meter)
     this.#calm = calm
     this.#marks = marks
     this.#stage = stage
@@ -191,7 +194,8 @@ class Observer {
   }
 
   note(world: World): void {
-    this.#watch(world)
+    this.watch.show(world)
+    this.#notes.epochs.push({ from: this.#stage.clock.now() - this.#begunAt, world })
     this.#worldsSinceCheck.push(world)
     for (const { ips } of servicesOf(world.facts)) for (const ip of ips) this.#addresses.add(ip)
   }

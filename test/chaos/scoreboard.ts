@@ -40,7 +40,10 @@ export class Scoreboard {
   /** A second of outage counts for as much as a move. */
   #listWorst(player: string): string {
     const costOf = (score: Score | undefined): number => (score?.unservedS ?? 0) + (score?.moves ?? 0)
-    const losses = this.#rows.map(({ name, scores }) => ({ name, loss: costOf(scores.get(THIS_CODE)) - costOf(scores.get(player)) }))
+    const losses = this.#rows.map(({ name, scores }) => ({
+      name,
+      loss: costOf(scores.get(THIS_CODE)) - costOf(scores.get(player)),
+    }))
     const worst = losses.filter(({ loss }) => loss > 0).sort((a, b) => b.loss - a.loss)
     const named = worst.slice(0, WORST).map(({ name, loss }) => `${name} (+${loss.toFixed(2)})`)
     return named.join(', ') || 'none'

@@ -72,6 +72,24 @@ test('the new speaker takes its address back whatever its rank, and no better ca
   expect(await lan.play(1_000, `end replace ${THIRD}`)).toEqual([THIRD])
 })
 
+test.each(['crash', 'pause'])(
+  'after a %s another node answers for the silent one within 1.1 s, until it is back',
+  async (fault) => {
+    const lan = await begin(...THREE, 'gateway ipv4')
+    expect([await lan.play(1_100, `${fault} ${FIRST}`), await lan.ask()]).toEqual([[], [`${SECOND} for ${FIRST}`]])
+    expect(await lan.play(3_000)).toEqual([])
+    expect([await lan.play(3_000, `end ${fault} ${FIRST}`), await lan.ask()]).toEqual([[FIRST], [FIRST]])
+  },
+)
+
+test('a short pause costs the holder nothing, also while a client polls', async () => {
+  const lan = await begin(...THREE, 'gateway ipv4')
+  await lan.play(1_100, `pause ${FIRST}`)
+  for (let i = 0; i < 5; i++) expect(await lan.ask()).toEqual([`${SECOND} for ${FIRST}`])
+  expect(await lan.play(3_000, `end pause ${FIRST}`)).toEqual([FIRST]) // It answers the requests that have waited.
+  expect((await lan.log(FIRST)).filter(({ msg }) => msg === 'withdrawn')).toEqual([])
+})
+
 test('one node stands in for two that restart at the same time', async () => {
   const lan = await begin(...THREE, ...Array.from({ length: 10 }, (_, i) => `service s1${i} ipv4`))
   await lan.play(2_000, 'replace n1', 'replace n2')
@@ -159,7 +177,7 @@ describe('the address moves with an announcement', () => {
   test.each([
     ['without the option', ['no-stand-in'], [`replace ${FIRST}`]],
     ['after SIGTERM without the deletion of the pod', [], [`stop ${FIRST}`]],
-    ['after a crash', [], [`crash ${FIRST}`]],
+    ['after a crash without the option', ['no-stand-in'], [`crash ${FIRST}`]],
     ['from a cordoned node', [], [`cordon ${FIRST}`, `replace ${FIRST}`]],
   ])('%s', async (_, setting, changes) => {
     const lan = await begin(...THREE, ...setting)

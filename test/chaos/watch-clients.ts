@@ -13,28 +13,44 @@ interface Watched extends Pick<Sample, 'serving' | 'isServable'> {
   readonly cards: readonly Card[]
 }
 
-/** Samples until the stage ends. The returned function takes each world that the stage has become. */
-export function watchClients(stage: Stage, meter: Meter): (world: World) => void {
-  let watched: readonly Watched[] = []
-  const begunAt = stage.clock.now()
-  let sampledAt = 0
-  const sample = (): void => {
-    const at = stage.clock.now() - begunAt
+/** It samples until the stage ends. */
+export class ClientWatch {
+  readonly #stage: Stage
+  readonly #meter: Meter
+  readonly #begunAt: number
+  #watched: readonly Watched[] = []
+  #sampledAt = 0
+
+  constructor(stage: Stage, meter: Meter) {
+    this.#stage = stage
+    this.#meter = meter
+    this.#begunAt = stage.clock.now()
+    this.#repeat()
+  }
+
+  /** The stage has become this world. */
+  show(world: World): void {
+    this.#watched = CLIENTS.flatMap((client) => watchClient(world, client))
+  }
+
+  /** A sample before each change lets every announcement count in its own world. */
+  sample(): void {
+    const at = this.#stage.clock.now() - this.#begunAt
     const answersOf = new Map<string, ReadonlyMap<string, readonly string[]>>()
-    for (const { client, address, cards, serving, isServable } of watched) {
+    for (const { client, address, cards, serving, isServable } of this.#watched) {
       const answering = cards.flatMap(({ machine, name, mac }) => {
-        const answers = answersOf.get(machine) ?? stage.readAnswering(machine)
+        const answers = answersOf.get(machine) ?? this.#stage.readAnswering(machine)
         answersOf.set(machine, answers)
         return answers.get(address)?.includes(name) ? mac : []
       })
-      meter.sample(client, address, { at, ms: at - sampledAt, serving, isServable, answering })
+      this.#meter.sample(client, address, { at, ms: at - this.#sampledAt, serving, isServable, answering })
     }
-    sampledAt = at
-    stage.clock.after(SAMPLE_EVERY_MS, sample)
+    this.#sampledAt = at
   }
-  stage.clock.after(SAMPLE_EVERY_MS / 2, sample)
-  return (world) => {
-    watched = CLIENTS.flatMap((client) => watchClient(world, client))
+
+  #repeat(): void {
+    this.sample()
+    this.#stage.clock.after(SAMPLE_EVERY_MS, () => this.#repeat())
   }
 }
 
@@ -46,7 +62,8 @@ function watchClient({ facts, speakers }: World, client: string): readonly Watch
   const isRunning = (node: string) => speakers.get(node)?.state === 'running'
   return servicesOf(facts).flatMap(({ ips, endpoints }) =>
     ips.map((address) => {
-      const hasIp = (node: string) => !facts.has('without-ip', node) && !(address.includes(':') && facts.has('without-ipv6', node))
+      const hasIp = (node: string) =>
+        !facts.has('without-ip', node) && !(address.includes(':') && facts.has('without-ipv6', node))
       const serving = reached.filter(({ machine }) => endpoints.includes(machine) && hasIp(machine))
       return {
         client,

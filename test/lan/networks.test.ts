@@ -48,8 +48,8 @@ const untilReachedAt = (lan: Lan, nodes: readonly Host[]): Promise<void> =>
   )
 
 /** Gives the node a new eth0, with a higher index than all of its links. */
-function addCard({ switchNs }: Lan, { ns, mac, ip, ip6 }: Host): void {
-  ipBatch(switchNs, [`link add new-port up master br0 type veth peer name eth0 netns ${ns}`])
+function addCard({ switchNs }: Lan, { name, ns, mac, ip, ip6 }: Host): void {
+  ipBatch(switchNs, [`link add new-${name} up master br0 type veth peer name eth0 netns ${ns}`])
   ipBatch(ns, [`link set eth0 address ${mac} up`, `address add ${ip}/24 dev eth0`, `address add ${ip6}/64 dev eth0 nodad`])
 }
 
@@ -63,6 +63,33 @@ describe('speakers on unusual networks', { skip: whyNoLan() ?? false, timeout: 2
       return lan.nodes
     })
     await untilReachedAt(lan, lan.nodes)
+  })
+
+  test('of two cards in one subnet the one with the route answers, and another node when that card has lost its cable', async (t) => {
+    const { lan } = await openCluster(t, 2, (lan) => {
+      for (const [i, node] of lan.nodes.entries()) {
+        const second = [
+          `address add 192.0.2.2${i}/24 dev eno1 metric 600`,
+          `address add 2001:db8:1::2${i}/64 dev eno1 metric 600 nodad`,
+        ]
+        ipBatch(node.ns, [
+          'link set eth0 down',
+          'address flush dev eth0',
+          `link set eth0 name eno1 address 02:00:00:00:01:1${i} up`,
+          ...second,
+        ])
+        addCard(lan, node)
+        setSysctl(node.ns, 'ipv4/conf/all/rp_filter', 1)
+      }
+      return lan.nodes
+    })
+    await untilReachedAt(lan, lan.nodes)
+    const owner = findReached(lan, '192.0.2.128') ?? assert.fail('no owner')
+    ipBatch(lan.switchNs, [`link set new-${owner.name} down`])
+    await untilReachedAt(
+      lan,
+      lan.nodes.filter((node) => node !== owner),
+    )
   })
 
   test('doctor reports a card without an address that drops the clients, and its remedy lets them pass', async (t) => {

@@ -11,7 +11,7 @@ import { buildFlannel, whyNoFlannel } from '../kubernetes/flannel.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { whyNoBrowser } from '../lab/browser.ts'
 import { whyNoLan } from '../lab/lane.ts'
-import { earlierRelease, FIRST_RELEASE, RELEASE_WITHOUT_BGP, whyNoRelease } from '../lab/release.ts'
+import { earlierRelease, FIRST_RELEASE, FIRST_RELEASE_WITH_BGP, RELEASE_WITHOUT_BGP, whyNoRelease } from '../lab/release.ts'
 import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '../lab/requirements.ts'
 
 const progress = (line: string): void => console.log(`  ${line}`)
@@ -35,6 +35,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/servers\/kernel/, () => whyNoRouter('bird') ?? ensure([IPVSADM], progress)],
   [/upgrade/, () => whyNoRelease() ?? earlierRelease(progress)],
   [/\/lan\/upgrade(\.slow|-kept)/, () => whyNoRelease(RELEASE_WITHOUT_BGP) ?? earlierRelease(progress, RELEASE_WITHOUT_BGP)],
+  [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE_WITH_BGP) ?? earlierRelease(progress, FIRST_RELEASE_WITH_BGP)],
   [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE) ?? earlierRelease(progress, FIRST_RELEASE)],
 ]
 

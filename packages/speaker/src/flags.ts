@@ -115,7 +115,7 @@ export const SPEAKER_FLAGS = {
     env: 'CLARION_STAND_IN_DURING_UPDATES',
     default: true,
     parse: boolean,
-    about: "while a speaker's pod is replaced, a neighbour answers with that node's MAC, so open connections survive",
+    about: "while a speaker is replaced or restarted, a neighbour answers with that node's MAC, so open connections survive",
   } as Flag<boolean>,
   'move-on-cordon': {
     needs: 'fast-failure-detection',

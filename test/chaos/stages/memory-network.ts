@@ -53,6 +53,7 @@ export class MemoryNetwork {
         name: card.name,
         mac: card.mac as Mac,
         addresses: [...card.ips, ...(setting.has('without-ipv6', card.machine) ? [] : [linkLocalOf(card)])].map(inSubnet),
+        routed: card.ips.map(inSubnet),
         gateways: gatewaysOf(setting, card) as readonly Ip[],
       })
       this.#cards.set(card.mac, { card, port: switches[card.network].attach(link) })

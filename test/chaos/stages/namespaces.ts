@@ -70,7 +70,12 @@ export async function openNamespaceStage(setting: Facts, dist: string, isTraced:
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
     readAnswering(node) {
       const interfaces = cardsOf(setting, node).map(({ name }) => name)
-      return new Map(nodes.get(node)?.readAnswered().map((address) => [address, interfaces]))
+      return new Map(
+        nodes
+          .get(node)
+          ?.readAnswered()
+          .map((address) => [address, interfaces]),
+      )
     },
     readPaths,
     readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],

@@ -13,14 +13,26 @@ export const OFFSETS_MS = [
 const [SHORT_MS, LONG_MS] = [600, 2_600]
 
 export function* listCases(offsetsMs: readonly number[]): Iterable<Case> {
-  for (const nodes of [['n1', 'n2'], ['n1', 'n2', 'n3']]) {
+  for (const nodes of [
+    ['n1', 'n2'],
+    ['n1', 'n2', 'n3'],
+  ]) {
     const hit = (kind: Fault['kind']) => [...nodes.map((node) => [node]), ...(takesNetwork(kind) ? [nodes] : [])]
-    const faults = FAULT_KINDS.flatMap((kind) => hit(kind).flatMap((some) => [SHORT_MS, LONG_MS].map((ms) => ({ kind, nodes: some, ms }))))
+    const faults = FAULT_KINDS.flatMap((kind) =>
+      hit(kind).flatMap((some) => [SHORT_MS, LONG_MS].map((ms) => ({ kind, nodes: some, ms }))),
+    )
     for (const hasGateway of [true, false])
       for (const first of faults)
         for (const second of faults)
           for (const ms of offsetsMs)
-            yield { nodes, hasGateway, faults: [{ ...first, at: FAULTS_BEGIN_MS }, { ...second, at: FAULTS_BEGIN_MS + ms }] }
+            yield {
+              nodes,
+              hasGateway,
+              faults: [
+                { ...first, at: FAULTS_BEGIN_MS },
+                { ...second, at: FAULTS_BEGIN_MS + ms },
+              ],
+            }
   }
 }
 
@@ -41,7 +53,10 @@ export function historyOf({ nodes, hasGateway, faults }: Case): History {
   const changes = faults.flatMap(({ kind, nodes: some, at, ms }) =>
     some.flatMap((node) => {
       const fact = `${kind} ${node}${takesNetwork(kind) ? ' lan' : ''}`
-      return [{ at, line: fact }, { at: at + ms, line: `end ${fact}` }]
+      return [
+        { at, line: fact },
+        { at: at + ms, line: `end ${fact}` },
+      ]
     }),
   )
   const lines = changes
@@ -50,7 +65,13 @@ export function historyOf({ nodes, hasGateway, faults }: Case): History {
       const ms = at - (changes[i - 1]?.at ?? 0)
       return ms > 0 ? [`after ${ms / 1_000}s`, line] : line
     })
-  return [...nodes.map((node) => `node ${node}`), `service ${FIRST_TO_LAST} ipv4`, ...(hasGateway ? ['gateway ipv4'] : []), ...lines, 'after 10s']
+  return [
+    ...nodes.map((node) => `node ${node}`),
+    `service ${FIRST_TO_LAST} ipv4`,
+    ...(hasGateway ? ['gateway ipv4'] : []),
+    ...lines,
+    'after 10s',
+  ]
 }
 
 /** The address of this Service has the candidates n1, n2 and n3, in this order. */

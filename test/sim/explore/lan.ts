@@ -1,10 +1,11 @@
 /**
  * The smallest LAN on which the real `Failover` runs: one link, one address, one client, and two or three nodes. Node n1 is the best
- * candidate. No rule about rivals runs, and announcements take no budget.
+ * candidate. Of the rules about rivals only the check after a takeover is imitated, and announcements take no budget.
  */
 import { Failover, type HeartbeatEffect } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
 import { virtualClock } from 'memberlist-ts'
+import { CHECK_MS } from '../../../packages/heartbeat/src/rules/timing.ts'
 import { ROUND_INTERVAL_MS, ROUNDS } from '../../../packages/l2/src/rules/beacons.ts'
 import { Meter, type Score } from '../../chaos/score.ts'
 
@@ -49,6 +50,8 @@ interface Node {
   faults: ReadonlySet<Fault['kind']>
   /** Frames and timers that wait for the end of a pause. */
   waiting: (() => void)[]
+  /** It holds the address, and is silent until no other node answers for it. */
+  isChecking: boolean
   hasUncounted: boolean
   countedAt: number
   cancelTick: () => void
@@ -64,31 +67,35 @@ export class SmallLan {
   readonly #nodes: readonly Node[]
   readonly #meters = { own: new Meter(), gossip: new Meter() }
   #told: string | undefined
+  #sampledAt = FAULTS_BEGIN_MS
 
   constructor(of: Case, trace: Trace) {
     this.#case = of
     this.#trace = trace
     this.#nodes = of.nodes.map((name) => ({
       ...{ name, mac: name as Mac, rules: undefined, faults: new Set(), waiting: [] },
-      ...{ hasUncounted: false, countedAt: 0, cancelTick() {}, cancelRounds() {} },
+      ...{ isChecking: false, hasUncounted: false, countedAt: 0, cancelTick() {}, cancelRounds() {} },
     }))
   }
 
   play(): Outcome {
     const clock = this.#clock
     const changes = this.#case.faults.flatMap(({ at, ms }) => [at, at + ms])
+    const end = Math.max(...changes) + SETTLED_AFTER_MS
     for (const [i, node] of this.#nodes.entries()) clock.after(i * STARTS_APART_MS, () => this.#start(node))
     for (const at of changes) clock.after(at, () => this.#applyFaults())
-    clock.after(FAULTS_BEGIN_MS + SAMPLE_EVERY_MS / 2, this.#sample)
-    clock.advance(Math.max(...changes) + SETTLED_AFTER_MS)
+    for (let at = FAULTS_BEGIN_MS; at < end; at += SAMPLE_EVERY_MS) clock.after(at, this.#sample)
+    clock.advance(end)
     const holders = this.#nodes.filter(holds).map(({ name }) => name)
     return { score: this.#meters.own.score, byGossip: this.#meters.gossip.score, holders, told: this.#told }
   }
 
   #applyFaults(): void {
+    this.#sample()
     const now = this.#clock.now()
     const present = this.#case.faults.filter(({ at, ms }) => at <= now && now < at + ms)
-    for (const node of this.#nodes) node.faults = new Set(present.flatMap(({ kind, nodes }) => (nodes.includes(node.name) ? kind : [])))
+    for (const node of this.#nodes)
+      node.faults = new Set(present.flatMap(({ kind, nodes }) => (nodes.includes(node.name) ? kind : [])))
     for (const node of this.#nodes) {
       if (node.faults.has('power-off')) [node.rules, node.waiting] = [undefined, []]
       else if (node.rules === undefined && !node.faults.has('pause')) this.#start(node)
@@ -101,7 +108,11 @@ export class SmallLan {
     const heartbeat = { cluster: '', boot: String(now), intervalMs: 100 }
     const options = { electsByHeartbeat: true, standsIn: true, returnAfterMs: 90_000, rank: String }
     const entry = { address: ADDRESS, candidates, uncordoned: candidates, rankedBy: ADDRESS, links: new Set([LINK]) }
-    node.rules = new Failover({ node: node.name, heartbeat, ...options })
+    const isUnheard = (other: string) => other !== node.name && node.rules?.livesOn(LINK, other) === false
+    const needsCheck = (_link: number, _address: Ip, isVacant: boolean) => isVacant && candidates.some(isUnheard)
+    const silenceOn = () => (node.isChecking ? ({ why: 'BeingChecked', until: now } as const) : undefined)
+    node.isChecking = false
+    node.rules = new Failover({ node: node.name, heartbeat, needsCheck, silenceOn, ...options })
     this.#showLink(node)
     this.#call(node, (rules) => rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, now))
     this.#call(node, (rules) => rules.table([{ do: 'set', entry }], now))
@@ -109,7 +120,12 @@ export class SmallLan {
   }
 
   #showLink(node: Node): void {
-    const link = { index: LINK, carrier: !node.faults.has('cable-out'), address: node.name as Ip, hasGateway: this.#case.hasGateway }
+    const link = {
+      index: LINK,
+      carrier: !node.faults.has('cable-out'),
+      address: node.name as Ip,
+      hasGateway: this.#case.hasGateway,
+    }
     this.#call(node, (rules, now) => rules.links([link], undefined, now))
   }
 
@@ -144,8 +160,10 @@ export class SmallLan {
     } else if (effect.do === 'count-frames') {
       const { hasUncounted, countedAt } = node
       Object.assign(node, { hasUncounted: false, countedAt: this.#clock.now() })
-      if (hasUncounted) node.rules?.counted(LINK, countedAt, this.#clock.now())
-    } else if (effect.do === 'take' || effect.do === 'announce') this.#announce(node, ROUNDS)
+      if (hasUncounted) node.rules?.arrived(LINK, countedAt, this.#clock.now())
+    } else if (effect.do === 'take' && effect.needsCheck) this.#check(node)
+    else if (effect.do === 'stop') node.isChecking = false
+    else if (effect.do === 'take' || effect.do === 'announce') this.#announce(node, ROUNDS)
     else if (effect.do === 'defend') this.#announce(node, 1)
   }
 
@@ -158,11 +176,27 @@ export class SmallLan {
     })
   }
 
-  #announce(node: Node, rounds: number): void {
+  #check(node: Node): void {
+    node.cancelRounds()
+    node.isChecking = true
+    node.cancelRounds = this.#later(node, CHECK_MS, () => {
+      const hasRival = receives(node) && this.#nodes.some((other) => other !== node && answers(other) && receives(other))
+      if (hasRival && holds(node)) return this.#check(node)
+      node.isChecking = false
+      this.#announce(node, ROUNDS)
+    })
+  }
+
+  #later(node: Node, ms: number, run: () => void): () => void {
+    return this.#clock.after(ms, () => this.#call(node, run))
+  }
+
+  #announce(node: Node, rounds: number, isRepeated = false): void {
+    if (node.isChecking) return
     node.cancelRounds()
     if (rounds === 0 || !holds(node) || node.rules?.standsInFor(LINK, ADDRESS) !== undefined) return
-    node.cancelRounds = this.#clock.after(ROUND_INTERVAL_MS, () => this.#call(node, () => this.#announce(node, rounds - 1)))
-    if (!sends(node)) return
+    node.cancelRounds = this.#later(node, ROUND_INTERVAL_MS, () => this.#announce(node, rounds - 1, true))
+    if (!sends(node) || (isRepeated && !node.rules?.mayRepeat(LINK, this.#clock.now()))) return
     this.#told = node.name
     this.#meters.own.learn('c1', ADDRESS, { at: this.#clock.now(), mac: node.mac })
     for (const to of this.#nodes.filter((other) => other !== node))
@@ -170,17 +204,19 @@ export class SmallLan {
   }
 
   #sample = (): void => {
+    const at = this.#clock.now()
     const reached = this.#nodes.filter(receives)
     const running = reached.filter(({ rules, faults }) => rules !== undefined && !faults.has('pause'))
     const serving = new Map(reached.map(({ mac, name }) => [mac, name]))
-    const sample = { at: this.#clock.now(), ms: SAMPLE_EVERY_MS, serving, isServable: running.length > 0 }
+    const sample = { at, ms: at - this.#sampledAt, serving, isServable: running.length > 0 }
     const macsOf = (nodes: readonly Node[]) => nodes.map(({ mac }) => mac)
-    this.#meters.own.sample('c1', ADDRESS, { ...sample, answering: macsOf(running.filter(holds)) })
+    this.#meters.own.sample('c1', ADDRESS, { ...sample, answering: macsOf(running.filter(answers)) })
     this.#meters.gossip.sample('c1', ADDRESS, { ...sample, answering: macsOf(running.filter(({ name }) => name === 'n1')) })
-    this.#clock.after(SAMPLE_EVERY_MS, this.#sample)
+    this.#sampledAt = at
   }
 }
 
 const holds = ({ rules }: Node): boolean => rules?.holdsOn(ADDRESS).includes(LINK) === true
+const answers = (node: Node): boolean => holds(node) && !node.isChecking && !node.faults.has('pause')
 const sends = ({ faults }: Node): boolean => !faults.has('power-off') && !faults.has('cable-out') && !faults.has('uplink-cut')
 const receives = (node: Node): boolean => sends(node) && !node.faults.has('deaf')

@@ -16,15 +16,18 @@ let played = 0
 for (const one of listCases(offsetsMs)) {
   let effects = ''
   const outcome = new SmallLan(one, (at, node, effect) => {
+    if (effect.do === 'state') return // It only feeds the log.
     const detail = effect.do === 'send' ? effect.heartbeat.holdDigest : 'why' in effect ? effect.why : ''
     effects += `${at} ${node} ${effect.do} ${detail}\n`
   }).play()
   hash.update(effects)
-  const scores = new Map([[THIS_CODE, outcome.score], [GOSSIP_ALONE, outcome.byGossip]])
+  const scores = new Map([
+    [THIS_CODE, outcome.score],
+    [GOSSIP_ALONE, outcome.byGossip],
+  ])
   scoreboard.add(`case ${++played}`, scores, [])
   const breach = judgeCase(one, outcome)
   if (breach === undefined) continue
-  if (process.env.DBG) console.log('#B', played, breach, one.nodes.length, one.hasGateway ? 'gw' : 'nogw', one.faults.map((f) => `${f.kind}:${f.nodes}@${f.at - 3000}+${f.ms}`).join(' '), outcome.score.longest.ms)
   if (!failed.has(breach)) console.log(`# ${breach}\n${historyOf(one).join('\n')}\n`)
   failed.set(breach, (failed.get(breach) ?? 0) + 1)
 }

@@ -61,13 +61,18 @@ describe('no node announces', () => {
   })
 })
 
+test('a node with the condition NetworkUnavailable comes after all others, also after a cordoned one', () => {
+  const [first = '', second = ''] = announced(sampleFacts({ nodes: [node('a'), node('b')] })).candidates
+  const nodes = [node(first, { networkUnavailable: true }), node(second, { unschedulable: true })]
+  expect(announced(sampleFacts({ nodes }))).toMatchObject({
+    candidates: [second, first],
+    lasting: [second],
+    unavailable: [first],
+  })
+})
+
 describe('a node cannot announce', () => {
   const out = (facts: AnnounceFacts) => announced(facts).outOfTheRunning
-  test('without network', () => {
-    expect(out(sampleFacts({ nodes: [node('a'), node('b', { networkUnavailable: true })] }))).toEqual([
-      { node: 'b', why: 'NodeNetworkUnavailable' },
-    ])
-  })
   test('with the taint out-of-service, if no gossip knows who is alive', () => {
     const facts = sampleFacts({ nodes: [node('a'), node('b', { outOfService: true })] })
     expect(out(facts)).toEqual([])

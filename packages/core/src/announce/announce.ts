@@ -20,8 +20,10 @@ export interface Announcement {
   readonly candidates: readonly string[]
   /** The order of speakers that ignore preferredNodeSelectors. undefined: no advertisement has any. */
   readonly byHash?: readonly string[] | undefined
-  /** Candidates on nodes that are not cordoned: heartbeats prefer them. undefined: all of them, or there is none. */
+  /** Candidates on nodes that are neither cordoned nor unavailable: heartbeats prefer them. undefined: all are alike. */
   readonly lasting?: readonly string[] | undefined
+  /** Candidates with the condition NetworkUnavailable. MetalLB leaves them out, so they come last in each order. undefined: none. */
+  readonly unavailable?: readonly string[] | undefined
   /** The other nodes of the cluster, by name. */
   readonly outOfTheRunning: readonly { readonly node: string; readonly why: OutOfTheRunning }[]
 }
@@ -45,10 +47,14 @@ export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Ann
     if (why === undefined) running.push(node)
     else outOfTheRunning.push({ node, why })
   }
-  const byHash = inElectionOrder(first, running, rank)
+  const isAvailable = (name: string): boolean => facts.nodes.get(name)?.networkUnavailable !== true
+  const hashed = inElectionOrder(first, running, rank)
+  const [available, unavailable] = [hashed.filter(isAvailable), hashed.filter((name) => !isAvailable(name))]
+  const byHash = available.concat(unavailable)
   const hasPreferences = advertisements.some(({ preferences }) => preferences !== undefined)
-  const inOrder = hasPreferences ? byScore(byHash, advertisements, facts) : byHash
-  const lasting = byHash.filter((name) => facts.nodes.get(name)?.unschedulable !== true)
+  const inOrder = hasPreferences ? [available, unavailable].flatMap((names) => byScore(names, advertisements, facts)) : byHash
+  const uncordoned = available.filter((name) => facts.nodes.get(name)?.unschedulable !== true)
+  const lasting = uncordoned.length > 0 ? uncordoned : available
   const isSome = lasting.length > 0 && lasting.length < inOrder.length
   return {
     service: key,
@@ -59,6 +65,7 @@ export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Ann
     candidates: inOrder,
     ...(hasPreferences && { byHash }),
     ...(isSome && { lasting }),
+    ...(unavailable.length > 0 && { unavailable }),
     outOfTheRunning: compact(outOfTheRunning),
   }
 }

@@ -4,7 +4,6 @@ import type { AnnounceFacts } from './facts.ts'
 
 /** Why a node of the cluster cannot announce a Service (metallb-compatibility.md#election). */
 export type OutOfTheRunning =
-  | 'NodeNetworkUnavailable'
   | 'NodeOutOfService' // read without gossip only: otherwise the members show who is alive, and MetalLB's speakers do not read taints
   | 'NodeLabeledExcludeBalancers'
   | 'NoMatchingAdvertisement' // none of the Service's advertisements selects the node
@@ -16,6 +15,12 @@ export interface Candidate {
   readonly outOfTheRunning: OutOfTheRunning | undefined
 }
 
+/**
+ * Calico sets the condition NetworkUnavailable for seconds in each of its updates, while the node forwards as before. So a node keeps its
+ * addresses and routes for this long.
+ */
+export const NETWORK_RESTART_MS = 30_000
+
 export const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
 /** Every node of the cluster, by name, and whether it may announce the Service under these advertisements. */
@@ -26,7 +31,6 @@ export function candidates(
 ): readonly Candidate[] {
   const serving = servingNodes(facts.endpoints.get(service.key) ?? [])
   const outOfTheRunning = (node: NodeView): OutOfTheRunning | undefined => {
-    if (node.networkUnavailable) return 'NodeNetworkUnavailable'
     if (facts.withoutGossip && node.outOfService) return 'NodeOutOfService'
     if (!facts.ignoreExcludeLB && node.labels.has(EXCLUDE_LABEL)) return 'NodeLabeledExcludeBalancers'
     if (!advertisements.some((ad) => selectsNode(ad, node))) return 'NoMatchingAdvertisement'

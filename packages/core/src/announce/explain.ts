@@ -7,6 +7,7 @@ export type Standing =
   | 'Owner'
   | 'NotOwner' // it could announce, but a better candidate is alive
   | 'Cordoned' // it could announce, and leaves the address to nodes that are not cordoned
+  | 'NodeNetworkUnavailable' // it answers only if no other node can
   | 'Returning' // it comes before the owner, and takes the address when it has been heard for long enough
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
@@ -33,6 +34,7 @@ export function explain(
   const standing = (node: string, at: number): Standing => {
     if (node === owner) return 'Owner'
     if (!alive.has(node)) return 'NoSpeaker'
+    if (announcement.unavailable?.includes(node)) return 'NodeNetworkUnavailable'
     if (announcement.lasting?.includes(node) === false) return 'Cordoned'
     return at < ownerAt ? 'Returning' : 'NotOwner'
   }

@@ -13,8 +13,10 @@ export interface TableEntry {
   readonly candidates: readonly string[]
   /** The same in the order of preferredNodeSelectors, which applies while all gossip members know it. */
   readonly preferred?: readonly string[] | undefined
-  /** Candidates on nodes that are not cordoned; undefined: all of them. */
+  /** Candidates on nodes that are neither cordoned nor unavailable; undefined: all of them. */
   readonly lasting?: readonly string[] | undefined
+  /** The last candidates, which have the condition NetworkUnavailable; undefined: none. */
+  readonly unavailable?: readonly string[] | undefined
   /** The address whose hash gives the order: the first of the Service. */
   readonly rankedBy: Ip
   /** On this node; none: no advertisement selects it. */
@@ -27,9 +29,14 @@ export type TableDelta = { readonly do: 'set'; readonly entry: TableEntry } | { 
 
 /** The fields that come from the Service that decides about an address. */
 export function tableEntry(announcement: Announcement, address: Ip, self: NodeView): TableEntry {
-  const { service, candidates, byHash, lasting, ips, conflict } = announcement
+  const { service, candidates, byHash, lasting, unavailable, ips, conflict } = announcement
   const interfaces = interfacesOn(announcement, self)
-  const optional = { ...(byHash && { preferred: candidates }), ...(lasting && { lasting }), ...(conflict && { conflict }) }
+  const optional = {
+    ...(byHash && { preferred: candidates }),
+    ...(lasting && { lasting }),
+    ...(unavailable && { unavailable }),
+    ...(conflict && { conflict }),
+  }
   return { address, service, candidates: byHash ?? candidates, rankedBy: ips[0] ?? address, interfaces, ...optional }
 }
 
@@ -42,6 +49,7 @@ export function sameEntry(a: TableEntry, b: TableEntry): boolean {
     sameNames(a.candidates, b.candidates) &&
     sameNames(a.preferred ?? a.candidates, b.preferred ?? b.candidates) &&
     sameNames(a.lasting ?? a.candidates, b.lasting ?? b.candidates) &&
+    sameNames(a.unavailable ?? [], b.unavailable ?? []) &&
     sameInterfaces(a.interfaces, b.interfaces)
   )
 }

@@ -40,10 +40,6 @@ const CASES: { readonly [W in Unanswered['why']]: Case } = {
     advertisements: [],
     message: 'no L2Advertisement covers the pool of its address and selects the Service',
   },
-  NodeNetworkUnavailable: {
-    nodes: [node('a', { networkUnavailable: true })],
-    message: 'no node answers (a: its condition NetworkUnavailable is True)',
-  },
   NodeOutOfService: {
     nodes: [node('a', { outOfService: true })],
     withoutGossip: true,
@@ -95,14 +91,12 @@ describe('no node answers', () => {
 
   test('if each family has its own reason, all of them are said', () => {
     const far = advertisement({ nodeSelectors: [selector({ rack: 'r1' })] })
-    const nodes = [node('a', EXCLUDED), node('b', { networkUnavailable: true }), node('c')]
+    const nodes = [node('a', EXCLUDED), node('c')]
     expect(judged({ nodes, advertisements: [far] })).toEqual({
       why: 'NoCandidate',
       message:
-        'no node answers (a: a label excludes it from load balancers; b: its condition NetworkUnavailable is True; c: no L2Advertisement of the Service selects the node)',
-      remedy: ['NodeLabeledExcludeBalancers', 'NodeNetworkUnavailable', 'NoMatchingAdvertisement']
-        .map(standingRemedy)
-        .join('; or '),
+        'no node answers (a: a label excludes it from load balancers; c: no L2Advertisement of the Service selects the node)',
+      remedy: ['NodeLabeledExcludeBalancers', 'NoMatchingAdvertisement'].map(standingRemedy).join('; or '),
     })
   })
 })

@@ -11,6 +11,7 @@ const HOST = '192.0.2.40/32 to tor'
 const LOCAL = { services: [service({ onlyLocalEndpoints: true })] }
 const DUAL = { services: [service({ ips: [ip('192.0.2.40'), ip('2001:db8::40')] })] }
 const CORDONED = { nodes: [node('a', { unschedulable: true })] }
+const UNAVAILABLE = { nodes: [node('a', { networkUnavailable: true }), node('b')] }
 const EXCLUDED = { nodes: [node('a', { labels: new Map([['node.kubernetes.io/exclude-from-external-load-balancers', '']]) })] }
 const ready = (...counts: number[]) => ({
   slices: counts.map((count) => ({ ...endpoints(KEY, ['b', 'a']), readyCounts: [9, count] })),
@@ -57,7 +58,14 @@ test.each<[string, Partial<BgpObjects>, SampleFacts, string]>([
   ['policy Local needs one here', {}, { ...LOCAL, slices: [endpoints(KEY, ['b'])] }, 'NoLocalEndpoints'],
   ['the exclude label withdraws', {}, EXCLUDED, 'NodeLabeledExcludeBalancers'],
   ['the exclude label can be ignored', {}, { ...EXCLUDED, ignoreExcludeLB: true }, HOST],
-  ['a node without a pod network withdraws', {}, { nodes: [node('a', { networkUnavailable: true })] }, 'NodeNetworkUnavailable'],
+  ['a node without a pod network withdraws', {}, UNAVAILABLE, 'NodeNetworkUnavailable'],
+  ['it stays if no other node has an endpoint', {}, { ...UNAVAILABLE, ...LOCAL, slices: [endpoints(KEY, ['a'])] }, HOST],
+  [
+    'it stays if no node has a pod network',
+    {},
+    { nodes: ['a', 'b'].map((name) => node(name, { networkUnavailable: true })) },
+    HOST,
+  ],
   ['a cordon lowers policy Cluster', {}, CORDONED, `${HOST} lowered`],
   ['a cordon leaves policy Local alone', {}, { ...LOCAL, ...CORDONED }, HOST],
   ['terminating endpoints lower policy Local', {}, { ...LOCAL, ...ready(0, 0) }, `${HOST} lowered`],

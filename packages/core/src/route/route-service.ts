@@ -33,7 +33,7 @@ export interface Routed {
   readonly offers: readonly Offer[]
 }
 
-/** Why a node sends no routes at all. */
+/** Why a node sends no routes. With NetworkUnavailable it still sends those that no other node could send. */
 export type NodeUnfit = 'NodeNetworkUnavailable' | 'NodeLabeledExcludeBalancers'
 
 export type RouteRefusal =
@@ -67,16 +67,14 @@ export function advertiseService(facts: AnnounceFacts, key: ServiceKey): Adverti
   return advertisements.length === 0 ? { service: key, why: 'NoBGPAdvertisement' } : { view, pool: pool.name, advertisements }
 }
 
-export function routeOnNode(
-  facts: AnnounceFacts,
-  { view, pool, advertisements }: Advertised,
-  node: NodeView,
-): Routed | NotRouted {
+export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: NodeView): Routed | NotRouted {
+  const { view, pool, advertisements } = advertised
   const { key: service, ips, onlyLocalEndpoints } = view
   const selecting = advertisements.filter(({ nodeSelectors }) => matchesAny(nodeSelectors, node.labels))
   if (selecting.length === 0) return { service, why: 'NodeNotSelected' }
-  const unfit = whyUnfit(node, facts.ignoreExcludeLB)
-  if (unfit !== undefined) return { service, why: unfit }
+  if (isExcluded(node, facts.ignoreExcludeLB)) return { service, why: 'NodeLabeledExcludeBalancers' }
+  const isInstead = (other: NodeView) => !other.networkUnavailable && 'offers' in routeOnNode(facts, advertised, other)
+  if (node.networkUnavailable && facts.nodes.values().some(isInstead)) return { service, why: 'NodeNetworkUnavailable' }
   const ready = onlyLocalEndpoints ? countReady(facts.endpoints.get(service) ?? [], node.name) : undefined
   if (onlyLocalEndpoints && ready === undefined) return { service, why: 'NoLocalEndpoints' }
 
@@ -95,8 +93,10 @@ export function peersOn({ peers }: BgpConfig, node: Pick<NodeView, 'labels'>): r
 
 export function whyUnfit(node: NodeView, ignoreExcludeLB: boolean): NodeUnfit | undefined {
   if (node.networkUnavailable) return 'NodeNetworkUnavailable'
-  return !ignoreExcludeLB && node.labels.has(EXCLUDE_LABEL) ? 'NodeLabeledExcludeBalancers' : undefined
+  return isExcluded(node, ignoreExcludeLB) ? 'NodeLabeledExcludeBalancers' : undefined
 }
+
+const isExcluded = ({ labels }: NodeView, ignoreExcludeLB: boolean): boolean => !ignoreExcludeLB && labels.has(EXCLUDE_LABEL)
 
 /** Whether an address goes out only in an aggregate. With policy Local, nodes without its endpoints then get its traffic too. */
 export function lacksHostRoute({ offers }: Routed): boolean {

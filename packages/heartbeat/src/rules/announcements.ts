@@ -45,9 +45,13 @@ export class Announcements {
     this.#link = link
   }
 
-  /** Another MAC claims the address. */
+  /** Another MAC claims the address. A heartbeat may still explain that, unless it is a member's that is known not to hear us. */
   heard(address: Ip, by: Mac, at: number): void {
-    if (this.#link.holds.has(address)) this.#announced.set(address, { by, at })
+    const { holds, members } = this.#link
+    if (!holds.has(address)) return
+    const isDeaf = members.withMac(by)?.leftOutSince !== undefined
+    const isCorrected = isDeaf && this.#defend(address, { by, at }, at)
+    if (!isCorrected) this.#announced.set(address, { by, at })
   }
 
   /** The time of the address's last announcement, as far as it is remembered. */
@@ -88,7 +92,7 @@ export class Announcements {
   tick(now: number): void {
     const { intervalMs } = this.#link
     if (now >= this.#allAt) {
-      const isKnown = this.#link.members.areKnown(now) // some of the addresses may have a better holder
+      const isKnown = this.#link.members.areKnown(now) && !this.#link.members.hasOpenVerdicts // some of the addresses may have a better holder
       this.#allAt = isKnown ? Number.POSITIVE_INFINITY : now + intervalMs / 2
       if (isKnown) this.#again = this.#link.holds.addresses()
     }
@@ -110,7 +114,7 @@ export class Announcements {
 
   /** Defends the address unless a member that hears us has sent a heartbeat since its claim. False: it is too early for that. */
   #defend(address: Ip, { by, at }: Announced, now: number): boolean {
-    const member = [...this.#link.members.all()].find(({ mac }) => mac === by)
+    const member = this.#link.members.withMac(by)
     if (member !== undefined && member.frameAt >= at && member.leftOutSince === undefined) return true
     if (this.#defended.has(address)) return false
     this.#defended.set(address, now)

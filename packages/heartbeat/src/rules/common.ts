@@ -2,8 +2,8 @@ import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import type { Probes } from './lan/probes.ts'
-import type { Returns } from './returns.ts'
 import type { AddressCandidates, ElectionOptions, Speaker } from './settle.ts'
+import type { Failbacks } from './waits.ts'
 
 export const NEVER = Number.NEGATIVE_INFINITY
 
@@ -11,6 +11,18 @@ export const NEVER = Number.NEGATIVE_INFINITY
 export interface ByGossip {
   readonly owner: NodeId
   readonly since: number
+}
+
+/** The living nodes from the view of MetalLB's speakers. */
+export interface GossipMembers {
+  isAlive(node: NodeId): boolean
+  /** From their metadata. Without gossip: the nodes whose heartbeats were heard. */
+  sendsHeartbeats?(node: NodeId): boolean
+  /** Where the way to the pods carries no heartbeats, these two show whether it works: its device is down, or gossip reaches nobody. */
+  isCutOff?(): boolean
+  isAlone?(): boolean
+  /** Gossip reaches no other node than this one. */
+  isAloneWith?(node: NodeId): boolean
 }
 
 /** A link with heartbeats. */
@@ -37,7 +49,7 @@ export interface Common {
   /** False: this speaker sends no heartbeats, and MetalLB's rule applies to everything. */
   readonly electsByHeartbeat: boolean
   readonly probes: Probes
-  readonly returns: Returns
+  readonly failbacks: Failbacks
   /** The address may have another holder. */
   readonly touched: (address: Ip) => void
   readonly emit: (effect: HeartbeatEffect) => void

@@ -1,6 +1,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { StopCause, TakeCause } from './settle.ts'
+import type { WaitReason } from './waits.ts'
 
 /** The effects of the rules. `link` is an index. */
 export type HeartbeatEffect =
@@ -15,8 +16,9 @@ export type HeartbeatEffect =
       readonly from: NodeId | undefined
       /** Since the last frame of a lost holder. */
       readonly silentMs: number | undefined
-      /** The holder was silent for the whole grace. Its speaker may still answer, behind a filter of heartbeats. */
-      readonly isUncertain: boolean
+      readonly waitedFor: WaitReason | undefined
+      /** Another speaker may answer for the address, so this one is silent until it has probed the LAN. */
+      readonly needsCheck: boolean
     }
   /** `to`: the new holder. */
   | { readonly do: 'stop'; readonly link: number; readonly address: Ip; readonly why: StopCause; readonly to: NodeId | undefined }
@@ -30,6 +32,8 @@ export type HeartbeatEffect =
   | { readonly do: 'count-frames'; readonly link: number }
   | { readonly do: 'probe-gateway'; readonly link: number }
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac }
+  /** The link has a new state, or the member of `node` a new verdict. It only feeds the log. */
+  | { readonly do: 'state'; readonly link: number; readonly node: NodeId | undefined; readonly state: string }
   | {
       readonly do: 'verdict'
       readonly link: number

@@ -7,15 +7,15 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
-import { type ByGossip, type Common, type FailoverLink, NEVER } from './common.ts'
+import { type ByGossip, type Common, type FailoverLink, type GossipMembers, NEVER } from './common.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { chooseIntervals, type LinkLoad, type SlowLink } from './intervals.ts'
+import { hasWayBeside, isIsolated, isLeftAlone, listHeard, type Surroundings } from './isolation.ts'
 import { Probes } from './lan/probes.ts'
 import { LinkRules } from './link-rules.ts'
-import { Returns } from './returns.ts'
 import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './settle.ts'
 import { StandIns } from './stand-ins.ts'
-import { GOSSIP_MEETS_WITHIN_MS } from './timing.ts'
+import { Failbacks } from './waits.ts'
 
 export interface FailoverOptions extends ElectionOptions {
   readonly node: NodeId
@@ -23,18 +23,6 @@ export interface FailoverOptions extends ElectionOptions {
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot' | 'intervalMs'>
   /** False: no heartbeats, MetalLB's rule applies to everything. */
   readonly electsByHeartbeat: boolean
-}
-
-/** The living nodes from the view of MetalLB's speakers. */
-export interface GossipMembers {
-  isAlive(node: NodeId): boolean
-  /** From their metadata. Without gossip: the nodes whose heartbeats were heard. */
-  sendsHeartbeats?(node: NodeId): boolean
-  /** Where the way to the pods carries no heartbeats, these two show whether it works: its device is down, or gossip reaches nobody. */
-  isCutOff?(): boolean
-  isAlone?(): boolean
-  /** Gossip reaches no other node than this one. */
-  isAloneWith?(node: NodeId): boolean
 }
 
 export type EntryChange =
@@ -67,12 +55,12 @@ export class Failover {
     this.#common = {
       self: { node, ready: false, leaving: false, isolated: false, revision: 0n },
       heartbeat,
-      options: { ...options, hasWayBeside: (other) => this.#wayLink !== undefined || !this.#members.isAloneWith?.(other) },
+      options: { ...options, hasWayBeside: (other) => hasWayBeside(this.#around, other) },
       table: this.#table,
       byGossip: this.#byGossip,
       electsByHeartbeat,
       probes: this.probes,
-      returns: new Returns(options.returnAfterMs),
+      failbacks: new Failbacks(),
       touched: (address) => this.#touched.add(address),
       emit: (effect) => this.#effects.push(effect),
     }
@@ -107,7 +95,7 @@ export class Failover {
       else this.#table.delete(address)
       this.#touched.add(address) // its holder may have been heard before, and stays unknown without an entry
       this.#followGossip(address, now)
-      this.#common.returns.noteCandidate(
+      this.#common.failbacks.noteCandidate(
         address,
         this.#table.get(address)?.uncordoned.includes(this.#common.self.node) === true,
         now,
@@ -134,14 +122,14 @@ export class Failover {
 
   heartbeat(link: number, beat: Heartbeat, from: Mac, at: number, now: number): readonly HeartbeatEffect[] {
     // Before its addresses are checked: the next node by gossip may be one without heartbeats. Its last heartbeats may come after gossip's
-    // leave.
+    // leave. A piece of a list may have the flags of another member.
     const isLeaving = beat.leaving && beat.node !== this.#common.self.node && this.#members.isAlive(beat.node)
-    if (isLeaving !== this.#leaving.has(beat.node)) {
+    if (beat.kind !== 'list' && isLeaving !== this.#leaving.has(beat.node)) {
       if (isLeaving) this.#leaving.add(beat.node)
       else this.#leaving.delete(beat.node)
       this.#followGossipInAll(now)
     }
-    this.#links.get(link)?.heartbeat(beat, from, at, now)
+    this.#links.get(link)?.heartbeat(isLeftAlone(this.#around, beat, now) ? { ...beat, isolated: true } : beat, from, at, now)
     if (!this.#heard.has(beat.node)) {
       this.#heard.add(beat.node)
       if (this.#members.sendsHeartbeats === undefined) this.#followGossipInAll(now)
@@ -150,19 +138,13 @@ export class Failover {
   }
 
   /** The link's counter shows a frame of any kind. */
-  counted(link: number, at: number, now = at): void {
-    this.#links.get(link)?.reception.counted(at, now)
-  }
-
-  /** A frame has come from another machine on the LAN. */
   arrived(link: number, at: number, now = at): void {
     this.#links.get(link)?.reception.arrived(at, now)
   }
 
-  /** A client has got an answer, so the link is not deaf and the hold is in use. A request that has waited through a pause shows no use. */
+  /** A client has got an answer. */
   answered(link: number, address: Ip, now: number): void {
-    if (this.isMuted(link, now)) this.arrived(link, now)
-    else this.#links.get(link)?.holds.noteUse(address)
+    this.#links.get(link)?.answered(address, now)
   }
 
   gatewayAnswered(link: number, at: number, now = at): void {
@@ -184,9 +166,11 @@ export class Failover {
 
   tick(now: number): readonly HeartbeatEffect[] {
     this.#pace()
-    this.#become({ isolated: this.#isIsolated(now) })
-    if (this.isIsolated) this.#common.returns.noteIsolated(now)
-    this.#common.returns.tick(now)
+    this.#become({
+      isolated: isIsolated(this.#around, now),
+      gossips: this.#members.isAloneWith?.(this.#common.self.node) === false,
+    })
+    if (this.isIsolated) this.#common.failbacks.isolatedAt = now
     for (const link of this.#links.values()) link.tick(now)
     this.standIns.tick(now)
     return this.#done()
@@ -209,7 +193,7 @@ export class Failover {
   /** Links of other nodes that are heard on a link. */
   heardOn(link: number): readonly { readonly node: NodeId; readonly linkIndex: number }[] {
     const members = [...(this.#links.get(link)?.members.all() ?? [])]
-    return members.filter(({ node, state }) => state === 'heard' && node !== this.#common.self.node)
+    return members.filter(({ node, verdict }) => verdict === 'Heard' && node !== this.#common.self.node)
   }
 
   /** Whether the node is heard on the link, by this speaker or by a witness. If `mac` is that of one of its cards, only this card counts. */
@@ -231,8 +215,7 @@ export class Failover {
   }
 
   /** Two nodes that lose each other are both isolated, and neither is the worse way to the pods. */
-  isWorseThanOthers = (now: number): boolean =>
-    this.isIsolated && this.#links.values().some(({ members }) => members.hearsConnected(now))
+  isWorseThanOthers = (now: number): boolean => this.isIsolated && listHeard(this.#around, now).some(({ beat }) => !beat.isolated)
 
   /** MACs of speakers that may answer for the address: their heartbeats name it, or their list of addresses is not complete here. */
   mayAnswer(address: Ip): ReadonlySet<Mac> {
@@ -242,11 +225,8 @@ export class Failover {
 
   #allMembers = () => [...this.#links.values()].flatMap(({ members }) => [...members.all()])
 
-  /** Whether frames arrive on the link. */
-  arrives = (link: number, now: number): boolean => this.#links.get(link)?.reception.isQuiet(now) === false
-
-  /** Whether announcements on the link must wait, because this node may be deaf there. */
-  isMuted = (link: number, now: number): boolean => this.#links.get(link)?.isMuted(now) === true
+  /** Whether this speaker would have heard of a better holder on the link, so that it may repeat its announcements. */
+  mayRepeat = (link: number, now: number): boolean => this.#links.get(link)?.reception.mayRepeat(now) === true
 
   /** The links whose heartbeats are further apart than the profile asks. */
   slowLinks(): readonly SlowLink[] {
@@ -317,14 +297,8 @@ export class Failover {
     return this.#way === undefined ? undefined : this.#links.get(this.#way)
   }
 
-  /** No carrier on the way to the pods, or no sign of life there while members are heard elsewhere. */
-  #isIsolated(now: number): boolean {
-    const way = this.#wayLink
-    if (way?.hasCarrier === false) return true
-    const hearsOthers = (forMs: number): boolean => this.#links.values().some(({ members }) => members.hearsOthers(now, forMs))
-    if (way !== undefined) return way.reception.isIsland(now) && hearsOthers(0)
-    if (this.#members.isCutOff?.() === true) return hearsOthers(0)
-    return this.#members.isAlone?.() === true && hearsOthers(GOSSIP_MEETS_WITHIN_MS)
+  get #around(): Surroundings {
+    return { self: this.#common.self.node, gossip: this.#members, links: this.#links, way: this.#wayLink }
   }
 
   #followGossipInAll(now: number): void {

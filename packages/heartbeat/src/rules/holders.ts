@@ -1,7 +1,7 @@
 /** The members of one link that hold each address, in any state, and the highest term that was heard for it. */
 import type { Ip } from '@clarion/inet'
 import type { LinkMember } from './member.ts'
-import { HighestTerms } from './terms.ts'
+import { HighestTerms } from './standing.ts'
 
 export class Holders {
   readonly terms: HighestTerms

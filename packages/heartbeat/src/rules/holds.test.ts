@@ -65,7 +65,7 @@ test('a stop is named until its time is over, and noticed once', () => {
   const heard = new HeardHolds()
   own.set(ip(1), { term: 4, declined: false })
   own.stop(ip(1), 350)
-  expect(heard.take(said(own, own.named(0)), 0).stopped).toEqual([ip(1)])
+  expect(heard.take(said(own, own.named(0)), 0).stopped).toMatchObject([{ address: ip(1) }])
   expect(heard.take(said(own, own.named(100)), 100).stopped).toEqual([])
   expect(own.named(400)).toEqual([])
 })

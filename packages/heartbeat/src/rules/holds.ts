@@ -4,14 +4,13 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
-import { AWAY_TERM, UNUSED_TERM } from './terms.ts'
 
 /** Addresses in one heartbeat. */
 export const NAMED = 40
 /** The number of heartbeats that name a change. */
 const TIMES = 3
 
-type Kept = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
+export type Kept = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
 
 /** Addresses with their terms, and a digest that does not depend on their order. */
 export class HoldSet {
@@ -87,18 +86,6 @@ export class OwnHolds extends HoldSet {
     this.#change(address)
   }
 
-  noteUse(address: Ip): void {
-    const held = this.get(address)
-    if (held?.term === UNUSED_TERM) this.set(address, { ...held, term: AWAY_TERM })
-  }
-
-  lowerTerms(term: number): void {
-    for (const address of this.addresses()) {
-      const held = this.get(address)
-      if (held !== undefined && held.term > term) this.set(address, { ...held, term })
-    }
-  }
-
   /** Changes that no heartbeat has named: the next one is due at once. */
   get hasNews(): boolean {
     return this.#unsent > 0
@@ -153,7 +140,7 @@ export class HeardHolds extends HoldSet {
   #listing: HoldSet | undefined
 
   /** Takes the holds of a heartbeat. `changed`: they differ from the known ones. `stopped`: it names them for the first time. */
-  take(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Ip[] } {
+  take(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Hold[] } {
     const stopped = heartbeat.holds.filter((hold) => hold.stopped)
     const before = this.#stopped
     if (stopped.length > 0 || before.size > 0) this.#stopped = new Set(stopped.map(({ address }) => address))
@@ -166,7 +153,7 @@ export class HeardHolds extends HoldSet {
     if (heartbeat.holds.length - stopped.length === heartbeat.holdCount) this.#become(heartbeat.holds, changed)
     else for (const hold of heartbeat.holds) if (!hold.stopped && this.set(hold.address, hold)) changed.add(hold.address)
     this.differsSince = this.matches(heartbeat) ? undefined : (this.differsSince ?? at)
-    return { changed, stopped: [...this.#stopped].filter((address) => !before.has(address)) }
+    return { changed, stopped: stopped.filter(({ address }) => !before.has(address)) }
   }
 
   /** Takes a piece of the list; addresses that are missing in all pieces are gone. */

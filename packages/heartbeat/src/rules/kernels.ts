@@ -9,15 +9,9 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
-import { aliveAt, isOverdue, type LinkMember, type OwnLink } from './member.ts'
+import { aliveAt, hasGrace, isOverdue, kernelSilentAt, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
-import {
-  GRACE_MS,
-  PROBE_KERNEL_AFTER_INTERVALS,
-  PROBE_KERNEL_AGAIN_INTERVALS,
-  SILENT_AFTER_INTERVALS,
-  unhurried,
-} from './timing.ts'
+import { PROBE_KERNEL_AFTER_INTERVALS, PROBE_KERNEL_AGAIN_INTERVALS, unhurried } from './timing.ts'
 
 /** This many members probe a silent one. Their heartbeats vouch for it, so the others need not ask. */
 const PROBERS = 3
@@ -58,7 +52,7 @@ export class Kernels {
     for (const member of this.#link.members.all()) {
       const { kernel } = member
       const state = this.#isWatched(member, now) ? this.#conclude(member, now) : undefined
-      isNews ||= (state === 'answers') !== (kernel.state === 'answers') && member.state !== 'lost'
+      isNews ||= (state === 'answers') !== (kernel.state === 'answers') && member.verdict !== 'Lost'
       kernel.state = state
       if (state !== undefined) watched.push(member)
     }
@@ -68,11 +62,9 @@ export class Kernels {
   }
 
   #isWatched(member: LinkMember, now: number): boolean {
-    const { node, kernel, state, beat } = member
+    const { node, kernel } = member
     if (kernel.address === undefined || node === this.#common.self.node || !isOverdue(member, now)) return false
-    if (this.#hasStandIn(member)) return true
-    const hasGrace = state !== 'lost' && !beat.leaving && now < this.#silentSince(member) + GRACE_MS
-    return hasGrace && this.#isProber(node, now)
+    return this.#hasStandIn(member) || (hasGrace(member, now) && this.#isProber(node, now))
   }
 
   /** The probers are the living nodes that follow the silent one in the order of their ids. Speakers that name no address do not probe. */
@@ -85,11 +77,9 @@ export class Kernels {
     return before.size < PROBERS
   }
 
-  #silentSince = (member: LinkMember): number => Math.max(aliveAt(member), this.#link.reception.listeningSince)
-
   #conclude(member: LinkMember, now: number): 'probed' | 'answers' | 'gone' {
     const { kernel } = member
-    if (kernel.probedAt < this.#silentSince(member)) kernel.unanswered = 0 // Those probes were of another silence.
+    if (kernel.probedAt < Math.max(aliveAt(member), this.#link.reception.listeningSince)) kernel.unanswered = 0 // Those probes were of another silence.
     if (now >= goneAt(member)) return 'gone'
     return kernel.answeredAt > aliveAt(member) ? 'answers' : 'probed'
   }
@@ -122,8 +112,8 @@ function probeAt(member: LinkMember): number {
 
 /** The last of the needed probes gets its time for an answer too. */
 function goneAt(member: LinkMember): number {
-  const { kernel, intervalMs } = member
+  const { kernel } = member
   if (kernel.unanswered < LEAST_UNANSWERED) return Number.POSITIVE_INFINITY
   const unansweredAt = kernel.probedAt + (kernel.unanswered === LEAST_UNANSWERED ? againMs(member) : 0)
-  return Math.max(unansweredAt, kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs))
+  return Math.max(unansweredAt, kernelSilentAt(member))
 }

@@ -9,14 +9,13 @@ import { Agenda } from './agenda.ts'
 import { Announcements } from './announcements.ts'
 import { type ByGossip, type Common, type FailoverLink, NEVER } from './common.ts'
 import { Holders } from './holders.ts'
-import { type HoldSet, OwnHolds } from './holds.ts'
+import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import { Kernels } from './kernels.ts'
-import { LastHolders } from './last-holders.ts'
-import type { LinkMember } from './member.ts'
+import { hasDeadKernel, type LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
-import { Reception } from './reception.ts'
+import { type LinkState, Reception } from './reception.ts'
 import { Requested } from './requested.ts'
 import {
   type AddressCandidates,
@@ -32,7 +31,7 @@ import {
   winnerOf,
 } from './settle.ts'
 import type { StandInEnd, StandIns } from './stand-ins.ts'
-import { AWAY_TERM, FIRST_TERM, UNUSED_TERM } from './terms.ts'
+import { type HoldEvent, standingOf } from './standing.ts'
 import {
   EARLY_ANNOUNCEMENT_MS,
   GRACE_MS,
@@ -42,6 +41,7 @@ import {
   SILENT_AFTER_INTERVALS,
   unhurried,
 } from './timing.ts'
+import { type WaitReason, Waits } from './waits.ts'
 
 export class LinkRules implements LinkView {
   readonly index: number
@@ -57,9 +57,11 @@ export class LinkRules implements LinkView {
   readonly #outbox: Outbox
   readonly #holders: Holders
   readonly #agenda: Agenda
-  readonly #lastHolders = new LastHolders()
+  readonly #waits: Waits
   readonly #requested = new Requested()
-  #isAway = false
+  /** The state at the last tick. */
+  #state: LinkState | undefined
+  #isJustBack = false
   #readySince: number | undefined
   #tickAt = NEVER
   #now = 0
@@ -74,6 +76,7 @@ export class LinkRules implements LinkView {
     this.members = new Members({ node: common.self.node, linkIndex: index })
     this.announcements = new Announcements(common, this)
     this.reception = new Reception(common, this)
+    this.#waits = new Waits(this, common.failbacks)
     this.#standIns = standIns
     this.#outbox = new Outbox(common, this)
     this.#kernels = new Kernels(common, this, (member) => standIns.watches(index, member))
@@ -81,7 +84,8 @@ export class LinkRules implements LinkView {
 
   heardOf = (node: NodeId): readonly LinkMember[] => this.members.of(node).filter(this.lives)
   holdersOf = (address: Ip): Iterable<LinkMember> => this.#holders.of(address)
-  lives = ({ state, relayedUntil }: LinkMember): boolean => state === 'heard' || relayedUntil > this.#now
+  lives = ({ verdict, relayedUntil }: LinkMember): boolean => verdict === 'Heard' || relayedUntil > this.#now
+  mayStandInFor = (member: LinkMember): boolean => this.#standIns.mayBegin(this.index, member)
   standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
   /** The node that answers here, as far as this one knows. */
@@ -89,12 +93,6 @@ export class LinkRules implements LinkView {
     const entry = this.#common.table.get(address)
     if (this.holds.has(address)) return { node: this.#common.self.node, holds: this.holds }
     return entry && winnerOf(this.#contestOf(entry))
-  }
-
-  /** After a pause the timer of an announcement may run before anything else, so this looks at the time itself. */
-  isMuted(now: number): boolean {
-    this.#advance(now)
-    return this.reception.isMuted
   }
 
   get hasCarrier(): boolean {
@@ -108,7 +106,7 @@ export class LinkRules implements LinkView {
   // Events
 
   setFacts(facts: FailoverLink, now: number): void {
-    this.#advance(now)
+    this.#noticePause(now)
     const before = this.facts
     this.facts = facts
     if (facts.lacksIpv6 !== before.lacksIpv6) this.beatNow()
@@ -117,10 +115,10 @@ export class LinkRules implements LinkView {
     this.#agenda.waits.clear()
     if (facts.carrier) {
       this.reception.noteCarrier(now)
-      this.#lastHolders.restored(now)
       this.touchAll()
     } else {
-      this.#lastHolders.cut(this.#common.table.keys(), (address) => this.holderOf(address)?.node)
+      this.reception.noteCarrierLost(now)
+      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, now)
       for (const address of [...this.holds.addresses()]) this.#stop(address, 'CarrierLost', undefined)
     }
   }
@@ -133,7 +131,7 @@ export class LinkRules implements LinkView {
 
   heartbeat(beat: Heartbeat, from: Mac, at: number, now: number): void {
     if (beat.node === this.#common.self.node && beat.linkIndex === this.index) return // sent back by the network
-    this.#advance(now)
+    this.#noticePause(now)
     this.reception.arrived(at, now)
     const before = this.members.of(beat.node).find(({ linkIndex }) => linkIndex === beat.linkIndex)?.beat
     const heard = this.members.heard(beat, from, at)
@@ -141,7 +139,7 @@ export class LinkRules implements LinkView {
     if (beat.kind === 'ask') this.#outbox.isAsked = true
     else if (beat.kind === 'list') this.#takePiece(heard.member, beat, at)
     else if (beat.kind === 'beat') this.#takeHolds(heard.member, beat, at)
-    this.#lastHolders.heard(beat.node, at)
+    this.#waits.noteHeard(heard.member, at)
     this.#requested.heard(beat.requested ?? [])
     if (heard.change !== undefined) this.#changed(heard.change)
     else if (before !== undefined && !isSameState(before, heard.member.beat)) this.#touchHoldsOf(heard.member)
@@ -151,11 +149,17 @@ export class LinkRules implements LinkView {
   /** Another MAC claims the address. */
   announced(address: Ip, by: Mac, at: number, now: number): void {
     if (!this.#common.table.has(address)) return
-    this.#advance(now)
+    this.#noticePause(now)
     this.announcements.heard(address, by, at)
     this.#standIns.hearClaim(this.index, address, by)
     if (this.#common.self.leaving && this.holds.has(address)) this.#stop(address, 'SuccessorHeard', undefined)
     else if (this.#common.byGossip.has(address)) this.touch(address)
+  }
+
+  /** A request that has waited through a pause shows no use. */
+  answered(address: Ip, now: number): void {
+    this.#noticePause(now)
+    if (now >= this.reception.listeningUntil) this.#apply('ClientAnswered', address)
   }
 
   hearKernel(ip: Ip, source: Mac, at: number, now: number): void {
@@ -180,8 +184,11 @@ export class LinkRules implements LinkView {
     for (const address of addresses) this.#agenda.due.add(address)
   }
 
+  /** This speaker has become ready, or the link has its carrier. What MetalLB's rule gives it now may have a holder that it has not heard of. */
   touchAll(): void {
+    this.#isJustBack = true
     for (const address of this.#common.table.keys()) this.touch(address)
+    this.#isJustBack = false
   }
 
   /** The facts about this speaker changed: the others are informed at once. */
@@ -192,14 +199,13 @@ export class LinkRules implements LinkView {
   // Time
 
   tick(now: number): void {
-    this.#advance(now)
+    this.#noticePause(now)
     const elapsedMs = now - this.#tickAt
     this.#tickAt = now
     this.#readySince = this.#common.self.ready ? (this.#readySince ?? now) : undefined
     if (!this.hasCarrier || !this.#common.electsByHeartbeat) return
     const { reception, members } = this
-    const ownPortAt = reception.listeningUntil - SILENT_AFTER_INTERVALS * this.intervalMs
-    this.#lastHolders.tick(ownPortAt, unhurried(this.intervalMs), now)
+    this.#waits.tick(now)
     if (this.#kernels.tick(now)) this.beatNow()
     const ask = (member: LinkMember) => this.#outbox.ask(member, now)
     for (const change of members.look(reception, now, ask, this.#holders.forget)) this.#changed(change)
@@ -208,8 +214,7 @@ export class LinkRules implements LinkView {
     for (const address of this.#agenda.takeTurn(elapsedMs)) this.#settle(address, isOpen)
     this.announcements.tick(now)
     reception.tick(!this.#agenda.isEmpty, now)
-    if (reception.isAway(now) && !this.#isAway) this.holds.lowerTerms(AWAY_TERM)
-    this.#isAway = reception.isAway(now)
+    this.#enter(reception.stateAt(now))
     this.#outbox.tick(now)
   }
 
@@ -224,13 +229,38 @@ export class LinkRules implements LinkView {
   }
 
   /** Notices a pause of this speaker, before it reads the heartbeats that have waited. Each heartbeat of its own would have woken it. */
-  #advance(now: number): void {
+  #noticePause(now: number): void {
     const pausedMs = now - this.#now
     this.#now = now
     const isLate = pausedMs > this.interval.sendsEveryMs + PAUSED_AFTER_INTERVALS * unhurried(this.intervalMs)
-    if (!isLate || !this.#common.electsByHeartbeat) return
+    if (!isLate || !this.hasCarrier || !this.#common.electsByHeartbeat) return
     this.reception.notePause(pausedMs, now)
-    if (pausedMs >= GRACE_MS) this.holds.lowerTerms(UNUSED_TERM)
+    for (const address of pausedMs >= GRACE_MS ? this.holds.addresses() : []) this.#apply('LongPause', address)
+  }
+
+  #enter(state: LinkState): void {
+    const [{ hearing, reach }, before] = [state, this.#state]
+    this.#state = state
+    if (hearing === before?.hearing && reach === before.reach) return
+    if (this.members.size > 0) this.#common.emit({ do: 'state', link: this.index, node: undefined, state: `${hearing} ${reach}` })
+    for (const address of reach === 'Away' && before?.reach !== 'Away' ? this.holds.addresses() : [])
+      this.#apply('LinkAway', address)
+  }
+
+  /** The only writer of terms. */
+  #apply(event: HoldEvent | undefined, address: Ip, news?: Omit<Kept, 'term'>): void {
+    const held = this.holds.get(address)
+    const term = event === undefined ? held?.term : this.#holders.terms.after(event, address, held?.term)
+    if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...news, term })
+  }
+
+  /** The node that clients use, as far as this one knows. They have not followed a blind takeover, and they have left a node that is surely lost. */
+  #usedHolderOf = (address: Ip): NodeId | undefined => {
+    const holder = this.holderOf(address)
+    if (holder !== undefined && standingOf(holder.holds.get(address)?.term ?? 0) !== 'Unused') return holder.node
+    if (!this.#holders.has(address)) return holder?.node ?? this.#waits.formerHolderOf(address)
+    const other = [...this.#holders.of(address)].find(({ verdict, isPresumedLost }) => verdict !== 'Lost' || isPresumedLost)
+    return (other ?? holder)?.node
   }
 
   #isServing = (): boolean => this.hasCarrier && this.#common.self.ready && !this.#common.self.leaving
@@ -256,45 +286,38 @@ export class LinkRules implements LinkView {
     const held = this.holds.get(address)
     if (entry?.links.has(this.index) !== true || this.members.isOwnAddress(address)) {
       this.#agenda.waits.delete(address)
-      this.#lastHolders.settled(address)
+      this.#waits.noteSettled(address)
       if (held !== undefined) this.#stop(address, 'NotAnnounced', undefined)
       if (entry === undefined) this.#agenda.due.delete(address)
     } else if (gossip !== undefined || !electsByHeartbeat) {
       this.#agenda.waits.delete(address)
       this.#follow(entry, gossip)
-    } else {
+    } else if (isOpen || held !== undefined) {
       const contest = this.#contestOf(entry)
-      const step = settle(contest, isOpen)
-      const term = held && (step === undefined ? this.#reviseTerm(address, held.term) : held.term)
-      if (term !== undefined) this.holds.set(address, { ...held, term, declined: declines(contest) })
+      const step = settle(contest)
+      if (held !== undefined)
+        this.#apply(step === undefined ? this.#findEvent(address, held) : undefined, address, { declined: declines(contest) })
       if (step === undefined) this.#agenda.waits.delete(address)
-      else this.#stepWhenDue(entry, step)
+      else this.#stepWhenDue(contest, step)
     }
   }
 
-  /** A hold that was just taken, or is being checked, keeps its term: it is not known yet whether it must give way. */
-  #reviseTerm(address: Ip, term: number): number {
+  /** A hold that was just taken, or is being checked, keeps its term. So does a stand-in, which must lose against the speaker that returns. */
+  #findEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
     const silence = this.#common.options.silenceOn?.(this.index, address)
-    if (silence?.why === 'OtherSpeakerAnswers') return UNUSED_TERM
-    if (silence !== undefined || this.holds.isUnsent(address)) return term
-    return term < FIRST_TERM && this.reception.confirmsHolds(this.#now) ? this.#holders.terms.next(address) : term
+    if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
+    if (standingOf(term) === 'Confirmed' || standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
+    return this.reception.stateAt(this.#now).mayConfirm && !this.members.hasOpenVerdicts ? 'LinkConfirmed' : undefined
   }
 
-  #stepWhenDue(entry: AddressCandidates, step: Step): void {
-    const { address } = entry
-    const { why, other, afterMs } = step
-    const since = this.#agenda.waitsSince(address, why) ?? this.#now
-    const heardSince = Math.max(other?.heardSince ?? this.#now, this.reception.carrierSince)
-    const isEarly = why === 'BetterCandidate' && !this.#common.returns.take(address, this.index, heardSince, this.#now)
-    if (isEarly) return void this.#agenda.waits.delete(address) // The next round checks it again.
-    const isVacant = (why === 'Vacant' || why === 'HolderLost') && !this.holds.has(address)
-    const waited = since + afterMs
-    const until = isVacant
-      ? this.#lastHolders.vacantAt(address, this.#common.self.node, { since, waited }, unhurried(this.intervalMs))
-      : waited
-    if (this.#now < until) this.#agenda.waits.set(address, { why, since, until })
-    else if (step.do === 'take') this.#take(entry, step.why, other)
-    else this.#stop(address, step.why, other?.node)
+  #stepWhenDue(contest: Contest, step: Step): void {
+    const { address } = contest.entry
+    const since = this.#agenda.waitsSince(address, step.why) ?? this.#now
+    const { at, because } = this.#waits.earliestStep(contest, step, since, this.#now)
+    if (at === Infinity) this.#agenda.waits.delete(address)
+    else if (this.#now < at) this.#agenda.waits.set(address, { why: step.why, since, until: at })
+    else if (step.do === 'take') this.#take(contest, step.why, step.other, because)
+    else this.#stop(address, step.why, step.other?.node)
   }
 
   /** MetalLB's rule, beside speakers without heartbeats. `gossip`: the owner, if any candidate is alive. */
@@ -303,7 +326,7 @@ export class LinkRules implements LinkView {
     const { address } = entry
     const isHeld = this.holds.has(address)
     if (gossip?.owner === self.node) {
-      if (!isHeld && this.#isServing()) this.#take(entry, 'FirstByGossip', undefined)
+      if (!isHeld && this.#isServing()) this.#take(this.#contestOf(entry), 'FirstByGossip', undefined, undefined)
     } else if (isHeld && !self.leaving) {
       const since = gossip?.since ?? this.#now
       const isHeard = this.announcements.heardAt(address) >= since - EARLY_ANNOUNCEMENT_MS
@@ -311,33 +334,42 @@ export class LinkRules implements LinkView {
     }
   }
 
-  #take(entry: AddressCandidates, why: TakeCause, last: LinkMember | undefined): void {
-    const { address } = entry
-    this.#agenda.waits.delete(address)
-    this.#lastHolders.settled(address)
-    const contest = this.#contestOf(entry)
+  #take(contest: Contest, cause: TakeCause, last: LinkMember | undefined, waitedFor: WaitReason | undefined): void {
+    const { address } = contest.entry
+    const [link, now] = [this.index, this.#now]
     const from = last?.node ?? this.holds.get(address)?.standsInFor
-    const heardAt = last?.lastHeardAt ?? this.#standIns.answeredAt(this.index, address)
-    const silentMs = why === 'HolderLost' && heardAt !== undefined ? this.#now - heardAt : undefined
-    const isUncertain = last !== undefined && (silentMs ?? 0) >= GRACE_MS
-    this.#standIns.release(this.index, address)
-    const isFromLiving = last !== undefined && this.lives(last)
-    const standsIn = isFromLiving && mayStandIn(contest, last) && this.#standIns.begin(this.index, address, last, this.#now)
-    const needsCheck = this.#common.options.needsCheck?.(this.index, address, why === 'Vacant') === true
-    const isBlind = isUncertain || (!isFromLiving && (needsCheck || this.reception.isCutOff(this.#now)))
-    const wasOurs = this.#lastHolders.formerOf(address) === this.#common.self.node
-    const term = isBlind ? (wasOurs ? AWAY_TERM : UNUSED_TERM) : this.#holders.terms.next(address)
-    this.holds.set(address, { term, declined: declines(contest), standsInFor: standsIn ? from : undefined })
-    if (this.reception.isQuiet(this.#now)) this.announcements.takenInSilence()
-    this.#common.emit({ do: 'take', link: this.index, address, why: standsIn ? 'StandsIn' : why, from, silentMs, isUncertain })
+    const heardAt = last?.lostSince ?? this.#standIns.answeredAt(link, address)
+    const silentMs = cause === 'HolderLost' && heardAt !== undefined ? now - heardAt : undefined
+    this.#agenda.waits.delete(address)
+    this.#waits.noteSettled(address)
+    this.#standIns.release(link, address)
+    const standsIn = last !== undefined && mayStandIn(contest, last)
+    if (standsIn) this.#standIns.begin(link, address, last, now)
+    // A holder whose kernel answered to the end may still answer itself, behind a filter of heartbeats.
+    const mayLive = cause === 'StandsIn' || (last !== undefined && (silentMs ?? 0) >= GRACE_MS && !hasDeadKernel(last))
+    const mayHaveMissed = cause === 'Vacant' || (cause === 'FirstByGossip' && this.#isJustBack)
+    const needsCheck = mayLive || contest.options.needsCheck?.(link, address, mayHaveMissed) === true
+    const news = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
+    this.#apply(this.#nameTake(address, last, needsCheck), address, news)
+    if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
+    this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
     this.#common.touched(address)
+  }
+
+  /** A take is blind if this speaker does not know that clients can follow it. */
+  #nameTake(address: Ip, last: LinkMember | undefined, needsCheck: boolean): HoldEvent {
+    const { self, options } = this.#common
+    const isFromLiving = last !== undefined && this.lives(last)
+    const isSilent = needsCheck || options.silenceOn?.(this.index, address) !== undefined
+    if (isFromLiving || !(isSilent || this.reception.isCutOff(this.#now))) return 'Taken'
+    return this.#waits.formerHolderOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
   }
 
   #stop(address: Ip, why: StopCause, to: NodeId | undefined): void {
     this.holds.stop(address, this.#now + SILENT_AFTER_INTERVALS * this.intervalMs)
     this.#agenda.waits.delete(address)
     this.#standIns.release(this.index, address)
-    if (why === 'AnotherHolds') this.#common.returns.noteLost(address, this.index, this.#now)
+    if (why === 'AnotherHolds') this.#waits.noteLost(address, this.#now)
     this.#common.emit({ do: 'stop', link: this.index, address, why, to })
     this.#common.touched(address)
     this.#agenda.due.add(address)
@@ -348,23 +380,28 @@ export class LinkRules implements LinkView {
   #takeHolds(member: LinkMember, beat: Heartbeat, at: number): void {
     const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
-    for (const address of wasKnown ? changed : [])
-      if (this.#isNewHold(address, member)) this.#common.returns.noteNew(address, this.index, at)
-    for (const address of beat.leaving ? stopped : [])
-      if (this.#common.table.has(address)) this.#lastHolders.handsOver(address, beat, at)
+    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#waits.noteNew(address, at)
+    for (const { address } of beat.leaving ? stopped : [])
+      if (this.#common.table.has(address)) this.#waits.noteHandOver(address, beat, at)
     this.#learn(member, changed)
-    // Two holders: the winner announces once more when the other has stopped.
-    for (const address of stopped) if (this.holds.has(address)) this.announcements.announce(address)
+    for (const { address, standsInFor } of stopped)
+      if (this.holds.has(address) && standsInFor !== this.#common.self.node) this.#announceAsWinner(address)
     for (const hold of beat.holds)
       if (hold.stopped && hold.standsInFor === undefined) this.#standIns.hearClaim(this.index, hold.address, member.mac)
+  }
+
+  /** The other holder has stopped, and its announcement may have been the last. A speaker that listens may hear of a third holder next. */
+  #announceAsWinner(address: Ip): void {
+    if (this.#now < this.reception.listeningUntil) this.announcements.announceAll(this.#now)
+    else this.announcements.announce(address)
   }
 
   /** Whether the member has taken an address that no node held: for the first time, or before this speaker knew of its Service. */
   #isNewHold(address: Ip, { holds }: LinkMember): boolean {
     const hold = holds.get(address)
-    const wasHeld = this.holds.has(address) || this.#holders.has(address) || this.#lastHolders.formerOf(address) !== undefined
+    const wasHeld = this.holds.has(address) || this.#holders.has(address) || this.#waits.formerHolderOf(address) !== undefined
     if (hold === undefined || wasHeld) return false
-    return this.#holders.terms.isFirst(address, hold.term) || !this.#common.returns.isCandidate(address)
+    return this.#holders.terms.isFirst(address, hold.term) || !this.#common.failbacks.candidateSince.has(address)
   }
 
   /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
@@ -387,12 +424,14 @@ export class LinkRules implements LinkView {
 
   /** A member that only a witness has reported gets no verdict. */
   #changed({ member, verdict: seen, silentMs }: MemberChange): void {
-    const { node, beat, lastHeardAt } = member
-    const verdict = seen === 'paused' && this.reception.listeningSince > lastHeardAt ? 'back' : seen // The silence was on this side.
+    const { node, beat } = member
+    if (member.verdict === 'InGrace' || member.verdict === 'Lost' || seen !== undefined) this.#touchHoldsOf(member)
+    this.#common.emit({ do: 'state', link: this.index, node, state: member.verdict })
+    if (seen === undefined) return
+    const verdict = seen === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : seen // The silence was on this side.
     const isFailure = verdict === 'lost' && !beat.leaving && !this.reception.isCutOff(this.#now)
-    if (lastHeardAt !== NEVER) this.#common.emit({ do: 'verdict', link: this.index, node, verdict, silentMs, isFailure })
+    if (Number.isFinite(silentMs)) this.#common.emit({ do: 'verdict', link: this.index, node, verdict, silentMs, isFailure })
     if (verdict !== 'lost') this.announcements.announceAll(this.#now) // its clients may have another entry
-    this.#touchHoldsOf(member)
   }
 
   #touchHoldsOf(member: LinkMember): void {

@@ -1,8 +1,8 @@
-/** When a member is lost: docs/design/failover.md, the verdict. Times in ms, intervals of 100. */
+/** The table of verdicts in docs/design/failover.md. Times in ms, intervals of 100. */
 import type { Mac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
-import { hear, isLost, type LinkMember } from './member.ts'
+import { hear, judgeMember, type LinkMember } from './member.ts'
 
 const MAC = '02:00:00:00:00:01' as Mac
 const ME = { node: 'me', linkIndex: 1 }
@@ -25,45 +25,40 @@ function member(node: string, at: number, ...of: readonly MemberReport[]): LinkM
 
 describe('a silent member', () => {
   const silent = member('b', NOW - 360)
-  const judge = (others: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0) =>
-    isLost(silent, [silent, ...others], 'me', { arrivedAt, listeningSince }, NOW)
+  const withKernel = (kernel: Partial<LinkMember['kernel']>, of = silent) => ({ ...of, kernel: { ...of.kernel, ...kernel } })
+  const judge = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
+    judgeMember(of, witnesses, { arrivedAt, listeningSince }, now)
+  const denies = member('c', NOW - 20, report('b', false))
 
   test.each([
-    ['lives while another one hears it', [member('c', NOW - 20, report('b', true))], false],
+    ['Vouched', 'one of two witnesses hears it', [denies, member('d', NOW - 20, report('b', true))]],
     [
-      'lives while one of two hears it',
-      [member('c', NOW - 20, report('b', false)), member('d', NOW - 20, report('b', true))],
-      false,
+      'InGrace',
+      'a witness gets answers from its kernel',
+      [member('c', NOW - 20, { ...report('b', true), ageMs: 0, suspect: true })],
     ],
-    ['is lost when the others do not hear it', [member('c', NOW - 20, report('b', false))], true],
-    ['is not judged by a report that is too old', [member('c', NOW - 200, report('b', false))], false],
-    ['is lost when no other node is heard and frames arrive', [], true],
-    ['is not judged by other links of this node', [member('me', NOW - 20, report('b', true))], true],
-  ] as const)('%s', (_, others, lost) => expect(judge(others)).toBe(lost))
+    ['Lost', 'the others do not hear it', [denies]],
+    ['AwaitsWitness', 'the report is too old', [member('c', NOW - 200, report('b', false))]],
+    ['Lost', 'no other node is heard and frames arrive', []],
+  ] as const)('is %s if %s', (verdict, _, witnesses) => expect(judge(witnesses)).toBe(verdict))
 
   test('is not judged by a speaker that has only begun to listen', () => {
-    const witness = member('c', NOW - 20, report('b', false))
-    expect([NOW - 340, NOW - 360].map((since) => judge([witness], NOW - 10, since))).toEqual([false, true])
-  })
-
-  test('is not judged by the word of a witness that is just back', () => {
-    const witness = { ...member('c', NOW - 20, report('b', false)), heardSince: NOW - 300 }
-    expect(judge([witness], NOW - 360)).toBe(false)
+    expect([NOW - 340, NOW - 360].map((since) => judge([denies], NOW - 10, since))).toEqual(['Unjudged', 'Lost'])
   })
 
   test.each([
-    ['probed', false],
-    ['answers', false],
-    ['gone', true],
-  ] as const)('whose kernel is %s is lost: %s', (state, lost) => {
-    const probed = { ...silent, kernel: { ...silent.kernel, state } }
-    expect(isLost(probed, [probed], 'me', { arrivedAt: NOW, listeningSince: 0 }, NOW)).toBe(lost)
+    ['probed', 'AwaitsKernel'],
+    ['answers', 'InGrace'],
+    ['gone', 'Lost'],
+  ] as const)('whose kernel is %s is %s', (state, verdict) => expect(judge([], NOW, 0, withKernel({ state }))).toBe(verdict))
+
+  test('needs a proof that is newer than the last answer of its kernel', () => {
+    const paused = withKernel({ state: 'gone', answeredAt: NOW - 400 }, member('b', NOW - 900))
+    expect([NOW - 400, NOW - 200].map((arrivedAt) => judge([], arrivedAt, 0, paused))).toEqual(['AwaitsProof', 'Lost'])
   })
 
-  test('is not judged while no frame arrives', () => expect(judge([], NOW - 360)).toBe(false))
-
-  test('is lost on a quiet LAN after three seconds', () => {
-    const link = { arrivedAt: NOW - 360, listeningSince: 0 }
-    expect([2_600, 2_700].map((ms) => isLost(silent, [silent], 'me', link, NOW + ms))).toEqual([false, true])
+  test('is lost on a quiet LAN after 1.4 s and a last request', () => {
+    const after = (ms: number, askedAt: number) => judge([], NOW - 360, 0, { ...silent, askedAt }, NOW + ms)
+    expect([after(1_000, NOW), after(1_200, NOW), after(1_200, NOW + 1_195)]).toEqual(['AwaitsProof', 'AwaitsAnswer', 'Lost'])
   })
 })

@@ -9,11 +9,13 @@ import { NEVER } from './common.ts'
 import { HeardHolds } from './holds.ts'
 import {
   ARRIVAL_PROVES_AFTER_INTERVALS,
+  DOUBT_MS,
+  GRACE_MS,
   LEFT_OUT_INTERVALS,
   OVERDUE_AFTER_INTERVALS,
-  QUIET_LAN_AFTER_MS,
   REQUEST_EVERY_INTERVALS,
   SILENT_AFTER_INTERVALS,
+  unhurried,
   VERDICT_EXPECTED_INTERVALS,
   WITNESS_FRESH_INTERVALS,
 } from './timing.ts'
@@ -32,15 +34,29 @@ export interface Kernel {
   unanswered: number
 }
 
+/** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`. */
+export type Verdict =
+  | 'Heard'
+  | 'Unjudged'
+  | 'Vouched'
+  | 'InGrace'
+  | 'AwaitsKernel'
+  | 'AwaitsWitness'
+  | 'AwaitsProof'
+  | 'AwaitsAnswer'
+  | 'Lost'
+
+/** What the last heartbeat of a witness says about a silent member. */
+type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
+
 export interface LinkMember {
   readonly node: NodeId
   readonly linkIndex: number
   mac: Mac
   boot: BootId
   intervalMs: number
-  /** Its last heartbeat, and the time. */
+  /** Its last heartbeat. */
   beat: Heartbeat
-  beatAt: number
   /** The last sign of life, which is a heartbeat to the group; never, if only a witness knows it. */
   frameAt: number
   /** Since when its heartbeats arrive without a gap. */
@@ -49,10 +65,13 @@ export interface LinkMember {
   leftOutSince: number | undefined
   /** Since when the two have heard each other without a gap. */
   heardSince: number
-  /** For a lost one, when each of the two last heard the other. */
-  lastHeardAt: number
-  /** lost: it was judged, and has not been heard since. */
-  state: 'heard' | 'silent' | 'lost'
+  /** When the two last heard each other, if it was lost afterwards and has not been heard again. */
+  lostSince: number | undefined
+  /** It is lost only because the deadline has passed, so it is judged again when frames arrive. */
+  isPresumedLost: boolean
+  /** This speaker has listened again since this time. It counts only while no heartbeat has come. */
+  awaitedSince: number
+  verdict: Verdict
   /** It is out of reach, but another member hears it and reports its holds; until then. */
   relayedUntil: number
   /** Requests for a sign of life, and for the list of its holds. */
@@ -86,9 +105,10 @@ export const isAskDue = ({ askedAt, intervalMs }: LinkMember, now: number): bool
 
 /** The time of the next check if nothing arrives: for a request, or for a verdict. `asksFrom`: there are no requests before. */
 export function nextLook(member: LinkMember, now: number, asksFrom: number): number {
-  const { state, frameAt, intervalMs, askedAt } = member
-  if (state === 'lost') return Number.POSITIVE_INFINITY
-  if (state === 'silent') return now + intervalMs / (now - frameAt < VERDICT_EXPECTED_INTERVALS * intervalMs ? 20 : 4)
+  const { verdict, frameAt, intervalMs, askedAt } = member
+  if (verdict === 'Lost') return Number.POSITIVE_INFINITY
+  const isImminent = verdict === 'AwaitsAnswer' || now - frameAt < VERDICT_EXPECTED_INTERVALS * intervalMs
+  if (verdict !== 'Heard') return now + intervalMs / (isImminent ? 20 : 4)
   const asked = Math.max(frameAt + OVERDUE_AFTER_INTERVALS * intervalMs, askedAt + REQUEST_EVERY_INTERVALS * intervalMs, asksFrom)
   return Math.min(asked, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
 }
@@ -101,26 +121,47 @@ export interface OwnLink {
   readonly listeningSince: number
 }
 
-/** Whether a silent member is lost: the first rule that fits. Other links of this `node` are no witnesses. */
-export function isLost(member: LinkMember, members: Iterable<LinkMember>, node: NodeId, link: OwnLink, now: number): boolean {
+/** A member's deadlines count from its last heartbeat, or from the end of this speaker's first interruption after it. */
+export const silentSince = (member: LinkMember): number => Math.max(aliveAt(member), member.awaitedSince)
+
+/** A speaker that is silent without notice keeps its addresses meanwhile, if its kernel answers. */
+export const hasGrace = (member: LinkMember, now: number): boolean =>
+  member.verdict !== 'Lost' && !member.beat.leaving && now < silentSince(member) + GRACE_MS
+
+/** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
+export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
-  const { state: kernel } = member.kernel
-  const hasGrace = !member.beat.leaving && (kernel === 'probed' || kernel === 'answers') // A stand-in probes one that has left.
-  if (now - link.listeningSince < verdictMs || hasGrace) return false
-  let isAlone = true
-  let isDenied = false
-  for (const witness of members) {
-    if (witness === member || witness.node === node || !isHeard(witness, now)) continue
-    const isFresh = now - witness.beatAt <= WITNESS_FRESH_INTERVALS * witness.intervalMs
-    const report = reportOf(witness.beat, member)
-    if (isFresh && report?.heard && now - (witness.beatAt - report.ageMs) < verdictMs) return false
-    if (now - witness.heardSince < verdictMs) continue // It is just back, and has had no time to hear the member.
-    isAlone = false
-    if (isFresh && (report !== undefined || !isFull(witness.beat))) isDenied = true
-  }
-  if (!isAlone) return isDenied
-  const provenFrom = Math.max(aliveAt(member) + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
-  return link.arrivedAt >= provenFrom || now - Math.max(aliveAt(member), link.listeningSince) >= QUIET_LAN_AFTER_MS
+  if (now - link.listeningSince < verdictMs) return 'Unjudged'
+  const said = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
+  if (said.has('HearsIt')) return 'Vouched'
+  const kernel = hasGrace(member, now) ? member.kernel.state : undefined
+  if (kernel === 'answers' || said.has('KernelAnswers')) return 'InGrace'
+  if (kernel === 'probed') return 'AwaitsKernel'
+  if (said.has('Denies')) return 'Lost'
+  if (said.has('Pending')) return 'AwaitsWitness'
+  // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
+  const lastSignAt = Math.max(aliveAt(member), now < kernelSilentAt(member) ? NEVER : member.kernel.answeredAt)
+  const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
+  if (link.arrivedAt >= provenFrom) return 'Lost'
+  const deadline = Math.max(lastSignAt, silentSince(member)) + DOUBT_MS
+  if (now < deadline) return 'AwaitsProof'
+  return member.askedAt < deadline ? 'AwaitsAnswer' : 'Lost'
+}
+
+/** Its kernel has got probes since its last heartbeat, and has answered none. */
+export const hasDeadKernel = (member: LinkMember): boolean =>
+  member.kernel.probedAt > aliveAt(member) && member.kernel.answeredAt <= aliveAt(member)
+
+export const kernelSilentAt = ({ kernel, intervalMs }: LinkMember): number =>
+  kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs)
+
+function testimonyOf(witness: LinkMember, member: LinkMember, now: number): Testimony {
+  const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
+  const isFresh = now - witness.frameAt <= WITNESS_FRESH_INTERVALS * witness.intervalMs
+  const report = reportOf(witness.beat, member)
+  if (isFresh && report?.heard && now - (witness.frameAt - report.ageMs) < verdictMs)
+    return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
+  return isFresh && (report !== undefined || !isFull(witness.beat)) ? 'Denies' : 'Pending'
 }
 
 export function reportOf(
@@ -151,7 +192,7 @@ export function hear(
     else member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
   }
   if (member.leftOutSince !== undefined) member.heardSince = at
-  return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, beatAt: at, frameAt: at })
+  return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, frameAt: at })
 }
 
 /** `frameAt` is never until it is heard itself. */
@@ -163,13 +204,14 @@ export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
     boot: beat.boot,
     intervalMs: beat.intervalMs,
     beat,
-    beatAt: NEVER,
     frameAt: NEVER,
     arrivesSince: NEVER,
     leftOutSince: undefined,
     heardSince: Number.POSITIVE_INFINITY,
-    lastHeardAt: NEVER,
-    state: 'silent',
+    lostSince: undefined,
+    isPresumedLost: false,
+    awaitedSince: NEVER,
+    verdict: 'Unjudged',
     relayedUntil: NEVER,
     askedAt: NEVER,
     listAskedAt: NEVER,

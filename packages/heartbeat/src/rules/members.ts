@@ -5,11 +5,12 @@ import type { Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
 import {
   aliveAt,
   arrives,
+  hasGrace,
   hear,
   isAskDue,
   isFull,
   isHeard,
-  isLost,
+  judgeMember,
   type LinkMember,
   memberKey,
   newMember,
@@ -17,6 +18,7 @@ import {
   type OwnLink,
   REPORTED,
   reportOf,
+  type Verdict,
 } from './member.ts'
 import {
   AWAIT_LIST_INTERVALS,
@@ -35,7 +37,8 @@ const MOST_ASKED = 3
 
 export interface MemberChange {
   readonly member: LinkMember
-  readonly verdict: 'lost' | 'back' | 'paused'
+  /** undefined: the change is no news for the operator. */
+  readonly verdict: 'lost' | 'back' | 'paused' | undefined
   readonly silentMs: number
 }
 
@@ -63,17 +66,11 @@ export class Members {
   of(node: NodeId): readonly LinkMember[] {
     return this.#byNode.get(node) ?? []
   }
-  /** Whether any other node is heard, and the two have heard each other for this long. */
-  hearsOthers(now: number, forMs = 0): boolean {
-    const isSteady = (member: LinkMember): boolean => isHeard(member, now) && (forMs === 0 || now - member.heardSince >= forMs)
-    return this.#members.values().some((member) => member.node !== this.#self.node && isSteady(member))
+  withMac(mac: Mac): LinkMember | undefined {
+    return this.#members.values().find((member) => member.mac === mac)
   }
-
-  /** Whether another node is heard that is not isolated. */
-  hearsConnected(now: number): boolean {
-    return this.#members
-      .values()
-      .some((member) => member.node !== this.#self.node && isHeard(member, now) && !member.beat.isolated)
+  hearsOthers(now: number): boolean {
+    return this.#members.values().some((member) => member.node !== this.#self.node && isHeard(member, now))
   }
 
   /** Whether the heartbeats of another node name the address as its own. */
@@ -83,8 +80,8 @@ export class Members {
 
   /** Whether the holds of all living members are known, or were awaited for long enough. */
   areKnown(now: number): boolean {
-    for (const { state, holds, intervalMs } of this.#members.values())
-      if (state === 'heard' && holds.differsSince !== undefined && now - holds.differsSince < AWAIT_LIST_INTERVALS * intervalMs)
+    for (const { verdict, holds, intervalMs } of this.#members.values())
+      if (verdict === 'Heard' && holds.differsSince !== undefined && now - holds.differsSince < AWAIT_LIST_INTERVALS * intervalMs)
         return false
     return true
   }
@@ -104,13 +101,16 @@ export class Members {
     if (beat.kind !== 'beat') return { member, change: undefined }
     if (beat.node !== this.#self.node) this.#noteOtherNode(member, beat, at)
     this.#followVouching(beat, at)
-    const { state, boot } = member
-    const silentMs = at - member.lastHeardAt
+    const { lostSince, boot } = member
     hear(member, beat, from, at, this.#self)
-    if (!isHeard(member, at)) return { member, change: undefined }
-    member.state = 'heard'
-    const verdict = boot === beat.boot && silentMs < LONGEST_PAUSE_MS ? 'paused' : 'back'
-    return { member, change: state === 'lost' ? { member, verdict, silentMs } : undefined }
+    if (member.verdict === 'Heard' || !isHeard(member, at)) return { member, change: undefined }
+    Object.assign(member, { verdict: 'Heard', lostSince: undefined, isPresumedLost: false })
+    if (lostSince === undefined) return { member, change: undefined }
+    const silentMs = at - lostSince
+    return {
+      member,
+      change: { member, verdict: boot === beat.boot && silentMs < LONGEST_PAUSE_MS ? 'paused' : 'back', silentMs },
+    }
   }
 
   /** The unreachable member that a witness reports as alive. */
@@ -120,7 +120,7 @@ export class Members {
     if (known === undefined && this.#members.size >= MOST) return undefined
     const said = { ...beat, node, linkIndex, reports: [] }
     const member = known ?? this.#add(newMember(said, '' as Mac))
-    if (member.state !== 'heard') member.beat = said
+    if (member.verdict !== 'Heard') member.beat = said
     member.relayedUntil = at + RELAY_LASTS_INTERVALS * beat.intervalMs
     return member
   }
@@ -128,11 +128,26 @@ export class Members {
   /** The link is known to be gone: another one of this node. */
   lose(linkIndex: number): LinkMember | undefined {
     const member = this.#members.get(memberKey(this.#self.node, linkIndex))
-    if (member === undefined || member.state === 'lost') return undefined
-    member.lastHeardAt = member.frameAt
+    if (member === undefined || member.verdict === 'Lost') return undefined
+    member.lostSince = member.frameAt
     member.frameAt = Number.NEGATIVE_INFINITY
-    member.state = 'lost'
+    member.verdict = 'Lost'
     return member
+  }
+
+  /** This speaker listens again after an interruption, which may have been the reason for the silence of others. */
+  awaitAll(now: number): void {
+    for (const member of this.#members.values()) {
+      if (member.isPresumedLost || member.awaitedSince <= aliveAt(member)) member.awaitedSince = now
+      if (member.isPresumedLost) Object.assign(member, { verdict: 'Unjudged', isPresumedLost: false })
+    }
+  }
+
+  /** Whether a member that was presumed lost is being judged again. It may still hold the addresses that this speaker has taken. */
+  get hasOpenVerdicts(): boolean {
+    return this.#members
+      .values()
+      .some(({ verdict, lostSince }) => lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched')
   }
 
   /** Judges silent members. `ask`: the member is due for a request. `forget`: it has been lost for long. */
@@ -147,26 +162,19 @@ export class Members {
     let witnesses: readonly LinkMember[] | undefined // when a hundred are silent at once, each is judged by the few others
     for (const [key, member] of this.#members) {
       const silentMs = now - member.frameAt
-      if (member.state === 'lost') {
+      if (member.verdict === 'Lost') {
         if (silentMs > FORGET_MEMBER_AFTER_MS && member.relayedUntil < now) {
           this.#forget(key, member)
           forget(member)
         }
         continue
       }
-      if (
-        silentMs >= OVERDUE_AFTER_INTERVALS * member.intervalMs &&
-        silentMs < GIVE_UP_AFTER_INTERVALS * member.intervalMs &&
-        isAskDue(member, now)
-      )
-        due.push(member)
-      if (isHeard(member, now)) continue
-      member.state = 'silent'
-      witnesses ??= [...this.#members.values()].filter((other) => isHeard(other, now))
-      if (!isLost(member, witnesses, this.#self.node, link, now)) continue
-      member.state = 'lost'
-      member.lastHeardAt = aliveAt(member)
-      changes.push({ member, verdict: 'lost', silentMs: now - member.lastHeardAt })
+      if (!isHeard(member, now)) {
+        witnesses ??= [...this.#members.values()].filter((other) => other.node !== this.#self.node && isHeard(other, now))
+        const change = this.#judge(member, judgeMember(member, witnesses, link, now), now)
+        if (change !== undefined) changes.push(change)
+      }
+      if (isAskDue(member, now) && needsAsk(member, now)) due.push(member)
     }
     for (const member of this.#mayAsk(due, now)) {
       member.askedAt = now
@@ -188,7 +196,7 @@ export class Members {
     const others: MemberReport[] = []
     for (const member of this.#members.values()) {
       const { node, linkIndex, frameAt, intervalMs } = member
-      const isVouched = member.kernel.state === 'answers' && member.state !== 'lost' && !member.beat.leaving
+      const isVouched = member.kernel.state === 'answers' && hasGrace(member, now)
       const ageMs = isVouched ? 0 : now - frameAt
       if (ageMs > GIVE_UP_AFTER_INTERVALS * intervalMs) continue
       const suspect = isVouched || ageMs >= OVERDUE_AFTER_INTERVALS * intervalMs
@@ -218,6 +226,15 @@ export class Members {
         if (this.#isFirstWitness(to, of, heard)) yield { to, of }
       }
     }
+  }
+
+  #judge(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
+    if (verdict === member.verdict) return undefined
+    member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'
+    member.verdict = verdict
+    const isNews = verdict === 'Lost' && member.lostSince === undefined
+    if (isNews) member.lostSince = aliveAt(member)
+    return { member, verdict: isNews ? 'lost' : undefined, silentMs: now - aliveAt(member) }
   }
 
   #isFirstWitness(a: LinkMember, b: LinkMember, heard: readonly LinkMember[]): boolean {
@@ -266,6 +283,14 @@ export class Members {
     if (others.length > 0) this.#byNode.set(member.node, others)
     else this.#byNode.delete(member.node)
   }
+}
+
+/** A cut that has just ended looks like a quiet LAN until the next heartbeat, so a last request comes right before the verdict. */
+function needsAsk({ verdict, frameAt, intervalMs }: LinkMember, now: number): boolean {
+  const silent = (now - frameAt) / intervalMs
+  return (
+    verdict === 'AwaitsAnswer' || (verdict !== 'Lost' && silent >= OVERDUE_AFTER_INTERVALS && silent < GIVE_UP_AFTER_INTERVALS)
+  )
 }
 
 /** It has not heard the other for as long as a verdict takes. */

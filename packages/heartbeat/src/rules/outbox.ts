@@ -76,9 +76,9 @@ export class Outbox {
   /** Requests the lists of members whose holds are not all known here. */
   #requestLists(now: number): void {
     for (const member of this.#link.members.all()) {
-      const { state, holds, intervalMs, listAskedAt, mac } = member
+      const { verdict, holds, intervalMs, listAskedAt, mac } = member
       const isMissing = now - (holds.differsSince ?? now) >= REQUEST_LIST_AFTER_INTERVALS * intervalMs
-      if (state !== 'heard' || !isMissing || now - listAskedAt < REQUEST_LIST_EVERY_INTERVALS * intervalMs) continue
+      if (verdict !== 'Heard' || !isMissing || now - listAskedAt < REQUEST_LIST_EVERY_INTERVALS * intervalMs) continue
       member.listAskedAt = now
       this.#send(this.#header('list', this.#link.holds), mac)
     }

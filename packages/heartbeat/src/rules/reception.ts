@@ -9,21 +9,28 @@
  */
 import type { Announcements } from './announcements.ts'
 import { type Common, type FailoverLink, NEVER } from './common.ts'
-import { isOverdue, type OwnLink } from './member.ts'
+import { isOverdue, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
 import {
   CONFIRMED_AFTER_INTERVALS,
+  DOUBT_MS,
   GRACE_MS,
   PROBE_GATEWAY_EVERY_INTERVALS,
-  QUIET_LAN_AFTER_MS,
   SILENCE_INTERVALS,
   SILENT_AFTER_INTERVALS,
   unhurried,
 } from './timing.ts'
 
 const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
-/** The counter has risen this often without a quiet time in between. The frames of a switch come singly, and seconds apart. */
-const STEADY_FLOW = 4
+
+export interface LinkState {
+  /** A listening speaker judges nobody and takes nothing. */
+  readonly hearing: 'Down' | 'Listening' | 'Open'
+  /** Away: cut off for so long that the others may have taken our addresses. Recovering: a better hold may not have been heard yet. */
+  readonly reach: 'Away' | 'CutOff' | 'Recovering' | 'Confirmed'
+  /** The link's counter shows frames late, so a link without a gateway seems cut off between two readings and confirms its holds all the same. */
+  readonly mayConfirm: boolean
+}
 
 interface ReceivingLink {
   readonly index: number
@@ -35,23 +42,20 @@ interface ReceivingLink {
 
 export class Reception implements OwnLink {
   arrivedAt = NEVER
-  listeningSince = NEVER
   carrierSince = NEVER
-  /**
-   * Announcements wait. Nothing arrives, not even the answer of the gateway, so this node would get none of the clients' packets. Or it is just
-   * back from such a silence or from a long pause, and has not heard yet who has taken its addresses.
-   */
-  isMuted = false
   readonly #common: Common
   readonly #link: ReceivingLink
   /** No frame has arrived since the carrier came at this time. Spanning tree blocks a new port. */
   #blockedSince: number | undefined
-  #resumedAt = NEVER
+  /** Interruptions that come before the listening has ended belong to one doubt. */
+  #doubt = { since: NEVER, resumedAt: NEVER, listenedMs: 0 }
+  #carrierLostAt = NEVER
+  /** The last heartbeat before the last gap in the frames. */
+  #heardBeforeGapAt = NEVER
   #gatewayAt = NEVER
   #kernelAt = NEVER
   #probedAt = NEVER
   #countedAt = NEVER
-  #flow = { rises: 0, at: NEVER }
   /** The last times at which the link was cut off, and at which it was not. */
   #cutOffAt = NEVER
   #workedAt = NEVER
@@ -66,13 +70,33 @@ export class Reception implements OwnLink {
 
   // Results
 
+  /** The listening begins again after each interruption. From the deadline on, its earlier parts count too. */
+  get listeningSince(): number {
+    const { since, resumedAt, listenedMs } = this.#doubt
+    return Math.min(resumedAt, Math.max(since + DOUBT_MS - this.#listeningMs, resumedAt - listenedMs))
+  }
+
   get listeningUntil(): number {
-    const listenedAt = this.listeningSince + SILENT_AFTER_INTERVALS * this.#link.intervalMs
-    return Math.max(listenedAt, (this.#blockedSince ?? NEVER) + QUIET_LAN_AFTER_MS)
+    return Math.max(
+      this.listeningSince + this.#listeningMs,
+      this.#blockedSince === undefined ? NEVER : this.#doubt.since + this.#unansweredMs,
+    )
+  }
+
+  /** The first condition that fits counts, for each field. */
+  stateAt(now: number): LinkState {
+    const hearing = !this.#link.facts.carrier ? 'Down' : now < this.listeningUntil ? 'Listening' : 'Open'
+    const mayConfirm = now - this.#cutOffAt >= CONFIRMED_AFTER_INTERVALS * unhurried(this.#link.intervalMs)
+    if (now - this.#workedAt >= GRACE_MS) return { hearing, reach: 'Away', mayConfirm }
+    if (this.isCutOff(now)) return { hearing, reach: 'CutOff', mayConfirm }
+    return { hearing, reach: mayConfirm ? 'Confirmed' : 'Recovering', mayConfirm }
   }
 
   /** Nothing arrives, although the gateway gets probes. */
   isQuiet = (now: number): boolean => now - this.arrivedAt >= this.#unansweredMs
+
+  /** This speaker would have heard of a better holder, so it may repeat its announcements. */
+  mayRepeat = (now: number): boolean => !this.isQuiet(now) && now >= this.listeningUntil
 
   /** Neither another node nor the gateway is heard. */
   isIsland = (now: number): boolean => !this.#link.members.hearsOthers(now) && now - this.#gatewayAt >= this.#unansweredMs
@@ -83,47 +107,35 @@ export class Reception implements OwnLink {
     return hasNoEcho && this.isIsland(now)
   }
 
-  /** The others may have taken our addresses meanwhile. */
-  isAway = (now: number): boolean => now - this.#workedAt >= GRACE_MS
-
-  /** The link has worked for long enough to hear any better hold. */
-  confirmsHolds = (now: number): boolean => now - this.#cutOffAt >= CONFIRMED_AFTER_INTERVALS * unhurried(this.#link.intervalMs)
-
   // Events
 
+  /** After a long loss the whole switch may be just back, so nothing that was heard before counts. */
   noteCarrier(now: number): void {
+    this.#listenAgain(now - this.#carrierLostAt < DOUBT_MS ? this.#carrierLostAt : Infinity, now)
     this.carrierSince = now
     this.#blockedSince = now
     this.#workedAt = now
-    this.listeningSince = now
+  }
+
+  noteCarrierLost(now: number): void {
+    this.#carrierLostAt = now
   }
 
   notePause(pausedMs: number, now: number): void {
-    this.listeningSince = now
-    if (pausedMs < GRACE_MS) return
-    this.#cutOffAt = now
-    this.isMuted = true
+    this.#listenAgain(now - pausedMs, now)
+    if (pausedMs >= GRACE_MS) this.#cutOffAt = now
   }
 
-  /** A frame from another machine on the LAN came in at `at`, or later. */
+  /** A frame of any kind came in at `at`, or later. */
   arrived(at: number, now: number): void {
     if (at <= this.arrivedAt && this.#blockedSince === undefined) return
     const isResuming = this.#endsSilence(at)
     if (this.isQuiet(at)) this.#link.announcements.afterSilence(now)
+    if (isResuming) this.#listenAgain(this.arrivedAt, now)
     this.arrivedAt = Math.max(this.arrivedAt, isResuming ? now : at)
     if (!isResuming) return
     this.#blockedSince = undefined
-    this.#resumedAt = now
-    this.listeningSince = now
-  }
-
-  /**
-   * The link's counter has risen. A switch sends frames of its own even to a port to which it forwards nothing. So only a steady flow
-   * counts where a gateway could answer instead.
-   */
-  counted(at: number, now: number): void {
-    this.#flow = { rises: at - this.#flow.at < this.#unansweredMs ? this.#flow.rises + 1 : 1, at }
-    if (this.#link.facts.hasGateway !== true || this.#flow.rises >= STEADY_FLOW) this.arrived(at, now)
+    this.#heardBeforeGapAt = this.#link.members.heardAt
   }
 
   gatewayAnswered(at: number, now: number): void {
@@ -145,20 +157,30 @@ export class Reception implements OwnLink {
     const lagMs = hasGateway ? 0 : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs) // The counter shows frames late.
     if (this.isCutOff(now - lagMs)) this.#cutOffAt = now
     if (!this.isCutOff(now)) this.#workedAt = now
-    const isDeaf = hasGateway && this.isQuiet(now)
-    this.isMuted = isDeaf || (this.isMuted && now < this.listeningUntil)
     const { members } = this.#link
-    const expected = [...members.all()].filter(({ state }) => state !== 'lost')
+    const expected = [...members.all()].filter(({ verdict }) => verdict !== 'Lost')
     const regular = expected.filter((member) => !isOverdue(member, this.arrivedAt)).map(({ intervalMs }) => intervalMs)
     if (regular.length > 0 || expected.length === 0) this.#paceMs = regular.length > 0 ? Math.min(...regular) : undefined
     const others = expected.filter(({ node }) => node !== this.#common.self.node)
     this.#wakeAt = Number.POSITIVE_INFINITY
-    if (others.every((member) => isOverdue(member, now)))
-      this.#examineLink(isAwaited || others.some(({ kernel }) => kernel.state !== 'answers'), now)
+    if (!others.every((member) => isOverdue(member, now))) return
+    const isUnanswered = ({ kernel }: LinkMember) => kernel.state !== 'answers' || kernel.unanswered > 1
+    this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
   }
 
   get wakeAt(): number {
     return this.#wakeAt
+  }
+
+  /** A speaker that has run too briefly for two ticks has still read its frames, so each part counts for an interval at least. */
+  #listenAgain(interruptedAt: number, now: number): void {
+    const { since, resumedAt, listenedMs } = this.#doubt
+    const partMs = Math.max(interruptedAt - resumedAt, this.#link.intervalMs)
+    const isSameDoubt = interruptedAt < this.listeningUntil
+    this.#doubt = isSameDoubt
+      ? { since, resumedAt: now, listenedMs: listenedMs + partMs }
+      : { since: now, resumedAt: now, listenedMs: 0 }
+    this.#link.members.awaitAll(now)
   }
 
   #examineLink(isUrgent: boolean, now: number): void {
@@ -166,7 +188,7 @@ export class Reception implements OwnLink {
     const { probes, emit } = this.#common
     const urgentMs = this.#paceMs ?? unhurried(intervalMs)
     const everyMs = isUrgent ? urgentMs : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(intervalMs)
-    if (now >= this.#countedAt + (this.isMuted ? urgentMs : everyMs)) {
+    if (now >= this.#countedAt + everyMs) {
       this.#countedAt = now
       emit({ do: 'count-frames', link })
     }
@@ -183,9 +205,13 @@ export class Reception implements OwnLink {
   #endsSilence(at: number): boolean {
     const { members, intervalMs } = this.#link
     if (this.#blockedSince !== undefined) return at >= this.#blockedSince
-    if (members.size === 0 && !this.isMuted) return false
+    if (members.size === 0) return false
     const isShort = at - this.arrivedAt >= SILENCE_INTERVALS * (this.#paceMs ?? intervalMs)
-    return this.isQuiet(at) || (isShort && members.heardAt > this.#resumedAt)
+    return this.isQuiet(at) || (isShort && members.heardAt > this.#heardBeforeGapAt)
+  }
+
+  get #listeningMs(): number {
+    return SILENT_AFTER_INTERVALS * this.#link.intervalMs
   }
 
   get #unansweredMs(): number {

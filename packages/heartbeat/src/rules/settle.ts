@@ -1,14 +1,24 @@
 /**
  * Decides which node answers for an address on a link: four rules (failover.md#who-answers), for one address, on the facts of one moment.
+ * waits.ts says when a step is due.
  */
-import { familyOf, type Ip } from '@clarion/inet'
+import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { HoldSet } from './holds.ts'
 import type { Silence } from './lan/silences.ts'
 import type { LinkMember } from './member.ts'
+import {
+  betterCandidatesMs,
+  compareLinks,
+  dislikeOf,
+  handicapOf,
+  isServing,
+  isWanted,
+  lacksRoute,
+  mayStay,
+  tierOf,
+} from './ranking.ts'
 import type { StandInEnd } from './stand-ins.ts'
-import { UNUSED_TERM } from './terms.ts'
-import { AWAIT_PROXY_MS, HAND_OVER_MS, SILENT_AFTER_INTERVALS } from './timing.ts'
 
 /** An address, and its candidates. */
 export interface AddressCandidates {
@@ -17,6 +27,8 @@ export interface AddressCandidates {
   readonly candidates: readonly NodeId[]
   /** Heartbeats prefer these candidates. */
   readonly uncordoned: readonly NodeId[]
+  /** The last candidates, which have the condition NetworkUnavailable. */
+  readonly unavailable?: readonly NodeId[] | undefined
   /** The address that gives the order of the nodes: the first of its Service. */
   readonly rankedBy: Ip
   /** Indexes of this node's links for the address. */
@@ -30,6 +42,8 @@ export interface Speaker {
   readonly ready: boolean
   readonly leaving: boolean
   readonly isolated: boolean
+  /** Gossip connects it with another node. */
+  readonly gossips?: boolean | undefined
   /** This is a fact of its link. */
   readonly lacksIpv6?: boolean | undefined
   readonly revision: bigint
@@ -48,6 +62,7 @@ export interface LinkView {
   holdersOf(address: Ip): Iterable<LinkMember>
   /** Whether the member is alive here: heard, or reported by a witness. */
   lives(member: LinkMember): boolean
+  mayStandInFor(member: LinkMember): boolean
   standInEndOf(address: Ip): StandInEnd | undefined
 }
 
@@ -56,7 +71,8 @@ export type TakeCause =
   | 'Vacant' // no node held it
   | 'HolderLost'
   | 'HolderLeaving'
-  | 'HolderUnfit' // isolated, without IPv6, cordoned, or no candidate any more
+  | 'HolderUnfit' // cordoned, unavailable, without a route, or no candidate any more
+  | 'WorseLink' // isolated, without IPv6, or a worse card of this node
   | 'BetterCandidate' // first in the order, and steady for long enough
   | 'FirstByGossip' // MetalLB's rule, beside speakers without heartbeats
   | 'StandsIn'
@@ -71,8 +87,8 @@ export type StopCause =
   | 'NotAnnounced' // the address is gone, or not for this link
   | 'CarrierLost'
 
-/** The speaker acts when the reason has lasted for `afterMs`. `other` is the last holder, or the next one. */
-export type Step = { readonly other: LinkMember | undefined; readonly afterMs: number } & (
+/** `other` is the last holder, or the next one. */
+export type Step = { readonly other: LinkMember | undefined } & (
   | { readonly do: 'take'; readonly why: TakeCause }
   | { readonly do: 'stop'; readonly why: StopCause }
 )
@@ -83,18 +99,22 @@ export interface ElectionOptions {
   readonly rank: (node: NodeId, by: Ip) => string
   /** Among links of this node on one LAN the lowest value answers, then the lowest index. */
   readonly rankLink?: ((link: number, address: Ip) => number) | undefined
+  /** The link that this node's routes choose for a neighbour with the address. */
+  readonly routeTo?: ((address: Ip) => number | undefined) | undefined
+  /** The condition NetworkUnavailable of this node has outlasted a restart of its pod network. */
+  readonly staysUnavailable?: (() => boolean) | undefined
   /** This node's kube-proxy would drop packets for the address. */
   readonly awaitsProxy?: ((address: Ip) => boolean) | undefined
   /** This node is known to reach the pods of another node than that one. Gossip tells two nodes at different times that they are apart. */
   readonly hasWayBeside?: ((node: NodeId) => boolean) | undefined
-  /** This speaker stands in for those that declare a restart. */
+  /** This speaker stands in for absent ones. */
   readonly standsIn?: boolean | undefined
   /** This speaker declares a restart when it leaves. */
   readonly isRestarting?: (() => boolean) | undefined
   /** A cordoned node keeps the addresses that it has. It still comes late for all others. */
   readonly staysOnCordon?: boolean | undefined
-  /** A new holder would be silent until it has probed the LAN for a rival. */
-  readonly needsCheck?: ((link: number, address: Ip, isVacant: boolean) => boolean) | undefined
+  /** A new holder must probe the LAN for a rival first. `mayHaveMissed`: this speaker may not have heard of the address's holder. */
+  readonly needsCheck?: ((link: number, address: Ip, mayHaveMissed: boolean) => boolean) | undefined
   /** This holder leaves the address to another speaker on the link, or is checking whether it must. */
   readonly silenceOn?: ((link: number, address: Ip) => Silence | undefined) | undefined
 }
@@ -107,14 +127,15 @@ export interface Contest {
   readonly options: ElectionOptions
 }
 
-/** `isOpen`: this speaker may take something on this link now. */
-export function settle(contest: Contest, isOpen: boolean): Step | undefined {
+export function settle(contest: Contest): Step | undefined {
   const { me, entry, link } = contest
   const mine = link.holds.get(entry.address)
   if (mine !== undefined) return settleHeld(contest, mine.term) ?? settleStandIn(contest, mine.standsInFor)
-  if (!isOpen || !isServing(me) || !entry.candidates.includes(me.node)) return undefined
+  if (!isServing(me) || !entry.candidates.includes(me.node)) return undefined
   const holder = winnerOf(contest)
-  return holder === undefined ? settleVacant(contest) : settleBeside(contest, holder)
+  if (holder === undefined) return settleVacant(contest)
+  const why = settleBeside(contest, holder)
+  return why && { do: 'take', why, other: holder }
 }
 
 /** A holder stops for a winner. If it is no candidate, it also stops when no successor can be expected. */
@@ -123,9 +144,9 @@ function settleHeld(contest: Contest, term: number): Step | undefined {
   const winner = winnerOf(contest)
   const mine = { node: me.node, linkIndex: link.index, term }
   if (winner !== undefined && isBefore(contest, holdOf(winner, entry.address), mine))
-    return { do: 'stop', why: 'AnotherHolds', other: winner, afterMs: 0 }
+    return { do: 'stop', why: 'AnotherHolds', other: winner }
   if (entry.candidates.some((node) => node === me.node || link.heardOf(node).length > 0)) return undefined
-  return { do: 'stop', why: 'NoCandidate', other: undefined, afterMs: entry.candidates.length === 0 ? 0 : HAND_OVER_MS }
+  return { do: 'stop', why: 'NoCandidate', other: undefined }
 }
 
 /** A stand-in ends by taking the address once more, for its own node. A leaving one leaves that to its successor. */
@@ -133,40 +154,38 @@ function settleStandIn(contest: Contest, absent: NodeId | undefined): Step | und
   const { me, entry, link } = contest
   if (absent === undefined || me.leaving) return undefined
   const why = isWanted(contest, absent) ? link.standInEndOf(entry.address) : 'HolderUnfit'
-  return why && { do: 'take', why, other: undefined, afterMs: 0 }
+  return why && { do: 'take', why, other: undefined }
 }
 
-/** Whether clients may go on sending to the node of a leaving holder. They do not send there if it is a stand-in itself. */
-export function mayStandIn(contest: Contest, { beat, holds }: LinkMember): boolean {
-  const { entry, options } = contest
-  const { declined, standsInFor } = holds.get(entry.address) ?? {}
-  return options.standsIn === true && tierOf(contest, beat) === 0 && !declined && standsInFor === undefined
+/** Whether clients may go on sending to the node of an absent holder. They do not send there if it is a stand-in itself. */
+export function mayStandIn(contest: Contest, holder: LinkMember): boolean {
+  const { entry, link, options } = contest
+  const { declined, standsInFor } = holder.holds.get(entry.address) ?? {}
+  const isFit = tierOf(contest, holder.beat) === 0 && !declined && standsInFor === undefined
+  return options.standsIn === true && isFit && link.mayStandInFor(holder)
 }
 
-/** The address is vacant when each silent member that held it is lost. */
+/** The address is vacant when each member that held it is lost. Until then a silent holder can only get a stand-in. */
 function settleVacant(contest: Contest): Step | undefined {
   const holders = [...contest.link.holdersOf(contest.entry.address)]
-  if (holders.some(({ state }) => state === 'silent')) return undefined
-  const [last] = holders
-  return { do: 'take', why: last === undefined ? 'Vacant' : 'HolderLost', other: last, afterMs: waitForBetter(contest) }
+  const [silent, second] = holders.filter(({ verdict }) => verdict !== 'Lost')
+  if (silent === undefined) return { do: 'take', why: holders.length === 0 ? 'Vacant' : 'HolderLost', other: holders[0] }
+  return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
 }
 
-/** Another living member holds the address. returns.ts decides when a better candidate may act. */
-function settleBeside(contest: Contest, holder: LinkMember): Step | undefined {
+/** Returns the reason to take the address from a living holder. */
+function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefined {
   const { me, entry, options } = contest
-  const { beat } = holder
-  const { term, standsInFor: absent } = holder.holds.get(entry.address) ?? {}
-  const doubtMs = term === UNUSED_TERM ? SILENT_AFTER_INTERVALS * holder.intervalMs : 0 // The clients' holder may be heard next.
-  const take = (why: TakeCause, afterMs: number): Step => ({ do: 'take', why, other: holder, afterMs: afterMs + doubtMs })
-  if (absent === me.node) return take('SpeakerBack', waitForBetter(contest, [me.node]))
-  const awaitsProxy = options.awaitsProxy?.(entry.address) === true
-  if (!isServing(beat)) return take('HolderLeaving', waitForBetter(contest) + (awaitsProxy ? AWAIT_PROXY_MS : 0))
-  if (awaitsProxy) return undefined
-  if (isUnwanted(contest, holder)) return take('HolderUnfit', waitForBetter(contest))
-  if (hasWorseLink(contest, holder))
-    return take('HolderUnfit', waitForBetter(contest) + SILENT_AFTER_INTERVALS * holder.intervalMs)
-  const isBest = absent === undefined && handicapOf(entry, me) <= handicapOf(entry, beat) && waitForBetter(contest) === 0
-  return isBest && me.revision >= beat.revision ? take('BetterCandidate', 0) : undefined
+  const { node, beat, holds } = holder
+  const absent = holds.get(entry.address)?.standsInFor
+  if (absent === me.node) return 'SpeakerBack'
+  if (!isServing(beat)) return 'HolderLeaving'
+  if (options.awaitsProxy?.(entry.address) || (lacksRoute(contest) && entry.candidates.includes(node))) return undefined
+  if (isUnwanted(contest, holder)) return 'HolderUnfit'
+  if (hasWorseLink(contest, holder)) return 'WorseLink'
+  const staysForNow = absent !== undefined || entry.unavailable?.includes(node)
+  const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
+  return !staysForNow && isBest && me.revision >= beat.revision ? 'BetterCandidate' : undefined
 }
 
 /**
@@ -194,64 +213,14 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
   return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
 }
 
-/** Whether this holder asks others to take the address: it is no candidate, or it is cordoned and hears a better one. */
+/** Whether this holder asks others to take the address: it is no candidate, its replies get lost, or it hears one that the operator prefers. */
 export function declines(contest: Contest): boolean {
-  const { me, entry, link, options } = contest
-  if (!entry.candidates.includes(me.node)) return true
-  if (options.staysOnCordon === true || entry.uncordoned.includes(me.node)) return false
+  const { me, entry, link } = contest
+  if (!entry.candidates.includes(me.node) || lacksRoute(contest)) return true
+  if (entry.uncordoned.includes(me.node) || mayStay(contest, me.node)) return false
   const isBetter = ({ beat }: LinkMember) => isServing(beat) && tierOf(contest, beat) < tierOf(contest, me)
-  return entry.uncordoned.some((node) => link.heardOf(node).some(isBetter))
-}
-
-const isServing = ({ ready, leaving }: Speaker): boolean => ready && !leaving
-
-/** Whether the node is a candidate, and no cordon counts against it. */
-function isWanted({ me, entry, link, options }: Contest, node: NodeId): boolean {
-  const { address, candidates, uncordoned } = entry
-  if (uncordoned.includes(node)) return true
-  if (options.staysOnCordon !== true || !candidates.includes(node)) return false
-  const holders = [{ node: me.node, holds: link.holds }, ...[...link.holdersOf(address)].filter(link.lives)]
-  return holders.some((holder) => holder.holds.has(address) && (holder.holds.get(address)?.standsInFor ?? holder.node) === node)
-}
-
-const [CORDONED, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 4, 8]
-
-/** Preferences order the candidates and never remove one: cordoned nodes come late, and nodes that cannot serve come last. */
-function tierOf(contest: Contest, speaker: Speaker): number {
-  const { entry } = contest
-  if (isWanted(contest, speaker.node)) return handicapOf(entry, speaker)
-  return entry.candidates.includes(speaker.node) ? CORDONED + handicapOf(entry, speaker) : NO_CANDIDATE
-}
-
-const handicapOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
-  (isolated ? ISOLATED : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
-
-/** How long this link waits for better candidates that are heard here: one interval of theirs for each. */
-function waitForBetter(contest: Contest, candidates: readonly NodeId[] = contest.entry.candidates): number {
-  const { me, link } = contest
-  const myTier = tierOf(contest, me)
-  let ms = 0
-  let isAfterMe = false
-  for (const node of candidates) {
-    if (isAfterMe && myTier === 0) break
-    for (const { beat, linkIndex, intervalMs } of link.heardOf(node)) {
-      const tier = tierOf(contest, beat)
-      const isEarlier = node === me.node ? isBetterLink(contest, linkIndex) : !isAfterMe
-      if (isServing(beat) && (tier < myTier || (tier === myTier && isEarlier))) ms += intervalMs
-    }
-    if (node === me.node) isAfterMe = true
-  }
-  return ms
-}
-
-/** Whether another link of this node should answer in place of this one, if both are on one LAN. */
-function isBetterLink(contest: Contest, other: number): boolean {
-  const { entry, link } = contest
-  return entry.links.has(other) && (compareLinks(contest, other, link.index) || other - link.index) < 0
-}
-
-function compareLinks({ entry, options: { rankLink } }: Contest, a: number, b: number): number {
-  return rankLink === undefined ? 0 : rankLink(a, entry.address) - rankLink(b, entry.address)
+  const isPreferred = (node: NodeId) => dislikeOf(contest, node) < dislikeOf(contest, me.node)
+  return entry.candidates.some((node) => isPreferred(node) && link.heardOf(node).some(isBetter))
 }
 
 /** The one of the living holders that keeps the address. */

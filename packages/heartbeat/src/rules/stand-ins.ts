@@ -1,12 +1,12 @@
 /**
- * While a speaker's pod is replaced, the next holder of its addresses stands in: it answers with the absent node's MAC, so connections stay
- * where they are. kernels.ts watches the absent node, and this file says when a stand-in must end.
+ * While a speaker is replaced, restarted or paused, the next holder of its addresses stands in: it answers with the absent node's MAC, so
+ * connections stay where they are. kernels.ts watches the absent node, and this file says when a stand-in must end.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, NodeId } from '../wire/heartbeat.ts'
 import { MOST_ABSENT } from '../wire/parts.ts'
 import { aliveAt, type LinkMember } from './member.ts'
-import { REPEATED_WITHIN_MS, STAND_IN_MS } from './timing.ts'
+import { REPEATED_WITHIN_MS, STAND_IN_MS, UNDECLARED_STAND_IN_MS } from './timing.ts'
 
 export type StandInEnd =
   | 'HolderLost' // The absent node answers no probes.
@@ -51,17 +51,21 @@ export class StandIns {
     this.#parts = parts
   }
 
-  /** False: this speaker cannot stand in for the member, so it announces the address. */
-  begin(link: number, address: Ip, member: LinkMember, now: number): boolean {
-    const { node, boot } = member
+  /** A speaker is absent if it has declared a restart, or if it is silent while its kernel answers. */
+  mayBegin(link: number, member: LinkMember): boolean {
+    const { node, boot, beat, verdict, kernel } = member
+    const isAbsent = verdict === 'Heard' ? beat.restart !== undefined : verdict === 'InGrace' && kernel.address !== undefined
     const known = this.#absences.get(node)
-    if (known === undefined && this.#absences.size >= MOST_ABSENT) return false
-    const absence = known ?? { boot, until: now + STAND_IN_MS, cards: new Map(), requests: new Map(), end: undefined }
-    const card = absence.end === undefined && absence.boot === boot ? watchCard(absence, link, member) : undefined
-    if (card?.member !== member) return false
+    if (!isAbsent || known === undefined) return isAbsent && this.#absences.size < MOST_ABSENT
+    return known.end === undefined && known.boot === boot && (known.cards.get(link)?.member ?? member) === member
+  }
+
+  begin(link: number, address: Ip, member: LinkMember, now: number): void {
+    const { node, boot, beat } = member
+    const until = now + (beat.restart === undefined ? UNDECLARED_STAND_IN_MS : STAND_IN_MS)
+    const absence = this.#absences.get(node) ?? { boot, until, cards: new Map(), requests: new Map(), end: undefined }
     this.#absences.set(node, absence)
-    card.addresses.add(address)
-    return true
+    watchCard(absence, link, member)?.addresses.add(address)
   }
 
   release(link: number, address: Ip): void {
@@ -74,8 +78,8 @@ export class StandIns {
   // Frames
 
   hearRequest(link: number, address: Ip, client: Mac, now: number): void {
-    const { absence } = this.#find(link, address) ?? {}
-    if (absence === undefined) return
+    const { absence, card } = this.#find(link, address) ?? {}
+    if (absence === undefined || card?.member.verdict === 'InGrace') return // A client that polls must not shorten the grace.
     const { requests } = absence
     const key = `${link} ${address} ${client}`
     const times = [...(requests.get(key) ?? []).filter((at) => now - at < REPEATED_WITHIN_MS), now]
@@ -99,7 +103,7 @@ export class StandIns {
       const way = this.#parts.wayTo(node)
       if (way !== undefined) for (const member of way.members) watchCard(absence, way.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
-      const isGone = ({ member }: Card): boolean => member.kernel.state === 'gone' && member.state !== 'heard'
+      const isGone = ({ member }: Card): boolean => member.kernel.state === 'gone' && member.verdict === 'Lost'
       if (absence.cards.values().some(isGone)) this.#end(absence, 'HolderLost')
     }
   }
@@ -137,9 +141,9 @@ export class StandIns {
   }
 }
 
-/** Returns the card that gets the probes on the link: the first one that has declared a restart there. */
-function watchCard({ cards }: Absence, link: number, member: LinkMember): Card | undefined {
-  if (member.beat.restart === undefined) return undefined
+/** Returns the card that gets the probes on the link: the first one that has named an address of its own there. */
+function watchCard({ boot, cards }: Absence, link: number, member: LinkMember): Card | undefined {
+  if (member.kernel.address === undefined || member.boot !== boot) return undefined
   if (!cards.has(link)) cards.set(link, { member, addresses: new Set(), claimed: new Set() })
   return cards.get(link)
 }

@@ -2,9 +2,9 @@
  * All times of the rules. An interval is the time between two heartbeats: 100 ms by default. Times about another member count in that
  * member's intervals, so speakers with different profiles work together.
  *
- *     0               1.15              1.5                3.5                      2 s                    3 s
- *     last heartbeat  the member and    its kernel gets    lost, if its kernel is   lost, although its     lost, although nothing
- *                     the gateway get   probes             silent and our own       kernel answers         arrives on our link
+ *     0               1.15              1.5                3.5                      1.4 s                   2 s
+ *     last heartbeat  the member and    its kernel gets    lost, if its kernel is   lost, although nothing  lost, although its
+ *                     the gateway get   probes             silent and our own       arrives on our link     kernel answers
  *                     requests                             link works
  */
 
@@ -40,8 +40,8 @@ export const LEFT_OUT_INTERVALS = 2
 export const WITNESS_FRESH_INTERVALS = 1.4
 /** Without a witness, a frame that arrives this long after a silence began proves that our own link works. */
 export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
-/** A link without any frame is cut, or its LAN is quiet. We assume the latter after this time, before gossip could give its verdict. */
-export const QUIET_LAN_AFTER_MS = 3_000
+/** Every doubt of this speaker about its own link ends after this time. A link without any frame is then taken for a quiet LAN. */
+export const DOUBT_MS = 1_400
 /** A member that is back after a longer silence was not paused; its cable was out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000
@@ -69,6 +69,10 @@ export const PROBE_KERNEL_AFTER_INTERVALS = 1.5
 export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
+/** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */
+export const STAND_IN_AFTER_MS = 350
+/** That stand-in ends when gossip would have given its verdict. The kubelet has restarted a crashed speaker by then. */
+export const UNDECLARED_STAND_IN_MS = 5_000
 /** A speaker that has declared a restart and is not back by then may not come at all. */
 export const STAND_IN_MS = 60_000
 /** A client keeps an answer that it has accepted for longer than this. */
@@ -98,6 +102,11 @@ export const AWAIT_PORTS_INTERVALS = 7
 export const AWAIT_FORMER_HOLDER_INTERVALS = 10
 /** A node whose kube-proxy is not ready lets others go first for this long. A leaving holder answers for a second. */
 export const AWAIT_PROXY_MS = 500
+/** A link that the replies to clients do not leave by lets others go first for this long. */
+export const AWAIT_ROUTE_MS = 700
+/** A former holder that was without a carrier for this long may have missed a move, so it waits for a newer one. */
+export const FORMER_HOLD_LASTS_MS = 10_000
+export const AWAIT_NEWER_HOLDER_INTERVALS = 3
 /** A holder that must give an address up waits this long for a successor whose heartbeats it does not hear. */
 export const HAND_OVER_MS = 2_000
 /** The announcement of a successor may be heard this long before gossip gives the reason for it. */

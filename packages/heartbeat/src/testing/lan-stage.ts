@@ -1,7 +1,7 @@
 /** The rules about the LAN of node a, on one link, beside machines that a test plays. test/chaos has whole speakers on both sides. */
 import type { Ip, Mac } from '@clarion/inet'
 import type { ConflictPolicy, LanEffect, LanEntry } from '../rules/lan/facts.ts'
-import { Lan, type Taking } from '../rules/lan/lan.ts'
+import { Lan } from '../rules/lan/lan.ts'
 import { type Probe, Probes } from '../rules/lan/probes.ts'
 import type { Heartbeat } from '../wire/heartbeat.ts'
 
@@ -16,7 +16,6 @@ export const vip = (n: number): Ip => `10.0.${n >> 8}.${n & 255}` as Ip
 export const VIP = vip(0)
 
 const ANSWERS_AFTER_MS = 200
-const VACANT: Taking = { mayBeNew: true, isBlind: true, isUncertain: false }
 
 export class LanStage {
   now = 0
@@ -96,9 +95,14 @@ export class LanStage {
   }
 
   /** Returns whether the address is answered at once. */
-  take(address: Ip, taking: Partial<Taking> = {}): boolean {
+  take(address: Ip, { mayBeNew = true, mayHaveMissed = true } = {}): boolean {
     this.held.add(address)
-    this.lan.checkTaken(address, LINK, { ...VACANT, ...taking }, this.now)
+    this.lan.checkTaken(
+      address,
+      LINK,
+      { mayBeNew, needsCheck: this.lan.needsCheck(address, LINK, mayHaveMissed, this.now) },
+      this.now,
+    )
     if (this.stateOf(address) === 'Answers') this.#answered.add(address)
     return this.#answered.has(address)
   }

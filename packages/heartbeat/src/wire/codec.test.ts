@@ -132,6 +132,10 @@ const codec = (authentication: Authentication) => ({
   decode: (bytes: Uint8Array) => decodeHeartbeat(bytes, CLUSTER, authentication),
 })
 describe('one key', () => codecSuite(codec(one), [beat, ignoring, requesting, restarting, addressed]))
+test('a speaker that gossips sets bit 5 of the flags', () => {
+  const bytes = codec(one).encode({ ...addressed.value, gossips: true })
+  expect([bytes[2], codec(one).decode(bytes)]).toEqual([0x31, { ...addressed.value, gossips: true }])
+})
 describe('two keys', () => codecSuite(codec(both), [echo]))
 
 const bent = (hex: string, offset: number, byte: number) => {

@@ -41,6 +41,7 @@ const LEAVING = 2
 const ISOLATED = 4
 const HAS_NONCE = 8
 const LACKS_IPV6 = 16
+const GOSSIPS = 32
 
 const ARRIVES = 0x8000
 const HEARD = 0x4000
@@ -76,6 +77,7 @@ export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authe
     (heartbeat.leaving ? LEAVING : 0) |
     (heartbeat.isolated ? ISOLATED : 0) |
     (heartbeat.lacksIpv6 ? LACKS_IPV6 : 0) |
+    (heartbeat.gossips ? GOSSIPS : 0) |
     (heartbeat.nonce === undefined ? 0 : HAS_NONCE)
   b[3] = signing.length
   putU16(b, 6, heartbeat.intervalMs)
@@ -155,6 +157,7 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     leaving: (flags & LEAVING) !== 0,
     isolated: (flags & ISOLATED) !== 0,
     ...((flags & LACKS_IPV6) !== 0 && { lacksIpv6: true }),
+    ...((flags & GOSSIPS) !== 0 && { gossips: true }),
     cluster,
     node: idAt(b, NODE_OFFSET),
     linkIndex: u32(b, 38),

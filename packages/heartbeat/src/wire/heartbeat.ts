@@ -20,6 +20,8 @@ export interface Heartbeat {
   readonly leaving: boolean
   /** It has no way to the pods of other nodes. */
   readonly isolated: boolean
+  /** Gossip connects it with another node. Speakers before 0.5 do not say so. */
+  readonly gossips?: boolean | undefined
   /** The sending link has no IPv6 address at all, so its kernel drops IPv6 packets. */
   readonly lacksIpv6?: boolean | undefined
   /** From the UID of Service default/kubernetes, 16 hexadecimal digits. */

@@ -96,10 +96,21 @@ test('a request never comes from the requested address, which an interface of th
   expect(Object(decodeNdpFrame(sockets.on('eth0', ETHERTYPE_IPV6).sent[0] ?? new Uint8Array())).source).toBe('fe80::1')
 })
 
+test('a link that may not repeat gets the first round of an announcement, and of each correction', () => {
+  const { responder, clock, announced } = testResponder({ mayRepeat: () => false })
+  responder.setLinks([eth0])
+  responder.announce(IPV4, 'all')
+  clock.advance(2_000)
+  expect(announced).toHaveLength(2)
+  responder.announceOnce(IPV4)
+  clock.advance(10_000)
+  expect(announced).toHaveLength(4)
+})
+
 describe('refreshing', () => {
   const MINUTES = 60_000
   const refreshing = (arrives: boolean) => {
-    const stage = testResponder({ refresh: { periodMs: 3 * MINUTES, arrives: () => arrives } })
+    const stage = testResponder({ refreshMs: 3 * MINUTES, mayRepeat: () => arrives })
     stage.responder.setLinks([eth0])
     for (const address of [IPV4, IPV6]) stage.responder.announce(address, 'all')
     stage.clock.advance(MINUTES)

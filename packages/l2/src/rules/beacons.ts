@@ -11,8 +11,6 @@ import { createRateLimit } from './rate-limit.ts'
 
 export const ROUNDS = 5
 export const ROUND_INTERVAL_MS = 1_100
-/** The announcements of a muted link are tried again after this time. */
-const MUTED_MS = 20
 const BURST_SECONDS = 0.05 // a timer late by 50 ms loses nothing
 
 /** Frames per second and link. */
@@ -36,12 +34,12 @@ export interface Beacons {
   start(link: string, address: Ip): void
   /** Another machine claims the address, so clients have a wrong entry: its next first frame goes before those of other addresses. */
   claimed(link: string, address: Ip): void
-  /** One round, soon; nothing if the address is being announced anyway. */
+  /** One round, soon; if the address is being announced anyway, its next one. */
   refresh(link: string, address: Ip, now: number): void
   stop(link: string, address: Ip): void
   stopLink(link: string): void
-  /** The frames to send now. They count as sent. */
-  due(now: number): readonly DueBeacon[]
+  /** The frames to send now. They count as sent, and so do the later rounds on a link that may not repeat. */
+  due(now: number, mayRepeat?: (link: string) => boolean): readonly DueBeacon[]
   /** The time for the next call of `due`, possibly in the past; undefined: nothing is waiting. */
   wakeAt(): number | undefined
 }
@@ -49,6 +47,8 @@ export interface Beacons {
 interface Beacon {
   readonly address: Ip
   round: number
+  /** One of its rounds is over. */
+  isRepeated?: true
   roundStart: number
   /** The queue in which it waits for its first frame. */
   waitsIn: Queue<Beacon> | undefined
@@ -56,10 +56,8 @@ interface Beacon {
   stopped: boolean
 }
 
-/** The announcements of a link wait for as long as it `isMuted`. */
-export function createBeacons(budget: BeaconBudget = DEFAULT_BUDGET, isMuted: (link: string) => boolean = () => false): Beacons {
+export function createBeacons(budget: BeaconBudget = DEFAULT_BUDGET): Beacons {
   const links = new Map<string, LinkBeacons>()
-  const mutedUntil = new Map<string, number>()
   const on = (link: string): LinkBeacons => {
     const known = links.get(link)
     if (known !== undefined) return known
@@ -73,21 +71,18 @@ export function createBeacons(budget: BeaconBudget = DEFAULT_BUDGET, isMuted: (l
     refresh: (link, address, now) => on(link).refresh(address, now),
     stop: (link, address) => links.get(link)?.stop(address),
     stopLink: (link) => links.get(link)?.stopAll(),
-    due(now) {
+    due(now, mayRepeat = () => true) {
       const due: DueBeacon[] = []
-      mutedUntil.clear()
       for (const [link, beacons] of links) {
-        if (isMuted(link)) mutedUntil.set(link, now + MUTED_MS)
-        else beacons.due(now, (address, form) => due.push({ link, address, form }))
+        beacons.due(now, ({ address, isRepeated }, form) => (!isRepeated || mayRepeat(link)) && due.push({ link, address, form }))
         if (beacons.idle(now)) links.delete(link)
       }
       return due
     },
     wakeAt() {
       let earliest: number | undefined
-      for (const [link, beacons] of links) {
-        const dueAt = beacons.wakeAt()
-        const at = dueAt === undefined ? undefined : Math.max(dueAt, mutedUntil.get(link) ?? dueAt)
+      for (const beacons of links.values()) {
+        const at = beacons.wakeAt()
         if (at !== undefined && (earliest === undefined || at < earliest)) earliest = at
       }
       return earliest
@@ -101,7 +96,7 @@ interface LinkBeacons {
   refresh(address: Ip, now: number): void
   stop(address: Ip): void
   stopAll(): void
-  due(now: number, emit: (address: Ip, form: AnnouncementForm) => void): void
+  due(now: number, emit: (beacon: Beacon, form: AnnouncementForm) => void): void
   wakeAt(): number | undefined
   /** Nothing runs and the budget is full again: a link that flaps has no more of it than another. */
   idle(now: number): boolean
@@ -155,7 +150,8 @@ function createLinkBeacons(budget: BeaconBudget): LinkBeacons {
       if (running.get(address)?.waitsIn === first) start(address)
     },
     refresh(address, now) {
-      if (running.has(address)) return
+      const known = running.get(address)
+      if (known !== undefined) return void delete known.isRepeated
       // As if the last but one had just been sent.
       const beacon: Beacon = { address, round: ROUNDS - 1, roundStart: now, waitsIn: undefined, stopped: false }
       running.set(address, beacon)
@@ -170,12 +166,13 @@ function createLinkBeacons(budget: BeaconBudget): LinkBeacons {
     due(now, emit) {
       const endRound = (beacon: Beacon): void => {
         beacon.round++
+        beacon.isRepeated = true
         if (beacon.round < ROUNDS) rounds.push(beacon)
         else running.delete(beacon.address)
       }
       const sendRequest = (beacon: Beacon, queue: Queue<Beacon>): void => {
         queue.skip()
-        emit(beacon.address, 'request')
+        emit(beacon, 'request')
         claimed.delete(beacon.address)
         beacon.waitsIn = undefined
         beacon.roundStart = now
@@ -184,7 +181,7 @@ function createLinkBeacons(budget: BeaconBudget): LinkBeacons {
       }
       const sendReply = (beacon: Beacon): void => {
         replies.skip()
-        emit(beacon.address, 'reply')
+        emit(beacon, 'reply')
         endRound(beacon)
       }
       for (let beacon = head(nextFirst()); beacon !== undefined && takeoverRate.take(now); beacon = head(nextFirst())) {

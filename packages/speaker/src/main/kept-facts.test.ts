@@ -11,7 +11,15 @@ const [VIP, SECOND] = [ip('192.0.2.40'), ip('192.0.2.41')]
 const FACTS: KeptFacts = {
   entries: [
     { address: VIP, service: 'shop/web', candidates: ['a', 'b'], rankedBy: VIP, interfaces: 'all' },
-    { address: SECOND, service: 'shop/web', candidates: ['a', 'b'], lasting: ['b'], rankedBy: VIP, interfaces: ['eth1'] },
+    {
+      address: SECOND,
+      service: 'shop/web',
+      candidates: ['a', 'b'],
+      lasting: ['b'],
+      unavailable: ['n2'],
+      rankedBy: VIP,
+      interfaces: ['eth1'],
+    },
   ],
   clusterUid: 'uid',
   peers: ['192.0.2.12'],

@@ -47,6 +47,7 @@ const body = z.object({
       candidates: names,
       preferred: names.optional(),
       lasting: names.optional(),
+      unavailable: names.optional(),
       rankedBy: address,
       interfaces: z.union([z.literal('all'), names]),
       conflict: z.enum(['warn', 'yield', 'defend']).optional().catch(undefined),

@@ -140,7 +140,7 @@ describe('another machine answers', () => {
     const heartbeat = holder.lan.addParts(LINK, BEAT)
     expect(heartbeat.left).toEqual([{ address: VIP, mac: PRINTER }])
     next.lan.hearHeartbeat(LINK, heartbeat, 0)
-    expect(next.take(VIP, { mayBeNew: false, isBlind: false })).toBe(false)
+    expect(next.take(VIP, { mayBeNew: false, mayHaveMissed: false })).toBe(false)
     expect([timesOf(next.pass(4_000), 'announce'), next.stateOf(VIP)]).toEqual([[], 'AddressConflict'])
   })
   test.each([true, false])(

@@ -25,10 +25,8 @@ import { TakeoverCheck } from './verification.ts'
 export interface Taking {
   /** No holder has failed or left, so the address may be new. */
   readonly mayBeNew: boolean
-  /** This speaker may have missed a holder: the address is vacant, or the speaker or its link has just begun. */
-  readonly isBlind: boolean
-  /** The last holder's speaker is silent, but its node may be alive. */
-  readonly isUncertain: boolean
+  /** Another speaker may answer for it. */
+  readonly needsCheck: boolean
 }
 
 interface OnLink {
@@ -57,15 +55,15 @@ export class Lan {
   // The election
 
   /** This node holds the address on the link from now on. A takeover from a holder that is known to be gone waits for no check. */
-  checkTaken(address: Ip, link: number, { mayBeNew, isBlind, isUncertain }: Taking, now: number): void {
+  checkTaken(address: Ip, link: number, { mayBeNew, needsCheck }: Taking, now: number): void {
     const isLeft = this.left.machineOf(address, link, now) !== undefined
-    const { rivals } = this.#on(link)
-    if (isUncertain || this.needsCheck(address, link, isBlind, now)) rivals.checkTaken(address, now)
+    const { rivals } = this.#on(link) // The link takes part in the samples from now on.
+    if (needsCheck) rivals.checkTaken(address, now)
     this.#conflicts.checkTaken(address, { mayBeNew, isLeft }, now)
   }
 
-  needsCheck(address: Ip, link: number, isBlind: boolean, now: number): boolean {
-    return this.left.machineOf(address, link, now) !== undefined || (isBlind && this.#on(link).rivals.needsCheck(address))
+  needsCheck(address: Ip, link: number, mayHaveMissed: boolean, now: number): boolean {
+    return this.left.machineOf(address, link, now) !== undefined || (mayHaveMissed && this.#on(link).rivals.needsCheck(address))
   }
 
   forgetStopped(address: Ip, link: number, now: number): void {

@@ -1,6 +1,6 @@
 /**
  * The one queue of this speaker's ARP and NDP probes, with one budget for each link. Switches commonly shut a port that sends 15 ARP frames
- * in a second, so a link carries at most 12 probes in any second. The kernel of a silent member may use all of them, the gateway ten, and
+ * in a second, so a link carries at most 12 probes in any second. The kernel of a silent member may use all of them, the gateway eleven, and
  * routine probes nine: a verdict never waits behind routine.
  *
  * Only an address that is new, contested or just taken may exceed the budget, as its announcements do. While a kernel is under watch,
@@ -30,7 +30,7 @@ type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
-const MOST_IN_WINDOW = { kernel: 12, gateway: 10, routine: 9 } as const
+const MOST_IN_WINDOW = { kernel: 12, gateway: 11, routine: 9 } as const
 
 export interface Probe {
   readonly purpose: Purpose

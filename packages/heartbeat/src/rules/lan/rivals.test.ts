@@ -10,7 +10,7 @@ function stage(b: 'member' | 'listed' | 'other key', { count = 1, candidates = [
   if (b === 'member') on.nodes.set(NODE_B, 'b')
   on.add(Array.from({ length: count }, (_, n) => vip(n)))
   const answerForAll = () => {
-    for (let n = 0; n < count; n++) on.take(vip(n), { isBlind: false })
+    for (let n = 0; n < count; n++) on.take(vip(n), { mayHaveMissed: false })
   }
   const bAnswers = () => on.answerers.set(VIP, [NODE_B]).set(IP_OF_B, [NODE_B])
   return { on, answerForAll, bAnswers }

@@ -9,7 +9,7 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { NEVER } from '../common.ts'
-import { CHECK_MS, GRACE_MS, LINK_CONCLUSION_LASTS_MS, PATIENCE_STEP_MS, SAMPLE_EVERY_MS, SILENCE_SLACK_MS } from '../timing.ts'
+import { CHECK_MS, LINK_CONCLUSION_LASTS_MS, PATIENCE_STEP_MS, SAMPLE_EVERY_MS, SILENCE_SLACK_MS } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanParts, ProbeAnswers } from './facts.ts'
 import { InTurn } from './in-turn.ts'
@@ -261,10 +261,7 @@ export class RivalPolicy {
     this.#sweptUntil = now + this.#backlogMs + SILENCE_SLACK_MS
   }
 
-  /**
-   * No rival has answered. One frame may be lost, so a silence ends after further probes. A rival that gossip counts as alive may only be
-   * paused, and gets the usual grace. The dice separate two that both gave way.
-   */
+  /** No rival has answered. One frame may be lost, so a silence ends after further probes. The dice separate two that both gave way. */
   #noteFree(address: Ip, missed: Set<Mac>, now: number): void {
     const silence = this.#silences.get(address)
     if (silence === undefined) {
@@ -273,10 +270,7 @@ export class RivalPolicy {
     } else if (silence.why === 'BeingChecked') this.#probe(address, now)
     else {
       missed.add(silence.mac)
-      const { speakers, random } = this.#parts
-      const mayBePaused = silence.why === 'OtherSpeakerAnswers' && speakers.isAlive(silence.node ?? '')
-      const turnMs = 2 * (this.#countBetter(address, now) + random()) * CHECK_MS
-      this.#check(address, (mayBePaused ? GRACE_MS - CHECK_MS : 2 * CHECK_MS) + turnMs, now)
+      this.#check(address, 2 * (1 + this.#countBetter(address, now) + this.#parts.random()) * CHECK_MS, now)
     }
   }
 }

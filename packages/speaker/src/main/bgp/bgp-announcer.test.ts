@@ -43,6 +43,21 @@ describe('the worker', () => {
     expect(await stage.sent()).toEqual([ROUTE, 'peers tor'])
   })
 
+  test('keeps the routes through 30 s of NetworkUnavailable, and afterwards while no other node could send them', async () => {
+    const stage = await serving()
+    stage.setNode('n2', {})
+    const after = (ms: number, name: string, networkUnavailable: boolean) => {
+      stage.setNode(name, { networkUnavailable })
+      return stage.sent(ms)
+    }
+    expect([await after(20_000, 'n1', true), await after(20_000, 'n1', false), await after(29_000, 'n1', true)]).toEqual([
+      [],
+      [],
+      [],
+    ])
+    expect([await stage.sent(), await after(2_000, 'n2', true)]).toEqual([[WITHDRAWAL], [ROUTE]])
+  })
+
   test('gets only the changed routes, at once', async () => {
     const stage = await serving()
     stage.setNode('n2', { unschedulable: true })

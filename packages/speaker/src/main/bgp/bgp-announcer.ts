@@ -22,6 +22,7 @@ import type { AnsweredFor } from '../metrics.ts'
 import { TableSender } from '../table-sender.ts'
 import { createDormancy, type Dormancy } from './dormancy.ts'
 import { packBgp, unpackBgp } from './kept-bgp.ts'
+import { NetworkRestart } from './network-restart.ts'
 import { NodeRoutes, routesMessage } from './node-routes.ts'
 import { createSessionConditions, logPeerChanges, type SessionConditions } from './peer-reports.ts'
 import { describeSecretFaults, type NodePeer, resolvePeer } from './resolve-peers.ts'
@@ -40,12 +41,13 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   readonly #routes: NodeRoutes
   readonly #sender: TableSender<RouteChange>
   readonly #dormancy: Dormancy
+  readonly #networkRestart: NetworkRestart
   readonly #conditions: SessionConditions
   readonly #serviceReports: ServiceReports
   /** `restarting`: the speaker stops, and routers keep its routes for its successor. */
   #phase: 'starting' | 'serving' | 'leaving' | 'restarting' = 'starting'
   #gossipKey: Uint8Array | undefined
-  /** The last known state of this node. Other nodes do not matter. */
+  /** The last known state of this node. Other nodes matter only while it has the condition NetworkUnavailable. */
   #self: NodeView | undefined
   /** The configuration of the last decision about all Services. It has only this node's peers that are not dormant. */
   #config: Configuration | undefined
@@ -68,6 +70,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#routes = new NodeRoutes(log)
     this.#sender = new TableSender((changes, isLast) => send(routesMessage(changes, isLast)), clock, ROUTES_PER_MESSAGE)
     this.#dormancy = createDormancy(cluster, clock, () => this.pass(undefined, false))
+    this.#networkRestart = new NetworkRestart(clock, log, () => this.pass(undefined, false))
     this.#conditions = createSessionConditions(clock, host.reportSessions)
     this.#serviceReports = createServiceReports({
       node,
@@ -99,9 +102,11 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     if (this.#phase === 'leaving' || this.#phase === 'restarting') return
     const { node, cluster } = this.#options
     const config = this.#host.config()
-    const self = cluster.facts.nodes.get(node) ?? this.#self
+    const known = cluster.facts.nodes.get(node)
+    const self = known === undefined ? this.#self : this.#networkRestart.show(known)
     if (config?.bgp !== undefined && self !== undefined) {
-      const affectsAll = changes === undefined || isConfigNew || self !== this.#self
+      const affectsAll =
+        changes === undefined || isConfigNew || self !== this.#self || (self.networkUnavailable && touches(changes, 'node'))
       this.#self = self
       if (affectsAll || touches(changes, 'passwords')) this.#resolvePeers(config.bgp, self)
       if (affectsAll) this.#decideAll(config, config.bgp, self)
@@ -170,6 +175,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   async end(): Promise<void> {
     if (this.#phase !== 'restarting') this.#phase = 'leaving'
     this.#dormancy.stop()
+    this.#networkRestart.stop()
     const stopped = this.#peers.map(({ view, fault }) => describeDown(view.name, fault ?? 'SpeakerStopped'))
     await Promise.all([this.#conditions.end(this.#phase === 'restarting' ? undefined : stopped), this.#serviceReports.end()])
   }
@@ -237,7 +243,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   #report(): void {
     logPeerChanges(this.#loggedPeers, this.#peers, this.#options.log)
     this.#loggedPeers = this.#peers
-    const unfit = this.#self && whyUnfit(this.#self, this.#options.ignoreExcludeLB)
+    const unfit = this.#routes.byService.size > 0 ? undefined : this.#self && whyUnfit(this.#self, this.#options.ignoreExcludeLB)
     this.#conditions.set(this.#sessions().map((session) => describeSession(session, unfit, this.#families)))
     this.#wasReady ||= this.missing().length === 0 && this.#config !== undefined
   }

@@ -99,4 +99,12 @@ const sameDecision = (a: AnnouncementDecision, b: AnnouncementDecision): boolean
 const summary = (d: AnnouncementDecision): string =>
   'why' in d
     ? d.why
-    : JSON.stringify([d.ips, d.conflict, d.candidates, d.lasting, d.outOfTheRunning, d.advertisements.map((ad) => ad.name)])
+    : JSON.stringify([
+        d.ips,
+        d.conflict,
+        d.candidates,
+        d.lasting,
+        d.unavailable,
+        d.outOfTheRunning,
+        d.advertisements.map((ad) => ad.name),
+      ])

@@ -66,13 +66,14 @@ export function createReporter({
   let lastLinks: string | undefined
   const announcing = `announcing from node "${node}" with protocol "layer2"`
 
-  const gained = ({ address, service, before, because, member, link, standsInFor }: OwnerChange) => {
+  const gained = ({ address, service, before, because, member, link, standsInFor, waitedFor }: OwnerChange) => {
     const fields = {
       ip: address,
       service,
       because,
       ...(member === undefined ? {} : { member }),
       ...(link && { interface: link }),
+      ...(waitedFor && { waitedFor }),
     }
     if (standsInFor !== undefined) log.info('standing in', { op: 'announce', ...fields, owner: node })
     else if (before === undefined || before === node)

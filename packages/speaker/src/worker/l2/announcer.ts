@@ -114,8 +114,8 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       open: this.#ground.openPacketSocket,
       clock: this.#ground.clock,
       beforeAnswer: () => this.#heartbeats?.drain(),
-      refresh: refreshMs === 0 ? undefined : { periodMs: refreshMs, arrives: (link) => this.#fast.arrives(link) },
-      isMuted: (link) => this.#fast.isMuted(link),
+      refreshMs: refreshMs === 0 ? undefined : refreshMs,
+      mayRepeat: (link) => this.#fast.mayRepeat(link),
       onDrop: this.#tally.drop,
       onAnswered: (address, link) => {
         this.#tally.answered(address)

@@ -3,7 +3,7 @@
  * `Failover` decides which node holds an address on a link, and `Lan` whether the holder must be silent. decide-answer.ts reads both.
  */
 import { createHash } from 'node:crypto'
-import { rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
+import { NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
 import {
   type AddressCandidates,
   type EntryChange,
@@ -34,6 +34,7 @@ export interface Cause {
   readonly member?: string | undefined
   readonly link?: string | undefined
   readonly silentMs?: number | undefined
+  readonly waitedFor?: string | undefined
 }
 
 /** The cause of all that other nodes decide. */
@@ -80,6 +81,8 @@ export class Election {
   #followsPreferences: boolean
   #cancelTick = (): void => {}
   #tickAt = Number.POSITIVE_INFINITY
+  /** Since when this node has the condition NetworkUnavailable. */
+  #unavailableSince: number | undefined
   #wasIsolated = false
   #isClosed = false
 
@@ -96,11 +99,13 @@ export class Election {
       returnAfterMs,
       rank: (id, by) => rank(this.#ids.nameOf(id), by),
       rankLink: links.rank,
+      routeTo: links.routeTo,
+      staysUnavailable: () => this.#now() >= (this.#unavailableSince ?? Infinity) + NETWORK_RESTART_MS,
       awaitsProxy: (address) => !this.#proxy.isReady || this.#proxy.waitsFor.has(address),
       standsIn,
       isRestarting: () => standsIn === true && speakers.pods.isReplaced(),
       staysOnCordon,
-      needsCheck: (link, address, isVacant) => this.#lan.needsCheck(address, link, isVacant, this.#now()),
+      needsCheck: (link, address, mayHaveMissed) => this.#lan.needsCheck(address, link, mayHaveMissed, this.#now()),
       silenceOn: (link, address) => this.silences.in(link).get(address),
     })
     const facts = {
@@ -118,6 +123,7 @@ export class Election {
     const changes = deltas.map((delta): EntryChange => {
       if (delta.do === 'set') this.#table.set(delta.entry.address, delta.entry)
       else this.#table.delete(delta.address)
+      if (delta.do === 'set') this.#noteCondition(delta.entry)
       this.#lan.applyEntry(delta.do === 'set' ? delta.entry.address : delta.address, this.#parts.lifecycle.isServing, this.#now())
       return delta.do === 'set' ? { do: 'set', entry: this.#candidatesOf(delta.entry) } : delta
     })
@@ -142,12 +148,14 @@ export class Election {
     const members = {
       isAlive: (id: NodeId) => isServing && speakers.isAlive(nameOf(id)),
       isCutOff: () => !links.isReachable || links.way?.carrier === false,
+    }
+    const byGossip = {
       isAlone: () => links.way !== undefined && speakers.isAlone,
       isAloneWith: (id: NodeId) => lifecycle.isAloneWith(nameOf(id)),
-      ...(speakers.hasGossip && { sendsHeartbeats: (id: NodeId) => speakers.sendsHeartbeats(nameOf(id)) === true }),
+      sendsHeartbeats: (id: NodeId) => speakers.sendsHeartbeats(nameOf(id)) === true,
     }
     this.#followPreferences(speakers.allKnowPreferences)
-    this.#apply(this.#rules.gossip(members, this.#now()), cause)
+    this.#apply(this.#rules.gossip(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
     this.#apply(this.#rules.speaker({ ready: isServing }), cause)
     this.reviewRivals()
   }
@@ -160,7 +168,8 @@ export class Election {
 
   /** The link has met the members again after its carrier came back. */
   checkHeldOn(link: number): void {
-    for (const address of this.heldOn(link)) this.#checkTaken(address, link, 'LinksBack', false)
+    for (const address of this.heldOn(link))
+      this.#checkTaken(address, link, 'LinksBack', this.#lan.needsCheck(address, link, true, this.#now()))
     this.#apply([], HEARD)
   }
 
@@ -173,6 +182,12 @@ export class Election {
   leave(): void {
     this.#lan.leave()
     this.setSpeaker({ leaving: true })
+  }
+
+  #noteCondition({ candidates, unavailable }: TableEntry): void {
+    const { node } = this.#parts
+    if (unavailable?.includes(node)) this.#unavailableSince ??= this.#now()
+    else if (candidates.includes(node)) this.#unavailableSince = undefined
   }
 
   #followPreferences(follows: boolean): void {
@@ -207,7 +222,7 @@ export class Election {
     onRead: () => this.#scheduleTick(),
     onArrival: (link, at, isGateway) => {
       if (isGateway) this.#rules.gatewayAnswered(link, at, this.#now())
-      else this.#rules.counted(link, at, this.#now())
+      else this.#rules.arrived(link, at, this.#now())
       this.#scheduleTick()
     },
     onKernel: (link, ip, source, at) => this.#rules.kernelAnswered(link, ip, source, at, this.#now()),
@@ -252,7 +267,6 @@ export class Election {
   livesOn = (link: number, node: string): boolean => this.#rules.livesOn(link, this.#ids.idOf(node))
   /** The machine to which another holder leaves the address. */
   leftTo = (link: number, address: Ip): Mac | undefined => this.#lan.left.machineOf(address, link, this.#now())
-  isMuted = (link: number): boolean => this.#rules.isMuted(link, this.#now())
   isShared = (link: number): boolean => this.#rules.isShared(link)
   heardNodes = (): readonly string[] => Array.from(this.#rules.heardNodes(), this.#ids.nameOf).sort()
   betterCandidates = (address: Ip): readonly string[] => this.#rules.betterCandidates(address).map(this.#ids.nameOf)
@@ -260,8 +274,8 @@ export class Election {
   slowInterfaces = (): readonly SlowInterface[] =>
     this.#rules.slowLinks().map(({ link, ms, why }) => ({ interface: this.#parts.links.nameOf(link), intervalMs: ms, why }))
 
-  arrives = (link: number | undefined): boolean =>
-    this.#parts.heartbeats === undefined || (link !== undefined && this.#rules.arrives(link, this.#now()))
+  mayRepeat = (link: number | undefined): boolean =>
+    this.#parts.heartbeats === undefined || (link !== undefined && this.#rules.mayRepeat(link, this.#now()))
 
   // Time
 
@@ -303,11 +317,18 @@ export class Election {
     this.#followsPreferences ? preferred : candidates
 
   #candidatesOf(entry: TableEntry): AddressCandidates {
-    const { address, lasting, rankedBy, interfaces } = entry
+    const { address, lasting, unavailable, rankedBy, interfaces } = entry
     const idOf = (node: string): NodeId => this.#ids.idOf(node)
     const ids = this.#orderOf(entry).map(idOf)
     const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#parts.links.permits(interfaces, index) }
-    return { address, candidates: ids, uncordoned: lasting?.map(idOf) ?? ids, rankedBy, links }
+    return {
+      address,
+      candidates: ids,
+      uncordoned: lasting?.map(idOf) ?? ids,
+      unavailable: unavailable?.map(idOf),
+      rankedBy,
+      links,
+    }
   }
 
   #apply(effects: readonly HeartbeatEffect[], event: Cause): void {
@@ -340,14 +361,22 @@ export class Election {
     if (effect.do === 'take' || effect.do === 'stop') {
       const cause = this.#causeOf(effect, event)
       onStep(effect.address, cause)
-      if (effect.do === 'take') this.#checkTaken(effect.address, effect.link, cause.because, effect.isUncertain)
+      if (effect.do === 'take') this.#checkTaken(effect.address, effect.link, cause.because, effect.needsCheck)
       else this.#lan.forgetStopped(effect.address, effect.link, this.#now())
     } else if (effect.do === 'review') {
       onChange(effect.address, event)
       this.#lan.reviewHolders(effect.address, this.#now())
     } else if (effect.do === 'announce') this.#lan.correctClients(effect.address, effect.link)
     else if (effect.do === 'defend') this.#lan.defend(effect.address, this.#now())
-    else if (effect.do !== 'verdict') heartbeats?.perform(effect)
+    else if (effect.do === 'state') {
+      const fields = {
+        op: 'heartbeats',
+        interface: links.nameOf(effect.link),
+        member: this.#nameOf(effect.node),
+        state: effect.state,
+      }
+      report({ type: 'log', level: 'debug', msg: 'failover state', fields })
+    } else if (effect.do !== 'verdict') heartbeats?.perform(effect)
     else {
       const { verdict, silentMs, isFailure } = effect
       const [node, link] = [this.#ids.nameOf(effect.node), links.nameOf(effect.link)]
@@ -355,10 +384,9 @@ export class Election {
     }
   }
 
-  #checkTaken(address: Ip, link: number, because: Because, isUncertain: boolean): void {
+  #checkTaken(address: Ip, link: number, because: Because, needsCheck: boolean): void {
     const mayBeNew = because === 'Vacant' || because === 'TableChanged' || because === 'BetterCandidate'
-    const isBlind = because === 'Vacant' || because === 'Started' || because === 'LinksBack'
-    this.#lan.checkTaken(address, link, { mayBeNew, isBlind, isUncertain }, this.#now())
+    this.#lan.checkTaken(address, link, { mayBeNew, needsCheck }, this.#now())
   }
 
   async #probe(probe: Probe): Promise<void> {
@@ -372,7 +400,7 @@ export class Election {
     if (effect.why === 'FirstByGossip') return { ...event, link }
     const because = BECAUSE[effect.why]
     if (effect.do === 'stop') return { because, link, member: this.#nameOf(effect.to) }
-    return { because, link, member: this.#nameOf(effect.from), silentMs: effect.silentMs }
+    return { because, link, member: this.#nameOf(effect.from), silentMs: effect.silentMs, waitedFor: effect.waitedFor }
   }
 }
 
@@ -381,6 +409,7 @@ const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, 
   HolderLost: 'MemberLost',
   HolderLeaving: 'MemberLeft',
   HolderUnfit: 'HolderUnfit',
+  WorseLink: 'HolderUnfit',
   BetterCandidate: 'BetterCandidate',
   StandsIn: 'StandsIn',
   SpeakerBack: 'SpeakerBack',

@@ -167,10 +167,7 @@ export class FastPath {
 
   noteAnnounced = (address: Ip, link: string): void => this.#outages.noteAnnounced(address, link)
 
-  /** Whether frames arrive on the link, as far as heartbeats show it. */
-  arrives = (name: string): boolean => this.#election.arrives(this.#links.named(name)?.index)
-
-  isMuted = (name: string): boolean => this.#election.isMuted(this.#links.named(name)?.index ?? 0)
+  mayRepeat = (name: string): boolean => this.#election.mayRepeat(this.#links.named(name)?.index)
 
   readCounters(): Pick<Counters, 'heardNodes' | 'unheard' | 'slowInterfaces' | 'corrections'> {
     const corrections = this.#answers.readCorrections()

@@ -128,10 +128,13 @@ export class Lifecycle {
     }
   }
 
-  /** Gossip reaches no other node than this one. Suspected members do not count, because each node gives its verdicts at another time. */
+  /**
+   * Gossip is not known to reach another node than this one. Each node gives its verdicts at another time, so suspected members do not count,
+   * and none counts while the probes of this node fail.
+   */
   isAloneWith(other: string): boolean {
     const isThird = ({ name, state }: Member): boolean => state === 'alive' && name !== other && name !== this.#options.node
-    return this.#memberlist?.members().some(isThird) === false
+    return this.#memberlist !== undefined && (this.#memberlist.health() > 0 || !this.#memberlist.members().some(isThird))
   }
 
   #memberNames = (): readonly string[] => this.#memberlist?.members().map(({ name }) => name) ?? []

@@ -2,12 +2,14 @@
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
-import { hasAddress, isInSubnet, type Link, rankLink } from '@clarion/link/rules'
+import { findRoute, hasAddress, isInSubnet, type Link, rankLink } from '@clarion/link/rules'
 
 /** Names come from advertisements. With more of them, all links count as selected. */
 const MOST_SELECTED = 1_000
 /** A bridge on a VLAN on a bond is three links deep. */
 const MOST_DEPTH = 4
+/** Addresses come and go. */
+const MOST_ROUTES = 20_000
 
 export interface HostLinks {
   /** The links that may announce. */
@@ -45,6 +47,7 @@ export class Links {
   /** A link stays selected, or the last Service without endpoints would make this node look lost there. */
   readonly #named = new Set<string>()
   #selectsAll = false
+  readonly #routes = new Map<Ip, number | undefined>()
   readonly #toRouters = new Set<string>()
 
   /** Computes the roles from `host`. `isHeartbeatsOnly`: no speaker takes this node's addresses only because gossip has lost it. */
@@ -63,6 +66,7 @@ export class Links {
         links.some(isReassigned) || ignored.some(({ index }) => index === this.way?.index && this.#byIndex.has(index)),
     }
     this.announcing = links
+    this.#routes.clear()
     this.#byIndex = new Map(links.map((link) => [link.index, link]))
     this.#unrestricted = unrestricted
     this.#ports = ports
@@ -125,7 +129,15 @@ export class Links {
 
   rank = (index: number, address: Ip): number => {
     const link = this.at(index)
-    return link === undefined ? Number.MAX_SAFE_INTEGER : rankLink(link, address)
+    return link === undefined ? Number.MAX_SAFE_INTEGER : rankLink(link, address, this.routeTo(address))
+  }
+
+  /** The link by which this node reaches a neighbour with the address. Each decision about an address asks, so the answers are kept. */
+  routeTo = (address: Ip): number | undefined => {
+    if (this.announcing.length < 2) return undefined
+    if (this.#routes.size > MOST_ROUTES) this.#routes.clear()
+    if (!this.#routes.has(address)) this.#routes.set(address, findRoute(this.announcing, address))
+    return this.#routes.get(address)
   }
 
   isInSubnet(index: number, address: Ip): boolean {

@@ -1,0 +1,49 @@
+/**
+ * A node is isolated if packets for the pods of other nodes would end at it. Heartbeats on the link of the gossip address show that
+ * first. But heartbeats and ARP also pass where no IP packet does, for example when a VPN takes the routes of a node. So a node is isolated too
+ * if gossip leaves it alone while two others gossip. The others know that seconds before the node itself, and need not wait for its word.
+ */
+import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
+import type { GossipMembers } from './common.ts'
+import type { LinkRules } from './link-rules.ts'
+import { isHeard, type LinkMember } from './member.ts'
+import { GOSSIP_MEETS_WITHIN_MS } from './timing.ts'
+
+export interface Surroundings {
+  readonly self: NodeId
+  readonly gossip: GossipMembers
+  readonly links: ReadonlyMap<number, LinkRules>
+  /** The link of the gossip address, if it carries heartbeats. */
+  readonly way: LinkRules | undefined
+}
+
+/** Whether this node is isolated. */
+export function isIsolated(around: Surroundings, now: number): boolean {
+  const { gossip, way } = around
+  if (way?.hasCarrier === false) return true
+  const isCutOff = way === undefined ? gossip.isCutOff?.() === true : way.reception.isIsland(now)
+  if (isCutOff) return listHeard(around, now).length > 0
+  if (gossip.isAlone?.() !== true) return false
+  return listHeard(around, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
+}
+
+/** Whether gossip has lost the sender and no other node that is heard. The two sides of a partition must not both think so of each other. */
+export function isLeftAlone(around: Surroundings, { node, leaving }: Heartbeat, now: number): boolean {
+  const { self, gossip } = around
+  if (leaving || node === self || gossip.isAlive(node) || gossip.isAloneWith?.(node) !== false) return false
+  const lost = listHeard(around, now).filter((member) => !gossip.isAlive(member.node) && !member.beat.leaving)
+  return lost.every((member) => member.node === node) && lost.some((member) => isKnownForLong(member, now))
+}
+
+/** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */
+export function hasWayBeside({ gossip, way }: Surroundings, node: NodeId): boolean {
+  return (way !== undefined && way.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
+}
+
+/** Returns the members of other nodes that are heard on any link. */
+export function listHeard({ self, links }: Surroundings, now: number): readonly LinkMember[] {
+  const members = [...links.values()].flatMap((link) => [...link.members.all()])
+  return members.filter((member) => member.node !== self && isHeard(member, now))
+}
+
+const isKnownForLong = ({ heardSince }: LinkMember, now: number): boolean => now - heardSince >= GOSSIP_MEETS_WITHIN_MS

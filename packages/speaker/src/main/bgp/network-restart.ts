@@ -1,0 +1,46 @@
+/** Hides a new condition NetworkUnavailable of this node for NETWORK_RESTART_MS, so that a restart of the pod network withdraws no route. */
+import { NETWORK_RESTART_MS, type NodeView } from '@clarion/core'
+import type { Clock, Log } from '@clarion/program'
+
+export class NetworkRestart {
+  readonly #clock: Clock
+  readonly #log: Log
+  readonly #onOver: () => void
+  #node: NodeView | undefined
+  #shown: NodeView | undefined
+  #cancel: (() => void) | undefined
+
+  constructor(clock: Clock, log: Log, onOver: () => void) {
+    this.#clock = clock
+    this.#log = log
+    this.#onOver = onOver
+  }
+
+  /** Returns the node as the routes see it: the same object while nothing changes. A node that starts with the condition has no routes to keep. */
+  show(node: NodeView): NodeView {
+    if (node === this.#node) return this.#shown ?? node
+    if (!node.networkUnavailable) this.stop()
+    else if (this.#node?.networkUnavailable === false) this.#begin()
+    this.#node = node
+    this.#shown = this.#cancel === undefined ? undefined : { ...node, networkUnavailable: false }
+    return this.#shown ?? node
+  }
+
+  stop(): void {
+    this.#cancel?.()
+    this.#cancel = undefined
+    this.#shown = undefined
+  }
+
+  #begin(): void {
+    this.#log.info('routes kept while the pod network restarts', {
+      protocol: 'bgp',
+      reason: 'NodeNetworkUnavailable',
+      forMs: NETWORK_RESTART_MS,
+    })
+    this.#cancel = this.#clock.after(NETWORK_RESTART_MS, () => {
+      this.stop()
+      this.#onOver()
+    })
+  }
+}
