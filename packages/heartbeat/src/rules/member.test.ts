@@ -57,6 +57,11 @@ describe('a silent member', () => {
     expect([NOW - 400, NOW - 200].map((arrivedAt) => judge([], arrivedAt, 0, paused))).toEqual(['AwaitsProof', 'Lost'])
   })
 
+  test('with a longer interval is not lost on a quiet LAN before our link counts as cut off', () => {
+    const steady = { ...silent, intervalMs: 200, askedAt: NOW + 9_000 }
+    expect([1_700, 2_500].map((ms) => judge([], NOW - 360, 0, steady, NOW + ms))).toEqual(['AwaitsProof', 'Lost'])
+  })
+
   test('is lost on a quiet LAN after 1.4 s and a last request', () => {
     const after = (ms: number, askedAt: number) => judge([], NOW - 360, 0, { ...silent, askedAt }, NOW + ms)
     expect([after(1_000, NOW), after(1_200, NOW), after(1_200, NOW + 1_195)]).toEqual(['AwaitsProof', 'AwaitsAnswer', 'Lost'])

@@ -9,7 +9,7 @@ import { NEVER } from './common.ts'
 import { HeardHolds } from './holds.ts'
 import {
   ARRIVAL_PROVES_AFTER_INTERVALS,
-  DOUBT_MS,
+  doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
   OVERDUE_AFTER_INTERVALS,
@@ -34,7 +34,7 @@ export interface Kernel {
   unanswered: number
 }
 
-/** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`. */
+/** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
   | 'Heard'
   | 'Unjudged'
@@ -143,7 +143,7 @@ export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[]
   const lastSignAt = Math.max(aliveAt(member), now < kernelSilentAt(member) ? NEVER : member.kernel.answeredAt)
   const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
   if (link.arrivedAt >= provenFrom) return 'Lost'
-  const deadline = Math.max(lastSignAt, silentSince(member)) + DOUBT_MS
+  const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
   if (now < deadline) return 'AwaitsProof'
   return member.askedAt < deadline ? 'AwaitsAnswer' : 'Lost'
 }

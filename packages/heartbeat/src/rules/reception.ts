@@ -13,7 +13,7 @@ import { isOverdue, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
 import {
   CONFIRMED_AFTER_INTERVALS,
-  DOUBT_MS,
+  doubtMs,
   GRACE_MS,
   PROBE_GATEWAY_EVERY_INTERVALS,
   SILENCE_INTERVALS,
@@ -73,13 +73,13 @@ export class Reception implements OwnLink {
   /** The listening begins again after each interruption. From the deadline on, its earlier parts count too. */
   get listeningSince(): number {
     const { since, resumedAt, listenedMs } = this.#doubt
-    return Math.min(resumedAt, Math.max(since + DOUBT_MS - this.#listeningMs, resumedAt - listenedMs))
+    return Math.min(resumedAt, Math.max(since + this.#doubtMs - this.#listeningMs, resumedAt - listenedMs))
   }
 
   get listeningUntil(): number {
     return Math.max(
       this.listeningSince + this.#listeningMs,
-      this.#blockedSince === undefined ? NEVER : this.#doubt.since + this.#unansweredMs,
+      this.#blockedSince === undefined ? NEVER : this.#doubt.since + Math.min(this.#unansweredMs, this.#doubtMs),
     )
   }
 
@@ -111,7 +111,7 @@ export class Reception implements OwnLink {
 
   /** After a long loss the whole switch may be just back, so nothing that was heard before counts. */
   noteCarrier(now: number): void {
-    this.#listenAgain(now - this.#carrierLostAt < DOUBT_MS ? this.#carrierLostAt : Infinity, now)
+    this.#listenAgain(now - this.#carrierLostAt < this.#doubtMs ? this.#carrierLostAt : Infinity, now)
     this.carrierSince = now
     this.#blockedSince = now
     this.#workedAt = now
@@ -208,6 +208,10 @@ export class Reception implements OwnLink {
     if (members.size === 0) return false
     const isShort = at - this.arrivedAt >= SILENCE_INTERVALS * (this.#paceMs ?? intervalMs)
     return this.isQuiet(at) || (isShort && members.heardAt > this.#heardBeforeGapAt)
+  }
+
+  get #doubtMs(): number {
+    return doubtMs(this.#link.intervalMs)
   }
 
   get #listeningMs(): number {

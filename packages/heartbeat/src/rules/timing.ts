@@ -40,8 +40,11 @@ export const LEFT_OUT_INTERVALS = 2
 export const WITNESS_FRESH_INTERVALS = 1.4
 /** Without a witness, a frame that arrives this long after a silence began proves that our own link works. */
 export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
-/** Every doubt of this speaker about its own link ends after this time. A link without any frame is then taken for a quiet LAN. */
-export const DOUBT_MS = 1_400
+/**
+ * Every doubt of this speaker about its own link ends after this time, and before gossip could give its verdict. A link without any frame
+ * is then taken for a quiet LAN. It counts as cut off by then, so its takeovers are blind.
+ */
+export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), 3_000)
 /** A member that is back after a longer silence was not paused; its cable was out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000

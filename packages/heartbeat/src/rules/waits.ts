@@ -15,7 +15,7 @@ import {
   AWAIT_SUCCESSOR_INTERVALS,
   BETWEEN_RETURNS_MS,
   CORRECT_WITHIN_MS,
-  DOUBT_MS,
+  doubtMs,
   FORMER_HOLD_LASTS_MS,
   HAND_OVER_MS,
   SILENT_AFTER_INTERVALS,
@@ -147,7 +147,7 @@ export class Waits {
     if (this.#formerHolders.size === 0) return
     const backAt = this.#backAt.get(node)
     if (backAt === undefined) this.#lastBackAt = Math.max(this.#lastBackAt, at)
-    if (at < this.#lastBackAt + DOUBT_MS) this.#backAt.set(node, Math.max(backAt ?? at, arrivesSince))
+    if (at < this.#lastBackAt + doubtMs(this.#link.intervalMs)) this.#backAt.set(node, Math.max(backAt ?? at, arrivesSince))
   }
 
   /** Forgets what no wait needs any more. Our own port may come back long after its carrier. */

@@ -16,7 +16,7 @@ const FACTS: KeptFacts = {
       service: 'shop/web',
       candidates: ['a', 'b'],
       lasting: ['b'],
-      unavailable: ['n2'],
+      unavailable: ['a'],
       rankedBy: VIP,
       interfaces: ['eth1'],
     },
