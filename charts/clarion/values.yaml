@@ -192,6 +192,8 @@ controller:
   logLevel: info
   # `enabled` serves the webhooks, `disabled` does not, and `onlywebhook` serves them but assigns no IPs.
   webhookMode: enabled
+  # Only in Clarion. Keep each Service's IP in its annotation `status.clarion.dev/backup`, for backup tools. With `false` it is not read either.
+  backupAnnotation: true
   # Only in Clarion. More flags, such as `--webhook-http2`. They override those that the chart sets.
   extraArgs: []
   image:

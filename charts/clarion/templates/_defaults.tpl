@@ -141,6 +141,7 @@ controller:
   replicas: 1
   logLevel: info
   webhookMode: enabled
+  backupAnnotation: true
   extraArgs: []
   image:
     repository: localhost/clarion
@@ -419,6 +420,7 @@ controller:
   extraArgs:
   extraContainers:
   replicas:
+  backupAnnotation:
   webhookMode:
   tlsMinVersion:
   tlsCipherSuites:

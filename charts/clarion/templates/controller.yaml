@@ -94,6 +94,9 @@ spec:
             {{- if has $controller.webhookMode (list "disabled" "onlywebhook") }}
             - --webhook-mode={{ $controller.webhookMode }}
             {{- end }}
+            {{- if not $controller.backupAnnotation }}
+            - --backup-annotation=false
+            {{- end }}
             {{- if $marking.enabled }}
             - --mark-pods-of-lost-nodes
             {{- with $marking.namespaces }}

@@ -199,7 +199,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   answering(
     program
       .command('leave')
-      .description('remove Clarion’s conditions and AddressClaims; Services keep their addresses')
+      .description('remove Clarion’s conditions, annotations and AddressClaims; Services keep their addresses')
       .option('--yes', 'confirm', false)
       .option('--force', 'continue although a controller leads', false),
     async (connection, options: LeaveOptions) => {

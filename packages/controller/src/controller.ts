@@ -59,6 +59,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
           }),
           leads,
           log,
+          record: (event) => void perform(event),
         })
   const marking =
     client && marksPods ? startMarking({ flags, namespace, cluster, client: client.sibling(), log, metrics }) : undefined

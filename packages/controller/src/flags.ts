@@ -22,6 +22,11 @@ export const CONTROLLER_FLAGS = {
     about: 'gossip Secret to create if it is missing; empty: none',
   } as Flag<string>,
   deployment: { env: 'METALLB_DEPLOYMENT', default: '', parse: text, about: 'Deployment that owns that Secret' } as Flag<string>,
+  'backup-annotation': {
+    default: true,
+    parse: boolean,
+    about: 'keep the addresses of each Service in its annotation status.clarion.dev/backup; false: neither write nor read it',
+  } as Flag<boolean>,
   'mark-pods-of-lost-nodes': {
     default: false,
     parse: boolean,

@@ -50,6 +50,8 @@ export interface WriteCondition extends ConditionView {
   readonly service: ServiceKey
   readonly uid: string
   readonly type: ConditionType
+  /** The annotation for backups is written with it. */
+  readonly backsUp?: true
 }
 
 /** As `write-condition`. It succeeds if there is none. */

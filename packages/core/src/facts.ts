@@ -41,7 +41,7 @@ export interface ServiceView {
   readonly allocatedFromPool: string | undefined
   /** It was restored from a backup in which it had these addresses, and it has none yet. Empty: it was waiting for one then. */
   readonly formerIps?: readonly Ip[]
-  /** A backup would not show its present addresses. The next write of its condition clarion.dev/AddressAssigned mends that. */
+  /** A backup would not show its present addresses. */
   readonly lacksBackup?: true
   readonly request: AddressRequest
   /** externalTrafficPolicy: Local */
@@ -58,6 +58,8 @@ export interface ServiceView {
   readonly deprecatedAnnotations: readonly string[]
   /** The program that wrote its status last, if that was not Clarion. */
   readonly statusWriter?: string | undefined
+  /** The other program that wrote it last, if Clarion's annotation of its pool is missing or was replaced. */
+  readonly otherWriter?: string
   /** A sentence for each annotation of MetalLB's or Clarion's that nothing reads. */
   readonly unknownAnnotations?: readonly string[]
   /** A sentence for each part that does something else than people expect. They are no faults, so no event has them. */
@@ -237,6 +239,8 @@ export interface ClaimView {
   readonly restoredAt?: number
   /** Its text for `kubectl get` is missing, or one of the two copies of its rest. The next write adds that. */
   readonly isIncomplete?: true
+  /** The other program that wrote it last, if it is incomplete. */
+  readonly otherWriter?: string
 }
 
 export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'

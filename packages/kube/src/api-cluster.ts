@@ -14,6 +14,7 @@ import {
   isAdvisory,
   isAwaited,
   isBgpKind,
+  type Kind,
   OPTIONAL_KINDS,
   pathOf,
   type WatchedKind,
@@ -29,6 +30,7 @@ import { Latest, Serial } from './write/order.ts'
 import { Owner } from './write/owner.ts'
 import { perform } from './write/perform.ts'
 import { writeWithLease } from './write/performing.ts'
+import { overwrittenEvent } from './write/repairs.ts'
 import { Restorer } from './write/restorer.ts'
 import { BGP_STATUS, L2_STATUS, ServiceStatuses, selectNode } from './write/service-statuses.ts'
 
@@ -45,6 +47,8 @@ export interface ApiClusterOptions {
   /** Label selector of the speakers' pods, as text. None: no pod is a speaker. */
   readonly speakerSelector?: string | undefined
   readonly gossipSecret?: string | undefined
+  /** False: the annotation for backups is neither read from Services nor written to them. */
+  readonly backsUpServices?: boolean | undefined
   /** Our pod: the owner of objects about this program. */
   readonly podName?: string | undefined
   /** Called last before a write of the leader is sent. If it returns a sentence, the effect is Unavailable. */
@@ -72,7 +76,7 @@ export interface ApiLog {
 export function openApiCluster(options: ApiClusterOptions): Cluster {
   const { client, writer, namespace, speakerSelector = '', gossipSecret = GOSSIP_SECRET_NAME, podName } = options
   const { clock = systemClock, random = Math.random, wallNow = Date.now, timing = TIMING } = options
-  const { onLog: log = () => {}, mayWrite = () => undefined, writeWithin } = options
+  const { onLog: log = () => {}, mayWrite = () => undefined, writeWithin, backsUpServices = true } = options
   const kinds = options.kinds.filter((kind) => kind !== 'Pod' || speakerSelector !== '')
   const changes = new Changes(clock)
   const health = new Health(kinds, wallNow, (stale, kind) => {
@@ -94,6 +98,7 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
   }
   const facts: ApiFacts = new ApiFacts({
     namespace,
+    backsUpServices,
     changed: (change) => changes.add([change]),
     emptied: (kind, lost) => health.emptied(kind, lost),
     newService: (key) => {
@@ -128,14 +133,15 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
   const latest = new Latest(clock, random)
   const node = writer.startsWith('speaker-') ? writer.slice('speaker-'.length) : undefined
   const follower = { client, clock, random }
+  const openRestorer = (kind: Kind, query: Readonly<Record<string, string>>) =>
+    new Restorer(follower, { path: pathOf(kind, namespace), query }, (other) =>
+      events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, other)),
+    )
   const restorers = {
-    state: new Restorer(follower, {
-      path: pathOf('ConfigurationState', namespace),
-      query: { fieldSelector: `metadata.name=${writer}` },
-    }),
-    pools: new Restorer(follower, { path: pathOf('IPAddressPool', namespace), query: {} }),
-    bgp: new Restorer(follower, { path: pathOf('ServiceBGPStatus', namespace), query: selectNode(node ?? '', hash) }),
-    l2: new Restorer(follower, { path: pathOf('ServiceL2Status', namespace), query: selectNode(node ?? '', hash) }),
+    state: openRestorer('ConfigurationState', { fieldSelector: `metadata.name=${writer}` }),
+    pools: openRestorer('IPAddressPool', {}),
+    bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
+    l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }
   const ofSpeaker = node === undefined ? undefined : { client, namespace, node, instance, owner, hash }
   const l2Statuses = ofSpeaker && new ServiceStatuses(L2_STATUS, { ...ofSpeaker, restorer: restorers.l2 })
@@ -153,6 +159,7 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
     latest,
     claims: new Serial(),
     namespace,
+    backsUpServices,
     wallNow,
     mayWrite,
     writeWithin,

@@ -135,6 +135,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
       controller: fields({
         ...POD,
         replicas: count,
+        backupAnnotation: flag,
         webhookMode: oneOf('', 'enabled', 'disabled', 'onlywebhook'),
         tlsMinVersion: orNull(TLS_VERSION),
         tlsCipherSuites: orNull(text),

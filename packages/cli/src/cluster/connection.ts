@@ -21,7 +21,7 @@ import { VERSION } from '@clarion/program'
 import type { CommonOptions, Settings } from '../options.ts'
 import { CommandRefused } from '../output/answer.ts'
 import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
-import { type Installation, locateInstallation, mayNameServices } from './installation.ts'
+import { backsUpServices, type Installation, locateInstallation, mayNameServices } from './installation.ts'
 
 export interface ClusterConnection extends SpeakerAccess {
   /** Its name in sentences. */
@@ -145,7 +145,7 @@ async function connectApiServer(options: CommonOptions, reading: KindsToRead): P
     const kinds = [...KINDS_OF_ALL, ...also]
     const optional = [...OPTIONAL_KINDS, ...mayMiss]
     const [{ facts, unread }, lease] = await Promise.all([
-      readApi({ client, kinds, namespace, speakerSelector: speakerLabels }),
+      readApi({ client, kinds, namespace, speakerSelector: speakerLabels, backsUpServices: backsUpServices(installation) }),
       readLease(client, namespace, lbClass),
     ])
     const isTolerated = ({ unread: kind, why }: Unread): boolean =>

@@ -14,7 +14,7 @@ import {
   whyUnread,
 } from './connection.ts'
 import { followLease } from './follow-lease.ts'
-import { locateInstallation } from './installation.ts'
+import { backsUpServices, locateInstallation } from './installation.ts'
 
 /** Its fields always have the present state. A kind that may not be listed is no refusal: it stands in `unread`. */
 export interface LiveConnection extends ClusterConnection {
@@ -62,13 +62,14 @@ async function followApiServer(options: CommonOptions, onChange: OnChange): Prom
     for (const part of parts.toReversed()) part.close()
   }
   try {
-    const { settings } = await locateInstallation(client, options)
+    const { installation, settings } = await locateInstallation(client, options)
     const { namespace, speakerLabels: speakerSelector, healthPort: port } = settings
     const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
     parts.push(leader)
     if (leader.away !== undefined) throw new CommandRefused(leader.away)
     const kinds = [...KINDS_OF_ALL, ...BGP_KINDS, 'ConfigurationState' as const]
-    const followed = await followApi({ client, kinds, namespace, speakerSelector }, onChange)
+    const reading = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
+    const followed = await followApi(reading, onChange)
     parts.push(followed)
     leader.onReturn = followed.relist
     return {

@@ -141,6 +141,11 @@ export function settingsOf({ programs }: Installation, options: CommonOptions): 
   }
 }
 
+/** Whether the controller reads the annotation for backups from Services. */
+export function backsUpServices({ programs }: Installation): boolean {
+  return !programs.some(({ flags }) => /^(0|f|false)$/i.test(flags.get('backup-annotation') ?? ''))
+}
+
 /** Speakers without gossip have no selector of their own. */
 function selectorOf({ flags, env, labels }: InstalledProgram): string {
   const byComponent = `${COMPONENT_LABELS.find((label) => labels[label] === 'speaker')}=speaker`

@@ -26,7 +26,7 @@ export async function leaveCluster(connection: ClusterConnection, options: Leave
   if (client === undefined) throw new CommandRefused('In a folder, delete .clarion instead.')
   const { services, claims } = leftBehind(connection.facts, options.lbClass)
   if (!options.force) await mustBeUnled(client, connection.lease, options)
-  const what = `the conditions ${OUR_CONDITIONS.join(' and ')} from ${services.length} Services, and ${claims.length} AddressClaims`
+  const what = `the annotation for backups and the conditions ${OUR_CONDITIONS.join(' and ')} from ${services.length} Services, and ${claims.length} AddressClaims`
   if (!options.yes) throw new CommandRefused(`This would remove ${what}. Addresses stay. Repeat the command with --yes.`)
   const failures = [
     ...(await all(

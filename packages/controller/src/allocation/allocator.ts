@@ -22,7 +22,7 @@ import { createClaimCompletion } from './complete-claims.ts'
 import { createEffectRunner } from './effect-runner.ts'
 import { createReleaseGuard, type GuardReport } from './mass-release.ts'
 import { createForeignWrites, type OthersReport } from './other-allocator.ts'
-import { createOverwritten, overwrittenSentence } from './overwritten.ts'
+import { createOverwritten } from './overwritten.ts'
 import { Planning } from './planning.ts'
 import { createReserving, type ReservingReport } from './reserving.ts'
 import { createRestTimer } from './resting.ts'
@@ -117,6 +117,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     ...surroundings,
     claims: facts.claims,
     atRest: () => planning.idle,
+    record: (event) => void perform(event),
     undone: report.undone,
   })
 
@@ -217,10 +218,10 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     const planned = plan({ services: facts.services, lbClass, index, now, withhold }, keys)
     for (const key of keys) {
       const decision = planned.decisions.get(key)
-      const todo = planned.effects.get(key) ?? []
       if (decision === undefined) continue
       planAgainAt(key, nextEndOfWait(key, decision, index, now))
-      if (overwritten.mustWait(todo)) {
+      const todo = overwritten.admit(planned.effects.get(key) ?? [])
+      if (todo === undefined) {
         index.noteUndone(key)
         continue
       }
@@ -232,12 +233,11 @@ export function startAllocator(options: AllocatorOptions): Allocator {
 
   const overwritten = createOverwritten({
     clock,
+    services: facts.services,
     again: (key) => mark([key]),
-    report: (status) => {
-      const { service, uid } = status
-      const message = overwrittenSentence(facts.services.get(service) ?? {})
-      report.undone(status, 'StatusOverwritten', message)
-      void perform({ do: 'record-event', service, uid, type: 'Warning', reason: 'StatusOverwritten', message })
+    report: (status, event) => {
+      report.undone(status, event.reason, event.message)
+      void perform(event)
     },
   })
 
@@ -306,6 +306,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
       reserving.stop()
       resting.stop()
       completion.stop()
+      overwritten.stop()
       for (const cancel of cancelWaits.values()) cancel()
     },
   }

@@ -3,8 +3,9 @@
  * Nothing depends on it, so all other writes
  * come first: it happens while no assignment is open, few claims at a time.
  */
-import type { ClaimView, CompleteClaim, Effect, Outcome } from '@clarion/core'
+import type { ClaimView, CompleteClaim, Effect, Outcome, RecordOperatorEvent } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
+import { overwrittenEvent, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import { createLimiter } from '../backoff.ts'
 
@@ -20,6 +21,7 @@ export interface ClaimCompletionOptions {
   /** No assignment is open. */
   readonly atRest: () => boolean
   readonly perform: (effect: CompleteClaim) => Promise<Outcome>
+  readonly record?: (event: RecordOperatorEvent) => void
   readonly undone: (effect: Effect, why: string, message: string) => void
 }
 
@@ -32,9 +34,10 @@ export interface ClaimCompletion {
 }
 
 export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCompletion {
-  const { claims, clock, leads, atRest, perform, undone } = options
+  const { claims, clock, leads, atRest, perform, record, undone } = options
   const incomplete = new Set<Ip>()
   const limiter = createLimiter(IN_FLIGHT)
+  const repairs = new Repairs(clock)
   let cancel: (() => void) | undefined
   let writing = false
   let stopped = false
@@ -59,8 +62,13 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
   const complete = async (address: Ip): Promise<boolean> => {
     if (stopped || !leads()) return true
     incomplete.delete(address) // a change that comes meanwhile adds it again
+    const { uid = '', otherWriter } = claims.get(address) ?? {}
+    const report = () => record?.(overwrittenEvent(`the AddressClaim of ${address}`, otherWriter))
+    const repair = { object: address, content: uid, again: () => note(address), report }
+    if (repairs.holdsBack(repair)) return true
     const effect: CompleteClaim = { do: 'complete-claim', address }
     const outcome = await perform(effect)
+    if (outcome.done) repairs.done(repair)
     if (outcome.done || outcome.why === 'NotFound' || outcome.why === 'Conflict') return true
     incomplete.add(address)
     undone(effect, outcome.why, outcome.message)
@@ -80,6 +88,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     stop() {
       stopped = true
       cancel?.()
+      repairs.stop()
     },
   }
 }

@@ -1,79 +1,47 @@
 /**
- * Another controller may always replace the status of a Service, as K3s' ServiceLB does. Then the status is written again at longer and
- * longer intervals, and an event names the other one.
+ * Another program may undo each write to a Service. If it replaces the addresses, as K3s' ServiceLB does, they are written again less and
+ * less often. If it only removes the annotation of the pool, as some operators do, the controller gives in: the Service is not its own.
  */
-import type { Effect, ServiceKey, ServiceView, WriteStatus } from '@clarion/core'
+import type { Effect, RecordEvent, ServiceKey, ServiceView, WriteStatus } from '@clarion/core'
+import { nameWriter, type Repair, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
-
-const AT_ONCE = 4 // writes of the same status; a person's edit is corrected at once
-const FIRST_MS = 1_000
-const LONGEST_MS = 60_000
-const OVER_MS = 180_000 // without such a write
-
-interface Repeated {
-  readonly text: string
-  readonly writes: number
-  readonly at: number
-  /** Until its timer has run. */
-  readonly isWaiting: boolean
-  readonly isReported: boolean
-}
 
 export interface OverwrittenOptions {
   readonly clock: Clock
+  readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly again: (key: ServiceKey) => void
   /** Reported once for each Service. */
-  readonly report: (effect: WriteStatus) => void
+  readonly report: (effect: WriteStatus, event: RecordEvent) => void
 }
 
 export interface Overwritten {
-  /** Whether a Service's effects must wait: they would only write the same status as before. */
-  mustWait(effects: readonly Effect[]): boolean
-  /** They are done. Only such writes count: a status that could not be written was not replaced. */
+  /** Returns those of a Service's effects that are done now. Undefined: they must wait. */
+  admit(effects: readonly Effect[]): readonly Effect[] | undefined
   done(effects: readonly Effect[]): void
+  stop(): void
 }
 
-export function createOverwritten({ clock, again, report }: OverwrittenOptions): Overwritten {
-  const repeated = new Map<ServiceKey, Repeated>() // the longest unwritten first
-  const note = (key: ServiceKey, entry: Repeated) => {
-    repeated.delete(key)
-    repeated.set(key, entry)
-    for (const [oldest, { at }] of repeated) {
-      if (clock.now() - at < OVER_MS) break
-      repeated.delete(oldest)
-    }
-  }
-  /** The earlier writes of the same status. */
-  const before = (status: WriteStatus): Repeated | undefined => {
-    const entry = repeated.get(status.service)
-    return entry?.text === textOf(status) && clock.now() - entry.at < OVER_MS ? entry : undefined
-  }
+export function createOverwritten({ clock, services, again, report }: OverwrittenOptions): Overwritten {
+  const repairs = new Repairs(clock)
   return {
-    mustWait(effects) {
+    admit(effects) {
       const status = onlyStatus(effects)
-      const entry = status && before(status)
-      if (status === undefined || entry === undefined) return false
-      if (entry.isWaiting) return true
-      const { service: key } = status
-      const over = entry.writes - AT_ONCE
-      const wait = over < 0 ? 0 : Math.min(LONGEST_MS, FIRST_MS * 2 ** over)
-      const waited = clock.now() - entry.at
-      if (waited >= wait) return false
-      if (!entry.isReported) report(status)
-      repeated.set(key, { ...entry, isWaiting: true, isReported: true })
-      clock.after(wait - waited, () => {
-        const now = repeated.get(key)
-        if (now !== undefined) repeated.set(key, { ...now, isWaiting: false })
-        again(key)
-      })
-      return true
+      const view = status && services.get(status.service)
+      if (status === undefined || view === undefined) return effects
+      const showsAddresses = view.unreadableIps.length === 0 && view.ips.join() === status.ips.join()
+      const repair: Repair = {
+        ...writeOf(status),
+        again: showsAddresses ? undefined : () => again(view.key),
+        report: () => report(status, showsAddresses ? annotationOverwritten(view) : statusOverwritten(view, 'the addresses')),
+      }
+      if (!repairs.holdsBack(repair)) return effects
+      return showsAddresses ? [] : undefined
     },
     done(effects) {
       const status = onlyStatus(effects)
-      if (status === undefined) return
-      const { writes, isReported } = before(status) ?? { writes: 0, isReported: false }
-      note(status.service, { text: textOf(status), writes: writes + 1, at: clock.now(), isWaiting: false, isReported })
+      if (status !== undefined) repairs.done(writeOf(status))
     },
+    stop: () => repairs.stop(),
   }
 }
 
@@ -83,10 +51,14 @@ function onlyStatus(effects: readonly Effect[]): WriteStatus | undefined {
   return effects.some(isOther) ? undefined : effects.find((effect) => effect.do === 'write-status')
 }
 
-function textOf({ uid, ips, pool }: WriteStatus): string {
-  return JSON.stringify([uid, ips, pool])
+const writeOf = ({ service, uid, ips, pool }: WriteStatus) => ({ object: service, content: JSON.stringify([uid, ips, pool]) })
+
+export function statusOverwritten({ key, uid, statusWriter = 'another controller' }: ServiceView, what: string): RecordEvent {
+  const message = `${statusWriter} replaces ${what} in the status whenever they are written: disable it for this Service, or set another spec.loadBalancerClass`
+  return { do: 'record-event', service: key, uid, type: 'Warning', reason: 'StatusOverwritten', message }
 }
 
-export function overwrittenSentence({ statusWriter = 'another controller' }: Pick<ServiceView, 'statusWriter'>): string {
-  return `${statusWriter} replaces the addresses in the status whenever they are written: disable it for this Service, or set another spec.loadBalancerClass`
+function annotationOverwritten({ key, uid, otherWriter }: ServiceView): RecordEvent {
+  const message = `${nameWriter(otherWriter)} undoes each write of the annotation metallb.io/ip-allocated-from-pool. Clarion gives in, and the Service keeps its address`
+  return { do: 'record-event', service: key, uid, type: 'Normal', reason: 'AnnotationOverwritten', message }
 }

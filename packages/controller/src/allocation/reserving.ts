@@ -17,7 +17,7 @@ import {
   type ServiceKey,
 } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import type { ClusterFacts } from '@clarion/kube'
+import { type ClusterFacts, overwrittenEvent, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 
 /** Changes that come together are written together. */
@@ -62,6 +62,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   const { restraints } = index
   const choices = new ChosenAddresses()
   const written = new Map<string, string>()
+  const repairs = new Repairs(clock)
   let said = ''
   let cancelBatch: (() => void) | undefined
   let cancelExpiry: (() => void) | undefined
@@ -92,10 +93,21 @@ export function createReserving(options: ReservingOptions): Reserving {
     return true
   }
 
+  /** Whether the reservation has lost the copy of its choice, and the back-off allows a write. */
+  const mayRepairBackup = (name: string): boolean => {
+    const view = facts.reservations.get(name)
+    if (view?.lacksBackup !== true) return false
+    const report = () => void perform(overwrittenEvent(`the annotation of AddressReservation ${name}`, view.otherWriter))
+    const repair = { object: name, content: view.uid, again: changed, report }
+    if (repairs.holdsBack(repair)) return false
+    repairs.done(repair)
+    return true
+  }
+
   const write = async (effect: Extract<Effect, { name: string; uid: string }>) => {
     const id = `${effect.do} ${effect.name}`
     const now = JSON.stringify(effect)
-    if (written.get(id) === now) return
+    if (written.get(id) === now && !(effect.do === 'write-reservation-status' && mayRepairBackup(effect.name))) return
     written.set(id, now)
     const outcome = await perform(effect)
     if (outcome.done) return
@@ -169,6 +181,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     stop() {
       cancelBatch?.()
       cancelExpiry?.()
+      repairs.stop()
     },
   }
 }

@@ -2,7 +2,16 @@
  * Keeps the webhooks' certificates: every replica serves the certificate in the Secret; the leader makes it, renews it, and sets the
  * authorities that API servers trust. Each look begins with all facts and does one step.
  */
-import type { CallerPort, CallerSeen, CertificateSecret, CertificateSecretPort, StaleReason } from '@clarion/kube'
+import type { RecordOperatorEvent } from '@clarion/core'
+import {
+  type CallerPort,
+  type CallerSeen,
+  type CertificateSecret,
+  type CertificateSecretPort,
+  overwrittenEvent,
+  Repairs,
+  type StaleReason,
+} from '@clarion/kube'
 import type { Clock, Log } from '@clarion/program'
 import { createBackoff } from '../backoff.ts'
 import { type CertificatesRead, NOTHING_READ, readCertificates, type SecretTexts, type Served } from './read-certificates.ts'
@@ -26,6 +35,7 @@ export interface KeepOptions {
   /** Called with each new certificate to show. */
   readonly serve: (served: Served) => void
   readonly log: Log
+  readonly record?: (event: RecordOperatorEvent) => void
 }
 
 export interface KeptCertificates {
@@ -42,9 +52,10 @@ const LONGEST_WAIT_MS = 3_600_000
 const HEARD_BY_ALL_MS = 2_000
 
 export function keepCertificates(options: KeepOptions): KeptCertificates {
-  const { secret, callers, service, names, make, leads, clock, wallNow, random, serve, log } = options
+  const { secret, callers, service, names, make, leads, clock, wallNow, random, serve, log, record } = options
   const jitter = random()
   const backoff = createBackoff<string>(clock, random)
+  const repairs = new Repairs(clock)
   const seen = new Map<string, CallerSeen | undefined>()
   let held: CertificateSecret | undefined
   let heldRead = false
@@ -95,7 +106,14 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     const text = read.authorities.map(({ pem }) => pem).join('')
     const clients = outdated(now.clients, service, text)
     if (clients.length === 0) return
-    await done(`caBundle of ${name}`, () => port.trust(clients, text, now))
+    const report = () => record?.(overwrittenEvent(`the caBundle of ${name}`, now.otherWriter))
+    const repair = { object: name, content: text, again: look, report }
+    if (repairs.holdsBack(repair)) return
+    await done(`caBundle of ${name}`, async () => {
+      const outcome = await port.trust(clients, text, now)
+      if (outcome.done) repairs.done(repair)
+      return outcome
+    })
   }
   const renew = async (step: Exclude<CertificateStep, { do: 'wait' }>) => {
     const replaced = held // another controller that makes one too may write meanwhile
@@ -160,6 +178,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
       stopped = true
       cancel()
       backoff.stop()
+      repairs.stop()
       for (const end of stops) end()
     },
   }

@@ -20,8 +20,9 @@ import {
   stoppedSpeakers,
   type WriteCondition,
 } from '@clarion/core'
-import { type Change, type Cluster, staleKinds } from '@clarion/kube'
+import { type Change, type Cluster, type Repair, Repairs, staleKinds } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
+import { statusOverwritten } from '../allocation/overwritten.ts'
 import { createBackoff, createLimiter } from '../backoff.ts'
 import { type Coverages, createCoverages } from './coverages.ts'
 import { createReaches } from './reaches.ts'
@@ -76,6 +77,9 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   const limiter = createLimiter(IN_FLIGHT)
   const singly = createBackoff<ServiceKey>(clock, random)
   const together = createBackoff<'server'>(clock, random)
+  const repairs = new Repairs(clock)
+  /** Services that may get a missing annotation for backups: each once, after this controller has begun to lead. */
+  let unchecked = new Set(facts.services.keys())
   let cancel: (() => void) | undefined
   let writing = false
   let refused = false
@@ -145,16 +149,28 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
       if (wanted.length > 0 && ripe.length === 0) continue
       marked.delete(key)
       if (wanted.length === 0) singly.succeeded(key)
-      steps.push(...ripe.slice(0, 1)) // another write follows when this one is done
+      const step = ripe.find((one) => !repairs.holdsBack(repairOf(one)))
+      if (step !== undefined) steps.push(step) // another write follows when this one is done
     }
     return steps
   }
+
+  const repairOf = (step: WriteCondition | RemoveCondition): Repair => ({
+    object: `${step.service} ${step.type}`,
+    content: JSON.stringify(step),
+    again: () => mark(step.service),
+    report() {
+      const view = facts.services.get(step.service)
+      if (view !== undefined) void cluster.perform(statusOverwritten(view, 'the conditions'))
+    },
+  })
 
   /** The missing or outdated condition of a Service. */
   const stepsOf = (key: ServiceKey): readonly (WriteCondition | RemoveCondition)[] => {
     const view = facts.services.get(key)
     if (view === undefined) return []
-    const assigned = assignedStep(view, options.decision(key), lbClass)
+    if (view.lacksBackup !== true) unchecked.delete(key)
+    const assigned = assignedStep(view, options.decision(key), lbClass, unchecked.has(key))
     const [covered, reach] = [coverages.get(key), reaches.get(key)]
     const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined
     const announced = isUnknown ? undefined : conditionStep(view, reportsOf(key), lbClass, covered, isDown, reach)
@@ -167,6 +183,8 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
     const before = shownCondition(facts.services.get(key), step.type)
     const outcome = await cluster.perform(step)
     if (outcome.done) {
+      repairs.done(repairOf(step))
+      if ('backsUp' in step) unchecked.delete(key)
       if (step.do === 'write-condition' && step.type === ANNOUNCED && step.status === 'False') await tell(step, before)
       together.succeeded('server')
       const left = stepsOf(key)
@@ -232,12 +250,14 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
         : undefined,
     decided: (key) => mark(key),
     lead() {
+      unchecked = new Set(facts.services.keys())
       together.hurry()
       markAll()
     },
     stop() {
       stopped = true
       cancel?.()
+      repairs.stop()
       singly.stop()
       together.stop()
     },

@@ -1,4 +1,6 @@
 /** The webhooks of one controller: a server, its certificate, and the facts for the answers. Only wiring. */
+
+import type { RecordOperatorEvent } from '@clarion/core'
 import { type ApiClient, callerPort, certificateSecret, listConfig } from '@clarion/kube'
 import { type Clock, followKeyPair, type KeyPair, type Log, systemClock, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
@@ -16,6 +18,7 @@ export interface WebhooksOptions {
   readonly known: () => Known
   readonly leads: () => boolean
   readonly log: Log
+  readonly record: (event: RecordOperatorEvent) => void
 }
 
 export interface Webhooks {
@@ -31,7 +34,7 @@ export interface Webhooks {
 const LIST_WITHIN_MS = 3_000
 const CONVERTED = 'bgppeers.metallb.io'
 
-export function runWebhooks({ flags, namespace, client, known, leads, log }: WebhooksOptions): Webhooks {
+export function runWebhooks({ flags, namespace, client, known, leads, log, record }: WebhooksOptions): Webhooks {
   const clock = systemClock
   const random = Math.random
   const configuration = flags['webhook-configuration']
@@ -78,6 +81,7 @@ export function runWebhooks({ flags, namespace, client, known, leads, log }: Web
         random,
         serve: server.show,
         log,
+        record,
       })
   return {
     missing: () => [...certificates.missing(), ...(listening ? [] : ['WebhooksNotServed'])],

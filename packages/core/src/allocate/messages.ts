@@ -98,7 +98,12 @@ function warning(reason: string, message: string): ServiceEvent {
 /** Undefined: no condition. `as-it-is`: the present condition stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined
 
-function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips'>, decision: Decision): AssignedCondition {
+const RESTORED = ' (restored from a backup)'
+
+/** Backups drop the condition, so it can remember what the Service's annotation cannot: that this very Service was restored. */
+export const isSaidToBeRestored = ({ message }: ConditionView): boolean => message.endsWith(RESTORED)
+
+function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>, decision: Decision): AssignedCondition {
   switch (decision.decision) {
     case 'Kept':
     case 'Granted': {
@@ -112,7 +117,7 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips'>, decisio
       if (why === 'PoolsUnknown' && view.ips.length > 0) return 'as-it-is'
       if (why === 'FactsIncomplete' || why === 'MassReleaseHeld' || why === 'PoolJustGone') return 'as-it-is'
       const no = sentenceFor(view, refusal)
-      if (ips.length === 0) return { status: 'False', reason: why, message: no }
+      if (ips.length === 0) return { status: 'False', reason: why, message: view.formerIps === undefined ? no : no + RESTORED }
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
         : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${no}`)
@@ -124,11 +129,15 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips'>, decisio
   }
 }
 
-/** The write that makes its condition true; undefined where it is. `decision`: undefined while there is none. */
+/**
+ * The write that makes its condition true; undefined where it is. `decision`: undefined while there is none. `mayBackUp`: a missing
+ * annotation for backups is reason enough for a write.
+ */
 export function assignedStep(
   view: ServiceView,
   decision: Decision | undefined,
   lbClass: string | undefined,
+  mayBackUp = false,
 ): WriteCondition | RemoveCondition | undefined {
   const { key: service, uid, assignedCondition: shown } = view
   if (view.isLoadBalancer && (view.loadBalancerClass !== lbClass || decision === undefined)) return undefined
@@ -136,8 +145,9 @@ export function assignedStep(
   if (wanted === 'as-it-is') return undefined
   if (wanted === undefined) return shown && { do: 'remove-condition', service, uid, type: ADDRESS_ASSIGNED }
   if (wanted.status === 'True' && view.ips.length === 0) return undefined // its status comes first, and includes it
-  const isDone = isSaid(shown, wanted) && view.lacksBackup !== true
-  return isDone ? undefined : { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
+  const step: WriteCondition = { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
+  if (mayBackUp && view.lacksBackup) return { ...step, backsUp: true }
+  return isSaid(shown, wanted) ? undefined : step
 }
 
 function assignedBecause(message: string): ConditionView {
@@ -222,7 +232,7 @@ export function sentence(no: Refusal): string {
     case 'RequestChanged':
       return `the service requests ${quoted(no.asked)}, not for ${quoted(no.ips)}`
     case 'RestoreUnderWay':
-      return 'the service was restored from a backup, and waits a few seconds so that other services get their former addresses first'
+      return 'the service waits a few seconds so that other services get their former addresses first'
     case 'FactsIncomplete':
       return 'some objects cannot be read, so no address is released'
     case 'PoolJustGone':

@@ -14,6 +14,10 @@ export interface ReservationView extends OperatorObject<AddressReservationSpec> 
   readonly chosen: readonly string[]
   /** Chosen besides by this controller, and not in its status yet. */
   readonly proposed?: readonly string[]
+  /** The copy of its choice is missing or wrong. The next write of its status mends that. */
+  readonly lacksBackup?: true
+  /** The other program that wrote it last, if it lacks the copy. */
+  readonly otherWriter?: string
 }
 
 export interface AddressReservationSpec {

@@ -1,6 +1,7 @@
 import type { Outcome } from '@clarion/core'
 import { outcomeOf } from '../client/failure.ts'
 import { DONE } from '../cluster.ts'
+import { findOtherWriter } from '../kinds/managers.ts'
 import { at, isPlainObject, type PlainObject, textAt } from '../kinds/plain.ts'
 import { type Follower, type WatchNamed, watchNamed } from '../watch/watch-named.ts'
 
@@ -69,6 +70,8 @@ export interface CallerClient {
 export interface CallerSeen {
   readonly clients: readonly CallerClient[]
   readonly version: string
+  /** The other program that wrote the object last. */
+  readonly otherWriter?: string | undefined
 }
 
 export interface CallerPort {
@@ -104,7 +107,8 @@ export function callerPort({ kind, name }: Caller, follower: Follower): CallerPo
   }
 
   function seenOf(object: unknown): CallerSeen {
-    return { clients: clientsOf(object), version: textAt(object, 'metadata', 'resourceVersion') ?? '' }
+    const version = textAt(object, 'metadata', 'resourceVersion') ?? ''
+    return { clients: clientsOf(object), version, otherWriter: findOtherWriter(object) }
   }
 }
 

@@ -24,7 +24,6 @@ import type {
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { Change, ClusterFacts, EmptiedKind, ObjectFault, PasswordRead } from '../cluster.ts'
-import { BACKUP, withBackup } from '../kinds/backup.ts'
 import type { SpeakerReport } from '../kinds/configuration-state.ts'
 import { SERVICE_OF_SLICE } from '../kinds/endpoint-slice.ts'
 import type { BgpKind, WatchedKind } from '../kinds/kinds.ts'
@@ -38,10 +37,13 @@ import type { L2StatusView } from '../kinds/service-l2-status.ts'
 import type { Projection } from '../watch/store.ts'
 import { ObjectStore, type ObjectStoreOptions } from '../watch/store.ts'
 import { Announcers } from './announcers.ts'
+import { readClaim, readReservation, readService } from './served-views.ts'
 
 export interface ApiFactsOptions {
   /** Our namespace. */
   readonly namespace: string
+  /** False: the annotation for backups is not read from Services. */
+  readonly backsUpServices?: boolean | undefined
   readonly changed: (change: Change) => void
   readonly emptied: (kind: WatchedKind, lost: Pick<EmptiedKind, 'lost' | 'rewound'> | undefined) => void
   /** A Service became a load balancer: its slices were not kept. */
@@ -98,9 +100,9 @@ export class ApiFacts implements ClusterFacts {
 
   constructor(options: ApiFactsOptions) {
     this.#options = options
-    const { changed, lookUp } = options
+    const { changed, lookUp, backsUpServices = true } = options
     this.stores = {
-      Service: this.#store('Service', readService, {
+      Service: this.#store('Service', (object) => readService(object, backsUpServices), {
         changed: (key, view, before) => this.#setService(key, view, before),
         mayGo: (key) => lookUp?.(key) !== true,
       }),
@@ -140,10 +142,10 @@ export class ApiFacts implements ClusterFacts {
           this.#setConfig({ l2Advertisements: replaceByName(this.config.l2Advertisements, view, before) }),
       }),
       ...bgpStores(this.#store.bind(this), (bgp) => this.#setBgp(bgp)),
-      AddressClaim: this.#store('AddressClaim', KINDS.AddressClaim.read, {
+      AddressClaim: this.#store('AddressClaim', readClaim, {
         changed: (_, view, before) => this.#setClaim(view, before),
       }),
-      AddressReservation: this.#store('AddressReservation', KINDS.AddressReservation.read, {
+      AddressReservation: this.#store('AddressReservation', readReservation, {
         changed: (name, view) => {
           set(this.reservations, name, view)
           changed({ kind: 'reservations' })
@@ -304,12 +306,6 @@ export class ApiFacts implements ClusterFacts {
     this.faults = [...this.#faults.values()]
     this.#options.changed({ kind: 'faults' })
   }
-}
-
-/** Only the Services of an API server have an annotation for backups: a folder keeps its statuses. */
-function readService(object: unknown): Projection<ServiceView> {
-  const read = KINDS.Service.read(object)
-  return 'invalid' in read ? read : { view: withBackup(read.view, read.object.metadata.annotations[BACKUP]) }
 }
 
 export interface BgpStores {

@@ -28,7 +28,7 @@ export interface FollowedApi extends FollowedFacts {
 
 /** Resolves when each kind was read or has failed once. A change of `unread` or `polled` is reported as `health`. */
 export async function followApi(options: ReadApiOptions, changed: (change: Change) => void): Promise<FollowedApi> {
-  const { client, kinds, namespace, speakerSelector } = options
+  const { client, kinds, namespace, speakerSelector, backsUpServices } = options
   const reflectors = new Map<WatchedKind, Reflector>()
   const unread = new Map<string, Unread>()
   const polled = new Set<string>()
@@ -41,7 +41,7 @@ export async function followApi(options: ReadApiOptions, changed: (change: Chang
   const newService = (key: string) => {
     if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') slices.look(key)
   }
-  const facts: ApiFacts = new ApiFacts({ namespace, changed, emptied() {}, newService, lookUp: undefined })
+  const facts: ApiFacts = new ApiFacts({ namespace, backsUpServices, changed, emptied() {}, newService, lookUp: undefined })
 
   function notePolled(kind: WatchedKind, isPolled: boolean): void {
     if (polled.has(kind) === isPolled) return

@@ -10,6 +10,8 @@ export interface ReadApiOptions {
   readonly kinds: readonly WatchedKind[]
   readonly namespace: string
   readonly speakerSelector: string
+  /** False: the controller does not read the annotation for backups from Services. */
+  readonly backsUpServices?: boolean | undefined
 }
 
 /** An unreadable kind, and the reason. */
@@ -26,8 +28,8 @@ export interface ReadApi {
 
 /** Reads an API server once: every list as a whole, without a watch or a write. A refused list is not requested again. */
 export async function readApi(options: ReadApiOptions): Promise<ReadApi> {
-  const { namespace } = options
-  const facts = new ApiFacts({ namespace, changed() {}, emptied() {}, newService() {}, lookUp: undefined })
+  const { namespace, backsUpServices } = options
+  const facts = new ApiFacts({ namespace, backsUpServices, changed() {}, emptied() {}, newService() {}, lookUp: undefined })
   const isSlice = (kind: WatchedKind) => kind === 'EndpointSlice'
   const first = options.kinds.filter((kind) => !isSlice(kind))
   const troubles = await Promise.all(first.map((kind) => readOnce(kind, facts, options)))

@@ -5,6 +5,7 @@ import { outcomeOf } from '../client/failure.ts'
 import type { ClusterFacts } from '../cluster.ts'
 import { DONE } from '../cluster.ts'
 import { claimName } from '../kinds/address-claim.ts'
+import { BACKUP } from '../kinds/backup.ts'
 import { pathOf, servicePath, withQuery } from '../kinds/kinds.ts'
 import { at, textAt } from '../kinds/plain.ts'
 import { RELEASED_AT } from '../kinds/service.ts'
@@ -34,9 +35,9 @@ export function leftBehind(
   }
 }
 
-/** Removes conditions and mark from a Service. Its addresses and the fields of others stay. */
+/** Removes our conditions and annotations from a Service. Its addresses and the fields of others stay. */
 export async function cleanService(client: Pick<ApiClient, 'request'>, { key, uid }: ServiceView): Promise<Outcome> {
-  const metadata = { uid, annotations: { [RELEASED_AT]: null } }
+  const metadata = { uid, annotations: { [RELEASED_AT]: null, [BACKUP]: null } }
   const body = { metadata, status: { conditions: OUR_CONDITIONS.map((type) => ({ type, $patch: 'delete' })) } }
   const answer = await client.request({ method: 'PATCH', path: `${servicePath(key)}/status`, patch: 'strategic', body })
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)

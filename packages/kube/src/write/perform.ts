@@ -12,7 +12,7 @@ import { ADDRESS_ASSIGNED } from '@clarion/core'
 import type { ApiClient } from '../client/client.ts'
 import { outcomeOf } from '../client/failure.ts'
 import { DONE, refuse } from '../cluster.ts'
-import { withBackupPatch } from '../kinds/backup.ts'
+import { isBackupDue, withBackupPatch } from '../kinds/backup.ts'
 import { poolStatusPatch } from '../kinds/ip-address-pool.ts'
 import { pathOf, servicePath } from '../kinds/kinds.ts'
 import { mergePatch, type PlainObject, textAt } from '../kinds/plain.ts'
@@ -106,7 +106,8 @@ async function writeStatus(effect: WriteStatus, on: Performing): Promise<Outcome
   }
   const view = on.facts.services.get(effect.service)
   const body = mergePatch(releaseMark(effect, view), assignedPatch(effect, view, on.wallNow()) ?? {})
-  return patchService(effect.service, withBackupPatch(body, view, effect.ips), on)
+  const backsUp = on.backsUpServices && view !== undefined && isBackupDue(view, effect.ips)
+  return patchService(effect.service, backsUp ? withBackupPatch(body, view, effect.ips) : body, on)
 }
 
 async function patchService(key: ServiceKey, body: PlainObject, on: Performing): Promise<Outcome> {
@@ -130,7 +131,9 @@ async function writePoolStatus(effect: WritePoolStatus, on: Performing, writeAga
 async function writeCondition(effect: WriteCondition | RemoveCondition, on: Performing): Promise<Outcome> {
   const view = on.facts.services.get(effect.service)
   const body = conditionPatch(effect, view, on.wallNow())
-  return patchService(effect.service, effect.type === ADDRESS_ASSIGNED ? withBackupPatch(body, view, view?.ips ?? []) : body, on)
+  const mayBackUp = on.backsUpServices && view !== undefined && effect.type === ADDRESS_ASSIGNED
+  const backsUp = mayBackUp && ('backsUp' in effect || isBackupDue(view, view.ips))
+  return patchService(effect.service, backsUp ? withBackupPatch(body, view, view.ips) : body, on)
 }
 
 export interface Making {

@@ -23,6 +23,8 @@ export interface Performing {
   /** By address: Services that begin to share one at the same time do not conflict. */
   readonly claims: Serial
   readonly namespace: string
+  /** Services get the annotation for backups. */
+  readonly backsUpServices: boolean
   readonly wallNow: () => number
   /** The last check before a write of the leader: a reason refuses it. */
   readonly mayWrite: () => string | undefined

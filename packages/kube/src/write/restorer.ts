@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Collection } from '../kinds/kinds.ts'
+import { findOtherWriter } from '../kinds/managers.ts'
 import { at, textAt } from '../kinds/plain.ts'
 import { Reflector, type Sink, TIMING } from '../watch/reflector.ts'
 import { isNewer } from '../watch/store.ts'
 import type { Follower } from '../watch/watch-named.ts'
+import { Repairs } from './repairs.ts'
 
-/** The pause slows down a fight with whoever deletes the objects, such as the garbage collector when our pod is gone. */
+/** Our own writes of an object are over by then. */
 const RESTORE_AFTER_MS = 2_000
 
 interface Kept {
@@ -19,6 +21,8 @@ interface Kept {
 export class Restorer {
   readonly #follower: Follower
   readonly #reflector: Reflector
+  readonly #repairs: Repairs
+  readonly #report: (writer: string | undefined) => void
   readonly #kept = new Map<string, Kept>()
   readonly #gone = new Set<string>()
   /** The last version of objects that did not look intact. It may be a step of our own writes, so it is judged again after the pause. */
@@ -26,8 +30,11 @@ export class Restorer {
   #isWatching = false
   #cancelRestore: (() => void) | undefined
 
-  constructor(follower: Follower, collection: Collection) {
+  /** `report` is called if somebody undoes each repair. */
+  constructor(follower: Follower, collection: Collection, report: (writer: string | undefined) => void = () => {}) {
     this.#follower = follower
+    this.#repairs = new Repairs(follower.clock)
+    this.#report = report
     // The writes report a server that is away, so this watch stays quiet.
     this.#reflector = new Reflector({ ...follower, collection, sink: this.#createSink(), timing: TIMING, onTrouble() {} })
   }
@@ -47,6 +54,7 @@ export class Restorer {
   close(): void {
     this.#reflector.stop()
     this.#cancelRestore?.()
+    this.#repairs.stop()
   }
 
   #createSink(): Sink {
@@ -87,10 +95,18 @@ export class Restorer {
     this.#cancelRestore ??= this.#follower.clock.after(RESTORE_AFTER_MS, () => {
       this.#cancelRestore = undefined
       const overwritten = [...this.#doubted.keys()].filter((name) => this.#isOverwritten(name))
-      for (const name of new Set([...this.#gone, ...overwritten])) this.#kept.get(name)?.restore()
+      for (const name of new Set([...this.#gone, ...overwritten])) this.#restore(name, findOtherWriter(this.#doubted.get(name)))
       this.#gone.clear()
       this.#doubted.clear()
     })
+  }
+
+  #restore(name: string, writer: string | undefined): void {
+    const kept = this.#kept.get(name)
+    const repair = { object: name, content: '', again: () => this.#restore(name, writer), report: () => this.#report(writer) }
+    if (kept === undefined || this.#repairs.holdsBack(repair)) return
+    this.#repairs.done(repair)
+    kept.restore()
   }
 
   #isOverwritten(name: string): boolean {

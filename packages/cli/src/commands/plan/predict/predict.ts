@@ -56,7 +56,9 @@ function findEdits({ before, after }: Scene): readonly Edit[] {
 
 /** A manifest that is applied already differs from its object only in these fields. */
 function withoutHistory(object: object | undefined): object | undefined {
-  return object === undefined || object instanceof Map ? object : { ...object, created: 0, generation: 0, statusWriter: '' }
+  return object === undefined || object instanceof Map
+    ? object
+    : { ...object, created: 0, generation: 0, statusWriter: '', otherWriter: '' }
 }
 
 function* rehearseOtherOrders(scene: Scene, edits: readonly Edit[]): Generator<Ending> {

@@ -1,0 +1,35 @@
+/** Adds to views what only the objects of an API server have: annotations for backups, and a record of their writers. A folder needs neither. */
+import type { ClaimView, ReservationView, ServiceView } from '@clarion/core'
+import { choiceBackup } from '../kinds/address-reservation.ts'
+import { BACKUP, withBackup } from '../kinds/backup.ts'
+import { KINDS } from '../kinds/kinds.ts'
+import { findOtherWriter, findSetter } from '../kinds/managers.ts'
+import { ALLOCATED_FROM_POOL } from '../kinds/service.ts'
+import type { Projection } from '../watch/store.ts'
+
+export function readService(object: unknown, readsBackup: boolean): Projection<ServiceView> {
+  const read = KINDS.Service.read(object)
+  if ('invalid' in read) return read
+  const view = readsBackup ? withBackup(read.view, read.object.metadata.annotations[BACKUP]) : read.view
+  const isTouched = view.ips.length > 0 && findSetter(object, 'metadata', 'annotations', ALLOCATED_FROM_POOL) !== 'Clarion'
+  return { view: isTouched ? withOtherWriter(view, object) : view }
+}
+
+export function readClaim(object: unknown): Projection<ClaimView> {
+  const read = KINDS.AddressClaim.read(object)
+  if ('invalid' in read) return read
+  return { view: read.view.isIncomplete ? withOtherWriter(read.view, object) : read.view }
+}
+
+export function readReservation(object: unknown): Projection<ReservationView> {
+  const read = KINDS.AddressReservation.read(object)
+  if ('invalid' in read) return read
+  const { view } = read
+  const isSaved = view.chosen.length === 0 || read.object.metadata.annotations[BACKUP] === choiceBackup(view, view.chosen)
+  return { view: isSaved ? view : withOtherWriter({ ...view, lacksBackup: true }, object) }
+}
+
+function withOtherWriter<V extends ServiceView | ClaimView | ReservationView>(view: V, object: unknown): V {
+  const otherWriter = findOtherWriter(object)
+  return otherWriter === undefined ? view : { ...view, otherWriter }
+}
