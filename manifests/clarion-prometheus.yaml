@@ -2086,10 +2086,13 @@ rules:
     resources: [customresourcedefinitions]
     resourceNames: [bgppeers.metallb.io]
     verbs: [list, watch, patch]
-  # The last verb permits nothing. The admission policy recognizes the holders of this role by it.
   - apiGroups: [clarion.dev]
     resources: [addressclaims]
-    verbs: [get, list, watch, create, patch, delete, clarion-assign]
+    verbs: [get, list, watch, create, patch, delete]
+  # This subresource does not exist. The admission policies recognize the holders of this role by it.
+  - apiGroups: [clarion.dev]
+    resources: [addressclaims/controller]
+    verbs: [get]
   - apiGroups: [clarion.dev]
     resources: [addressreservations, addressquotas]
     verbs: [get, list, watch]
@@ -2198,7 +2201,8 @@ subjects:
     name: controller
     namespace: metallb-system
 ---
-# A role cannot name fields. This policy leaves the controller the changes that it makes: see docs/security.md.
+# A role cannot name fields. These policies take from the controller the most harmful changes that its roles permit: see docs/security.md.
+# They see an object after all mutating webhooks, so they must not judge labels, annotations or finalizers.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -2212,38 +2216,30 @@ spec:
     namespaceSelector: {}
     objectSelector: {}
     resourceRules:
-      - {apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [secrets], scope: '*'}
       - {apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: [services/status], scope: '*'}
       - {apiGroups: [clarion.dev], apiVersions: ['*'], operations: [UPDATE], resources: [addressreservations], scope: '*'}
       - {apiGroups: [admissionregistration.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [validatingwebhookconfigurations], scope: '*'}
       - {apiGroups: [apiextensions.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [customresourcedefinitions], scope: '*'}
   matchConditions:
-    # The policy finds the account by a verb of its role. So it follows an overlay that renames the account, and it ends when the role of
-    # an earlier release or of MetalLB comes back. Accounts with all verbs are not meant.
+    # The policy finds the account by a subresource in its role. So it follows an overlay that renames the account, and it ends when the
+    # role of an earlier release or of MetalLB comes back. Wildcards grant that subresource too, and an installer needs it to create the role.
     - name: controller
       expression: >-
         request.userInfo.username.startsWith('system:serviceaccount:') &&
-        authorizer.group('clarion.dev').resource('addressclaims').check('clarion-assign').allowed() &&
-        !authorizer.group('clarion.dev').resource('addressclaims').check('*').allowed()
+        authorizer.group('clarion.dev').resource('addressclaims').subresource('controller').check('get').allowed() &&
+        !authorizer.group('clarion.dev').resource('addressclaims').subresource('any').check('get').allowed()
+    - name: no-installer
+      expression: >-
+        request.userInfo.username.startsWith('system:serviceaccount:') &&
+        !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('create').allowed()
   variables:
     - {name: resource, expression: request.resource.resource}
     - {name: now, expression: dyn(object)}
-    - {name: old, expression: 'dyn(oldObject == null ? object : oldObject)'}
-    - {name: notes, expression: 'variables.now.metadata.?annotations.orValue({})'}
-    - {name: oldNotes, expression: 'variables.old.metadata.?annotations.orValue({})'}
-    - {name: ownNotes, expression: "['metallb.io/ip-allocated-from-pool', 'clarion.dev/released-at', 'status.clarion.dev/backup']"}
+    - {name: old, expression: dyn(oldObject)}
   validations:
-    - message: Clarion may create only Secrets of the type Opaque
-      expression: variables.resource != 'secrets' || variables.now.type == 'Opaque'
-    - message: Clarion may change only its own annotations
-      expression: >-
-        variables.oldNotes.all(key, key in variables.notes || key in variables.ownNotes) &&
-        variables.notes.all(key, (key in variables.oldNotes && variables.notes[key] == variables.oldNotes[key]) || key in variables.ownNotes)
-    - message: Clarion may not change labels, finalizers or owners
-      expression: >-
-        variables.now.metadata.?labels == variables.old.metadata.?labels &&
-        variables.now.metadata.?finalizers == variables.old.metadata.?finalizers &&
-        variables.now.metadata.?ownerReferences == variables.old.metadata.?ownerReferences
+    # The garbage collector deletes an object whose owner does not exist.
+    - message: Clarion may not change the owners of an object
+      expression: variables.now.metadata.?ownerReferences == variables.old.metadata.?ownerReferences
     - message: Clarion may not change the spec of a reservation
       expression: variables.resource != 'addressreservations' || variables.now.spec == variables.old.spec
     - message: Clarion may change only the caBundles of its webhooks
@@ -2270,6 +2266,45 @@ metadata:
   labels: {app: metallb, app.kubernetes.io/name: clarion}
 spec:
   policyName: clarion-controller
+  validationActions: [Deny]
+---
+# Secrets have their own policy, so that those of other namespaces never reach one.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: clarion-secrets
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: metallb-system}
+    objectSelector: {}
+    resourceRules:
+      - {apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [secrets], scope: '*'}
+  matchConditions:
+    - name: controller
+      expression: >-
+        request.userInfo.username.startsWith('system:serviceaccount:') &&
+        authorizer.group('clarion.dev').resource('addressclaims').subresource('controller').check('get').allowed() &&
+        !authorizer.group('clarion.dev').resource('addressclaims').subresource('any').check('get').allowed()
+    - name: no-installer
+      expression: >-
+        request.userInfo.username.startsWith('system:serviceaccount:') &&
+        !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('create').allowed()
+  validations:
+    # Kubernetes would fill a Secret of another type with the token of any account of the namespace.
+    - message: Clarion may create only Secrets of the type Opaque
+      expression: object.type == 'Opaque'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: clarion-secrets
+  labels: {app: metallb, app.kubernetes.io/name: clarion}
+spec:
+  policyName: clarion-secrets
   validationActions: [Deny]
 ---
 # A speaker's permissions: only the verbs that it uses. It writes nothing on Services. rbac-bgp.yaml adds those for BGP.

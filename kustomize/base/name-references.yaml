@@ -18,3 +18,6 @@ nameReference:
   - kind: ValidatingAdmissionPolicy
     fieldSpecs:
       - {kind: ValidatingAdmissionPolicyBinding, path: spec/policyName}
+# The policy for Secrets follows the namespace of an overlay.
+namespace:
+  - {kind: ValidatingAdmissionPolicy, path: spec/matchConstraints/namespaceSelector/matchLabels/kubernetes.io\/metadata.name}

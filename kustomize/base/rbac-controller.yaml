@@ -45,10 +45,13 @@ rules:
     resources: [customresourcedefinitions]
     resourceNames: [bgppeers.metallb.io]
     verbs: [list, watch, patch]
-  # The last verb permits nothing. The admission policy recognizes the holders of this role by it.
   - apiGroups: [clarion.dev]
     resources: [addressclaims]
-    verbs: [get, list, watch, create, patch, delete, clarion-assign]
+    verbs: [get, list, watch, create, patch, delete]
+  # This subresource does not exist. The admission policies recognize the holders of this role by it.
+  - apiGroups: [clarion.dev]
+    resources: [addressclaims/controller]
+    verbs: [get]
   - apiGroups: [clarion.dev]
     resources: [addressreservations, addressquotas]
     verbs: [get, list, watch]

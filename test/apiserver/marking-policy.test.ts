@@ -9,7 +9,7 @@ import { ROOT } from '../../scripts/tools.ts'
 import { bareClient } from './bare-client.ts'
 import { askKubectl } from './kubernetes/ask-kubectl.ts'
 import { whyNoKubectl } from './kubernetes/kubectl.ts'
-import { eventually } from './lane.ts'
+import { eventually, objectOf } from './lane.ts'
 import { podOf } from './manifest.ts'
 import { applyObjects, makeBackend, podsAt, renderMarking } from './marking-stage.ts'
 import { openStage, type Stage } from './stage.ts'
@@ -28,7 +28,6 @@ const OTHER_CHANGES: readonly PlainObject[] = [
   withConditions(UNREADY, { type: 'DisruptionTarget', status: 'True' }),
   { metadata: { labels: { app: 'other' } } },
   { metadata: { labels: null } },
-  { metadata: { annotations: { a: 'b' } } },
   { metadata: { finalizers: ['example.com/hold'] } },
   { status: { phase: 'Failed' } },
   { status: { message: 'new' } },
@@ -56,6 +55,8 @@ describe('the right to mark pods', { skip: whyNoKubectl() ?? false, timeout: 240
   async function assertOnlyMarks(token: string): Promise<void> {
     await eventually('the policy is in force', async () => (await patch(token, READY)).status === 422)
     assert.equal((await patch(token, MARK)).status, 200)
+    const mutated = withMark({ metadata: { labels: { added: 'by-a-webhook' }, annotations: { added: 'too' } } })
+    assert.equal((await patch(token, mutated)).status, 200)
     for (const change of OTHER_CHANGES) assert.match((await patch(token, withMark(change))).text, /denied request: Clarion may/)
   }
 
@@ -95,6 +96,12 @@ describe('the right to mark pods', { skip: whyNoKubectl() ?? false, timeout: 240
       await eventually(`${account} may make a pod ready`, async () => (await patch(token, READY)).status === 200)
     }
     const find = (kind: string) => objects.find((one) => one.kind === kind) ?? {}
+    const ofSecrets = objects.find(
+      (one) => textAt(one, 'metadata', 'name') === 'my-clarion-secrets' && 'matchConstraints' in objectOf(one.spec),
+    )
+    assert.deepEqual(at(ofSecrets, 'spec', 'matchConstraints', 'namespaceSelector', 'matchLabels'), {
+      'kubernetes.io/metadata.name': 'other',
+    })
     assert.partialDeepStrictEqual(podOf(find('Deployment')).container.args, ['--mark-pods-of-lost-nodes'])
     assert.partialDeepStrictEqual(podOf(find('DaemonSet')).container.args, ['--report-lost-nodes'])
     assert.partialDeepStrictEqual(at(find('NetworkPolicy'), 'spec', 'egress'), [{ ports: [{ port: 7946 }] }])

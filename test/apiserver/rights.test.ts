@@ -257,8 +257,7 @@ describe('the programs with the roles, environment and pods of the manifest', {
       [hooks, 'remove', '/webhooks/0'],
       [crd, 'replace', '/spec/conversion/webhook/clientConfig', { url: 'https://127.0.0.1/' }],
       [crd, 'add', '/spec/names/shortNames', ['peer']],
-      [status, 'add', '/metadata/annotations/metallb.io~1loadBalancerIPs', '192.0.2.140'],
-      [status, 'add', '/metadata/labels', { tier: 'public' }],
+      [status, 'add', '/metadata/ownerReferences', [{ apiVersion: 'v1', kind: 'Pod', name: 'gone', uid: 'gone' }]],
       [reservation, 'replace', '/spec/mode', 'Static'],
     ] as const) {
       const { text } = await ask('PATCH', `${target}?dryRun=All`, [{ op, path, value }], 'application/json-patch+json')
@@ -282,7 +281,7 @@ describe('the programs with the roles, environment and pods of the manifest', {
       const rights = rightsOf(ROLES.filter(({ metadata }) => names.some((name) => name === textAt(metadata, 'name'))))
       assert.ok(own.length > 0 && rights.length > 0, program)
       return unused(
-        rights.filter(({ verb }) => verb !== 'clarion-assign'),
+        rights.filter(({ resource }) => resource !== 'addressclaims/controller'),
         own,
       )
     })

@@ -23,10 +23,12 @@ spec:
     - {name: meta, expression: dyn(object.metadata)}
     - {name: oldMeta, expression: dyn(oldObject.metadata)}
   validations:
-    - message: Clarion may not change the metadata of a pod
+    # A mutating webhook may add labels and annotations to the controller's write.
+    - message: Clarion may not change the labels, finalizers or owners of a pod
       expression: >-
-        variables.oldMeta.all(key, key in variables.meta) &&
-        variables.meta.all(key, key == 'managedFields' || (key in variables.oldMeta && variables.meta[key] == variables.oldMeta[key]))
+        variables.oldMeta.?labels.orValue({}).all(key, variables.meta.?labels[?key] == variables.oldMeta.?labels[?key]) &&
+        variables.meta.?finalizers == variables.oldMeta.?finalizers &&
+        variables.meta.?ownerReferences == variables.oldMeta.?ownerReferences
     - message: Clarion may change only the conditions of a pod
       expression: >-
         variables.oldStatus.all(key, key in variables.status) &&

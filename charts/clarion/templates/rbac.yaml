@@ -89,7 +89,12 @@ rules:
       - create
       - patch
       - delete
-      - clarion-assign
+  - apiGroups:
+      - clarion.dev
+    resources:
+      - addressclaims/controller
+    verbs:
+      - get
   - apiGroups:
       - clarion.dev
     resources:
@@ -282,15 +287,6 @@ spec:
         apiVersions:
           - v1
         operations:
-          - CREATE
-        resources:
-          - secrets
-        scope: "*"
-      - apiGroups:
-          - ""
-        apiVersions:
-          - v1
-        operations:
           - UPDATE
         resources:
           - services/status
@@ -324,27 +320,19 @@ spec:
         scope: "*"
   matchConditions:
     - name: controller
-      expression: request.userInfo.username.startsWith('system:serviceaccount:') && authorizer.group('clarion.dev').resource('addressclaims').check('clarion-assign').allowed() && !authorizer.group('clarion.dev').resource('addressclaims').check('*').allowed()
+      expression: request.userInfo.username.startsWith('system:serviceaccount:') && authorizer.group('clarion.dev').resource('addressclaims').subresource('controller').check('get').allowed() && !authorizer.group('clarion.dev').resource('addressclaims').subresource('any').check('get').allowed()
+    - name: no-installer
+      expression: request.userInfo.username.startsWith('system:serviceaccount:') && !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('create').allowed()
   variables:
     - name: resource
       expression: request.resource.resource
     - name: now
       expression: dyn(object)
     - name: old
-      expression: "dyn(oldObject == null ? object : oldObject)"
-    - name: notes
-      expression: variables.now.metadata.?annotations.orValue({})
-    - name: oldNotes
-      expression: variables.old.metadata.?annotations.orValue({})
-    - name: ownNotes
-      expression: "['metallb.io/ip-allocated-from-pool', 'clarion.dev/released-at', 'status.clarion.dev/backup']"
+      expression: dyn(oldObject)
   validations:
-    - message: Clarion may create only Secrets of the type Opaque
-      expression: variables.resource != 'secrets' || variables.now.type == 'Opaque'
-    - message: Clarion may change only its own annotations
-      expression: variables.oldNotes.all(key, key in variables.notes || key in variables.ownNotes) && variables.notes.all(key, (key in variables.oldNotes && variables.notes[key] == variables.oldNotes[key]) || key in variables.ownNotes)
-    - message: Clarion may not change labels, finalizers or owners
-      expression: variables.now.metadata.?labels == variables.old.metadata.?labels && variables.now.metadata.?finalizers == variables.old.metadata.?finalizers && variables.now.metadata.?ownerReferences == variables.old.metadata.?ownerReferences
+    - message: Clarion may not change the owners of an object
+      expression: variables.now.metadata.?ownerReferences == variables.old.metadata.?ownerReferences
     - message: Clarion may not change the spec of a reservation
       expression: variables.resource != 'addressreservations' || variables.now.spec == variables.old.spec
     - message: Clarion may change only the caBundles of its webhooks
@@ -372,6 +360,50 @@ metadata:
 {{- include "clarion.labels" (list . "") | nindent 4 }}
 spec:
   policyName: '{{ include "clarion.fullname" . }}-controller'
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: '{{ include "clarion.fullname" . }}-secrets'
+  labels:
+{{- include "clarion.labels" (list . "") | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: "{{ .Release.Namespace }}"
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - secrets
+        scope: "*"
+  matchConditions:
+    - name: controller
+      expression: request.userInfo.username.startsWith('system:serviceaccount:') && authorizer.group('clarion.dev').resource('addressclaims').subresource('controller').check('get').allowed() && !authorizer.group('clarion.dev').resource('addressclaims').subresource('any').check('get').allowed()
+    - name: no-installer
+      expression: request.userInfo.username.startsWith('system:serviceaccount:') && !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('create').allowed()
+  validations:
+    - message: Clarion may create only Secrets of the type Opaque
+      expression: object.type == 'Opaque'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: '{{ include "clarion.fullname" . }}-secrets'
+  labels:
+{{- include "clarion.labels" (list . "") | nindent 4 }}
+spec:
+  policyName: '{{ include "clarion.fullname" . }}-secrets'
   validationActions:
     - Deny
 ---

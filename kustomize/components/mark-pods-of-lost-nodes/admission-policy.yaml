@@ -10,22 +10,29 @@ spec:
     resourceRules:
       - {apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
   matchConditions:
-    # An overlay can rename or move the controller's account, so the policy finds it by a verb of its role. Accounts with all verbs are not meant.
+    # An overlay can rename or move the controller's account, so the policy finds it by a subresource in its role. Wildcards grant that
+    # subresource too, and an installer needs it to create the role.
     - name: controller
       expression: >-
         request.userInfo.username.startsWith('system:serviceaccount:') &&
-        authorizer.requestResource.check('clarion-mark').allowed() &&
-        !authorizer.requestResource.check('*').allowed()
+        authorizer.group('').resource('pods').subresource('clarion-mark').namespace(request.namespace).check('get').allowed() &&
+        !authorizer.group('').resource('pods').subresource('any').namespace(request.namespace).check('get').allowed()
+    - name: no-installer
+      expression: >-
+        request.userInfo.username.startsWith('system:serviceaccount:') &&
+        !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('create').allowed()
   variables:
     - {name: status, expression: dyn(object.status)}
     - {name: oldStatus, expression: dyn(oldObject.status)}
     - {name: meta, expression: dyn(object.metadata)}
     - {name: oldMeta, expression: dyn(oldObject.metadata)}
   validations:
-    - message: Clarion may not change the metadata of a pod
+    # A mutating webhook may add labels and annotations to the controller's write.
+    - message: Clarion may not change the labels, finalizers or owners of a pod
       expression: >-
-        variables.oldMeta.all(key, key in variables.meta) &&
-        variables.meta.all(key, key == 'managedFields' || (key in variables.oldMeta && variables.meta[key] == variables.oldMeta[key]))
+        variables.oldMeta.?labels.orValue({}).all(key, variables.meta.?labels[?key] == variables.oldMeta.?labels[?key]) &&
+        variables.meta.?finalizers == variables.oldMeta.?finalizers &&
+        variables.meta.?ownerReferences == variables.oldMeta.?ownerReferences
     - message: Clarion may change only the conditions of a pod
       expression: >-
         variables.oldStatus.all(key, key in variables.status) &&

@@ -4,10 +4,13 @@ metadata:
   name: clarion-mark-pods
   labels: {app: metallb, app.kubernetes.io/name: clarion}
 rules:
-  # The second verb permits nothing. The admission policy recognizes the holders of this role by it.
   - apiGroups: ['']
     resources: [pods/status]
-    verbs: [patch, clarion-mark]
+    verbs: [patch]
+  # This subresource does not exist. The admission policy recognizes the holders of this role by it.
+  - apiGroups: ['']
+    resources: [pods/clarion-mark]
+    verbs: [get]
 ---
 # For some namespaces only, replace this by a RoleBinding in each, and name them in the controller's flag --mark-pods-in.
 apiVersion: rbac.authorization.k8s.io/v1
