@@ -16,6 +16,13 @@ export const MARKING_MUTANTS: readonly Mutant[] = [
     tests: ['packages/controller/src/marking'],
   },
   {
+    name: 'the pods of a node behind a firewall are marked',
+    file: 'packages/core/src/mark/losses.ts',
+    find: '!this.#wasReachable(loss.node)',
+    replace: 'false',
+    tests: ['packages/controller/src/marking'],
+  },
+  {
     name: 'pods are marked when half of the nodes are lost',
     file: 'packages/core/src/mark/losses.ts',
     find: '3 * reported.size',

@@ -13,6 +13,7 @@ import { startMarking } from './marking/start-marking.ts'
 import { controllerMetrics } from './metrics.ts'
 import { type AnnouncedConditions, startAnnounced } from './status/announced.ts'
 import { createPoolStatus } from './status/pool-status.ts'
+import { RefusedWrites } from './status/refused-writes.ts'
 import { createReport } from './status/report.ts'
 import { runWebhooks } from './webhook/run-webhooks.ts'
 
@@ -38,6 +39,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     if (!outcome.done) lasting.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
 
+  const refused = new RefusedWrites(cluster, systemClock)
   let allocator: Allocator | undefined
   let announced: AnnouncedConditions | undefined
   let keeping: ConfigKeeping | undefined
@@ -98,13 +100,22 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   } else if (synced) {
     const report = createReport({ log, lasting, metrics, poolStatus, perform: (effect) => void perform(effect) })
     report.leads(leader === undefined)
-    const shares = { lbClass: flags['lb-class'] || undefined, clock: systemClock, random: Math.random }
+    refused.onChange((keys) => {
+      report.refusedWrites(refused.reasons())
+      for (const key of keys) announced?.decided(key)
+    })
+    const shares = {
+      cluster: { ...cluster, perform: refused.perform },
+      lbClass: flags['lb-class'] || undefined,
+      clock: systemClock,
+      random: Math.random,
+    }
     announced = startAnnounced({
       ...shares,
-      cluster,
       leads,
       atRest: () => allocator?.atRest() === true,
       decision: (key) => allocator?.decisions().get(key),
+      refusedWrite: (key) => refused.reasonOf(key),
       undone: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
       // One line reports all Services of a pool without announcement, see `report`.
       unanswered({ service, message }, alone) {
@@ -143,7 +154,6 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     allocator = startAllocator({
       ...shares,
       wallNow: Date.now,
-      cluster,
       hash: (text) => createHash('sha256').update(text).digest('hex'),
       lead: leader,
       report: {
@@ -168,6 +178,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   allocator?.stop()
   announced?.stop()
   keeping?.stop()
+  refused.stop()
   marking?.stop()
   stopMaking()
   poolStatus.stop()

@@ -303,6 +303,8 @@ export interface WriteConfigurationState {
   readonly lostNodes?: readonly string[] | undefined
   /** The Services for which this speaker reports why no node answers. */
   readonly unanswered?: ReadonlyMap<ServiceKey, string> | undefined
+  /** The Services for which the cluster refuses a write of the controller, with the server's reason. */
+  readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
 }
 
 /** The Secret from which speakers take their gossip key. An existing one is never overwritten: AlreadyExists. */

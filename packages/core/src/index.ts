@@ -37,7 +37,7 @@ export {
   NOTHING_BLOCKED,
   whyWithheld,
 } from './allocate/mass-release.ts'
-export { assignedStep, isSaidToBeRestored, sentence } from './allocate/messages.ts'
+export { assignedStep, isSaidToBeRestored, refusedWriteSentence, refusedWriteStep, sentence } from './allocate/messages.ts'
 export {
   afterQuiet,
   looksForeign,

@@ -39,6 +39,8 @@ export interface ClusterFacts {
   readonly announced: ReadonlyMap<ServiceKey, readonly AnnouncingNode[]>
   /** The BGP sessions that speakers report. They are unknown until `followSessions` has read them. */
   readonly sessions?: Sessions | undefined
+  /** The server's reason for each Service whose writes the cluster refuses, as the controller reports it. */
+  readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
   /** The passwords of BGPPeers, by the name of their Secret; see `followPasswords`. A Secret that does not exist has no entry. */
   readonly passwords?: ReadonlyMap<string, PasswordRead> | undefined
   readonly config: ConfigObjects

@@ -7,7 +7,7 @@ import { WORDS as OF_BGP } from '../../../packages/core/src/route/words.ts'
 import type { Because } from '../../../packages/speaker/src/protocol.ts'
 import { code, sentence, table } from './table.ts'
 
-const REFUSALS: Readonly<Record<Refusal['why'], string>> = {
+const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NoPools: 'There is no IPAddressPool in Clarion’s namespace.',
   PoolsUnknown: 'The configuration has a fault, and there is no earlier valid one.',
   PoolsExhausted: 'No pool that assigns to this Service has a free IP of its family.',
@@ -51,6 +51,8 @@ const REFUSALS: Readonly<Record<Refusal['why'], string>> = {
   MassReleaseHeld: 'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release).',
   FactsIncomplete: 'The controller cannot read some objects, so it releases no IP. Its log names them.',
   OtherAllocatorActive: 'Another controller assigns IPs to the same Services, so Clarion assigns none.',
+  WriteRefused:
+    'A role, an admission policy or a webhook refuses the controller’s write. The message has the API server’s reason.',
 }
 
 const MOVES: Readonly<Record<Because, string>> = {
@@ -82,6 +84,8 @@ const SPARED: Readonly<Record<Spared, string>> = {
   NodeAnswers: 'The node still accepts or refuses connections, so only its speaker is gone.',
   ReportersUnreachable:
     'The controller cannot reach two of the reporting speakers. It is cut off, or a firewall blocks port 7946.',
+  UnreachableBefore:
+    'The node did not answer the controller before it was reported either. A firewall probably blocks port 7946.',
   TooManyLost: 'More than a third of the nodes are reported as lost, including those that died long ago.',
   MarkUndone: 'The kubelet made a marked pod ready again. The node is spared for at least ten minutes.',
   FactsStale: 'One of the controller’s watches is broken.',

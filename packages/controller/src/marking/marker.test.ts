@@ -37,7 +37,8 @@ function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): Marking
   }
 }
 
-function begin(namespaces: readonly string[] = []) {
+/** It begins with a calm moment, in which the nodes give these answers. */
+async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.answers = {}) {
   const clock = virtualClock()
   const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0 }
   let world = DEATH
@@ -75,11 +76,14 @@ function begin(namespaces: readonly string[] = []) {
     await clock.pass(ms)
     return seen.writes.splice(0)
   }
+  await play(1_100, { reports: {}, answers })
+  world = DEATH
+  seen.probes = 0
   return { play, seen, marker }
 }
 
 test('a pod is marked once, after a second of probes, and the metrics count it', async () => {
-  const { play } = begin(['shop'])
+  const { play } = await begin(['shop'])
   expect(await play(1_000)).toEqual([])
   expect(await play(50)).toEqual(['n3'])
   expect(await play(30_000)).toEqual([])
@@ -99,14 +103,30 @@ test.each<[string, Partial<typeof DEATH>]>([
   ['FactsStale', { isStale: true }],
   ['LastEndpoint', { unready: ['n1', 'n2', 'n4', 'n5', 'n6'] }],
 ])('%s is logged once, and spares the pod while it lasts: %j', async (reason, change) => {
-  const { play, seen } = begin()
+  const { play, seen } = await begin()
   expect(await play(10_000, change)).toEqual([])
   expect(seen.reasons).toEqual([reason])
   expect(await play(2_600, DEATH)).toEqual(['n3'])
 })
 
+test('a node that has never answered is spared, until it has answered in calm times', async () => {
+  const { play, seen } = await begin([], { n3: 'silent' })
+  expect([await play(5_000), seen.reasons]).toEqual([[], ['UnreachableBefore']])
+  await play(10_000, { reports: {}, answers: {} })
+  expect(await play(1_100, DEATH)).toEqual(['n3'])
+})
+
+test.each([
+  [10_000, ['n3']],
+  [20_000, []],
+])('a node that is silent for %i ms before its reports come has the marks %j', async (ms, marks) => {
+  const { play } = await begin()
+  await play(ms, { reports: {} })
+  expect(await play(5_000, DEATH)).toEqual(marks)
+})
+
 test('a pod outside the listed namespaces is spared', async () => {
-  const { play, seen } = begin(['blog'])
+  const { play, seen } = await begin(['blog'])
   expect([await play(5_000), seen.reasons]).toEqual([[], ['NamespaceNotListed']])
 })
 
@@ -115,7 +135,7 @@ test.each<[string, Partial<typeof DEATH>]>([
   ['a second report of a node without a speaker', { reports: { n1: ['n3'], gone: ['n3'] } }],
   ['a node that Kubernetes has given up', { notReady: true }],
 ])('nothing is probed after %s', async (_, change) => {
-  const { play, seen } = begin()
+  const { play, seen } = await begin()
   expect([await play(5_000, change), seen.probes]).toEqual([[], 0])
 })
 
@@ -125,20 +145,20 @@ test.each<[string, Partial<typeof DEATH>]>([
   ['the controller is cut off', { answers: { n1: 'silent', n2: 'silent', n3: 'silent' } }],
   ['more nodes are reported', { reports: { n1: ['n3', 'n4', 'n5'], n2: ['n3'] } }],
 ])('nothing is marked if, during the probes, %s', async (_, change) => {
-  const { play } = begin()
+  const { play } = await begin()
   await play(400)
   expect(await play(5_000, change)).toEqual([])
 })
 
 test('a controller that stops during the probes marks nothing', async () => {
-  const { play, marker } = begin()
+  const { play, marker } = await begin()
   await play(400)
   marker.stop()
   expect(await play(5_000)).toEqual([])
 })
 
 test('a failed write is repeated after the next probes', async () => {
-  const { play, seen } = begin()
+  const { play, seen } = await begin()
   expect(await play(3_000, { outcome: refuse('Unavailable', 'away') })).toEqual(['n3', 'n3'])
   expect(await play(10_000, DEATH)).toEqual(['n3'])
   expect(seen.reasons).toEqual(['WriteFailed'])
@@ -148,17 +168,17 @@ test.each([
   ['this', []],
   ['another', ['n3']],
 ])('a node is spared for ten minutes if its kubelet undoes the mark of %s controller', async (_, unready) => {
-  const { play, seen } = begin()
+  const { play, seen } = await begin()
   await play(1_100, { unready })
   await play(100, { unready: ['n3'] })
   expect([await play(5_000, { unready: [] }), seen.reasons]).toEqual([[], ['MarkUndone']])
-  await play(585_000, { reports: {} })
+  await play(585_000, { reports: {}, answers: {} })
   expect(await play(9_000, DEATH)).toEqual([])
   expect(await play(4_000)).toEqual(['n3'])
 })
 
 test('a node whose pod gets ready after the reports have ended is marked at its next loss', async () => {
-  const { play } = begin()
+  const { play } = await begin()
   await play(1_100)
   await play(100, { unready: ['n3'] })
   await play(100, { reports: {} })
@@ -177,7 +197,7 @@ test('the marks are those of a plain count, for any reports and answers', async 
       const dead = NODES.filter(
         (node) => answers[node] === 'silent' && by(node).filter((one) => answers[one] === 'accepted').length > 1,
       )
-      const written = await begin().play(1_100, { reports, answers })
+      const written = await (await begin()).play(1_100, { reports, answers })
       marks += written.length
       expect(written.sort()).toEqual(reported.length > 2 ? [] : dead)
     }),

@@ -18,6 +18,7 @@ const DEFAULT_GOSSIP_PORT = 7946
 const TRIES_AT_MS = [0, 250, 500]
 const ROUND_MS = 1_000
 const BETWEEN_ROUNDS_MS = 500
+const CALM_PROBE_EVERY_MS = 10_000
 /** EndpointSlices change in bursts, which are read together. */
 const GATHER_MS = 20
 
@@ -35,6 +36,9 @@ export interface MarkerOptions extends MarkingScope {
 export class Marker {
   readonly #options: MarkerOptions
   readonly #losses: Losses
+  /** The nodes that were probed in this period. */
+  readonly #probed = new Set<string>()
+  #cancelPeriod: (() => void) | undefined
   #cancelFollow: (() => void) | undefined
   #isStopped = false
 
@@ -52,6 +56,7 @@ export class Marker {
   stop(): void {
     this.#isStopped = true
     this.#cancelFollow?.()
+    this.#cancelPeriod?.()
     this.#options.port.close()
   }
 
@@ -60,6 +65,23 @@ export class Marker {
     this.#cancelFollow?.()
     this.#cancelFollow = undefined
     for (const loss of this.#losses.follow(port.facts(), clock.now())) void this.#pursueLoss(loss)
+    this.#probeNodes()
+  }
+
+  /** Probes each node once in a period, and a new node at once. */
+  #probeNodes(): void {
+    const { port, probe, clock } = this.#options
+    if (this.#isStopped) return
+    for (const { node, ip, gossipPort = DEFAULT_GOSSIP_PORT } of port.facts().speakers.values()) {
+      if (this.#probed.has(node)) continue
+      this.#probed.add(node)
+      void probe(ip, gossipPort, ROUND_MS).then((answer) => this.#losses.noteProbe(node, answer))
+    }
+    this.#cancelPeriod ??= clock.after(CALM_PROBE_EVERY_MS, () => {
+      this.#cancelPeriod = undefined
+      this.#probed.clear()
+      this.#probeNodes()
+    })
   }
 
   /** Probes while the loss stands: a node may die long after its speaker. Logs and metrics get only what differs from the last round. */

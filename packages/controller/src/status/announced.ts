@@ -15,12 +15,13 @@ import {
   isUncovered,
   type RemoveCondition,
   readUnanswered,
+  refusedWriteStep,
   type ServiceKey,
   shownCondition,
   stoppedSpeakers,
   type WriteCondition,
 } from '@clarion/core'
-import { type Change, type Cluster, type Repair, Repairs, staleKinds } from '@clarion/kube'
+import { type Change, type Cluster, isFromAdmission, type Repair, Repairs, staleKinds } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import { statusOverwritten } from '../allocation/overwritten.ts'
 import { createBackoff, createLimiter } from '../backoff.ts'
@@ -45,6 +46,8 @@ export interface AnnouncedOptions {
   readonly atRest: () => boolean
   /** The last decision about its addresses, if there is one. */
   readonly decision: (key: ServiceKey) => Decision | undefined
+  /** The server's reason, while the cluster refuses a write for the Service. */
+  readonly refusedWrite?: (key: ServiceKey) => string | undefined
   /** No condition is written for a while. */
   readonly undone: (effect: WriteCondition | RemoveCondition, why: string, message: string) => void
   /** A Service has a new reason why no node answers for it. `alone`: others of its pool are announced. */
@@ -170,7 +173,10 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
     const view = facts.services.get(key)
     if (view === undefined) return []
     if (view.lacksBackup !== true) unchecked.delete(key)
-    const assigned = assignedStep(view, options.decision(key), lbClass, unchecked.has(key))
+    const refusal = view.isLoadBalancer && view.ips.length === 0 ? options.refusedWrite?.(key) : undefined
+    const decision = options.decision(key)
+    const assigned =
+      refusal === undefined ? assignedStep(view, decision, lbClass, unchecked.has(key)) : refusedWriteStep(view, refusal)
     const [covered, reach] = [coverages.get(key), reaches.get(key)]
     const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined
     const announced = isUnknown ? undefined : conditionStep(view, reportsOf(key), lbClass, covered, isDown, reach)
@@ -197,7 +203,8 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
       return
     }
     if (outcome.why === 'NotFound') return // it is deleted, and the watch will report it
-    if (outcome.why === 'Forbidden' || outcome.why === 'Unavailable') {
+    const isOfServer = outcome.why === 'Forbidden' || outcome.why === 'Unavailable'
+    if (isOfServer && !isFromAdmission(outcome.message)) {
       marked.set(key, clock.now()) // the others would fail too
       if (!refused) pause(step, outcome.why, outcome.message)
     } else singly.failed(key, () => mark(key))

@@ -31,6 +31,8 @@ export interface Report extends AllocatorReport {
   leads(now: boolean): void
   /** For announcing, deleted objects are still in force. */
   kept(now: KeptConfig): void
+  /** The server's reason for each Service whose writes the cluster refuses. */
+  refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
 }
 
 const fieldsOf = ({ message: error, ...place }: ConfigFault) => ({ ...place, error })
@@ -41,6 +43,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
   let blocked: BlockedRelease | undefined
   let others: Others | undefined
   let kept: string | undefined
+  let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   const reportRefused = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -54,7 +57,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
     const result = errors.length > 0 ? 'Invalid' : 'Valid'
-    perform({ do: 'write-configuration-state', name: 'controller', result, errors, warnings: verdict.warnings })
+    perform({ do: 'write-configuration-state', name: 'controller', result, errors, warnings: verdict.warnings, refusedWrites })
   }
 
   const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) => {
@@ -144,6 +147,10 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
       if (kept === before) return
       if (kept !== undefined) log.error('configuration is gone', { event: 'configKept', kinds, error: kept })
       else log.info('configuration is back', { event: 'configBack' })
+      publish()
+    },
+    refusedWrites(now) {
+      refusedWrites = now
       publish()
     },
     leads(now) {

@@ -117,7 +117,7 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
       if (why === 'PoolsUnknown' && view.ips.length > 0) return 'as-it-is'
       if (why === 'FactsIncomplete' || why === 'MassReleaseHeld' || why === 'PoolJustGone') return 'as-it-is'
       const no = sentenceFor(view, refusal)
-      if (ips.length === 0) return { status: 'False', reason: why, message: view.formerIps === undefined ? no : no + RESTORED }
+      if (ips.length === 0) return unassignedBecause(view, why, no)
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
         : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${no}`)
@@ -148,6 +148,21 @@ export function assignedStep(
   const step: WriteCondition = { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
   if (mayBackUp && view.lacksBackup) return { ...step, backsUp: true }
   return isSaid(shown, wanted) ? undefined : step
+}
+
+export function refusedWriteSentence(reason: string): string {
+  return `the cluster refuses a write of the controller: ${reason}`
+}
+
+/** The write of the condition that says why a Service without an address stays so; undefined where it says that. */
+export function refusedWriteStep(view: ServiceView, reason: string): WriteCondition | undefined {
+  const { key: service, uid, assignedCondition: shown } = view
+  const wanted = unassignedBecause(view, 'WriteRefused', refusedWriteSentence(reason))
+  return isSaid(shown, wanted) ? undefined : { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
+}
+
+function unassignedBecause({ formerIps }: Pick<ServiceView, 'formerIps'>, reason: string, message: string): ConditionView {
+  return { status: 'False', reason, message: formerIps === undefined ? message : message + RESTORED }
 }
 
 function assignedBecause(message: string): ConditionView {

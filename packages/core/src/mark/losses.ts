@@ -6,16 +6,27 @@
  *     1.4 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
  *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
  *
+ * Silence proves nothing of a node that a firewall hides from the controller, so the controller also probes all nodes in calm times.
  * Nothing here makes a pod ready again. If the node lives, its kubelet does that within ten seconds.
  */
 import { choosePods, findPods, type MarkingScope, type PodChoice } from './choose-pods.ts'
 import type { MarkingFacts } from './facts.ts'
 
 const REPORTS_NEEDED = 2
+/** One unanswered probe may be the death itself, before its reports have come. */
+const UNREACHABLE_AFTER_PROBES = 2
 const SPARE_AFTER_UNDO_MS = 600_000
 
 /** Every verdict but `Dead` spares all pods of the node. */
-export const LOSS_VERDICTS = ['Dead', 'NodeAnswers', 'ReportersUnreachable', 'TooManyLost', 'MarkUndone', 'FactsStale'] as const
+export const LOSS_VERDICTS = [
+  'Dead',
+  'NodeAnswers',
+  'ReportersUnreachable',
+  'UnreachableBefore',
+  'TooManyLost',
+  'MarkUndone',
+  'FactsStale',
+] as const
 export type LossVerdict = (typeof LOSS_VERDICTS)[number]
 
 /** A refusal comes from a living kernel without a speaker. */
@@ -43,6 +54,8 @@ export class Losses {
   readonly #scope: MarkingScope
   readonly #losses = new Map<string, Loss>()
   readonly #sparedUntil = new Map<string, number>()
+  /** The unanswered probes of calm times since the last answer. A node that has never answered has no entry. */
+  readonly #unanswered = new Map<string, number>()
 
   constructor(scope: MarkingScope) {
     this.#scope = scope
@@ -50,9 +63,11 @@ export class Losses {
 
   /** Takes the present facts, and returns the losses that begin with them. */
   follow(facts: MarkingFacts, now: number): readonly Loss[] {
-    const lost = new Map([...tallyReports(facts).confirmed].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
+    const { confirmed, speakers } = tallyReports(facts)
+    const lost = new Map([...confirmed].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
     for (const node of this.#losses.keys()) if (!lost.has(node)) this.#losses.delete(node)
     for (const [node, until] of this.#sparedUntil) if (until <= now) this.#sparedUntil.delete(node)
+    for (const node of this.#unanswered.keys()) if (!speakers.has(node) && !facts.nodes.has(node)) this.#unanswered.delete(node)
     const begun: Loss[] = []
     for (const [node, reporters] of lost) {
       const loss = this.#losses.get(node) ?? { node, reporters, unready: undefined, marked: new Set(), isUndone: false }
@@ -66,6 +81,17 @@ export class Losses {
 
   stands = (loss: Loss): boolean => this.#losses.get(loss.node) === loss
 
+  /** Takes the result of a probe in calm times. */
+  noteProbe(node: string, answer: ProbeAnswer): void {
+    const before = this.#unanswered.get(node)
+    if (answer !== 'silent') this.#unanswered.set(node, 0)
+    else if (before !== undefined && !this.#losses.has(node)) this.#unanswered.set(node, before + 1)
+  }
+
+  #wasReachable(node: string): boolean {
+    return (this.#unanswered.get(node) ?? UNREACHABLE_AFTER_PROBES) < UNREACHABLE_AFTER_PROBES
+  }
+
   /** Returns a verdict that needs no probe. */
   findVeto(loss: Loss, facts: MarkingFacts): LossVerdict | undefined {
     const { reported, speakers } = tallyReports(facts)
@@ -78,6 +104,7 @@ export class Losses {
   decide(loss: Loss, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LossDecision {
     const verdict = this.findVeto(loss, facts) ?? judgeTries(loss, tries)
     if (verdict !== 'Dead') return { verdict, pods: [] }
+    if (!this.#wasReachable(loss.node)) return { verdict: 'UnreachableBefore', pods: [] }
     loss.unready ??= new Set()
     this.#noteReadiness(loss, facts, now)
     const pods = choosePods(loss.node, tallyReports(facts).reported, facts, this.#scope)

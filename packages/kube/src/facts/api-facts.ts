@@ -24,7 +24,7 @@ import type {
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { Change, ClusterFacts, EmptiedKind, ObjectFault, PasswordRead } from '../cluster.ts'
-import type { SpeakerReport } from '../kinds/configuration-state.ts'
+import type { ControllerReport, SpeakerReport } from '../kinds/configuration-state.ts'
 import { SERVICE_OF_SLICE } from '../kinds/endpoint-slice.ts'
 import type { BgpKind, WatchedKind } from '../kinds/kinds.ts'
 import { KINDS } from '../kinds/kinds.ts'
@@ -37,7 +37,7 @@ import type { L2StatusView } from '../kinds/service-l2-status.ts'
 import type { Projection } from '../watch/store.ts'
 import { ObjectStore, type ObjectStoreOptions } from '../watch/store.ts'
 import { Announcers } from './announcers.ts'
-import { readClaim, readReservation, readService } from './served-views.ts'
+import { readClaim, readReservation, readService, readState } from './served-views.ts'
 
 export interface ApiFactsOptions {
   /** Our namespace. */
@@ -68,6 +68,7 @@ export class ApiFacts implements ClusterFacts {
   readonly namespaces = new Map<string, Labels>()
   readonly passwords = new Map<string, PasswordRead>()
   sessions: Sessions | undefined
+  refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   config: ConfigObjects = { pools: [], l2Advertisements: [], bgp: undefined }
   clusterUid: string | undefined
   gossipSecret: Uint8Array | undefined
@@ -88,7 +89,7 @@ export class ApiFacts implements ClusterFacts {
     readonly AddressQuota: ObjectStore<QuotaView>
     readonly Namespace: ObjectStore<NamespaceView>
     readonly ServiceL2Status: ObjectStore<L2StatusView>
-    readonly ConfigurationState: ObjectStore<SpeakerReport>
+    readonly ConfigurationState: ObjectStore<SpeakerReport | ControllerReport>
   }
 
   readonly #options: ApiFactsOptions
@@ -160,8 +161,8 @@ export class ApiFacts implements ClusterFacts {
       Namespace: this.#store('Namespace', (object) => KINDS.Namespace.read(object, options.namespace), {
         changed: (name, view) => this.#setNamespace(name, view),
       }),
-      ConfigurationState: this.#store<SpeakerReport>('ConfigurationState', KINDS.ConfigurationState.read, {
-        changed: (_, view, before) => this.#setSpeakerReport(view, before),
+      ConfigurationState: this.#store('ConfigurationState', readState, {
+        changed: (_, view, before) => this.#setReport(view, before),
       }),
       ServiceL2Status: this.#store('ServiceL2Status', KINDS.ServiceL2Status.read, {
         changed: (id, view) => {
@@ -269,9 +270,14 @@ export class ApiFacts implements ClusterFacts {
     this.#options.changed({ kind: 'confirmed-release' })
   }
 
-  #setSpeakerReport(view: SpeakerReport | undefined, before: SpeakerReport | undefined): void {
-    const node = (view ?? before)?.node
-    if (node === undefined) return
+  #setReport(view: SpeakerReport | ControllerReport | undefined, before: SpeakerReport | ControllerReport | undefined): void {
+    const report = view ?? before
+    if (report === undefined) return
+    if ('refusedWrites' in report) this.refusedWrites = view && report.refusedWrites
+    else this.#setSpeakerReport(report.node, view && report, before && 'node' in before ? before : undefined)
+  }
+
+  #setSpeakerReport(node: string, view: SpeakerReport | undefined, before: SpeakerReport | undefined): void {
     for (const key of this.#announcers.setUnanswered(node, view?.unanswered)) this.#options.changed({ kind: 'announced', key })
     if (isDeepStrictEqual(view?.sessions, before?.sessions)) return
     set(this.#sessions, node, view?.sessions)

@@ -1,7 +1,8 @@
-/** Adds to views what only the objects of an API server have: annotations for backups, and a record of their writers. A folder needs neither. */
+/** Adds to views what only the objects of an API server have: annotations for backups, a record of their writers, and refused writes. */
 import type { ClaimView, ReservationView, ServiceView } from '@clarion/core'
 import { choiceBackup } from '../kinds/address-reservation.ts'
 import { BACKUP, withBackup } from '../kinds/backup.ts'
+import { type ControllerReport, type SpeakerReport, viewControllerReport } from '../kinds/configuration-state.ts'
 import { KINDS } from '../kinds/kinds.ts'
 import { findOtherWriter, findSetter } from '../kinds/managers.ts'
 import { ALLOCATED_FROM_POOL } from '../kinds/service.ts'
@@ -27,6 +28,11 @@ export function readReservation(object: unknown): Projection<ReservationView> {
   const { view } = read
   const isSaved = view.chosen.length === 0 || read.object.metadata.annotations[BACKUP] === choiceBackup(view, view.chosen)
   return { view: isSaved ? view : withOtherWriter({ ...view, lacksBackup: true }, object) }
+}
+
+export function readState(object: unknown): Projection<SpeakerReport | ControllerReport> {
+  const read = KINDS.ConfigurationState.read(object)
+  return 'invalid' in read ? read : { view: read.view ?? viewControllerReport(read.object) }
 }
 
 function withOtherWriter<V extends ServiceView | ClaimView | ReservationView>(view: V, object: unknown): V {

@@ -41,7 +41,16 @@ export function conditionOf(name: string): string {
  * keep their dates, so an unchanged state needs no write.
  */
 export function configurationStateObject(
-  { name, result, errors, warnings, sessions = [], lostNodes = [], unanswered = new Map() }: WriteConfigurationState,
+  {
+    name,
+    result,
+    errors,
+    warnings,
+    sessions = [],
+    lostNodes = [],
+    unanswered = new Map(),
+    refusedWrites = new Map(),
+  }: WriteConfigurationState,
   { namespace, since, hash, before }: { namespace: string; since: number; before?: unknown; hash: (text: string) => string },
 ): PlainObject {
   const valid = result === 'Valid'
@@ -70,7 +79,8 @@ export function configurationStateObject(
           one.since === undefined ? dated(sessionCondition(one, since)) : sessionCondition(one, one.since),
         ),
         ...(lostNodes.length > 0 ? [dated(lostNodesCondition(lostNodes, since))] : []),
-        ...(unanswered.size > 0 ? [dated(unansweredCondition(unanswered, since))] : []),
+        ...(unanswered.size > 0 ? [dated(servicesCondition(UNANSWERED, 'NoNodeAnswers', unanswered, since))] : []),
+        ...(refusedWrites.size > 0 ? [dated(servicesCondition(WRITES_REFUSED, 'WriteRefused', refusedWrites, since))] : []),
       ],
     },
   }
@@ -133,8 +143,19 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
   const node = speakerOfState(metadata.name)
   if (node === undefined || status === undefined) return undefined
   const sessions = status.conditions.filter(({ type }) => type.startsWith(SESSION_PREFIX)).map(readSession)
-  const unanswered = readUnansweredCondition(status.conditions.find(({ type }) => type === UNANSWERED)?.message ?? '')
+  const unanswered = readServicesCondition(UNANSWERED, status.conditions)
   return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered }
+}
+
+/** What the controller reports in its ConfigurationState, beside the verdict. */
+export interface ControllerReport {
+  readonly refusedWrites: ReadonlyMap<ServiceKey, string>
+}
+
+export function viewControllerReport({ metadata, status }: ConfigurationStateObject): ControllerReport | undefined {
+  return metadata.name === 'controller'
+    ? { refusedWrites: readServicesCondition(WRITES_REFUSED, status?.conditions ?? []) }
+    : undefined
 }
 
 function readSession({ type, status, reason, message, lastTransitionTime: since }: z.output<typeof condition>): SessionReport {
@@ -145,35 +166,40 @@ function readSession({ type, status, reason, message, lastTransitionTime: since 
 }
 
 const UNANSWERED = 'clarion.dev/ServicesUnanswered'
+const WRITES_REFUSED = 'clarion.dev/WritesRefused'
 /** The server takes no message of more than 32,768 bytes. */
-const MOST_UNANSWERED_BYTES = 32_000
+const MOST_LISTED_BYTES = 32_000
 
 /** It exists only while it is True. Each line has Services and their reason: `shop/web shop/dns: NoEndpoints: …`. */
-function unansweredCondition(unanswered: ReadonlyMap<ServiceKey, string>, since: number): PlainObject {
+function servicesCondition(type: string, why: string, reasons: ReadonlyMap<ServiceKey, string>, since: number): PlainObject {
   const byReason = new Map<string, ServiceKey[]>()
   let bytes = 0
-  for (const [service, reason] of unanswered) {
+  for (const [service, reason] of reasons) {
     bytes += service.length + 1 + (byReason.has(reason) ? 0 : Buffer.byteLength(reason) + 2)
-    if (bytes > MOST_UNANSWERED_BYTES) break
+    if (bytes > MOST_LISTED_BYTES) break
     const services = byReason.get(reason) ?? []
     services.push(service)
     byReason.set(reason, services)
   }
   const lines = Array.from(byReason, ([reason, services]) => `${services.join(' ')}: ${reason.replaceAll('\n', ' ')}`)
   return {
-    type: UNANSWERED,
+    type,
     status: 'True',
-    reason: 'NoNodeAnswers',
+    reason: why,
     message: lines.join('\n'),
     lastTransitionTime: seconds(since),
   }
 }
 
-function readUnansweredCondition(message: string): ReadonlyMap<ServiceKey, string> {
-  const unanswered = new Map<ServiceKey, string>()
+function readServicesCondition(
+  wanted: string,
+  conditions: readonly z.output<typeof condition>[],
+): ReadonlyMap<ServiceKey, string> {
+  const message = conditions.find(({ type }) => type === wanted)?.message ?? ''
+  const reasons = new Map<ServiceKey, string>()
   for (const [, services = '', reason = ''] of message.matchAll(/^([^:\n]+): (.+)$/gm))
-    for (const service of services.split(' ')) unanswered.set(service as ServiceKey, reason)
-  return unanswered
+    for (const service of services.split(' ')) reasons.set(service as ServiceKey, reason)
+  return reasons
 }
 
 const NODES_LOST = 'clarion.dev/NodesLost'

@@ -5,7 +5,7 @@ import type { ClusterConnection } from '../../cluster/connection.ts'
 import { type Decided, decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
 import { findRivals, indexAnswering, nameSome, type SpeakerStates, silenceNotes } from '../../cluster/speaker-answers.ts'
 import { reportOwners } from '../owners.ts'
-import { remedyOfUnready } from './controller-findings.ts'
+import { refusedWriteFindings, remedyOfUnready } from './controller-findings.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 import { gossipPorts } from './gossip-port.ts'
 import { limitFindings } from './limit-findings.ts'
@@ -24,6 +24,7 @@ export function clusterFindings(
   return [
     ...(held === undefined ? [] : [problem('configuration', `${held.why}: ${held.message}`, held.remedy)]),
     controllerFinding(connection),
+    ...refusedWriteFindings(connection),
     ...configurationFindings(connection, decided),
     ...speakerFindings(connection, answers, taints),
     ...limitFindings(connection.facts),

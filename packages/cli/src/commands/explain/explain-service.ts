@@ -2,6 +2,7 @@ import { type ClaimView, type ServiceKey, type ServiceView, sentence } from '@cl
 import { type ClusterFacts, didYouMean, isBgpKind } from '@clarion/kube'
 import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
 import { type Decided, decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
+import { describeRefusedWrite, REFUSED_WRITE_REMEDY } from '../../cluster/refused-writes.ts'
 import { statusesOf } from '../../cluster/statuses.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { timeText } from '../../output/times.ts'
@@ -31,6 +32,7 @@ export async function explainService(
   const bgp = bgpPart(view, connection, decided.config, options)
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const announcement = isLeftToBgp ? { ...layer2, no: null } : layer2
+  const refused = facts.refusedWrites?.get(key)
   return {
     service: key,
     cluster: connection.name,
@@ -52,7 +54,8 @@ export async function explainService(
       ...(announcement.no?.why === 'NoMatchingAdvertisement' ? whyNotAdvertised(part.pool, announcement, decided) : []),
       ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
       ...connection.unknownNames,
-      ...(part.decision === 'Granted' ? [whyNotYet(connection)] : []),
+      ...(refused === undefined ? [] : [`${describeRefusedWrite(refused)}. What helps: ${REFUSED_WRITE_REMEDY}`]),
+      ...(part.decision === 'Granted' && refused === undefined ? [whyNotYet(connection)] : []),
       ...[...connection.unread.values()]
         .filter(({ unread }) => !isBgpKind(unread) && unread !== 'ConfigurationState')
         .map(whyUnread),
