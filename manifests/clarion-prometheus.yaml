@@ -184,6 +184,9 @@ spec:
                   description: "While it rests: the time until which it does."
                   type: string
                   format: date-time
+                restored:
+                  description: "While it rests: it came from a backup, and its Service has not been created yet."
+                  type: boolean
               required:
                 - phase
           required:

@@ -7,6 +7,10 @@ markPodsOfLostNodes:
   # List the namespaces of your LoadBalancer Services, so that the controller can touch no other pod.
   namespaces: []
 
+controller:
+  # Moving IPs between two pools takes two Git commits. Their Services keep them for so long in between.
+  releaseDelaySeconds: 900
+
 speaker:
   # A cordon alone breaks no connection. The addresses move when the speaker stops.
   moveOnCordon: false

@@ -106,9 +106,9 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a pool in use is deleted without a warning while nothing was read',
-    file: `${WEBHOOK}/rules/in-use.ts`,
-    find: 'if (claims === undefined) return',
-    replace: 'if (claims === undefined && pool === "") return',
+    file: `${WEBHOOK}/rules/admit.ts`,
+    find: 'return old === undefined ? []',
+    replace: 'return old !== undefined ? []',
     tests: [`${WEBHOOK}/rules/admit`],
   },
   {

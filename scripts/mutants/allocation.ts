@@ -221,7 +221,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'the first pool of a deleted CRD loses the addresses of its few Services',
     file: `${ALLOCATE}/mass-release.ts`,
-    find: 'const until = before?.view.uid === view.uid ? before.until : now + DELIBERATE_MS',
+    find: 'const until = before?.view.uid === view.uid ? before.until : now + delayMs',
     replace: 'const until = before?.view.uid === view.uid ? before.until : now',
     tests: [`${ALLOCATE}/mass-release`],
   },
@@ -242,8 +242,8 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a Service that lost its address once loses the next one at once',
     file: `${ALLOCATE}/mass-release.ts`,
-    find: 'waitingFor({ ...guard, allowed: recent }, lost, now)',
-    replace: 'waitingFor(guard, lost, now)',
+    find: 'waitingFor({ ...guard, allowed: recent }, lost, now, delayMs)',
+    replace: 'waitingFor(guard, lost, now, delayMs)',
     tests: [`${ALLOCATE}/mass-release`],
   },
   {

@@ -55,7 +55,7 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explain decides about one Service alone',
-    file: 'packages/cli/src/cluster/decide.ts',
+    file: 'packages/core/src/allocate/decide-all.ts',
     find: 'index, now, withhold }, allKeys(facts))',
     replace: 'index, now, withhold }, [...allKeys(facts)].slice(-1))',
     tests: ['packages/cli/src/commands/explain/explain-service.test'],

@@ -211,8 +211,8 @@ export const INPUT_MUTANTS: readonly Mutant[] = [
   {
     name: 'two controllers overwrite one status without end',
     file: 'packages/controller/src/allocation/allocator.ts',
-    find: 'if (overwritten.mustWait(todo))',
-    replace: 'if (false)',
+    find: 'overwritten.admit(planned.effects.get(key) ?? [])',
+    replace: 'planned.effects.get(key) ?? []',
     tests: ['packages/controller/src/allocation/allocator.test'],
   },
   {

@@ -76,13 +76,6 @@ export const RESTING_MUTANTS: readonly Mutant[] = [
     tests: ['test/sim/scenarios'],
   },
   {
-    name: 'a resting address is reported as in use',
-    file: 'packages/controller/src/webhook/rules/in-use.ts',
-    find: 'return holders.length > 0',
-    replace: 'return holders.length >= 0',
-    tests: ['packages/controller/src/webhook/rules/admit'],
-  },
-  {
     name: 'rests end with pools that are only missing for a moment',
     file: 'packages/controller/src/allocation/resting.ts',
     find: 'const inDoubt = young > 0 ||',

@@ -142,6 +142,7 @@ controller:
   logLevel: info
   webhookMode: enabled
   backupAnnotation: true
+  releaseDelaySeconds: 10
   extraArgs: []
   image:
     repository: localhost/clarion
@@ -421,6 +422,7 @@ controller:
   extraContainers:
   replicas:
   backupAnnotation:
+  releaseDelaySeconds:
   webhookMode:
   tlsMinVersion:
   tlsCipherSuites:

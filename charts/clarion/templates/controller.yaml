@@ -97,6 +97,9 @@ spec:
             {{- if not $controller.backupAnnotation }}
             - --backup-annotation=false
             {{- end }}
+            {{- if ne (int $controller.releaseDelaySeconds) 10 }}
+            - --release-delay-seconds={{ int $controller.releaseDelaySeconds }}
+            {{- end }}
             {{- if $marking.enabled }}
             - --mark-pods-of-lost-nodes
             {{- with $marking.namespaces }}

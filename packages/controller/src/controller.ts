@@ -58,6 +58,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
             reservations: cluster.facts.reservations,
             namespaces: cluster.facts.namespaces,
             claims: synced ? cluster.facts.claims.values() : undefined,
+            allocator: synced ? { facts: cluster.facts, lbClass: flags['lb-class'] || undefined, now: Date.now() } : undefined,
           }),
           leads,
           log,
@@ -155,6 +156,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
       ...shares,
       wallNow: Date.now,
       hash: (text) => createHash('sha256').update(text).digest('hex'),
+      releaseDelayMs: flags['release-delay-seconds'] * 1_000,
       lead: leader,
       report: {
         ...report,

@@ -1,4 +1,5 @@
 /** Flags and environment of the controller, read once. */
+import { DELIBERATE_MS } from '@clarion/core'
 import {
   boolean,
   COMMON_FLAGS,
@@ -27,6 +28,11 @@ export const CONTROLLER_FLAGS = {
     parse: boolean,
     about: 'keep the addresses of each Service in its annotation status.clarion.dev/backup; false: neither write nor read it',
   } as Flag<boolean>,
+  'release-delay-seconds': {
+    default: DELIBERATE_MS / 1_000,
+    parse: integer(1, 86_400),
+    about: 'how long a Service keeps an address that has left all pools, in case another pool gets it',
+  } as Flag<number>,
   'mark-pods-of-lost-nodes': {
     default: false,
     parse: boolean,

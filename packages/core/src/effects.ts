@@ -162,7 +162,7 @@ export interface DeleteClaim extends Freeing {
 /** Replaces the deletion: compare-and-swap of the claim's phase to Resting. It has no holder then. */
 export interface RestClaim extends Freeing {
   readonly do: 'rest-claim'
-  readonly rest: Required<Omit<Rest, 'since'>>
+  readonly rest: Omit<Rest, 'since'>
 }
 
 export interface Freeing extends OnlyIfGone {

@@ -251,6 +251,8 @@ export interface Rest {
   readonly for: ServiceKey | undefined
   readonly since: number
   readonly until: number
+  /** The claim came from a backup, and its Service has not. Such an address rests in any pool. */
+  readonly isRestored?: true
 }
 
 export interface Sharing {

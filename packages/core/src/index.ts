@@ -25,6 +25,7 @@ export {
 export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './allocate/claim-rules.ts'
+export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export type { Decision, Refusal } from './allocate/decision.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export {

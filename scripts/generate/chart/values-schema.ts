@@ -136,6 +136,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
         ...POD,
         replicas: count,
         backupAnnotation: flag,
+        releaseDelaySeconds: { type: 'integer', minimum: 1, maximum: 86_400 },
         webhookMode: oneOf('', 'enabled', 'disabled', 'onlywebhook'),
         tlsMinVersion: orNull(TLS_VERSION),
         tlsCipherSuites: orNull(text),

@@ -12,7 +12,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   PoolsUnknown: 'The configuration has a fault, and there is no earlier valid one.',
   PoolsExhausted: 'No pool that assigns to this Service has a free IP of its family.',
   PoolExhausted: 'The requested pool is full.',
-  UnknownPool: 'The requested pool does not exist.',
+  UnknownPool: 'The requested pool does not exist. The Service keeps its current IP while another pool has it.',
   NotForNamespace: 'The pool’s `serviceAllocation` excludes the namespace.',
   NotForService: 'The pool’s `serviceAllocation` excludes Services with these labels.',
   NamespaceUnknown: 'The controller has not read the namespace’s labels yet.',
@@ -47,7 +47,8 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   FamiliesChanged: 'The Service’s `ipFamilies` have changed, and it gets IPs that match.',
   NoAddress: 'The Service’s status has no IP yet.',
   UnreadableAddresses: 'The Service’s status contains an invalid IP, which the controller replaces.',
-  PoolJustGone: 'The IP has left its pool. The Service keeps it for ten seconds, in case another pool gets it.',
+  PoolJustGone:
+    'The IP has left its pool. The Service keeps it for `controller.releaseDelaySeconds`, in case another pool gets it.',
   MassReleaseHeld: 'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release).',
   FactsIncomplete: 'The controller cannot read some objects, so it releases no IP. Its log names them.',
   OtherAllocatorActive: 'Another controller assigns IPs to the same Services, so Clarion assigns none.',

@@ -38,6 +38,8 @@ export interface AllocatorOptions {
   readonly random: () => number
   /** Hexadecimal. */
   readonly hash: (text: string) => string
+  /** How long a Service keeps an address that no pool has. */
+  readonly releaseDelayMs?: number | undefined
   /** Decides whether this controller may write; without it, it may. */
   readonly lead?: LeaderView | undefined
   readonly report: AllocatorReport
@@ -72,7 +74,7 @@ export interface Allocator {
 
 /** Must be called when the cluster is synced. */
 export function startAllocator(options: AllocatorOptions): Allocator {
-  const { cluster, lbClass, clock, wallNow, random, hash, lead, report } = options
+  const { cluster, lbClass, clock, wallNow, random, hash, releaseDelayMs, lead, report } = options
   const { facts } = cluster
   const index = new AddressIndex(lbClass)
   const decisions = new Decisions(report.decided)
@@ -93,7 +95,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   })
   const mark = (keys: Iterable<ServiceKey>) => planning.mark(keys)
   const markAll = () => mark(allKeys(facts))
-  const guard = createReleaseGuard({ facts, index, lbClass, clock, hash, report, changed: markAll })
+  const guard = createReleaseGuard({ facts, index, lbClass, clock, hash, releaseDelayMs, report, changed: markAll })
   const foreign = createForeignWrites({ index, lbClass, clock, report, changed: markAll })
   const runner = createEffectRunner({
     cluster,
@@ -111,7 +113,12 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   }
   const surroundings = { facts, index, clock, wallNow, leads, report, perform }
   const reserving = createReserving({ ...surroundings, chose: () => mark(index.waiting), expired: markAll })
-  const resting = createRestTimer({ ...surroundings, isHeld: () => guard.now.blocked !== undefined, undone: report.undone })
+  const resting = createRestTimer({
+    ...surroundings,
+    releaseDelayMs,
+    isHeld: () => guard.now.blocked !== undefined,
+    undone: report.undone,
+  })
 
   const completion = createClaimCompletion({
     ...surroundings,

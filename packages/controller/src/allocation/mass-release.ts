@@ -22,6 +22,7 @@ export interface ReleaseGuardOptions {
   readonly lbClass: string | undefined
   readonly clock: Clock
   readonly hash: (text: string) => string
+  readonly releaseDelayMs?: number | undefined
   readonly report: GuardReport
   /** Every Service must be planned again. */
   readonly changed: () => void
@@ -38,7 +39,8 @@ export interface ReleaseGuard {
   stop(): void
 }
 
-export function createReleaseGuard({ facts, index, lbClass, clock, hash, report, changed }: ReleaseGuardOptions): ReleaseGuard {
+export function createReleaseGuard(options: ReleaseGuardOptions): ReleaseGuard {
+  const { facts, index, lbClass, clock, hash, releaseDelayMs: delayMs, report, changed } = options
   let guard = NOTHING_BLOCKED
   let cancel = () => {}
   let cancelRecount: (() => void) | undefined
@@ -52,7 +54,7 @@ export function createReleaseGuard({ facts, index, lbClass, clock, hash, report,
       const before = guard.blocked?.token
       const waited = [...guard.waiting.keys()].join()
       const confirmed = facts.confirmedRelease
-      const circumstances = { noPools: pools.size === 0, confirmed, now: clock.now(), hash }
+      const circumstances = { noPools: pools.size === 0, confirmed, now: clock.now(), hash, delayMs }
       guard = judgeRelease(guard, lossesOf(facts.services.values(), index, lbClass), circumstances)
       cancel()
       const until = Math.min(...[...guard.waiting.values()].map((one) => one.until))

@@ -22,6 +22,7 @@ export interface RestTimerOptions {
   /** Milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
+  readonly releaseDelayMs?: number | undefined
   /** An address is kept because its pools are missing. */
   readonly isHeld: () => boolean
   readonly perform: (effect: EndRest) => Promise<Outcome>
@@ -36,7 +37,8 @@ export interface RestTimer {
   stop(): void
 }
 
-export function createRestTimer({ index, clock, wallNow, leads, isHeld, perform, undone }: RestTimerOptions): RestTimer {
+export function createRestTimer(options: RestTimerOptions): RestTimer {
+  const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone } = options
   let poolsAt = clock.now()
   let cancel: (() => void) | undefined
   let wakesAt = 0
@@ -53,7 +55,7 @@ export function createRestTimer({ index, clock, wallNow, leads, isHeld, perform,
   const look = () => {
     cancel = undefined
     if (!leads() || ending || index.pools === undefined) return
-    const young = poolsAt + DELIBERATE_MS - clock.now()
+    const young = poolsAt + releaseDelayMs - clock.now()
     const inDoubt = young > 0 || index.pools.size === 0 || isHeld()
     const { ended, nextAt } = restsToEnd(index, wallNow(), inDoubt)
     if (nextAt !== undefined) lookIn(nextAt - wallNow())

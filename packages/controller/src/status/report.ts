@@ -72,10 +72,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     else if (decision.decision === 'Refused') {
       const { refusal, ips } = decision
       // One line reports thousands of Services, see `held` and `others`.
-      const level =
-        refusal.why === 'MassReleaseHeld' || refusal.why === 'PoolJustGone' || refusal.why === 'OtherAllocatorActive'
-          ? 'debug'
-          : 'warn'
+      const level = refusal.why === 'MassReleaseHeld' || refusal.why === 'OtherAllocatorActive' ? 'debug' : 'warn'
       log[level]('no ip allocated', {
         event: 'allocationFailed',
         service,

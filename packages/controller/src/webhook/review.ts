@@ -24,7 +24,9 @@ export interface ReviewOptions {
   readonly clock: Clock
 }
 
-export interface Known extends Pick<ClusterState, 'claims' | 'networks'>, Pick<StoredObjects, 'reservations' | 'namespaces'> {
+export interface Known
+  extends Pick<ClusterState, 'allocator' | 'networks'>,
+    Pick<StoredObjects, 'claims' | 'reservations' | 'namespaces'> {
   readonly config: ConfigObjects
 }
 
@@ -47,7 +49,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     }
     const kinds = request.namespace === namespace ? kindsToList(kind, request.operation) : []
     const listed = await Promise.all(kinds.map(async (one) => [one, await read(one)] as const))
-    const { config, claims, networks } = known()
+    const { config, allocator, networks } = known()
     let lists = listsOf(config)
     const unreadable: string[] = []
     for (const [one, now] of listed) {
@@ -56,7 +58,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
       unreadable.push(...now.unreadable)
     }
     lists = admitted.over(lists, kinds, clock.now())
-    const verdict = admit(proposal, { namespace, lists, unreadable, claims, networks })
+    const verdict = admit(proposal, { namespace, lists, unreadable, allocator, networks })
     const { item, old } = proposal
     if (verdict.refused === undefined && item !== undefined && !request.dryRun && kinds.includes(kind))
       admitted.remember(kind, request.name, item, old?.version ?? '', clock.now())

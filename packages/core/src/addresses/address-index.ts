@@ -267,9 +267,15 @@ export class AddressIndex {
   ): Ip | Refusal | undefined {
     const spans = this.restraints.reserved.ownOf(reservation).filter((span) => span.family === family)
     const isOpen = (ip: Ip) => this.poolAt(ip) === pool && this.whyNotHold(ip, service) === undefined
-    for (const span of spans)
-      for (const ip of pool.addressesIn(span)) if (isOpen(ip)) return this.whyNotGain(ip, service, now) ?? ip
-    return undefined
+    let resting: Ip | undefined // for a Service of a restored backup
+    for (const span of spans) {
+      for (const ip of pool.addressesIn(span)) {
+        if (!isOpen(ip)) continue
+        if (!this.resting.get(ip)?.rest.isRestored) return this.whyNotGain(ip, service, now) ?? ip
+        resting ??= ip
+      }
+    }
+    return resting && (this.whyNotGain(resting, service, now) ?? resting)
   }
 
   /** The addresses of the Service: its claims; without any its status, as on the first start after MetalLB. */
@@ -287,7 +293,7 @@ export class AddressIndex {
     const planned = this.plannedOf(key).toSorted(compareIps)
     const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps)])
     const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
-    const resting = this.resting.keptFor(key).filter((ip) => this.restRuleOf(ip) !== undefined)
+    const resting = this.resting.keptFor(key).filter((ip) => this.mayRest(ip))
     return {
       own: [...own].filter(mayHold),
       inherited: [...former, ...resting].filter((ip) => mayHold(ip) && this.whyNotGain(ip, service, now) === undefined),
@@ -308,6 +314,11 @@ export class AddressIndex {
    */
   restRuleOf(ip: Ip): RestRule | undefined {
     return this.restraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.rest : undefined
+  }
+
+  /** Whether the rest of an address still has its reason: a cool-down, or a restored backup. */
+  mayRest(ip: Ip): boolean {
+    return this.restRuleOf(ip) !== undefined || this.claimAt(ip)?.rest?.isRestored === true
   }
 
   /** The Service has it by a claim or a plan, not only by its status. */

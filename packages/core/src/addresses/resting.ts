@@ -140,8 +140,7 @@ export interface RestsToEnd {
  * may be missing for the moment only, so its addresses rest until their time is over. O(addresses that rest)
  */
 export function restsToEnd(index: AddressIndex, now: number, inDoubt: boolean, most = MOST_RESTING): RestsToEnd {
-  const isOver = ({ claim, rest }: RestingAddress) =>
-    rest.until <= now || (!inDoubt && index.restRuleOf(claim.address) === undefined)
+  const isOver = ({ claim, rest }: RestingAddress) => rest.until <= now || (!inDoubt && !index.mayRest(claim.address))
   const { over = [], young = [] } = Object.groupBy(index.resting.all(), (one) => (isOver(one) ? 'over' : 'young'))
   const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((its) =>
     its.length > most ? its.sort(bySince).slice(0, its.length - most) : [],

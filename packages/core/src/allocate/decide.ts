@@ -73,7 +73,10 @@ function readRequest(service: ServiceView, index: AddressIndex, now: number): Al
   if (familyPolicy === 'RequireDualStack' && families !== 'dual') return { why: 'NotEnoughClusterIPs', has: clusterFamilies }
   const oneIsEnough = familyPolicy === 'PreferDualStack' && families === 'dual'
   const asked = requestedBy(service, families, index)
-  const request = isRefusal(asked) ? { ips: [], reservation: undefined, invalid: asked } : { ...asked, invalid: undefined }
+  const { pool } = service.request
+  const unknown: Refusal | undefined =
+    pool !== undefined && index.pools.get(pool) === undefined ? { why: 'UnknownPool', pool } : undefined
+  const request = isRefusal(asked) ? { ips: [], reservation: undefined, invalid: asked } : { ...asked, invalid: unknown }
   return { service, families, oneIsEnough, ...index.addressesFor(service, now), ...request, now }
 }
 
@@ -143,8 +146,9 @@ function poolToKeep(ips: readonly Ip[], request: AllocationRequest, index: Addre
   const notFor = whyNotFor(pool.view, service, index)
   if (notFor !== undefined && notFor !== 'NamespaceUnknown') return { why: notFor, pool: pool.name } // in doubt no address is taken away
   const wanted = service.request.pool
-  if (wanted !== undefined && wanted !== pool.name) return { why: 'PoolChanged', from: pool.name, to: wanted }
-  if (invalid !== undefined) return pool // an unreadable request changes nothing
+  const wantsAnother = wanted !== undefined && wanted !== pool.name && index.pools?.get(wanted) !== undefined
+  if (wantsAnother) return { why: 'PoolChanged', from: pool.name, to: wanted }
+  if (invalid !== undefined) return pool // a request that cannot be read, or names an unknown pool, changes nothing
   const isMet =
     reservation === undefined
       ? isSameSet(request.ips, ips) || request.ips.length === 0

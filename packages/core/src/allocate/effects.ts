@@ -11,7 +11,7 @@ import type { DeleteClaim, Effect, Freeing, JoinClaim, LeaveClaim, MarkReleasing
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision, Held } from './decision.ts'
 import type { AssignedCondition } from './messages.ts'
-import { claimWaitsUntil } from './restore.ts'
+import { claimRestsUntil, claimWaitsUntil } from './restore.ts'
 
 export interface ServiceEffects {
   readonly effects: readonly Effect[]
@@ -42,7 +42,7 @@ export function effectsFor(
   const former = claims.filter(({ holders }) => holders.some((holder) => holder.service === key && holder.uid !== uid))
   const isAwaited = (claim: ClaimView) => target === undefined && claimWaitsUntil(claim, now) !== undefined
   const ended = former.filter((claim) => !isAwaited(claim))
-  const released = releaseClaims(ended, key, index, now, uid)
+  const released = releaseClaims(ended, key, index, now, { uid, isServed: target !== undefined })
 
   const own = claims.filter((claim) => holderOf(claim, uid) !== undefined)
   const surplus = own.filter((claim) => !ips.includes(claim.address) || isLeaving(claim, uid))
@@ -80,14 +80,19 @@ export function releaseClaims(
   key: ServiceKey,
   index: Pick<AddressIndex, 'restRuleOf'>,
   now: number,
-  living?: string,
+  living?: { readonly uid: string; readonly isServed: boolean },
 ): readonly Effect[] {
   return claims.flatMap((claim): readonly Effect[] => {
-    const gone = claim.holders.find(({ service, uid }) => service === key && uid !== living)
+    const gone = claim.holders.find(({ service, uid }) => service === key && uid !== living?.uid)
     if (gone === undefined) return []
     const onlyIfGone = { service: key, uid: gone.uid }
     if (claim.holders.length > 1) return [{ ...leaveClaim(claim, gone.uid, undefined), onlyIfGone }]
-    const end = freeClaim({ ...freeing(claim, gone.uid, gone.releasing), onlyIfGone }, key, index, now)
+    const freed = { ...freeing(claim, gone.uid, gone.releasing), onlyIfGone }
+    const until = living?.isServed ? undefined : claimRestsUntil(claim, now)
+    const end: Effect =
+      until === undefined
+        ? freeClaim(freed, key, index, now)
+        : { do: 'rest-claim', ...freed, rest: { for: key, until, isRestored: true } }
     return claim.phase === 'Assigned' ? [{ ...markReleasing(claim), onlyIfGone }, end] : [end]
   })
 }

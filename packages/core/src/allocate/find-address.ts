@@ -16,7 +16,6 @@ export type Found = Pick<Granted, 'ips' | 'pool' | 'how' | 'additional'>
 
 export function findAddress(request: AllocationRequest, index: AddressIndex): Found | Refusal {
   const { pool } = request.service.request
-  if (pool !== undefined && index.pools?.get(pool) === undefined) return { why: 'UnknownPool', pool }
   if (request.ips.length > 0) return requestedAddresses(request, index)
   if (request.reservation !== undefined) return fromReservation(request.reservation, request, index)
   const { key, namespace } = request.service

@@ -63,8 +63,8 @@ describe('a configuration that takes addresses', () => {
   test('takes an address even if another pool could give one instead', () => {
     expect(losses(many(6), [other]).lost).toHaveLength(6)
   })
-  test('takes the addresses of Services that request a renamed pool', () => {
-    expect(losses(many(2, { askPool: 'web' }), [{ ...web, name: 'www' }]).lost).toHaveLength(2)
+  test('takes no address from Services whose pool is renamed, even if they request it', () => {
+    expect(losses(many(2, { askPool: 'web' }), [{ ...web, name: 'www' }]).lost).toHaveLength(0)
     expect(losses(many(2), [{ ...web, name: 'www' }]).lost).toHaveLength(0)
   })
   test('takes the addresses of Services that a pool is not for any more', () => {
@@ -154,7 +154,7 @@ describe('held back', () => {
     const waits = judgeRelease(NOTHING_BLOCKED, losses(services, [other]), at(0))
     expect(whyBlocked(waits, service({ name: 's0', ips: ['198.51.100.1'], from: 'web', askPool: 'other' }))).toBeUndefined()
     const closed = judgeRelease(NOTHING_BLOCKED, losses(services, [{ ...web, allocation: pinned({ namespaces: ['a'] }) }]), at(0))
-    const atOnce = judgeRelease(NOTHING_BLOCKED, losses(services, [other]), at(0, { atOnce: true }))
+    const atOnce = judgeRelease(NOTHING_BLOCKED, losses(services, [other]), at(0, { delayMs: 0 }))
     expect(one && [whyBlocked(closed, one), whyBlocked(atOnce, one)]).toEqual([undefined, undefined])
   })
 

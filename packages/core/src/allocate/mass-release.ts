@@ -89,7 +89,7 @@ export function lossesOf(services: Iterable<ServiceView>, index: AddressIndex, l
 export function judgeRelease(
   guard: Guard,
   { assigned, lost: all }: Losses,
-  { noPools, confirmed, now, hash, atOnce }: Circumstances,
+  { noPools, confirmed, now, hash, delayMs = DELIBERATE_MS }: Circumstances,
 ): Guard {
   const recent = new Map([...guard.allowed].filter(([, at]) => now - at < TOGETHER_MS))
   const leaving = new Set(all.map(idOf).filter((id) => guard.confirmed.has(id)))
@@ -105,7 +105,7 @@ export function judgeRelease(
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     return { ...judged, blocked: { token, why: noPools ? 'NoPools' : 'OutsidePools', lost: held, assigned } }
   }
-  const waiting = atOnce === true ? new Map<ServiceKey, Waiting>() : waitingFor({ ...guard, allowed: recent }, lost, now)
+  const waiting = waitingFor({ ...guard, allowed: recent }, lost, now, delayMs)
   for (const loss of lost) if (!waiting.has(loss.view.key)) recent.set(idOf(loss), now)
   return { ...judged, waiting }
 }
@@ -120,12 +120,17 @@ function isStillHeld({ blocked }: Guard, lost: readonly Loss[]): boolean {
 }
 
 /** Each Service waits once: from the moment when its pool was missed first. */
-function waitingFor({ waiting, allowed }: Guard, lost: readonly Loss[], now: number): ReadonlyMap<ServiceKey, Waiting> {
+function waitingFor(
+  { waiting, allowed }: Guard,
+  lost: readonly Loss[],
+  now: number,
+  delayMs: number,
+): ReadonlyMap<ServiceKey, Waiting> {
   const open = lost.flatMap((loss) => {
     const { view, isHomeless } = loss
     if (!isHomeless || allowed.has(idOf(loss))) return []
     const before = waiting.get(view.key)
-    const until = before?.view.uid === view.uid ? before.until : now + DELIBERATE_MS
+    const until = before?.view.uid === view.uid ? before.until : now + delayMs
     return now < until ? [[view.key, { view, until }] as const] : []
   })
   return new Map(open)
@@ -138,8 +143,8 @@ export interface Circumstances {
   /** Milliseconds, monotonic. */
   readonly now: number
   readonly hash: (text: string) => string
-  /** No Service waits: the caller asks for the final state. */
-  readonly atOnce?: boolean
+  /** How long a Service keeps an address that no pool has. With 0 the caller asks for the final state. */
+  readonly delayMs?: number | undefined
 }
 
 export interface Doubts {

@@ -251,7 +251,7 @@ export function sentence(no: Refusal): string {
     case 'FactsIncomplete':
       return 'some objects cannot be read, so no address is released'
     case 'PoolJustGone':
-      return 'its pool was deleted or lost the address a moment ago; the address is released in a few seconds unless a pool for the service has it'
+      return 'its pool was deleted or lost the address a short while ago; the address is released after the release delay unless a pool for the service has it'
     case 'MassReleaseHeld':
       return `the configuration would release the addresses of ${no.count} Services at once, which is not confirmed (${no.token})`
     case 'OtherAllocatorActive':

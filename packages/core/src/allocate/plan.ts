@@ -207,7 +207,7 @@ function textOf(events: readonly ServiceEvent[]): string | undefined {
 /** A deleted Service: its claims are released. `living`: the uid of another one that has its name now. */
 function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, living?: string): Planned {
   const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, now) === undefined)
-  const effects = releaseClaims(claims, key, index, now, living)
+  const effects = releaseClaims(claims, key, index, now, living === undefined ? undefined : { uid: living, isServed: true })
   if (effects.length === 0) return leave(key, { decision: 'NotOurs', why: 'ServiceGone' }, index, 'Nothing')
   const withheld = withhold?.({ key, view: undefined, loses: [], takes: true, shows: false })
   const ips = claims.map(({ address }) => address)

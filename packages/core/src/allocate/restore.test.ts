@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { rebuildAddressIndex } from '../addresses/address-index.ts'
+import { restsToEnd } from '../addresses/resting.ts'
 import type { ClaimView, PoolView, ServiceView } from '../facts.ts'
 import { allKeys, plan } from './plan.ts'
-import { CLAIM_WAITS_MS, nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
+import { CLAIM_RESTS_MS, CLAIM_WAITS_MS, nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
 import { claim, pinned, pool, service } from './testing/views.ts'
 
 const AT = 1_000_000_000
@@ -26,6 +27,7 @@ function planAt(now: number, views: ServiceView[], restoredClaims: ClaimView[] =
     {
       gets: one.decision === 'Refused' ? one.refusal.why : 'ips' in one ? one.ips.join() : undefined,
       frees: effects.get(key)?.some((effect) => effect.do === 'delete-claim') === true,
+      rests: effects.get(key)?.find((effect) => effect.do === 'rest-claim')?.rest,
       again: nextEndOfWait(key, one, index, now),
     },
   ])
@@ -69,11 +71,36 @@ describe('a restored Service', () => {
 
 describe('a restored claim', () => {
   const claims = [restoredClaim('192.0.2.0', 'a')]
+  const REST = { for: 'shop/a', until: AT + CLAIM_RESTS_MS, isRestored: true } as const
+  const resting: ClaimView = { ...restoredClaim('192.0.2.0', 'a'), holders: [], phase: 'Resting', rest: { ...REST, since: AT } }
 
-  test('waits for its Service, and is released if that never comes', () => {
+  test('waits for its Service, and then rests for it until the day is over', () => {
     const planned = planAt(AT, [service({ name: 'b' })], claims)
     expect(planned).toMatchObject({ a: { frees: false, again: AT + CLAIM_WAITS_MS }, b: { gets: '192.0.2.1' } })
-    expect(planAt(AT + CLAIM_WAITS_MS, [], claims).a).toMatchObject({ frees: true, again: undefined })
+    expect(planAt(AT + CLAIM_WAITS_MS, [], claims).a).toMatchObject({ frees: false, rests: REST, again: undefined })
+    expect(planAt(AT + CLAIM_RESTS_MS, [], claims).a).toMatchObject({ frees: true })
+  })
+
+  test('that rests goes to its Service, and to another only if there is no other address', () => {
+    const later = AT + 3_600_000
+    const [b, c, d, e] = [service({ name: 'b' }), service({ name: 'c' }), service({ name: 'd' }), service({ name: 'e' })]
+    expect(planAt(later, [b, service({ name: 'a', created: later })], [resting])).toMatchObject({
+      a: { gets: '192.0.2.0' },
+      b: { gets: '192.0.2.1' },
+    })
+    expect(planAt(later, [b, c, d, e], [resting]).e.gets).toBe('192.0.2.0')
+  })
+
+  test('rests in a pool without a cool-down', () => {
+    const config = { pools: [LAN], l2Advertisements: [], bgp: undefined }
+    const index = rebuildAddressIndex({
+      services: new Map(),
+      claims: new Map([[resting.address, resting]]),
+      namespaces: new Map(),
+      config,
+      lbClass: undefined,
+    })
+    expect([REST.until - 1, REST.until].map((now) => restsToEnd(index, now, false).ended.length)).toEqual([0, 1])
   })
 
   test('stays while its Service has no pool', () => {

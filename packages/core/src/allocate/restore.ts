@@ -2,6 +2,9 @@
  * A restored backup arrives object by object, in any order, with new uids and without statuses. Two waits keep the addresses apart
  * meanwhile. A restored claim waits for the Services that it names. A restored Service that cannot have its former addresses waits before
  * it takes others, because those may belong to a Service that comes later.
+ *
+ * A claim waits in two steps. For five minutes no other Service can get its address. Then the address rests until the day is over, as in a
+ * cool-down: it goes to another Service only if that one requests it or finds no other.
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -9,6 +12,7 @@ import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision } from './decision.ts'
 
 export const CLAIM_WAITS_MS = 300_000
+export const CLAIM_RESTS_MS = 86_400_000
 export const SERVICE_WAITS_MS = 20_000
 
 /** The API server's clock made `since`. A wait that begins far in the future does not count, so a wrong clock cannot make it last. */
@@ -18,6 +22,10 @@ function endOfWait(since: number | undefined, ms: number, now: number): number |
 
 export function claimWaitsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
   return endOfWait(restoredAt, CLAIM_WAITS_MS, now)
+}
+
+export function claimRestsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
+  return endOfWait(restoredAt, CLAIM_RESTS_MS, now)
 }
 
 /** Each new pool begins the wait again: pools may be restored long after the Services. */

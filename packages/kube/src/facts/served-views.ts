@@ -16,10 +16,14 @@ export function readService(object: unknown, readsBackup: boolean): Projection<S
   return { view: isTouched ? withOtherWriter(view, object) : view }
 }
 
+/** Only controllers create claims. One that another program has created came from a backup, even if it has a status. */
 export function readClaim(object: unknown): Projection<ClaimView> {
   const read = KINDS.AddressClaim.read(object)
   if ('invalid' in read) return read
-  return { view: read.view.isIncomplete ? withOtherWriter(read.view, object) : read.view }
+  const created = read.object.metadata.creationTimestamp
+  const isRestored = created !== undefined && findSetter(object, 'spec', 'address') === 'Other'
+  const view = isRestored ? { ...read.view, restoredAt: created } : read.view
+  return { view: view.isIncomplete ? withOtherWriter(view, object) : view }
 }
 
 export function readReservation(object: unknown): Projection<ReservationView> {

@@ -63,6 +63,7 @@ const claimStatus = z.object({
     .describe('While it rests: the Service that gets it back when it is recreated.')
     .optional(),
   restsUntil: timestamp.describe('While it rests: the time until which it does.').optional(),
+  restored: z.boolean().describe('While it rests: it came from a backup, and its Service has not been created yet.').optional(),
 })
 
 /**
@@ -128,8 +129,13 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
 }
 
 /** A rest without an end is over. */
-function restOf({ since = 0, restingFor, restsUntil = 0 }: AddressClaimObject['status']): Rest {
-  return { for: restingFor && serviceKey(restingFor.namespace, restingFor.name), since, until: restsUntil }
+function restOf({ since = 0, restingFor, restsUntil = 0, restored }: AddressClaimObject['status']): Rest {
+  return {
+    for: restingFor && serviceKey(restingFor.namespace, restingFor.name),
+    since,
+    until: restsUntil,
+    ...(restored && { isRestored: true }),
+  }
 }
 
 /** The claim's name is its address, so that an address can be claimed once: `v4-192-0-2-10`, `v6-` and 32 hex digits. */
@@ -158,7 +164,7 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
   return {
     metadata: { uid, resourceVersion, ...(wakes && { annotations: { [BACKUP]: null } }) },
     spec: { pool, sharing: sharing === undefined ? null : { ...sharing }, holders: holderObjects(holders) },
-    ...(wakes && { status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null } }),
+    ...(wakes && { status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null } }),
   }
 }
 
@@ -207,14 +213,19 @@ export function restPatch(claim: ClaimView, { rest }: RestClaim, now: number): P
 
 function restingPatch({ uid, resourceVersion }: ClaimView, rest: Rest): PlainObject {
   const status = restStatus(rest)
-  return { metadata: { uid, resourceVersion, annotations: { [BACKUP]: JSON.stringify(status) } }, spec: { holders: [] }, status }
+  return {
+    metadata: { uid, resourceVersion, annotations: { [BACKUP]: JSON.stringify(status) } },
+    spec: { holders: [] },
+    status: { restored: null, ...status },
+  }
 }
 
-function restStatus({ for: service, since, until }: Rest): PlainObject {
+export function restStatus({ for: service, since, until, isRestored }: Rest): PlainObject {
   return {
     phase: 'Resting',
     since: seconds(since),
     restsUntil: seconds(until),
     ...(service !== undefined && { restingFor: { ...keyParts(service) } }),
+    ...(isRestored && { restored: true }),
   }
 }

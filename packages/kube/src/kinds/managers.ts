@@ -2,6 +2,8 @@
 import { printable } from '@clarion/program/printable'
 import { at, textAt } from './plain.ts'
 
+export const CONTROLLER_MANAGER = 'clarion-controller'
+
 const LONGEST_MANAGER = 128 // the API server's limit
 
 /** The programs' own names, and MetalLB's for the conditions of a ConfigurationState. */

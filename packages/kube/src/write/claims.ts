@@ -21,7 +21,8 @@ import type { Ip } from '@clarion/inet'
 import { outcomeOf } from '../client/failure.ts'
 import { DONE, refuse } from '../cluster.ts'
 import { claimName, claimObject, holdersPatch, releasingPatch, restPatch } from '../kinds/address-claim.ts'
-import { KINDS, pathOf, servicePath } from '../kinds/kinds.ts'
+import { KINDS, pathOf, servicePath, withQuery } from '../kinds/kinds.ts'
+import { CONTROLLER_MANAGER } from '../kinds/managers.ts'
 import type { PlainObject } from '../kinds/plain.ts'
 import { textAt } from '../kinds/plain.ts'
 import { known, type Performing, writeWithLease } from './performing.ts'
@@ -48,10 +49,9 @@ export async function performClaim(effect: ClaimEffect, on: Performing): Promise
 
 /** The claim in the way is read at once: the watch may miss it, if its next list comes after the claim has gone. */
 async function claimAddress(effect: ClaimAddress, on: Performing): Promise<Outcome> {
-  const answer = await writeWithLease(
-    { method: 'POST', path: pathOf('AddressClaim'), body: claimObject(effect, on.wallNow()) },
-    on,
-  )
+  // The name shows later that the claim was not restored. A proxy may replace the user agent, which is its default.
+  const path = withQuery(pathOf('AddressClaim'), { fieldManager: CONTROLLER_MANAGER })
+  const answer = await writeWithLease({ method: 'POST', path, body: claimObject(effect, on.wallNow()) }, on)
   const outcome = known(answer, 'AddressClaim', on)
   if (outcome.done || outcome.why !== 'AlreadyExists') return outcome
   const store = on.facts.stores.AddressClaim

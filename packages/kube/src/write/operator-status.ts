@@ -4,11 +4,10 @@ import { DONE, refuse } from '../cluster.ts'
 import { choiceBackup } from '../kinds/address-reservation.ts'
 import { BACKUP } from '../kinds/backup.ts'
 import { KINDS, pathOf, withQuery } from '../kinds/kinds.ts'
+import { CONTROLLER_MANAGER } from '../kinds/managers.ts'
 import { choseOthers, KIND_OF_STATUS, operatorStatusObject, type WriteOperatorStatus } from '../kinds/operator-status.ts'
 import { isPlainObject, textAt } from '../kinds/plain.ts'
 import { type Performing, writeWithLease } from './performing.ts'
-
-const MANAGER = 'clarion-controller'
 
 /**
  * The status of an AddressReservation or AddressQuota. It is read first: for the dates of its conditions, and so that chosen addresses
@@ -27,7 +26,7 @@ export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Perfo
   const resourceVersion = textAt(before, 'metadata', 'resourceVersion') ?? ''
   const answer = await on.client.request({
     method: 'PATCH',
-    path: withQuery(`${path}/status`, { fieldManager: MANAGER, force: 'true' }),
+    path: withQuery(`${path}/status`, { fieldManager: CONTROLLER_MANAGER, force: 'true' }),
     patch: 'apply',
     body: { ...body, metadata: { name: effect.name, uid: effect.uid, resourceVersion } },
     lastLook: on.mayWrite,

@@ -88,7 +88,8 @@ const REFUSALS: Remedies = {
   RequestChanged: () => 'nothing to do: it moves to the addresses that it requests',
   RestoreUnderWay: () => 'wait a few seconds, or restore the pool of its former address',
   FactsIncomplete: () => 'fix the objects that cannot be read: the log of the controller names them',
-  PoolJustGone: () => 'restore the pool, or add the address to another one, or wait: it is released in a few seconds',
+  PoolJustGone: () =>
+    'restore the pool, or add the address to another one, or wait: it is released after the controller’s --release-delay-seconds',
   MassReleaseHeld: ({ token }, namespace) =>
     `restore the pools, or confirm: kubectl annotate namespace ${namespace} clarion.dev/confirm-release=${token} --overwrite`,
   OtherAllocatorActive: () => 'stop the other controller, MetalLB’s or another of this class',

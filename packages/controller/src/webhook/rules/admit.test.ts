@@ -1,8 +1,8 @@
+import type { ServiceView } from '@clarion/core'
 import { type ConfigItem, type ConfigLists, NO_LISTS, readConfigItem, withItem } from '@clarion/kube'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { cidrs } from '../../../../core/src/allocate/testing/views.ts'
-import { ip } from '../../../../inet/src/testing/addresses.ts'
+import { cidrs, claim, service } from '../../../../core/src/allocate/testing/views.ts'
 import { admit, type ClusterState, kindsToList, type Proposal } from './admit.ts'
 
 const HOME = 'metallb-system'
@@ -16,11 +16,22 @@ const pool = (name: string, ...addresses: readonly string[]) =>
   item('IPAddressPool', name, { addresses }) as ConfigItem<'IPAddressPool'>
 const listsOf = (...pools: readonly ConfigItem<'IPAddressPool'>[]): ConfigLists =>
   pools.reduce((lists, one) => withItem(lists, 'IPAddressPool', one.object.name, one), NO_LISTS)
+const allocatorOf = (views: readonly ServiceView[]) => ({
+  facts: {
+    services: new Map(views.map((view) => [view.key, view])),
+    claims: new Map(views.flatMap((view) => view.ips.map((ip) => [ip, claim(ip, view, { pool: 'web' })] as const))),
+    namespaces: new Map(),
+    reservations: new Map(),
+    quotas: new Map(),
+  },
+  lbClass: undefined,
+  now: 0,
+})
 const around = (lists: ConfigLists, more: Partial<ClusterState> = {}): ClusterState => ({
   namespace: HOME,
   lists,
   unreadable: [],
-  claims: [],
+  allocator: allocatorOf([]),
   ...more,
 })
 const create = (one: ConfigItem<'IPAddressPool'>): Proposal<'IPAddressPool'> => ({
@@ -148,33 +159,41 @@ test('annotations without an effect cause a warning, also if nothing else change
   }
 })
 
-describe('a pool in use', () => {
-  const holder = (service: string) => ({ service, uid: service, ports: [] })
-  const claim = (address: string, service: string, of = 'web') => ({ address: ip(address), pool: of, holders: [holder(service)] })
-  const claims = ['a', 'b', 'c', 'd', 'e'].map((name, i) => claim(`192.0.2.${i}`, `shop/${name}`))
-  test('is counted if it is deleted', () => {
-    const others = [claim('198.51.100.1', 'shop/x', 'other')]
-    expect(admit(remove(pool('web', '192.0.2.0/24')), around(NO_LISTS, { claims: [...claims, ...others] })).warnings).toEqual([
-      'IPAddressPool/web: 5 addresses are in use by shop/a, shop/b, shop/c and 2 more. They will be released unless another pool has them',
-    ])
-    expect(admit(remove(pool('web', '192.0.2.0/24')), around(NO_LISTS, { claims: others }))).toMatchObject({ warnings: [] })
-  })
-  test('is counted if it loses some', () => {
-    const edit = update(pool('web', '192.0.2.0/24'), pool('web', '192.0.2.1-192.0.2.9'))
-    expect(admit(edit, around(NO_LISTS, { claims })).warnings[0]).toBe(
-      'IPAddressPool/web: 1 address that it has no longer is in use by shop/a. They will be released unless another pool has them',
+describe('a change of a pool in use', () => {
+  const WEB = pool('web', '192.0.2.0/29')
+  const holders = ['a', 'b', 'c', 'd', 'e'].map((name, i) => service({ name, ips: [`192.0.2.${i}`] }))
+  const warn = (proposal: Proposal<'IPAddressPool'>, others: ConfigItem<'IPAddressPool'>[] = [], views = holders) =>
+    admit(proposal, around(listsOf(WEB, ...others), { allocator: allocatorOf(views) })).warnings.filter((line) =>
+      line.includes(': for '),
     )
-    const same = update(pool('web', '192.0.2.0/24'), pool('web', '192.0.2.0/24', '198.51.100.0/24'))
-    expect(admit(same, around(NO_LISTS, { claims })).warnings.filter((line) => line.includes('in use'))).toEqual([])
+
+  test.each([
+    ['192.0.2.1-192.0.2.9', ['IPAddressPool/web: for shop/a the address is replaced by another one']],
+    ['192.0.2.1-192.0.2.4', ['IPAddressPool/web: for shop/a the address is released, and there is no other one']],
+    [
+      '198.51.100.0/24',
+      [expect.stringMatching(/for shop\/a, shop\/b, shop\/c and 2 more the controller holds back a mass release/)],
+    ],
+    ['192.0.2.0/24', []],
+  ])('to %s names what the planner decides', (addresses, warnings) => {
+    expect(warn(update(WEB, pool('web', addresses)))).toEqual(warnings)
   })
-  test('is not counted if its addresses only rest', () => {
-    const resting = [{ address: ip('192.0.2.9'), pool: 'web', holders: [] }]
-    expect(admit(remove(pool('web', '192.0.2.0/24')), around(NO_LISTS, { claims: resting })).warnings).toEqual([])
-    const edit = update(pool('web', '192.0.2.0/24'), pool('web', '192.0.2.0/31'))
-    expect(admit(edit, around(NO_LISTS, { claims: resting })).warnings).toEqual([])
+
+  test('that renames it warns only of Services that request the old name', () => {
+    const [first = service({ name: 'a' }), ...others] = holders
+    const views = [{ ...first, request: { ...first.request, pool: 'web' } }, ...others]
+    const twin = pool('office', '192.0.2.0/29')
+    expect(warn(remove(WEB), [twin], views)).toEqual([
+      'IPAddressPool/web: for shop/a the address stays, but the requested pool is unknown',
+    ])
   })
-  test('is not called free before that is known', () => {
-    expect(admit(remove(pool('web', '192.0.2.0/24')), around(NO_LISTS, { claims: undefined })).warnings).toEqual([
+
+  test('is not blamed for what happens without it', () => {
+    expect(warn(update(WEB, pool('web', '192.0.2.0/24')), [], [service({ name: 'a', ips: ['203.0.113.1'] })])).toEqual([])
+  })
+
+  test('is not called harmless before the Services are known', () => {
+    expect(admit(remove(WEB), around(NO_LISTS, { allocator: undefined })).warnings).toEqual([
       expect.stringMatching(/not known yet/),
     ])
   })

@@ -21,7 +21,7 @@ import {
   configObjectsOf,
   withItem,
 } from '@clarion/kube'
-import { type Claims, deletionWarning, editWarning } from './in-use.ts'
+import { type AllocatorState, warnOfPoolChange } from './pool-warnings.ts'
 
 export interface Proposal<K extends ConfigKind = ConfigKind> {
   readonly kind: K
@@ -41,7 +41,7 @@ export interface ClusterState {
   readonly unreadable: readonly string[]
   readonly networks?: ClusterNetworks | undefined
   /** undefined: not read yet. */
-  readonly claims: Claims | undefined
+  readonly allocator?: AllocatorState | undefined
 }
 
 /** The kinds that can refuse a change to one of this kind: they are listed, because the watch may be behind. */
@@ -69,14 +69,14 @@ const VALIDATE: { readonly [K in ConfigKind]: (incoming: ConfigObject<ConfigSpec
 }
 
 export function admit<K extends ConfigKind>(proposal: Proposal<K>, around: ClusterState): AdmissionVerdict {
-  const { kind, operation, namespace, item } = proposal
+  const { operation, namespace, item } = proposal
   if (namespace !== around.namespace) return elsewhere(operation, around.namespace)
-  const lost = kind === 'IPAddressPool' ? lostAddresses(proposal, around.claims) : undefined
   const unreadable = around.unreadable.map((one) => `${one} cannot be read and is ignored`)
   const { faults, warnings } = item === undefined ? judgeDeletion(proposal, around) : judgeItem(item, proposal, around)
+  const ofServices = faults.length === 0 ? warnOfServices(proposal, around) : []
   return {
     refused: faults.length === 0 ? undefined : { code: 403, message: listed(textsOf(faults)) },
-    warnings: [...(lost === undefined ? [] : [lost]), ...textsOf(warnings), ...unreadable],
+    warnings: [...ofServices, ...textsOf(warnings), ...unreadable],
   }
 }
 
@@ -111,9 +111,15 @@ function sameLabels(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, strin
 }
 
 /** A pool that is deleted, or loses addresses in use, is never refused: the client gets a warning. */
-function lostAddresses({ name, item }: Proposal, claims: ClusterState['claims']): string | undefined {
-  const spec = item?.object.spec
-  return spec !== undefined && 'addresses' in spec ? editWarning(name, spec, claims) : deletionWarning(name, claims)
+function warnOfServices<K extends ConfigKind>(
+  { kind, name, item, old }: Proposal<K>,
+  { lists, allocator }: ClusterState,
+): readonly string[] {
+  if (kind !== 'IPAddressPool' || JSON.stringify(old?.object.spec) === JSON.stringify(item?.object.spec)) return []
+  if (allocator === undefined)
+    return old === undefined ? [] : [`${kind}/${name}: whether Services hold addresses of it is not known yet`]
+  const poolsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one)).pools
+  return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
 }
 
 function textsOf(faults: Verdict['faults']): readonly string[] {

@@ -1,0 +1,64 @@
+/** What a change of the pools does to the Services that have addresses. The planner decides that, as for `clarion plan`. */
+import { type ConfigObjects, type Decision, decideServices, readConfig, type ServiceKey, type ServiceView } from '@clarion/core'
+import type { ClusterFacts } from '@clarion/kube'
+
+const MOST_NAMED = 3
+
+export interface AllocatorState {
+  readonly facts: Pick<ClusterFacts, 'services' | 'claims' | 'namespaces' | 'reservations' | 'quotas'>
+  readonly lbClass: string | undefined
+  /** Milliseconds since the epoch. */
+  readonly now: number
+}
+
+const FATES = {
+  Held: 'the controller holds back a mass release, until you confirm it or the pools are back',
+  Lost: 'the address is released, and there is no other one',
+  Moved: 'the address is replaced by another one',
+  UnknownPool: 'the address stays, but the requested pool is unknown',
+} as const
+
+type Fate = keyof typeof FATES
+type Pools = ConfigObjects['pools']
+
+/** Leaves out what happens without the change too. */
+export function warnOfPoolChange(before: Pools, after: Pools, state: AllocatorState): readonly string[] {
+  const fates = findFates(after, state)
+  const anyway = fates.size === 0 ? fates : findFates(before, state)
+  const caused = [...fates].filter(([key, fate]) => anyway.get(key) !== fate)
+  return Array.from(
+    Map.groupBy(caused, ([, fate]) => fate),
+    ([fate, services]) => `for ${nameServices(services.map(([key]) => key))} ${FATES[fate]}`,
+  )
+}
+
+function findFates(pools: Pools, { facts, lbClass, now }: AllocatorState): ReadonlyMap<ServiceKey, Fate> {
+  const { services, claims, namespaces, reservations, quotas } = facts
+  const read = readConfig({ pools, l2Advertisements: [], bgp: undefined }, { services })
+  if ('faults' in read) return new Map() // The last valid pools stay in force.
+  const options = { now, confirmed: undefined, hash: () => '', factsComplete: true, otherAllocatorActive: false }
+  const { decisions } = decideServices(
+    { services, claims, namespaces, reservations, quotas, config: read.config, lbClass },
+    options,
+  )
+  const fates = new Map<ServiceKey, Fate>()
+  for (const [key, decision] of decisions) {
+    const fate = fateOf(services.get(key), decision)
+    if (fate !== undefined) fates.set(key, fate)
+  }
+  return fates
+}
+
+function fateOf(view: ServiceView | undefined, decision: Decision): Fate | undefined {
+  if (view === undefined || view.ips.length === 0 || !('ips' in decision)) return undefined
+  const why = decision.decision === 'Refused' ? decision.refusal.why : undefined
+  if (why === 'MassReleaseHeld') return 'Held'
+  if (decision.ips.length === 0) return 'Lost'
+  if (view.ips.some((ip) => !decision.ips.includes(ip))) return 'Moved'
+  return why === 'UnknownPool' ? why : undefined
+}
+
+function nameServices(keys: readonly ServiceKey[]): string {
+  const more = keys.length > MOST_NAMED ? ` and ${keys.length - MOST_NAMED} more` : ''
+  return `${keys.toSorted().slice(0, MOST_NAMED).join(', ')}${more}`
+}
