@@ -14,6 +14,8 @@ import {
   SHEET_FORMATS,
   tabulateAddresses,
 } from './commands/addresses.ts'
+import { type BackupOptions, backUp, renderBackup } from './commands/backup/backup.ts'
+import { isRestored, type RestoreOptions, renderRestore, restore } from './commands/backup/restore.ts'
 import { completion, listNames, NAME_KINDS, type NameKind, SHELLS, type Shell } from './commands/completion.ts'
 import { convert, renderConversion } from './commands/convert/convert.ts'
 import { type DiagnoseOptions, diagnose, renderDiagnosis } from './commands/diagnose/diagnose.ts'
@@ -58,14 +60,14 @@ interface PeersOptions extends CommonOptions {
 const WITH_BGP: KindsToRead = { also: [...BGP_KINDS, 'ConfigurationState'] }
 
 const EXIT_CODES = `
-Exit codes: 0 success; 1 a problem was found (plan, doctor, convert), too few addresses are free, or leave could not remove
-everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
+Exit codes: 0 success; 1 a problem was found (plan, doctor, convert), too few addresses are free, or restore or leave
+could not do everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
 
 /** `say` prints text that is no answer. */
 export function makeProgram(take: Take, say: (text: string) => void = () => {}): Command {
   const program = new Command('clarion')
     .description(
-      'Shows which Service has which address and which node answers for it, finds faults, and predicts what a change does. Only leave changes the cluster.',
+      'Shows which Service has which address and which node answers for it, finds faults, and predicts what a change does. Only restore and leave change the cluster.',
     )
     .version(VERSION, '--version')
     .addHelpText('after', EXIT_CODES)
@@ -196,6 +198,29 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
       const isWorse = complaints.length > 0 || changes.some(({ problem }) => problem !== null)
       take({ value: report, text: (paint) => renderPlan(report, paint), code: isWorse ? 1 : 0 }, options)
     })
+  addCommonOptions(
+    program
+      .command('backup')
+      .description('save pools, advertisements, peers, reservations, quotas, and which Service has which address')
+      .argument('<file>', 'it is replaced only by a complete backup, and only you can read it')
+      .option('--secrets', 'also save the Secrets that BGPPeers name', false),
+  ).action(async (file: string, options: BackupOptions) => {
+    const report = await backUp(file, options)
+    take({ value: report, text: () => renderBackup(report), code: 0 }, options)
+  })
+  answering(
+    program
+      .command('restore')
+      .description(
+        'create the objects of a backup that are missing; exit code 1 if one is refused, or a Service cannot have its address',
+      )
+      .argument('<file>', 'a backup, the output of kubectl get -o yaml, a folder of such files, or - for standard input')
+      .option('--dry-run', 'show who would get which address, and change nothing', false),
+    async (connection, options: RestoreOptions, [file = '']) => {
+      const report = await restore(file, connection, options)
+      return { value: report, text: () => renderRestore(report), code: isRestored(report) ? 0 : 1 }
+    },
+  )
   answering(
     program
       .command('leave')

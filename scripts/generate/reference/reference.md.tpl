@@ -232,7 +232,7 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
 | exit code | meaning |
 | --- | --- |
 | 0 | The command succeeded. |
-| 1 | `plan`, `doctor` or `convert` found a problem, `addresses --free` found too few IPs, or `leave` could not remove everything. |
+| 1 | `plan`, `doctor` or `convert` found a problem, `addresses --free` found too few IPs, or `restore` or `leave` could not do everything. |
 | 2 | The cluster cannot be read, or the command is wrong. |
 | 141 | The reader of a pipe stopped early, as `head` does. |
 

@@ -1,0 +1,109 @@
+/** Reads and creates the objects of a backup, for `clarion backup` and `clarion restore`. */
+import type { ClaimView } from '@clarion/core'
+import type { ApiAnswer, ApiClient } from './client/client.ts'
+import { type ApiFailure, noAnswer } from './client/failure.ts'
+import { restStatus } from './kinds/address-claim.ts'
+import { choiceBackup } from './kinds/address-reservation.ts'
+import { BACKUP } from './kinds/backup.ts'
+import { KINDS, type Kind, pathOf, withQuery } from './kinds/kinds.ts'
+import { at, isPlainObject, mergePatch, type PlainObject, textAt } from './kinds/plain.ts'
+
+/** In the order of a restore. Pools follow the claims and reservations, so that no waiting Service takes an address of another. */
+export const SAVED_KINDS = [
+  'AddressClaim',
+  'AddressReservation',
+  'AddressQuota',
+  'IPAddressPool',
+  'L2Advertisement',
+  'Secret',
+  'BFDProfile',
+  'Community',
+  'BGPPeer',
+  'BGPAdvertisement',
+] as const satisfies readonly Kind[]
+
+export type SavedKind = (typeof SAVED_KINDS)[number]
+
+/** An object without its identity, status and namespace. What its status must keep stands in an annotation. */
+export interface Saved {
+  readonly kind: SavedKind
+  readonly name: string
+  readonly object: PlainObject
+  readonly claim?: ClaimView
+}
+
+type Client = Pick<ApiClient, 'request'>
+
+const PAGE = 500
+
+const isClusterWide = (kind: SavedKind): boolean => KINDS[kind].apiVersion.startsWith('clarion.dev/')
+const collectionOf = (kind: SavedKind, namespace: string): string => pathOf(kind, isClusterWide(kind) ? undefined : namespace)
+
+export function savedKindOf(object: unknown): SavedKind | undefined {
+  return SAVED_KINDS.find((kind) => kind === at(object, 'kind') && KINDS[kind].apiVersion === at(object, 'apiVersion'))
+}
+
+/** Returns undefined for a claim that was being released. */
+export function asSaved(kind: SavedKind, written: PlainObject): Saved | { readonly invalid: string } | undefined {
+  const name = textAt(written, 'metadata', 'name')
+  if (name === undefined) return { invalid: `a ${kind} has no name` }
+  const { metadata, status: _, ...content } = written
+  const { labels, annotations } = isPlainObject(metadata) ? metadata : {}
+  const kept = { name, ...(labels && { labels }), ...(annotations && { annotations }) }
+  const object = { apiVersion: KINDS[kind].apiVersion, kind, metadata: kept, ...content }
+  const withCopy = (copy: string) => mergePatch(object, { metadata: { annotations: { [BACKUP]: copy } } })
+  if (kind === 'AddressReservation') {
+    const read = KINDS[kind].read(written)
+    if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
+    const { view } = read
+    return { kind, name, object: view.chosen.length === 0 ? object : withCopy(choiceBackup(view, view.chosen)) }
+  }
+  if (kind !== 'AddressClaim') return { kind, name, object }
+  const read = KINDS[kind].read(written)
+  if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
+  const { view: claim } = read
+  if (claim.phase === 'Releasing') return undefined
+  return { kind, name, object: claim.rest === undefined ? object : withCopy(JSON.stringify(restStatus(claim.rest))), claim }
+}
+
+/** The object with the namespace that it has in this installation. */
+export function inNamespace({ kind, object }: Saved, namespace: string): PlainObject {
+  return isClusterWide(kind) ? object : mergePatch(object, { metadata: { namespace } })
+}
+
+/** All objects of the kind, or those of this name. */
+export async function listSaved(
+  client: Client,
+  kind: SavedKind,
+  namespace: string,
+  name?: string,
+): Promise<readonly Saved[] | ApiFailure> {
+  const query = { limit: String(PAGE), ...(name !== undefined && { fieldSelector: `metadata.name=${name}` }) }
+  const all: Saved[] = []
+  for (let next: string | undefined = ''; next !== undefined; ) {
+    const path = withQuery(collectionOf(kind, namespace), next === '' ? query : { ...query, continue: next })
+    const answer = await client.request({ method: 'GET', path })
+    if (!answer.ok) return answer
+    const items = at(answer.body, 'items') ?? []
+    const isList = textAt(answer.body, 'metadata', 'resourceVersion') !== undefined && Array.isArray(items)
+    if (!isList) return noAnswer('NotAnswered', 'the answer is not a list')
+    for (const saved of items.filter(isPlainObject).flatMap((item) => asSaved(kind, item) ?? [])) {
+      if ('invalid' in saved) return noAnswer('NotAnswered', saved.invalid)
+      all.push(saved)
+    }
+    next = textAt(answer.body, 'metadata', 'continue') || undefined
+  }
+  return all
+}
+
+/** With `isDryRun` the server and its webhooks check the object, and store nothing. */
+export function createSaved(client: Client, saved: Saved, namespace: string, isDryRun: boolean): Promise<ApiAnswer> {
+  const path = withQuery(collectionOf(saved.kind, namespace), isDryRun ? { dryRun: 'All' } : {})
+  return client.request({ method: 'POST', path, body: inNamespace(saved, namespace) })
+}
+
+/** The names of the Secrets that these BGPPeers need. */
+export function passwordSecretsOf(all: readonly Saved[]): readonly string[] {
+  const names = all.flatMap(({ kind, object }) => (kind === 'BGPPeer' && textAt(object, 'spec', 'passwordSecret', 'name')) || [])
+  return [...new Set(names)].sort()
+}
