@@ -9,6 +9,9 @@ export function isAbsence(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR'
 }
 
+/** The error for a name with several addresses has no message of its own, only one for each address. */
 export function messageOf(error: unknown): string {
+  const causes = typeof error === 'object' && error !== null && 'errors' in error ? error.errors : undefined
+  if (Array.isArray(causes) && causes.length > 0) return causes.map(messageOf).join(', ')
   return typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : String(error)
 }

@@ -58,7 +58,7 @@ const FOR_ANNOUNCING: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Pod', 
 const OF_CLUSTER: readonly WatchedKind[] = ['ServiceCIDR']
 /** Every command reads these. */
 export const KINDS_OF_ALL = [...NEEDED, ...FOR_ANNOUNCING, ...OF_CLUSTER]
-const LEASE_WITHIN = 5_000 // ms
+const LEASE_WITHIN = 30_000 // ms
 
 /** Further kinds that one command needs. */
 export interface KindsToRead {
@@ -131,9 +131,12 @@ export async function connectFolder(path: string, options: CommonOptions): Promi
   }
 }
 
-export function connectClient({ kubeconfig, context }: CommonOptions): Promise<ApiClient> {
+/** A command that follows the cluster must notice a dead server soon. All others are patient. */
+export function connectClient({ kubeconfig, context }: CommonOptions, { follows = false } = {}): Promise<ApiClient> {
   const userAgent = `clarion-cli/${VERSION}`
-  return connectApi({ kubeconfig, context, env: process.env, interactive: true, userAgent }).catch(refuseCluster)
+  return connectApi({ kubeconfig, context, env: process.env, interactive: true, isPatient: !follows, userAgent }).catch(
+    refuseCluster,
+  )
 }
 
 async function connectApiServer(options: CommonOptions, reading: KindsToRead): Promise<ClusterConnection> {

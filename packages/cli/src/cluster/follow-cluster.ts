@@ -56,7 +56,7 @@ async function followManifests(path: string, options: CommonOptions, onChange: O
 }
 
 async function followApiServer(options: CommonOptions, onChange: OnChange): Promise<LiveConnection> {
-  const client = await connectClient(options)
+  const client = await connectClient(options, { follows: true })
   const parts: { close(): void }[] = [client]
   const close = () => {
     for (const part of parts.toReversed()) part.close()

@@ -1,17 +1,17 @@
 import type { Clock } from '@clarion/program/clock'
 import type { PlainObject } from '../kinds/plain.ts'
-import { pause, retryAfter } from './backoff.ts'
-import { type ApiFailure, answered, noAnswer } from './failure.ts'
-import { fromJson, toJson } from './json.ts'
-import type { Connection } from './kubeconfig/connection.ts'
-import type { HttpAnswer, HttpRequest } from './link.ts'
+import { pause } from './backoff.ts'
+import type { ApiFailure } from './failure.ts'
+import { parseAnswer, toJson } from './json.ts'
+import type { HttpRequest } from './link.ts'
 import { type AnswerEnd, readLines, readText } from './reading.ts'
-import { ApiTransport, type Dialling } from './transport.ts'
+import { ApiTransport, type Dialling, type TransportOptions } from './transport.ts'
 import { afterAnswer, FIRST_WINDOW, Slots } from './window.ts'
 
 const WRITE_WITHIN = 10_000 // ms for the whole write; the server gives it up after the same time
 const READ_SILENCE = 30_000 // ms without a byte
 const READS_AT_ONCE = 16
+const READ_REPEATS = 2 // after an answer that broke off
 const CLOCKS_MAY_DIFFER = 60_000 // ms
 
 export interface ApiRequest {
@@ -33,15 +33,6 @@ export interface ApiRequest {
 
 export type ApiAnswer = { readonly ok: true; readonly body: unknown } | ApiFailure
 
-export interface ApiClientOptions {
-  readonly connection: Connection
-  readonly clock: Clock
-  /** Milliseconds since the epoch. */
-  readonly wallNow: () => number
-  /** `program/version`, for the server's log. */
-  readonly userAgent: string
-}
-
 export interface WatchRequest {
   readonly path: string
   /** Milliseconds without a byte after which an open request is given up. */
@@ -55,7 +46,7 @@ export interface WatchRequest {
 
 /** JSON to one API server: one connection, a limit for writes and reads, and every failure as a value. */
 export class ApiClient {
-  readonly #options: ApiClientOptions
+  readonly #options: TransportOptions
   readonly #transport: ApiTransport
   readonly #ownsTransport: boolean
   readonly #clock: Clock
@@ -68,10 +59,10 @@ export class ApiClient {
   /** Until then, on the clock, the server wants no writes. */
   #quietUntil = 0
 
-  constructor(options: ApiClientOptions, shared?: ApiTransport) {
-    const { connection, clock, wallNow, userAgent } = options
+  constructor(options: TransportOptions, shared?: ApiTransport) {
+    const { clock, wallNow } = options
     this.#options = options
-    this.#transport = shared ?? new ApiTransport(connection, userAgent, clock)
+    this.#transport = shared ?? new ApiTransport(options)
     this.#ownsTransport = shared === undefined
     this.#clock = clock
     this.#wallNow = wallNow
@@ -117,9 +108,8 @@ export class ApiClient {
       watchSilence: silence,
       signal,
     })
-    if ('ok' in head) return head
     if (head.status === 401) this.#transport.forgetCredentials()
-    if (head.status !== 200) return this.#refusal(head)
+    if ('ok' in head) return head
     opened()
     return readLines(head.body, line)
   }
@@ -165,22 +155,17 @@ export class ApiClient {
     if (this.#closing.signal.aborted) deadline.abort()
     this.#underWay.add(deadline) // AbortSignal.any costs more than the rest of a request's bookkeeping
     try {
-      const head = await this.#transport.send(httpOf(request, within, deadline.signal))
-      if ('ok' in head) return head
-      if (head.status >= 300) return await this.#refusal(head)
-      const read = await readText(head.body)
-      return read.ok ? parsed(read.text) : read
+      for (let left = request.method === 'GET' ? READ_REPEATS : 0; ; left--) {
+        const head = await this.#transport.send(httpOf(request, within, deadline.signal))
+        if ('ok' in head) return head
+        const read = await readText(head.body)
+        if (read.ok) return parseAnswer(read.text)
+        if (left === 0 || deadline.signal.aborted) return read
+      }
     } finally {
       cancel()
       this.#underWay.delete(deadline)
     }
-  }
-
-  async #refusal(head: HttpAnswer): Promise<ApiFailure> {
-    const read = await readText(head.body)
-    const body = read.ok ? parsed(read.text) : read
-    const wait = retryAfter(head.retryAfter, this.#wallNow())
-    return answered(head.status, body.ok ? body.body : undefined, wait)
   }
 }
 
@@ -211,13 +196,5 @@ function httpOf(
     silence: READ_SILENCE,
     signal,
     lastLook,
-  }
-}
-
-function parsed(text: string): ApiAnswer {
-  try {
-    return { ok: true, body: fromJson(text) }
-  } catch {
-    return noAnswer('NotAnswered', 'the answer is not JSON')
   }
 }

@@ -18,14 +18,16 @@ export interface ConnectOptions {
   readonly interactive?: boolean | undefined
   /** Kubeconfigs that distributions write; one that exists is named if there is no other. */
   readonly ofDistributions?: readonly string[]
+  /** For a command that ends by itself: it waits for a slow or lossy link, and does not look for another server. */
+  readonly isPatient?: boolean | undefined
   /** `program/version`. */
   readonly userAgent: string
 }
 
 /** A client for the API server that kubectl, or a pod, would use. Rejects with a sentence if there is none; sends no request yet. */
-export async function connectApi({ userAgent, ...options }: ConnectOptions): Promise<ApiClient> {
+export async function connectApi({ userAgent, isPatient, ...options }: ConnectOptions): Promise<ApiClient> {
   const connection = await findConnection({ ...options, now: systemClock.now })
-  return new ApiClient({ connection, clock: systemClock, wallNow: Date.now, userAgent })
+  return new ApiClient({ connection, clock: systemClock, wallNow: Date.now, userAgent, isPatient })
 }
 
 export interface ConnectionOptions extends Omit<ConnectOptions, 'userAgent'> {

@@ -17,6 +17,8 @@ export const CONNECT_WITHIN_MS = 10_000
 const STAGGER_MS = [250, 250, 250, 250, 1_000]
 /** A node whose API server has crashed refuses at once, and so does a router that finds the node no more. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set(['ECONNREFUSED', 'EHOSTUNREACH'])
+/** Node gives each address of a name but the last this time. A distant server needs more, so each further try doubles it. */
+const FIRST_ADDRESS_WITHIN_MS = 250
 const MOST_REFUSALS = 8
 
 /** Never rejects. */
@@ -47,8 +49,10 @@ export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): 
   const abort = (): void => end(NOT_SENT)
   const begin = (): void => {
     cancelNext()
+    const autoSelectFamilyAttemptTimeout = Math.min(FIRST_ADDRESS_WITHIN_MS * 2 ** tries, CONNECT_WITHIN_MS)
     cancelNext = clock.after(STAGGER_MS[tries++] ?? STAGGER_MS.at(-1) ?? 0, begin)
-    const socket = connect(options, () => end(socket)).setNoDelay()
+    const ofThisTry = { ...options, autoSelectFamilyAttemptTimeout } // Node's types lack the option for TLS.
+    const socket = connect(ofThisTry, () => end(socket)).setNoDelay()
     open.add(socket)
     socket.on('error', (error) => {
       if (!open.delete(socket)) return

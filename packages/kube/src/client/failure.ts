@@ -6,7 +6,7 @@ export interface ApiFailure {
   readonly ok: false
   /** Undefined if no answer came. */
   readonly status: number | undefined
-  /** The server's reason (metav1.Status `reason`), or ours: Unreachable, TimedOut, Reconnected, ServerSilent, NoCredentials, NotAnswered, MayNotWrite. */
+  /** The server's reason (metav1.Status `reason`), or ours: Unreachable, TimedOut, Reconnected, ServerSilent, NoCredentials, NotAnswered, NotProcessed, MayNotWrite. */
   readonly reason: string
   readonly message: string
   /** Milliseconds for which the server wants no requests. */

@@ -9,12 +9,14 @@ import { type HttpAnswer, type HttpRequest, hostOf, type Link, pathAt, SILENT } 
 import { connectionFault } from './tls-fault.ts'
 
 const TCP_KEEPALIVE = 15_000 // ms of silence; a dead peer is noticed at most 10 s later
+/** Node would give each address of a name but the last only 250 ms, which is too little for a distant server. */
+const AGENT = { keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE, autoSelectFamilyAttemptTimeout: 2_000 }
 
 /** All its connections are alike; Node would compare them by a text with all certificates, made several times for each request. */
 class OneServerAgent extends TlsAgent {
   constructor(tls: Tls) {
     // Without a shared context each connection parses the certificates, into memory that the garbage collector does not count.
-    super({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE, ...tls, secureContext: createSecureContext(tls) })
+    super({ ...AGENT, ...tls, secureContext: createSecureContext(tls) })
   }
 
   override getName(): string {
@@ -28,8 +30,7 @@ export class Http1Link implements Link {
 
   constructor(server: URL, tls: Tls) {
     this.#server = server
-    this.#agent =
-      server.protocol === 'https:' ? new OneServerAgent(tls) : new PlainAgent({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE })
+    this.#agent = server.protocol === 'https:' ? new OneServerAgent(tls) : new PlainAgent(AGENT)
   }
 
   send(http: HttpRequest, credentials: Credentials): Promise<HttpAnswer | ApiFailure> {

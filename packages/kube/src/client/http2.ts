@@ -4,7 +4,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
 import { type ApiFailure, noAnswer } from './failure.ts'
 import type { Credentials } from './kubeconfig/connection.ts'
-import { type HttpAnswer, type HttpRequest, type Link, pathAt, SILENT } from './link.ts'
+import { type HttpAnswer, type HttpRequest, type Link, NOT_PROCESSED, pathAt, SILENT } from './link.ts'
 import { connectionFault } from './tls-fault.ts'
 
 const PING_EVERY_MS = 1_000
@@ -20,7 +20,9 @@ export interface Http2Events {
   late(answered: AbortSignal): void
   /** It stayed unanswered. */
   silent(): void
-  /** The server takes no more requests on this connection. */
+  /** The server takes no more requests on this connection (GOAWAY). Those that it has taken go on. */
+  draining(): void
+  /** The connection is closed. */
   ended(): void
 }
 
@@ -30,7 +32,10 @@ export class Http2Link implements Link {
   readonly #session: ClientHttp2Session
   readonly #clock: Clock
   readonly #events: Http2Events
+  readonly #sendsPings: boolean
   #streams = 0
+  /** The server processes no later stream. */
+  #lastStreamId = Number.POSITIVE_INFINITY
   #isRetired = false
   #hasAnswered = false
   #fault: Error | undefined
@@ -39,7 +44,8 @@ export class Http2Link implements Link {
   #pinging: AbortController | undefined
   #cancelTimer: (() => void) | undefined
 
-  constructor(server: URL, socket: TLSSocket, clock: Clock, events: Http2Events) {
+  constructor(server: URL, socket: TLSSocket, clock: Clock, events: Http2Events, sendsPings: boolean) {
+    this.#sendsPings = sendsPings
     this.#server = server
     this.#socket = socket
     this.#clock = clock
@@ -50,7 +56,11 @@ export class Http2Link implements Link {
     this.#session.on('error', (error: Error) => {
       this.#fault ??= error
     })
-    this.#session.once('goaway', events.ended).once('close', events.ended)
+    this.#session.on('goaway', (_code, lastStreamId: number) => {
+      this.#lastStreamId = lastStreamId
+      events.draining()
+    })
+    this.#session.once('close', events.ended)
     this.#session.unref()
   }
 
@@ -94,6 +104,7 @@ export class Http2Link implements Link {
         signal.removeEventListener('abort', cancel)
         this.#closed()
         if (signal.aborted || isSilent) resolve(noAnswer('TimedOut', SILENT))
+        else if (this.#wasNotProcessed(stream)) resolve(NOT_PROCESSED)
         else resolve(noAnswer(wasInUse && !this.isOpen ? 'Reconnected' : 'Unreachable', this.#faultOf(stream)))
       })
     })
@@ -101,17 +112,21 @@ export class Http2Link implements Link {
 
   /** Pings now, unless a ping is under way. */
   ping(): void {
-    if (this.#pinging !== undefined || this.#isRetired || !this.isOpen || this.#session.connecting) return
+    const mayPing = this.#sendsPings && !this.#isRetired && !this.#session.destroyed && !this.#session.connecting
+    if (this.#pinging !== undefined || !mayPing) return
     const pinging = new AbortController()
     const bytesRead = this.#socket.bytesRead
     this.#pinging = pinging
     // Any byte counts as an answer, because the answer to the ping may stand behind a long list.
     const unlessHeard = (then: () => void) => (): void => (this.#socket.bytesRead === bytesRead ? then() : this.#heard(pinging))
-    this.#session.ping((error, ms) => {
+    const answered = (error: Error | null, ms = this.#roundTripMs): void => {
       if (error !== null) return
       this.#roundTripMs = ms
       this.#heard(pinging)
-    })
+    }
+    // Node sends no ping after a GOAWAY. Empty settings are acknowledged too (RFC 9113 §6.5.3), but Node reports a wrong time for them.
+    if (this.isOpen) this.#session.ping(answered)
+    else this.#session.settings({}, (error) => answered(error))
     const late = (): void => {
       this.#after(SILENT_AFTER_MS - lateMs, unlessHeard(this.#events.silent))
       this.#events.late(pinging.signal)
@@ -166,8 +181,13 @@ export class Http2Link implements Link {
   #closed(): void {
     if (--this.#streams > 0) return
     this.#stopPinging()
-    if (this.#isRetired) this.destroy()
+    if (this.#isRetired || !this.isOpen) this.destroy()
     else this.#session.unref()
+  }
+
+  /** A stream without an id has not left this process. */
+  #wasNotProcessed({ id, rstCode }: ClientHttp2Stream): boolean {
+    return rstCode === constants.NGHTTP2_REFUSED_STREAM || (id ?? Number.POSITIVE_INFINITY) > this.#lastStreamId
   }
 
   #faultOf({ rstCode }: ClientHttp2Stream): string {

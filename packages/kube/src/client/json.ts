@@ -1,4 +1,5 @@
 import type { Plain } from '../kinds/plain.ts'
+import { type ApiFailure, noAnswer } from './failure.ts'
 
 // ES2026 (JSON.parse source text access); Node has it since 21, TypeScript's library not yet.
 declare global {
@@ -27,4 +28,12 @@ export function fromJson(text: string): unknown {
       ? BigInt(source)
       : value,
   )
+}
+
+export function parseAnswer(text: string): { readonly ok: true; readonly body: unknown } | ApiFailure {
+  try {
+    return { ok: true, body: fromJson(text) }
+  } catch {
+    return noAnswer('NotAnswered', 'the answer is not JSON')
+  }
 }

@@ -40,6 +40,9 @@ export const SILENT = 'nothing was heard for too long'
 
 export const NOT_SENT = noAnswer('TimedOut', 'ended before it was sent')
 
+/** RFC 9113 §8.7: such a request may be sent again, whatever its method. */
+export const NOT_PROCESSED = noAnswer('NotProcessed', 'the server refused the stream, or ended the connection before it (GOAWAY)')
+
 export const hostOf = (server: URL): string => server.hostname.replace(/^\[|\]$/g, '')
 
 /** A gateway such as Rancher's has the cluster's API below a path. */

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createSecureServer, type Http2SecureServer, type ServerHttp2Stream } from 'node:http2'
+import { constants, createSecureServer, type Http2SecureServer, type ServerHttp2Stream } from 'node:http2'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { afterEach, expect, test } from '@jest/globals'
 import { type VirtualClock, virtualClock } from 'memberlist-ts'
@@ -12,13 +12,16 @@ afterEach(() => {
 })
 
 /** An HTTP/2 server behind a relay. The relay stands for the Service `kubernetes`: connections that it freezes stay open. */
-async function openStage(maxConcurrentStreams = 100) {
+async function openStage(maxConcurrentStreams = 100, isPatient = false) {
   const pair = selfSigned('localhost', Date.now())
   const server: Http2SecureServer = createSecureServer(
     { ...pair, allowHTTP1: true, settings: { maxConcurrentStreams } },
     (asked, answer) => {
       if (asked.url.startsWith('/watch')) answer.writeHead(200).write('line\n')
       else if (asked.url.startsWith('/broken')) answer.writeHead(500).end('{}')
+      else if (asked.url.startsWith('/webhook')) answer.writeHead(500).end('{"message":"failed calling webhook \\"theirs\\""}')
+      else if (asked.url.startsWith('/fail/'))
+        answer.writeHead(Number.parseInt(asked.url.slice(6), 10)).end('{"message":"the reason"}')
       else if (asked.url.startsWith('/hang')) server.emit('hangs')
       else answer.writeHead(200, { date: 'Sat, 01 Jan 2000 00:00:00 GMT' }).end(JSON.stringify({ http: asked.httpVersionMajor }))
     },
@@ -42,6 +45,7 @@ async function openStage(maxConcurrentStreams = 100) {
     clock,
     wallNow: () => 0,
     userAgent: 'test',
+    isPatient,
   })
   ends.push(() => {
     client.close()
@@ -174,4 +178,95 @@ test('the time of the server counts where our clock is far from it', async () =>
   await stage.get()
   await stage.clock.pass(500)
   expect(stage.client.serverNow()).toBe(Date.UTC(2000, 0, 1) + 500)
+})
+
+/** Resolves with the server's side of the next request to /hang, which the test answers. */
+const nextStream = async ({ server }: { server: Http2SecureServer }): Promise<ServerHttp2Stream> =>
+  (await once(server, 'stream'))[0].on('error', () => {})
+
+test.each([
+  ['a refused stream', (stream: ServerHttp2Stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM)],
+  ['a GOAWAY before its stream', (stream: ServerHttp2Stream) => stream.session?.goaway(0, (stream.id ?? 0) - 2)],
+])('a write is repeated after %s, and the watches go on', async (_, refuse) => {
+  const stage = await openStage()
+  const watched = nextStream(stage)
+  const { end } = await stage.watch()
+  const write = stage.client.request({ method: 'POST', path: '/hang', body: {} })
+  refuse(await nextStream(stage))
+  const again = await nextStream(stage)
+  again.respond({ ':status': 200 })
+  again.end('{}')
+  expect(await write).toEqual({ ok: true, body: {} })
+  ;(await watched).end()
+  expect(await end).toEqual({ ok: true })
+})
+
+test('a write that the server may have processed is not repeated', async () => {
+  const stage = await openStage()
+  const write = stage.client.request({ method: 'POST', path: '/hang', body: {} })
+  ;(await nextStream(stage)).session?.destroy(new Error('crash'))
+  expect([await write, stage.connections]).toMatchObject([{ ok: false }, 1])
+})
+
+test('a watch that has outlived a GOAWAY stays while its server answers, and ends when that freezes', async () => {
+  const stage = await openStage()
+  const watched = nextStream(stage)
+  const { end } = await stage.watch()
+  const { session } = await watched
+  session?.goaway()
+  while (stage.connections === 1) await stage.get()
+  const probed = session && once(session, 'remoteSettings')
+  await stage.clock.pass(1_100)
+  await probed
+  expect(await Promise.race([end, stage.get()])).toEqual({ ok: true, body: { http: 2 } })
+  stage.freeze()
+  await stage.clock.pass(2_000)
+  expect(await end).toMatchObject({ ok: false })
+})
+
+test('a read that breaks off is repeated', async () => {
+  const stage = await openStage()
+  const read = stage.get('/hang')
+  const first = await nextStream(stage)
+  first.respond({ ':status': 200 })
+  first.write('{"half', () => first.destroy(new Error('reset')))
+  const again = await nextStream(stage)
+  again.respond({ ':status': 200 })
+  again.end('{}')
+  expect(await read).toEqual({ ok: true, body: {} })
+})
+
+test('a foreign webhook that fails moves no watch', async () => {
+  const stage = await openStage()
+  await stage.watch()
+  expect(await stage.get('/webhook')).toMatchObject({ status: 500 })
+  await stage.get()
+  expect(stage.connections).toBe(1)
+})
+
+test.each([401, 500])('a watch that gets a %i has the reason', async (status) => {
+  const { client } = await openStage()
+  const watch = { path: `/fail/${status}`, silence: 1_000, signal: new AbortController().signal, opened() {}, line() {} }
+  expect(await client.watch(watch)).toMatchObject({ status, message: 'the reason' })
+})
+
+test('refused credentials are sent less and less often', async () => {
+  const stage = await openStage()
+  let sent = 0
+  stage.server.on('stream', () => sent++)
+  for (let i = 0; i < 100; i++) {
+    expect(await stage.get('/fail/401')).toMatchObject({ status: 401, message: 'the reason' })
+    await stage.clock.pass(100)
+  }
+  expect(sent).toBe(7)
+  await stage.clock.pass(5_000)
+  expect(await stage.get()).toMatchObject({ ok: true })
+})
+
+test('a patient client keeps a connection that is silent for a while', async () => {
+  const stage = await openStage(100, true)
+  const { end } = await stage.watch()
+  stage.freeze()
+  await stage.clock.pass(20_000)
+  expect(await Promise.race([end, 'open'])).toBe('open')
 })

@@ -4,18 +4,24 @@
  *
  *     a ping is late, and a new connection is ready first   the former connection ends with all its requests
  *     a ping has no answer for five seconds                 the same, and the facts are stale until there is a new connection
- *     a request has no answer, or the answer is a 5xx       the watches move, and other open requests may finish
+ *     a request has no answer, or gets a 401 or a 5xx       the watches move, and other open requests may finish
+ *
+ * A GOAWAY is no failure: the watches stay on their connection, and later requests get a new one. Nor is the 5xx for a foreign webhook.
  */
 import type { Agent } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '../error-of.ts'
+import { pause, retryAfter } from './backoff.ts'
 import { dial } from './dial.ts'
-import { type ApiFailure, noAnswer } from './failure.ts'
+import { type ApiFailure, answered, isFromAdmission, noAnswer } from './failure.ts'
 import { Http1Link } from './http1.ts'
-import { Http2Link } from './http2.ts'
+import { type Http2Events, Http2Link } from './http2.ts'
+import { parseAnswer } from './json.ts'
 import type { Connection, Credentials, Tls } from './kubeconfig/connection.ts'
-import { type HttpAnswer, type HttpRequest, type Link, NOT_SENT, pathAt } from './link.ts'
+import { type HttpAnswer, type HttpRequest, type Link, NOT_PROCESSED, NOT_SENT, pathAt } from './link.ts'
+import { readText } from './reading.ts'
+import { RefusedCredentials } from './refused-credentials.ts'
 import { expiredCertificate } from './tls-fault.ts'
 
 /** A request that was given up sooner says nothing about the server. */
@@ -23,6 +29,9 @@ const UNANSWERED_AFTER_MS = 900
 /** If all servers are slow, moving only adds to their load. So each move doubles the time until the next one may follow. */
 const FIRST_PATIENCE_MS = 1_000
 const LONGEST_PATIENCE_MS = 30_000
+
+/** The waits before a request is sent again that the server did not process. */
+const REPEAT_AFTER_MS = [0, 0, 50, 100, 200, 400, 800, 1_600]
 
 const MOVED = noAnswer('Reconnected', 'the connection to the API server was replaced')
 const NO_PING = noAnswer('ServerSilent', 'the API server does not answer pings')
@@ -34,12 +43,26 @@ export interface Dialling {
   readonly proxy: Agent | undefined
 }
 
+export interface TransportOptions {
+  readonly connection: Connection
+  readonly clock: Clock
+  /** Milliseconds since the epoch. */
+  readonly wallNow: () => number
+  /** `program/version`, for the server's log. */
+  readonly userAgent: string
+  /** It sends no pings, and so bears a link that loses all packets for a while. A dead server is noticed only by a request's time limit. */
+  readonly isPatient?: boolean | undefined
+}
+
 export class ApiTransport {
+  readonly #options: TransportOptions
   readonly #connection: Connection
-  readonly #userAgent: string
   readonly #clock: Clock
   readonly #closing = new AbortController()
   #link: Link | undefined
+  /** They got a GOAWAY, and still carry earlier requests. */
+  readonly #draining = new Set<Http2Link>()
+  readonly #refused = new RefusedCredentials()
   #opening: Promise<Link | ApiFailure> | undefined
   /** Takes the requests for which the HTTP/2 connection has no stream left. */
   #overflow: Link | undefined
@@ -49,10 +72,10 @@ export class ApiTransport {
   #patience = { ms: 0, until: Number.NEGATIVE_INFINITY }
   #lastDate: { readonly text: string; readonly at: number } | undefined
 
-  constructor(connection: Connection, userAgent: string, clock: Clock) {
-    this.#connection = connection
-    this.#userAgent = userAgent
-    this.#clock = clock
+  constructor(options: TransportOptions) {
+    this.#options = options
+    this.#connection = options.connection
+    this.#clock = options.clock
   }
 
   /** Watches end with this signal when the transport leaves their server. Its reason is an ApiFailure. */
@@ -60,16 +83,23 @@ export class ApiTransport {
     return this.#leaving.signal
   }
 
-  /** Sends it and resolves with the head of the answer; the caller reads the rest. Never rejects. */
+  /** Sends it and resolves with the head of a good answer, whose rest the caller reads, or with the server's reason. Never rejects. */
   async send(http: HttpRequest): Promise<HttpAnswer | ApiFailure> {
-    const first = await this.#sendOnce(http)
-    const mayRepeat = 'ok' in first && first.reason === 'Reconnected' && http.method === 'GET'
-    return mayRepeat ? this.#sendOnce(http) : first
+    let answer = await this.#sendOnce(http)
+    for (const [repeats, ms] of REPEAT_AFTER_MS.entries()) {
+      if (!('ok' in answer)) break
+      const isMovedRead = repeats === 0 && answer.reason === 'Reconnected' && http.method === 'GET'
+      if (answer !== NOT_PROCESSED && !isMovedRead) break
+      if (ms > 0 && !http.signal.aborted) await pause(ms, this.#clock, http.signal)
+      answer = await this.#sendOnce(http)
+    }
+    return answer
   }
 
   /** Checks at once whether the server lives. */
   ping(): void {
     if (this.#link instanceof Http2Link) this.#link.ping()
+    for (const link of this.#draining) link.ping()
   }
 
   /** The server's clock in milliseconds since the epoch, up to a second behind. Undefined: no answer has told it. */
@@ -86,7 +116,7 @@ export class ApiTransport {
     const scheme = server.protocol === 'https:' ? 'wss:' : 'ws:'
     return {
       url: `${scheme}//${server.host}${pathAt(server, path)}`,
-      headers: { 'user-agent': this.#userAgent, ...headers },
+      headers: { 'user-agent': this.#options.userAgent, ...headers },
       tls,
       proxy,
     }
@@ -106,11 +136,14 @@ export class ApiTransport {
     this.#closing.abort()
     this.#link?.destroy()
     this.#overflow?.destroy()
+    for (const link of this.#draining) link.destroy()
   }
 
   async #sendOnce(http: HttpRequest): Promise<HttpAnswer | ApiFailure> {
     try {
       const credentials = await this.#connection.credentials.read()
+      const refusal = this.#refused.find(credentials, this.#clock.now())
+      if (refusal !== undefined) return refusal
       const link = this.#linkFor(credentials) ?? (await this.#awaitLink(credentials, http.signal))
       if ('ok' in link) return link
       if (http.signal.aborted) return NOT_SENT
@@ -123,21 +156,30 @@ export class ApiTransport {
 
   async #exchange(link: Link, http: HttpRequest, credentials: Credentials): Promise<HttpAnswer | ApiFailure> {
     const isHttp2 = link instanceof Http2Link
-    if (isHttp2 && !link.isOpen) return MOVED
+    if (isHttp2 && !link.isOpen) return NOT_PROCESSED
     if (isHttp2 && link.isFull) this.#overflow ??= new Http1Link(this.#connection.server, credentials.tls)
     const carrier = (isHttp2 && link.isFull && this.#overflow) || link
-    const headers = { accept: 'application/json', 'user-agent': this.#userAgent, ...http.headers }
+    const headers = { accept: 'application/json', 'user-agent': this.#options.userAgent, ...http.headers }
     const began = this.#clock.now()
-    const answer = await carrier.send({ ...http, headers }, credentials)
+    const head = await carrier.send({ ...http, headers }, credentials)
+    if (!('ok' in head) && head.date !== undefined) this.#lastDate = { text: head.date, at: this.#clock.now() }
+    // A move ends the watches, so the reason of a refused watch is read first.
+    const answer = 'ok' in head || head.status < 300 ? head : await this.#readRefusal(head, http.signal)
     const now = this.#clock.now()
-    if (!('ok' in answer) && answer.date !== undefined) this.#lastDate = { text: answer.date, at: now }
+    if (answer.status !== undefined)
+      this.#refused.note(credentials, 'ok' in answer && answer.status === 401 ? answer : undefined, now)
+    if (!('ok' in answer) || link !== this.#link) return answer
+    const isUnanswered = answer.reason === 'TimedOut' && now - began >= UNANSWERED_AFTER_MS
     // HTTP/1.1 needs no move after a 5xx, because it closes the one connection of that request.
-    const hasFailed =
-      'ok' in answer ? answer.reason === 'TimedOut' && now - began >= UNANSWERED_AFTER_MS : isHttp2 && answer.status >= 500
-    if (hasFailed && link === this.#link) this.#distrust(now)
-    // The server ends a connection that it has refused, and the next request would race with that end.
-    if (isHttp2 && !('ok' in answer) && answer.status === 401 && link === this.#link) this.#leave(MOVED)
+    if (isUnanswered || (isHttp2 && mayBeOfThisServer(answer))) this.#distrust(now)
     return answer
+  }
+
+  async #readRefusal({ status, retryAfter: wait, body }: HttpAnswer, signal: AbortSignal): Promise<ApiFailure> {
+    const read = await readText(body)
+    if (!read.ok && signal.aborted) return read
+    const parsed = read.ok ? parseAnswer(read.text) : read
+    return answered(status, parsed.ok ? parsed.body : undefined, retryAfter(wait, this.#options.wallNow()))
   }
 
   #distrust(now: number): void {
@@ -196,22 +238,37 @@ export class ApiTransport {
 
   #http2On(socket: TLSSocket, tls: Tls): Link {
     const { server } = this.#connection
-    const abandon = (why: ApiFailure): void => {
-      this.#leave(why)
+    /** Returns whether it was the link for new requests. */
+    const abandon = (why: ApiFailure): boolean => {
+      const isCurrent = link === this.#link
+      if (isCurrent || this.#link === undefined) this.#leave(why)
       link.destroy()
+      return isCurrent
     }
-    const link: Link = new Http2Link(server, socket, this.#clock, {
+    const events: Http2Events = {
       // A slow server answers the older ping before it ends a new handshake. So only a dead one loses this race.
-      late: async (answered) => {
-        const rival = await dial(server, tls, this.#clock, answered)
+      late: async (heard) => {
+        const rival = await dial(server, tls, this.#clock, heard)
         if ('ok' in rival) return
-        if (answered.aborted) return void rival.destroy()
-        abandon(MOVED)
-        this.#use(rival, tls)
+        if (!heard.aborted && abandon(MOVED)) this.#use(rival, tls)
+        else rival.destroy()
       },
-      silent: () => abandon(NO_PING),
-      ended: () => link === this.#link && this.#leave(MOVED),
-    })
+      silent: () => void abandon(NO_PING),
+      draining: () => {
+        this.#draining.add(link)
+        if (link === this.#link) this.#link = undefined
+      },
+      ended: () => {
+        this.#draining.delete(link)
+        if (link === this.#link) this.#leave(MOVED)
+      },
+    }
+    const link: Http2Link = new Http2Link(server, socket, this.#clock, events, this.#options.isPatient !== true)
     return link
   }
+}
+
+/** Whether another server might give a better answer. */
+function mayBeOfThisServer({ status = 0, message }: ApiFailure): boolean {
+  return status === 401 || (status >= 500 && !isFromAdmission(message))
 }

@@ -2,9 +2,8 @@
 import { writeFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { connectApi } from '@clarion/kube'
 import { type TarEntry, tar, VERSION } from '@clarion/program'
-import { refuseCluster } from '../../cluster/connection.ts'
+import { connectClient } from '../../cluster/connection.ts'
 import { findInstallation, settingsOf } from '../../cluster/installation.ts'
 import type { CommonOptions } from '../../options.ts'
 import { CommandRefused } from '../../output/answer.ts'
@@ -25,10 +24,9 @@ const OWNERS_ONLY = 0o600
 
 /** It works without Clarion: none of its kinds must exist. */
 export async function diagnose(options: DiagnoseOptions): Promise<DiagnoseReport> {
-  const { kubeconfig, context, cluster, lines } = options
+  const { cluster, lines } = options
   if (cluster.at === 'folder') throw new CommandRefused('A folder of manifests is already complete: archive the folder itself.')
-  const userAgent = `clarion-cli/${VERSION}`
-  const client = await connectApi({ kubeconfig, context, env: process.env, interactive: true, userAgent }).catch(refuseCluster)
+  const client = await connectClient(options)
   try {
     const { namespace, lbClass, healthPort } = settingsOf(await findInstallation(client, options), options)
     const at = new Date().toISOString()
