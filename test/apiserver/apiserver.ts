@@ -15,11 +15,12 @@ const READY_WITHIN = 60_000 // ms; 3 to 5 s on an idle machine
 const STOPPED_WITHIN = 2_000 // ms; by itself it waits a long time for its watches to end
 
 /** The users of the API server, by token. The programs have the roles that their manifest gives them; `stranger` has none, `viewer` those a test
- * binds. */
+ * binds. `installer` is the account of a pipeline. */
 export const USERS = {
   admin: 'admin,1,system:masters',
   controller: 'system:serviceaccount:metallb-system:controller,2,system:serviceaccounts',
   speaker: 'system:serviceaccount:metallb-system:speaker,3,system:serviceaccounts',
+  installer: 'system:serviceaccount:ci:installer,6,system:serviceaccounts',
   stranger: 'stranger,4',
   viewer: 'viewer,5',
 } as const
@@ -190,6 +191,8 @@ omitStages: [RequestReceived]
 rules:
   - level: None
     userGroups: [system:masters]
+  - level: None
+    users: ['system:serviceaccount:ci:installer']
   - level: Metadata
 `
 

@@ -31,7 +31,7 @@ export interface ApiServerLane {
   /** As the administrator, without the proxy. The answer must be a success. */
   admin(method: string, path: string, body?: PlainObject, type?: string): Promise<PlainObject>
   ask: BareClient
-  /** CRDs, namespace and roles; also after everything was deleted. */
+  /** Creates CRDs, namespace and roles with an account that has no wildcard verbs; also after everything was deleted. */
   install(): Promise<void>
   /** A cluster, through the proxy by default. */
   open(user: ApiUser, options: Omit<ApiClusterOptions, 'client' | 'namespace'> & { readonly direct?: boolean }): Promise<Opened>
@@ -48,26 +48,19 @@ export async function openLane({ bare = false } = {}): Promise<ApiServerLane> {
   const proxy = await startProxy(server)
   const ask = bareClient(server)
   const opened = new Set<Opened>()
-  const admin: ApiServerLane['admin'] = async (method, path, body, type) => {
-    let answer = await ask(method, path, body, type)
-    // As any client does: a server that has just started reports for a while that its storage is not ready.
-    for (let tries = 0; answer.status === 429 && tries < BUSY_TRIES; tries++) {
-      await sleep(BUSY_MS)
-      answer = await ask(method, path, body, type)
-    }
-    assert.ok(answer.status < 300, `${method} ${path}: ${answer.status} ${answer.text}`)
-    assert.ok(isPlainObject(answer.json))
-    return answer.json
-  }
+  const admin = succeeding(ask)
   const lane: ApiServerLane = {
     server,
     proxy,
     admin,
     ask,
     async install() {
-      await admin('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE } })
-      for (const text of crdFiles().values()) await admin('POST', CRDS, objectOf(parse(text)))
-      for (const role of ROLES) await admin('POST', collectionAt(role), role)
+      const installer = await openInstaller(server, admin)
+      const create = (path: string, body: PlainObject) => succeeding(installer)('POST', path, body)
+      await create('/api/v1/namespaces', { metadata: { name: NAMESPACE } })
+      for (const text of crdFiles().values()) await create(CRDS, objectOf(parse(text)))
+      for (const role of ROLES) await create(collectionAt(role), role)
+      installer.close()
       await kindsServed(ask)
     },
     async open(user, { direct = false, ...options }) {
@@ -98,6 +91,32 @@ export async function openLane({ bare = false } = {}): Promise<ApiServerLane> {
   }
   if (!bare) await lane.install()
   return lane
+}
+
+function succeeding(ask: BareClient): ApiServerLane['admin'] {
+  return async (method, path, body, type) => {
+    let answer = await ask(method, path, body, type)
+    // As any client does: a server that has just started reports for a while that its storage is not ready.
+    for (let tries = 0; answer.status === 429 && tries < BUSY_TRIES; tries++) {
+      await sleep(BUSY_MS)
+      answer = await ask(method, path, body, type)
+    }
+    assert.ok(answer.status < 300, `${method} ${path}: ${answer.status} ${answer.text}`)
+    assert.ok(isPlainObject(answer.json))
+    return answer.json
+  }
+}
+
+/** The account has the usual verbs on all kinds, but neither `*`, `escalate` nor `bind`. */
+async function openInstaller(server: ApiServer, admin: ApiServerLane['admin']): Promise<BareClient> {
+  const [rbac, metadata] = ['/apis/rbac.authorization.k8s.io/v1', { name: 'installer' }]
+  const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection']
+  await admin('POST', `${rbac}/clusterroles`, { metadata, rules: [{ apiGroups: ['*'], resources: ['*'], verbs }] })
+  const subjects = [{ kind: 'ServiceAccount', namespace: 'ci', ...metadata }]
+  await admin('POST', `${rbac}/clusterrolebindings`, { metadata, roleRef: { kind: 'ClusterRole', ...metadata }, subjects })
+  const ask = bareClient({ ...server, token: () => server.token('installer') })
+  await eventually('the installer has its role', async () => (await ask('GET', '/api/v1/namespaces')).status === 200)
+  return ask
 }
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'

@@ -107,7 +107,10 @@ describe('admission', { timeout: 240_000 }, () => {
     for (const name of numberedNames('svc', 5)) await stage.assigned(name)
     const deleted = await ask.remove('ipaddresspools', 'first', DRY)
     accepted(deleted)
-    assert.match(deleted.warnings.join('\n'), /IPAddressPool\/first: 5 addresses are in use by default\/svc-\d, .* and 2 more/)
+    assert.match(
+      deleted.warnings.join('\n'),
+      /IPAddressPool\/first: for default\/svc-\d, .* and 2 more the controller holds back a mass release/,
+    )
     const shrunk = await stage.lane.ask(
       'PATCH',
       `${ask.path('ipaddresspools')}/first${DRY}`,
@@ -115,7 +118,7 @@ describe('admission', { timeout: 240_000 }, () => {
       MERGE,
     )
     accepted(shrunk)
-    assert.match(shrunk.warnings.join('\n'), /1 address that it has no longer is in use by default\/svc-\d/)
+    assert.match(shrunk.warnings.join('\n'), /for default\/svc-\d the address is replaced by another one/)
   })
 
   test('a reservation or a quota is always stored, with a warning about parts without effect', async () => {

@@ -34,6 +34,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/servers\/links/, () => ensure([OPEN_VSWITCH], progress)],
   [/\/servers\/kernel/, () => whyNoRouter('bird') ?? ensure([IPVSADM], progress)],
   [/upgrade/, () => whyNoRelease() ?? earlierRelease(progress)],
+  [/upgrade-controller/, () => whyNoRelease('a29b015') ?? earlierRelease(progress, 'a29b015')],
   [/\/lan\/upgrade(\.slow|-kept)/, () => whyNoRelease(RELEASE_WITHOUT_BGP) ?? earlierRelease(progress, RELEASE_WITHOUT_BGP)],
   [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE_WITH_BGP) ?? earlierRelease(progress, FIRST_RELEASE_WITH_BGP)],
   [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE) ?? earlierRelease(progress, FIRST_RELEASE)],

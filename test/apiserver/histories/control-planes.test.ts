@@ -1,21 +1,32 @@
 /** `HISTORY_SEED=7 HISTORY_MINUTES=20` plays another history, for so long. */
+import assert from 'node:assert/strict'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { whyNoLan } from '../../lab/lane.ts'
+import { type GoawayProxy, startGoawayProxy } from '../neighbours/goaway-proxy.ts'
+import { startMutator } from '../neighbours/mutator.ts'
 import { playHistory } from './history.ts'
-import { openRig, type Rig } from './rig.ts'
+import { openRig, PORT, type Rig, SERVERS } from './rig.ts'
 
 const SEED = Number(process.env.HISTORY_SEED ?? 1)
 const LONG_MS = Number(process.env.HISTORY_MINUTES ?? 0) * 60_000
 const FEWEST_ROUNDS = 2
+const PROXY_PORT = 6444
 
-test(`history ${SEED} of two API servers, two controllers and three speakers`, {
+test(`history ${SEED} of two API servers, two controllers, three speakers and their neighbours`, {
   skip: whyNoLan() ?? false,
   timeout: LONG_MS + 400_000,
 }, async (t) => {
-  const rig = await openRig()
+  const proxies: GoawayProxy[] = []
+  const rig = await openRig({
+    portOf: ({ name }) => (name === 'n2' ? PORT : PROXY_PORT),
+    async prepare(stage) {
+      await startMutator(stage)
+      for (const address of SERVERS) proxies.push(await startGoawayProxy(stage, address, PROXY_PORT, PORT))
+    },
+  })
   t.after(() => rig.stage.end())
   const began = performance.now()
   const steps: string[] = []
@@ -25,8 +36,10 @@ test(`history ${SEED} of two API servers, two controllers and three speakers`, {
   } catch (breach) {
     throw new Error(`${String(breach)}\n${steps.slice(-12).join('\n')}\nThe logs are in ${saveLogs(rig, steps)}.`)
   }
-  if (LONG_MS > 0)
-    console.log(`${steps.filter((step) => step.includes('round')).length} rounds; the logs are in ${saveLogs(rig, steps)}`)
+  const refused = proxies.reduce((sum, proxy) => sum + proxy.refused, 0)
+  assert.ok(refused > 0, 'the proxies have sent no GOAWAY')
+  const rounds = steps.filter((step) => step.includes('round')).length
+  if (LONG_MS > 0) console.log(`${rounds} rounds, ${refused} requests met a GOAWAY; the logs are in ${saveLogs(rig, steps)}`)
 })
 
 function saveLogs({ controllers, speakers }: Rig, steps: readonly string[]): string {

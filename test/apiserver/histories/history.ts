@@ -22,6 +22,8 @@ interface Fault {
 }
 
 const RESTORE_SHARE = 0.25
+/** To judge the quiet takes a quarter of a minute. */
+const QUIET_EVERY_ROUNDS = 2
 
 /** Plays rounds while `goesOn`, and throws at the first breach. `tell` gets each step in words. */
 export async function playHistory(
@@ -63,6 +65,11 @@ export async function playHistory(
         kept.filter((ip) => !operator.mayMove.has(ip)),
         began,
       )
+    operator.assertNoDrift()
+    if (round % QUIET_EVERY_ROUNDS === 0) {
+      await judge.assertQuiet()
+      tell('quiet')
+    }
     isLanCalm = !hitsSpeaker
     operator.mayMove.clear()
   }

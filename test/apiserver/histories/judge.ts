@@ -5,6 +5,7 @@ import { epoch } from '../../lab/epoch.ts'
 import { neverUnansweredLongerThan } from '../../lab/history.ts'
 import type { ArpWatch } from '../../lab/instruments.ts'
 import { statusAddresses, upheavals } from '../assignments.ts'
+import { readAudit } from '../audit.ts'
 import { nameOf } from '../backup.ts'
 import { ALL_SERVICES, type Stage } from '../stage.ts'
 
@@ -14,6 +15,9 @@ const WITHIN_MS = 40_000
 /** The answers of this time count as the present ones. */
 const LATELY_MS = 4 * ASK_EVERY_MS
 const LONGEST_SILENCE_MS = 2_000
+const QUIET_AFTER_MS = 10_000
+const QUIET_FOR_MS = 4_000
+const WRITING = ['create', 'update', 'patch', 'delete', 'deletecollection']
 
 /** The addresses that each Service may have, by its name. */
 export type Wanted = ReadonlyMap<string, (address: string) => boolean>
@@ -71,6 +75,42 @@ export class Judge {
       [],
     )
     this.#version = writes.at(-1)?.version ?? 0
+  }
+
+  /**
+   * Ten seconds after the last change nobody writes, except for Leases. The call counts as a change, and so does an address that fails
+   * back to another node. Requests count even if they are refused or change nothing.
+   */
+  async assertQuiet(): Promise<void> {
+    const { lane, witness } = this.#stage
+    const requests = () => readAudit(lane.server).filter(({ verb, resource }) => WRITING.includes(verb) && resource !== 'leases')
+    const called = epoch()
+    for (let changed = called; ; changed = this.#lastMove()) {
+      assert.ok(changed - called < 3 * WITHIN_MS, 'NeverQuiet: the addresses keep moving')
+      await sleep(Math.max(0, changed + QUIET_AFTER_MS - epoch()))
+      const [asked, stored] = [requests().length, witness.writes.length]
+      await sleep(QUIET_FOR_MS)
+      const writes = [
+        ...requests()
+          .slice(asked)
+          .map(({ user, verb, path }) => `NotQuiet: ${user}: ${verb} ${path}`),
+        ...witness.writes.slice(stored).map(({ type, path, key }) => `NotQuiet: ${type} ${path} ${key}`),
+      ]
+      await sleep(LATELY_MS) // The LAN shows a move a moment after its writes.
+      if (this.#lastMove() <= changed) return assert.deepEqual(writes, [])
+    }
+  }
+
+  /** When another node than before answered for an address. */
+  #lastMove(): number {
+    const owners = new Map<string, string>()
+    let last = 0
+    for (const { kind, ip, mac, at } of this.#lan.records()) {
+      if (kind !== 'answer' || owners.get(ip) === mac) continue
+      owners.set(ip, mac)
+      last = at
+    }
+    return last
   }
 
   assertAlwaysAnswered(addresses: readonly string[], from: number): void {

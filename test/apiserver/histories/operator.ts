@@ -1,10 +1,13 @@
 /** The people of a history: they change Services, pools and reservations, restore a backup, and know what each Service may have then. */
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { BACKUP } from '../../../packages/kube/src/kinds/backup.ts'
-import { at, type PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
+import { at, type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { asRestored, type Backup, loseEverything, nameOf, RESERVATIONS_AT, saveBackup } from '../backup.ts'
+import { clarion } from '../clarion.ts'
 import { CLAIMS_AT, eventually, SERVICES_AT } from '../lane.ts'
+import { Applier, Resetter } from '../neighbours/owners.ts'
 import { makeServed } from '../nodes.ts'
 import { listOf, POOLS_AT } from '../stage.ts'
 import type { Dice } from './dice.ts'
@@ -18,6 +21,7 @@ const [LAN, MANUAL, EXTRA] = [range(128, 16), range(160, 4), range(176, 4)]
 export const ALL_ADDRESSES = [...LAN, ...MANUAL, ...EXTRA]
 const MOST_SERVICES = 8
 const MOST_RESERVATIONS = 3
+const RESET_EVERY_SERVICES = 5
 
 export class Operator {
   /** Services that have a cause to lose their address, and addresses that every Service may lose. */
@@ -26,12 +30,16 @@ export class Operator {
   readonly #dice: Dice
   readonly #allowed = new Map<string, readonly string[]>()
   readonly #reservations = new Set<string>()
+  readonly #applier: Applier
+  readonly #resetter: Resetter
   #hasExtraPool = false
   #count = 0
 
   constructor(rig: Rig, dice: Dice) {
     this.#rig = rig
     this.#dice = dice
+    this.#applier = new Applier(rig.stage)
+    this.#resetter = new Resetter(rig.stage)
   }
 
   get wanted(): Wanted {
@@ -44,6 +52,12 @@ export class Operator {
     await this.#reserve()
     for (const _ of [1, 2, 3]) await this.#create()
     await this.#delete() // The gap keeps a restore from finding the former addresses by chance.
+    await this.#rig.stage.assigned([...this.#allowed.keys()][0] ?? '')
+    await this.#export()
+  }
+
+  assertNoDrift(): void {
+    this.#applier.assertNoDrift()
   }
 
   /** Makes one change, and returns it in words. */
@@ -51,21 +65,36 @@ export class Operator {
     const isFull = this.#allowed.size >= MOST_SERVICES
     const changes = isFull
       ? [this.#delete]
-      : [this.#create, this.#create, this.#delete, this.#request, this.#reserve, this.#togglePool]
+      : [this.#create, this.#create, this.#delete, this.#request, this.#reserve, this.#togglePool, this.#export]
     return this.#dice.pick(changes).call(this)
   }
 
   /** All Services must be served. The controllers die, the objects are lost, and the restore begins when the controllers run again. */
-  async restore(): Promise<string> {
+  restore(): Promise<string> {
+    return this.#applier.pauseFor(() => this.#restore())
+  }
+
+  /** A backup tool restores the kinds in any order, which needs a true annotation on each Service. `clarion restore` needs none. */
+  async #restore(): Promise<string> {
     const { stage, controllers } = this.#rig
     const backup = await this.#saveWhenComplete()
+    const isSaved = (one: PlainObject) =>
+      textAt(one, 'metadata', 'annotations', BACKUP)?.includes(`"${stage.address(nameOf(one))}"`)
+    const byTool = this.#dice.next() < 0.75 && backup.get(SERVICES_AT)?.every(isSaved)
+    const command = async (verb: string) => {
+      const file = join(stage.lane.server.folder, 'backup.yaml')
+      const { code, printed, complained } = await clarion([verb, file, '--kubeconfig', stage.lane.server.kubeconfig('admin')])
+      assert.equal(code, 0, printed + complained)
+    }
+    if (!byTool) await command('backup')
     const former = new Map([...this.#allowed.keys()].map((name) => [name, stage.address(name)]))
     const choices = await this.#readChoices()
     await Promise.all(Array.from(controllers.values(), ({ program }) => program.kill()))
     await loseEverything(stage.lane)
     await stage.witness.until('the Services to be gone', () => stage.services().length === 0)
     await startAll(controllers.values())
-    const kinds = this.#dice.shuffle([...backup])
+    if (!byTool) await command('restore')
+    const kinds = this.#dice.shuffle([...backup]).filter(([path]) => byTool || path === SERVICES_AT)
     for (const [path, objects] of kinds) {
       for (const one of this.#dice.shuffle(objects)) {
         const { status, text } = await stage.lane.ask('POST', path, asRestored(one))
@@ -74,7 +103,7 @@ export class Operator {
     }
     for (const [name, address] of former) assert.equal(await stage.assigned(name), address, `the address of ${name}`)
     await eventually('the former choices of the reservations', async () => isDeepStrictEqual(await this.#readChoices(), choices))
-    return `restore ${kinds.map(([path]) => path.split('/').at(-1)).join(', ')}`
+    return `${byTool ? 'restore' : 'clarion restore, then'} ${kinds.map(([path]) => path.split('/').at(-1)).join(', ')}`
   }
 
   /** A backup has a choice only from the second of its two writes on. */
@@ -97,13 +126,25 @@ export class Operator {
     const name = `s${++this.#count}`
     await makeServed({ ...stage, makeService: (_, spec) => stage.makeService(name, spec, annotations) }, name, lan.nodes)
     this.#allowed.set(name, [...LAN, ...EXTRA])
-    return `create ${name}`
+    if (this.#count % RESET_EVERY_SERVICES !== 0) return `create ${name}`
+    this.#resetter.own(name)
+    return `create ${name}, whose annotations are reset`
+  }
+
+  async #export(): Promise<string> {
+    const isFree = (name: string) => !this.#resetter.owns(name) && !this.#applier.owns(name)
+    const names = [...this.#allowed.keys()].filter((name) => isFree(name) && this.#rig.stage.address(name) !== undefined)
+    if (names.length === 0) return this.#create()
+    const name = this.#dice.pick(names)
+    this.#applier.export(name)
+    return `export ${name} to Git`
   }
 
   async #delete(): Promise<string> {
     const { stage } = this.#rig
     if (this.#allowed.size < 3) return this.#create()
     const name = this.#dice.pick([...this.#allowed.keys()])
+    await Promise.all([this.#applier.disown(name), this.#resetter.disown(name)])
     await stage.lane.admin('DELETE', `${SERVICES_AT}/${name}`)
     this.#allowed.delete(name)
     if (this.#reservations.delete(name)) await stage.lane.admin('DELETE', `${RESERVATIONS_AT}/${name}`)

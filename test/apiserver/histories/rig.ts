@@ -18,7 +18,7 @@ import { openStage, type Stage } from '../stage.ts'
 
 export const SERVERS = ['192.0.2.1', '192.0.2.2'] as const
 export const LAN_POOL = '192.0.2.128/28'
-const PORT = 6443
+export const PORT = 6443
 const KUBERNETES = '10.96.0.1'
 const CONTROLLER = join(import.meta.dirname, '..', '..', '..', 'dist', 'controller.mjs')
 const READY_MS = 60_000
@@ -26,6 +26,8 @@ const READY_MS = 60_000
 export interface RigOptions {
   readonly controllerArgs?: readonly string[]
   readonly speakerArgs?: readonly string[]
+  /** The port at the servers' addresses to which a node connects, if a proxy listens at another one. */
+  readonly portOf?: (node: Host) => number
   /** Runs before the programs start. */
   readonly prepare?: (stage: Stage) => Promise<void>
 }
@@ -80,7 +82,7 @@ export async function startAll(units: Iterable<Unit>): Promise<void> {
   await Promise.all(Array.from(units, (unit) => unit.start()))
 }
 
-function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [] }: RigOptions): Rig {
+function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf = () => PORT }: RigOptions): Rig {
   const { lifetime, lane, programs } = stage
   const lan = buildLan({ prefix: 'clarion-cpl', nodes: 3, lifetime })
   joinLan(lan)
@@ -117,12 +119,13 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [] }: RigOp
     },
     listServers(addresses) {
       const choice = `numgen random mod ${addresses.length} map { ${addresses.map((address, i) => `${i} : ${address}`).join(', ')} }`
-      const script = [
+      const scriptFor = (port: number) => [
         'table ip proxy { chain out { type nat hook output priority -100; }; }',
         'flush chain ip proxy out',
-        `add rule ip proxy out ip daddr ${KUBERNETES} tcp dport 443 dnat to ${choice} : ${PORT}`,
+        `add rule ip proxy out ip daddr ${KUBERNETES} tcp dport 443 dnat to ${choice} : ${port}`,
       ]
-      for (const { ns } of lan.nodes) run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], `${script.join('\n')}\n`)
+      for (const node of lan.nodes)
+        run('ip', ['netns', 'exec', node.ns, 'nft', '-f', '-'], `${scriptFor(portOf(node)).join('\n')}\n`)
     },
   }
 }
