@@ -402,5 +402,5 @@ communities: {}
 addressReservations: {}
 # AddressQuotas by name, in the form of `addressPools`.
 addressQuotas: {}
-# With `auto`, a hook creates these objects on a cluster that lacks the CRDs. Use `never` with Argo CD, and let it retry.
+# With `auto`, a hook creates these objects on a cluster that lacks the CRDs. With `never` there is no hook, as Argo CD needs it.
 configurationHook: auto

@@ -67,7 +67,7 @@ const SET_BY_CLARION: readonly Row[] = [
   [
     'status.clarion.dev/backup',
     'Service, AddressClaim, AddressReservation',
-    'Keeps a copy of the status, so that a [restore](maintenance.md#restore-a-cluster) gives each Service its former IP.',
+    'Keeps a copy of the status, so that a [restore](maintenance.md#restore-a-cluster) gives each Service its former IP. On a Service it is written when the IP changes, and once when a controller begins to lead.',
   ],
   ['clarion.dev/released-at', 'Service', 'Makes the delayed write of a former leader fail after an IP was released.'],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],

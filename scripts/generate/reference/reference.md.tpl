@@ -104,7 +104,7 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 
 - Pools, advertisements and BGP objects must be in Clarion's namespace.
 - Faults that existed before an edit do not count, so you can fix objects one by one.
-- An edit or deletion that takes IPs away from Services is accepted with a warning.
+- A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
 - While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
 - If two controllers accept two overlapping pools at the same moment, the last valid configuration stays in force.
 
@@ -115,7 +115,11 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 | AddressClaim | One assigned IP, with its pool and its Services. |
 | ServiceL2Status | The node and the interfaces that announce a Service in layer 2 mode. |
 | ServiceBGPStatus | The peers of one Service on one node, whether their sessions are up or not. |
-| ConfigurationState | The configuration faults that one program sees. A speaker's also has a condition `bgp.clarion.dev/PEER` for each session. |
+| ConfigurationState | The configuration faults that one program sees. A speaker's also has a condition `bgp.clarion.dev/PEER` for each session. The controller's has `clarion.dev/WritesRefused` while the cluster refuses its writes for a Service. |
+
+When another program undoes a write, Clarion repairs it four times at once, and then with pauses of up to a minute. One event names that program:
+`StatusOverwritten` at a Service, or `ObjectOverwritten` at the controller's ConfigurationState. An annotation of a Service is given up instead, with the
+event `AnnotationOverwritten`.
 
 Speakers write ServiceBGPStatus objects and BGP `nodeAssigned` events only while nodes × Services is at most 5,000, and delete the objects above 6,000.
 
@@ -241,6 +245,8 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
 - If `-n` names a namespace without Clarion, `explain`, `owners` and `addresses` take it as the namespace of the Services.
 - `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
   `deprecated`.
+- `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
+  Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s. If your login expires, the page turns grey until you log in again.
