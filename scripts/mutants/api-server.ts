@@ -10,6 +10,13 @@ export const API_SERVER_MUTANTS: readonly Mutant[] = [
     tests: ['packages/kube/src/client/transport.test'],
   },
   {
+    name: 'a write that the server may have processed is repeated',
+    file: 'packages/kube/src/client/http2.ts',
+    find: 'else if (this.#wasNotProcessed(stream))',
+    replace: 'else if (!this.isOpen || this.#wasNotProcessed(stream))',
+    tests: ['packages/kube/src/client/transport.test'],
+  },
+  {
     name: 'a restored Service takes another address at once',
     file: 'packages/core/src/allocate/decide.ts',
     find: "until === undefined ? undefined : { why: 'RestoreUnderWay', until }",

@@ -11,7 +11,7 @@ import { type Program, start } from '../lab/processes.ts'
 import { freePorts } from './free-port.ts'
 import { kubernetesBinaries } from './kubernetes/binaries.ts'
 
-const READY_WITHIN = 60_000 // ms; 3 to 5 s on an idle machine
+const READY_WITHIN = 180_000 // ms; 3 to 5 s on an idle machine, and more than a minute on a crowded one
 const STOPPED_WITHIN = 2_000 // ms; by itself it waits a long time for its watches to end
 
 /** The users of the API server, by token. The programs have the roles that their manifest gives them; `stranger` has none, `viewer` those a test

@@ -129,6 +129,14 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
     })
   }
 
+  test('passes the settings for GitOps to the controller', async () => {
+    const objects = await render({ controller: { backupAnnotation: false, releaseDelaySeconds: 900 } })
+    assert.partialDeepStrictEqual(readFlags(findKind(objects, 'Deployment')), {
+      'backup-annotation': false,
+      'release-delay-seconds': 900,
+    })
+  })
+
   for (const [what, values, why] of REFUSED_VALUES) test(`refuses ${what}`, () => assert.rejects(render(values), why))
 
   for (const [what, values, expected] of WARNED_VALUES) {

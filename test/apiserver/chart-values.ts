@@ -185,6 +185,16 @@ export const REFUSED_VALUES: readonly (readonly [what: string, values: PlainObje
 /** The case, its values, and a part of its only warning. */
 export const WARNED_VALUES: readonly (readonly [what: string, values: PlainObject, warning: string])[] = [
   [
+    'a low memory limit',
+    { speaker: { resources: { limits: { memory: '127Mi' } } } },
+    'Raise speaker.resources.limits.memory to 128Mi',
+  ],
+  [
+    'only the memory limit that is too low, in any unit',
+    { controller: { resources: { limits: { memory: '0.13G' } } }, speaker: { resources: { limits: { memory: 134_217_728 } } } },
+    'Raise controller.resources.limits.memory to 128Mi',
+  ],
+  [
     'keys that MetalLB’s chart ignores',
     {
       addresses: ['192.0.2.0/28'],

@@ -34,6 +34,8 @@ test('it has exactly these objects', () => {
     'RoleBinding metallb-system controller',
     'ValidatingAdmissionPolicy - clarion-controller',
     'ValidatingAdmissionPolicyBinding - clarion-controller',
+    'ValidatingAdmissionPolicy - clarion-secrets',
+    'ValidatingAdmissionPolicyBinding - clarion-secrets',
     'ServiceAccount metallb-system speaker',
     'ClusterRole - metallb-system:speaker',
     'ClusterRoleBinding - metallb-system:speaker',

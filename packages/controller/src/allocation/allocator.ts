@@ -243,7 +243,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     services: facts.services,
     again: (key) => mark([key]),
     report: (status, event) => {
-      report.undone(status, event.reason, event.message)
+      if (event.type === 'Warning') report.undone(status, event.reason, event.message)
       void perform(event)
     },
   })

@@ -139,6 +139,11 @@ describe('held back', () => {
     const first = judgeRelease(NOTHING_BLOCKED, without, at(0))
     expect([first.blocked, whyBlocked(first, one)]).toEqual([undefined, { why: 'PoolJustGone' }])
     expect(whyBlocked(judgeRelease(first, without, at(9_999)), one)).toEqual({ why: 'PoolJustGone' })
+    const patient = judgeRelease(NOTHING_BLOCKED, without, at(0, { delayMs: 900_000 }))
+    expect([899_999, 900_000].map((now) => whyBlocked(judgeRelease(patient, without, at(now)), one)?.why)).toEqual([
+      'PoolJustGone',
+      undefined,
+    ])
     const gone = judgeRelease(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
     expect([gone.blocked?.lost.size, whyBlocked(gone, one)?.why]).toEqual([3, 'MassReleaseHeld'])
     const meant = judgeRelease(first, without, at(10_000))

@@ -36,3 +36,11 @@ test('a refused client learns that its certificate has expired', () => {
   expect(expiredCertificate('no certificate', end)).toBeUndefined()
   expect(expiredCertificate(undefined, end)).toBeUndefined()
 })
+
+test('a name with several addresses has the reason of each', () => {
+  const error = new AggregateError([
+    new Error('connect ETIMEDOUT 192.0.2.1:6443'),
+    new Error('connect ENETUNREACH 2001:db8::1:6443'),
+  ])
+  expect(connectionFault(error)).toBe('connect ETIMEDOUT 192.0.2.1:6443, connect ENETUNREACH 2001:db8::1:6443')
+})

@@ -86,10 +86,10 @@ export class ApiTransport {
   /** Sends it and resolves with the head of a good answer, whose rest the caller reads, or with the server's reason. Never rejects. */
   async send(http: HttpRequest): Promise<HttpAnswer | ApiFailure> {
     let answer = await this.#sendOnce(http)
-    for (const [repeats, ms] of REPEAT_AFTER_MS.entries()) {
-      if (!('ok' in answer)) break
-      const isMovedRead = repeats === 0 && answer.reason === 'Reconnected' && http.method === 'GET'
-      if (answer !== NOT_PROCESSED && !isMovedRead) break
+    let mayFollowMove = http.method === 'GET'
+    for (const ms of REPEAT_AFTER_MS) {
+      if (mayFollowMove && 'ok' in answer && answer.reason === 'Reconnected') mayFollowMove = false
+      else if (answer !== NOT_PROCESSED) break
       if (ms > 0 && !http.signal.aborted) await pause(ms, this.#clock, http.signal)
       answer = await this.#sendOnce(http)
     }

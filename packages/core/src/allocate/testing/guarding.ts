@@ -27,7 +27,7 @@ export class Guarding {
     const { services, config, confirmed } = this.#facts
     const losses = lossesOf(services.values(), this.#index, undefined)
     // No ten seconds pass in a history: delayed releases happen at once (guard.test.ts has the delay).
-    const circumstances = { noPools: config.pools.length === 0, confirmed, now, hash: sum, atOnce: true }
+    const circumstances = { noPools: config.pools.length === 0, confirmed, now, hash: sum, delayMs: 0 }
     this.guard = judgeRelease(this.guard, losses, circumstances)
     return this.guard.blocked?.token !== before
   }

@@ -196,6 +196,7 @@ export const SAMPLES: readonly Sample[] = [
       since: '2026-01-02T03:04:05Z',
       restingFor: { namespace: 'web', name: 'shop' },
       restsUntil: '2026-01-03T03:04:05Z',
+      restored: true,
     },
   },
   {

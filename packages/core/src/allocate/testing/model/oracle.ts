@@ -30,7 +30,9 @@ export function suits(
   const each = ips.length > 0 && new Set(have).size === have.length && have.every((family) => wanted.includes(family))
   if (!each || (have.length < wanted.length && !oneWillDo(view))) return undefined
   const home = pools.map((pool) => new PlainPool(pool)).find((pool) => ips.every((ip) => pool.contains(ip)))
-  if (home === undefined || !home.isFor(view) || (view.request.pool ?? home.name) !== home.name) return undefined
+  if (home === undefined || !home.isFor(view)) return undefined
+  if (requestsUnknownPool(view, pools)) return home.name
+  if ((view.request.pool ?? home.name) !== home.name) return undefined
   const asked = requested(view, reservations)
   if (asked === 'unclear') return home.name
   const isMet = asked.from === undefined || ips.every((ip) => asked.from !== undefined && lists(asked.from, ip))
@@ -53,7 +55,7 @@ export interface Offered extends Restrained {
 export function couldHave(view: ServiceView, offered: Offered): boolean {
   const asked = requested(view, offered.reservations)
   const { request } = view
-  if (wantedFamilies(view).length === 0 || asked === 'unclear') return false
+  if (wantedFamilies(view).length === 0 || asked === 'unclear' || requestsUnknownPool(view, offered.pools)) return false
   if (asked.ips.length > 0) {
     const isFree = (ip: Ip) =>
       !offered.taken.has(ip) && mayGain(ip, view, offered) && leavesRoom(ip, view.namespace, offered.had, offered)
@@ -81,6 +83,11 @@ export function bindingFor(view: ServiceView, facts: Restrained): Reservations {
   return byName.length > 0 ? byName : all
 }
 
+/** Such a Service keeps what it has, and gains nothing. */
+function requestsUnknownPool({ request }: ServiceView, pools: readonly PoolView[]): boolean {
+  return request.pool !== undefined && !pools.some(({ name }) => name === request.pool)
+}
+
 function isAllowed({ name }: PoolView, { request }: ServiceView): boolean {
   return (request.pool ?? name) === name
 }
@@ -90,7 +97,7 @@ export function couldHaveSecond(view: ServiceView, offered: Offered): boolean {
   const [only] = view.ips
   if (!oneWillDo(view) || view.ips.length !== 1 || only === undefined) return false
   const asked = requested(view, offered.reservations)
-  if (asked === 'unclear' || asked.ips.length > 0) return false
+  if (asked === 'unclear' || asked.ips.length > 0 || requestsUnknownPool(view, offered.pools)) return false
   const home = offered.pools.find((pool) => new PlainPool(pool).contains(only))
   const other = familyOf(only) === 'ipv4' ? 'ipv6' : 'ipv4'
   return home !== undefined && hasRoom(home, other, view, asked.from, offered)

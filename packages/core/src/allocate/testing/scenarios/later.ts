@@ -113,6 +113,17 @@ export const LATER: readonly Scenario[] = [
     events: ['a IPAllocated: Assigned IP ["198.51.100.0"]'],
   },
   {
+    given: 'the requested pool is renamed: the Service keeps its address, with a warning',
+    pools: [p4],
+    services: [{ name: 'a', askPool: 'p4' }],
+    poolsLater: [{ ...p4, name: 'office' }],
+    expect: { a: 'UnknownPool, keeps 198.51.100.0' },
+    events: [
+      'a IPAllocated: Assigned IP ["198.51.100.0"]',
+      'a LoadBalancerFailed: invalid requested loadbalancer IPs: unknown pool "p4"',
+    ],
+  },
+  {
     given: 'all pools are removed: the Service loses its address, and an event has the reason',
     pools: [p4],
     services: [{ name: 'a' }],
