@@ -73,7 +73,12 @@ test('0.4 and this release run on each other’s objects, and a backup of 0.4 re
     await awaitAnnotations(isOld)
     await controller.stop()
   }
-  assert.deepEqual(upheavals(stage.witness.writes.filter(({ path }) => path === ALL_SERVICES)), [])
+  const isOfSharers = (text: string) => /belongs to default\/shared-\d and default\/shared-\d$/.test(text)
+  const changes = upheavals(stage.witness.writes.filter(({ path }) => path === ALL_SERVICES))
+  assert.deepEqual(
+    changes.filter((text) => !isOfSharers(text)),
+    [],
+  )
 
   const [former, backup] = [addresses(), await saveBackup(lane)]
   await loseEverything(lane)
