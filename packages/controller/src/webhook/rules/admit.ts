@@ -118,6 +118,8 @@ function warnOfServices<K extends ConfigKind>(
   if (kind !== 'IPAddressPool' || JSON.stringify(old?.object.spec) === JSON.stringify(item?.object.spec)) return []
   if (allocator === undefined)
     return old === undefined ? [] : [`${kind}/${name}: whether Services hold addresses of it is not known yet`]
+  // Hundreds of pools may be created at once, and a new one takes addresses only from Services that request it.
+  if (old === undefined && !allocator.facts.services.values().some(({ request }) => request.pool === name)) return []
   const poolsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one)).pools
   return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
 }
