@@ -14,6 +14,13 @@ export const RESERVATION_MUTANTS: readonly Mutant[] = [
     tests: [`${RESERVE}/restraints`],
   },
   {
+    name: 'a Static reservation counts before an exclusion',
+    file: `${RESERVE}/reservations.ts`,
+    find: '[...exclusions, ...others]',
+    replace: '[...others, ...exclusions]',
+    tests: [`${RESERVE}/reserved`],
+  },
+  {
     name: 'addresses in use are not counted',
     file: `${ADDRESSES}/address-record.ts`,
     find: 'if (!this.#restraints.hasQuotas) return false',

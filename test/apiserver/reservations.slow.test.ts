@@ -128,7 +128,7 @@ describe('reservations and quotas on an API server', { timeout: 180_000 }, () =>
   })
 
   test('a younger reservation reports the addresses that it does not have', async () => {
-    await reserve('younger', { mode: 'Exclude', addresses: ['192.0.2.8/31'] })
+    await reserve('younger', { mode: 'Static', addresses: ['192.0.2.8/31'] })
     const object = await ready(`${RESERVATIONS_AT}/younger`, 'OlderReservation')
     assert.match(String(conditionOf(object, 'Conflict').message), /^192\.0\.2\.8 belongs to the older reservation web-vip/)
     await admin('DELETE', `${RESERVATIONS_AT}/younger`)

@@ -288,7 +288,8 @@ spec:
                       - state
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "Ready: the reservation is in force. Conflict: an older reservation has some of its addresses."
+                  description: "Ready: the reservation is in force. Conflict: an exclusion or an older reservation has some of its
+                    addresses."
                   type: array
                   items:
                     type: object

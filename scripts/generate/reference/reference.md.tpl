@@ -35,7 +35,8 @@ spec:
 
 - A pool's `serviceAllocation` also applies to reserved IPs, but `autoAssign: false` does not.
 - A `serviceSelector` in `allow` needs a namespace in the same entry, because a label alone would let anyone take the IP.
-- If two reservations contain the same IP, the older one counts, and the newer one gets the condition `Conflict`.
+- If two reservations contain the same IP, an exclusion counts before a `Static` one, and otherwise the older one counts. The other gets the condition
+  `Conflict`, with the reason `OlderReservation`, or `AddressExcluded` if the exclusion is younger.
 - If you delete a reservation, its Services keep their IPs.
 
 An AddressQuota has these fields:

@@ -74,7 +74,8 @@ function ready(reservation: Reservation, { reserved, unchosen, now }: Reservatio
   if (unchosen === 'PoolUnknown') return no(unchosen, `there is no pool ${fromPool?.pool}`)
   if (unchosen === 'PoolExhausted') return no(unchosen, `pool ${fromPool?.pool} does not have enough free addresses`)
   if (entries.length > 0 && reserved.ownOf(reservation).length === 0) {
-    return no('OlderReservation', 'older reservations have all of its addresses')
+    const reason = clashReason(reserved.clashesOf(reservation))
+    return no(reason, `${reason === 'OlderReservation' ? 'older' : 'other'} reservations have all of its addresses`)
   }
   if (isExpired(reservation, now))
     return no('ReservationExpired', 'it has expired: Services keep its addresses, and no more are assigned')
@@ -84,11 +85,14 @@ function ready(reservation: Reservation, { reserved, unchosen, now }: Reservatio
 function conflict(reservation: Reservation, { reserved }: ReservationFacts): NamedCondition {
   const clashes = reserved.clashesOf(reservation)
   if (clashes.length === 0) return { type: 'Conflict', status: 'False', reason: 'NoConflict', message: '' }
-  return { type: 'Conflict', status: 'True', reason: 'OlderReservation', message: clashes.map(clashText).join('\n') }
+  return { type: 'Conflict', status: 'True', reason: clashReason(clashes), message: clashes.map(clashText).join('\n') }
 }
 
-export function clashText({ span, older }: Clash): string {
-  return `${spanText(span)} belongs to the older reservation ${older.name}`
+const clashReason = (clashes: readonly Clash[]): string =>
+  clashes.every(({ isOlder }) => isOlder) ? 'OlderReservation' : 'AddressExcluded'
+
+export function clashText({ span, winner, isOlder }: Clash): string {
+  return `${spanText(span)} ${isOlder ? 'belongs to the older' : 'is excluded by the'} reservation ${winner.name}`
 }
 
 // The holders of reserved addresses, for the statuses of reservations.

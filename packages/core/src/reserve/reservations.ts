@@ -40,7 +40,7 @@ export interface Allow {
   readonly serviceSelector: Selector | undefined
 }
 
-/** Whether it lists an address, be it that an older one has it. */
+/** Whether it lists an address, even if another reservation has it. */
 export function reservationHas({ entries }: Reservation, ip: Ip): boolean {
   const { family, first } = spanOf(ip)
   return entries.some(({ span }) => span.family === family && span.first <= first && first <= span.last)
@@ -62,7 +62,7 @@ export function readReservations(objects: readonly ReservationView[]): readonly 
   return objects.map((object) => readReservation(object, twice.get(placeOf(object).object) ?? [])).sort(byAge)
 }
 
-/** The first counts, if two are for one address. */
+/** Of two reservations with one mode, the first has an address that both list. */
 function byAge({ object: a }: Reservation, { object: b }: Reservation): number {
   return a.created - b.created || byText(a.uid, b.uid) || byText(a.name, b.name)
 }
@@ -146,18 +146,20 @@ function placeOf({ name }: ReservationView, field = ''): Place {
   return { object: `AddressReservation/${name}`, field }
 }
 
-// Which reservation an address belongs to, in O(log n) of the number of entries. If two reservations overlap, the older counts,
-// and only where they meet.
+// Which reservation an address belongs to, in O(log n) of the number of entries. Where two reservations overlap, an exclusion
+// counts before a Static reservation, and otherwise the older one.
 
 /** A span that is one reservation's. */
 export interface Stretch extends Span {
   readonly reservation: Reservation
 }
 
-/** A younger reservation lists an address that an older one has. */
+/** A reservation lists an address that another one has. */
 export interface Clash {
   readonly span: Span
-  readonly older: Reservation
+  readonly winner: Reservation
+  /** False: the winner is a younger exclusion. */
+  readonly isOlder: boolean
 }
 
 /** Without any. */
@@ -178,7 +180,8 @@ export class Reserved {
   /** The oldest first. */
   constructor(reservations: readonly Reservation[]) {
     this.#byName = new Map(reservations.toReversed().map((one) => [one.name, one]))
-    for (const reservation of reservations) {
+    const { Exclude: exclusions = [], Static: others = [] } = Object.groupBy(reservations, ({ mode }) => mode)
+    for (const reservation of [...exclusions, ...others]) {
       for (const { span } of reservation.entries) this.#add(reservation, span)
       for (const key of [...reservation.autoBind, ...reservation.autoBindNamespaces])
         this.#boundTo.set(key, [...(this.#boundTo.get(key) ?? []), reservation])
@@ -221,7 +224,7 @@ export class Reserved {
     }
   }
 
-  /** Its addresses, without those that an older one has. */
+  /** Its addresses, without those that another one has. */
   ownOf(reservation: Reservation): readonly Span[] {
     return this.#own.get(reservation) ?? []
   }
@@ -262,7 +265,9 @@ export class Reserved {
   #clash(reservation: Reservation, span: Span, there: Stretch): void {
     const clashes = this.#clashes.get(reservation) ?? []
     const common = spansMeet(span, there)
-    if (common !== undefined && clashes.length < MOST_CLASHES) clashes.push({ span: common, older: there.reservation })
+    const winner = there.reservation
+    if (common !== undefined && clashes.length < MOST_CLASHES)
+      clashes.push({ span: common, winner, isOlder: byAge(winner, reservation) <= 0 })
     this.#clashes.set(reservation, clashes)
   }
 }

@@ -1,6 +1,7 @@
 import { type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
+import { clashText } from './reservation-status.ts'
 import { Reserved, readReservations } from './reservations.ts'
 import { type Span, spanText } from './span.ts'
 import { reservation } from './testing/objects.ts'
@@ -48,8 +49,8 @@ describe('the reservation of an address', () => {
           const lost = UNIVERSE.filter((ip) => own(ip) && reserved.of(ip) !== one)
           const clashes = reserved.clashesOf(one)
           expect(clashes.length > 0).toBe(lost.length > 0)
-          for (const { span, older } of clashes) {
-            expect(read.indexOf(older)).toBeLessThan(age)
+          for (const { span, winner } of clashes) {
+            expect(read.indexOf(winner)).toBeLessThan(age)
             expect(lost.some((ip) => within(ip, span))).toBe(true)
           }
         }
@@ -67,6 +68,21 @@ describe('the reservation of an address', () => {
     )
   })
 
+  test('an exclusion counts before a Static reservation of any age, and the older of two exclusions counts', () => {
+    const read = readReservations([
+      reservation('team', { addresses: ['192.0.2.0/29'] }, { created: 1 }),
+      reservation('printer', { mode: 'Exclude', addresses: ['192.0.2.1'] }, { created: 2 }),
+      reservation('routers', { mode: 'Exclude', addresses: ['192.0.2.1-192.0.2.2'] }, { created: 3 }),
+    ])
+    const reserved = new Reserved(read)
+    expect([0, 1, 2, 3].map((i) => reserved.of(at(i))?.name)).toEqual(['team', 'printer', 'routers', 'team'])
+    expect(read.map((one) => reserved.clashesOf(one).map(clashText))).toEqual([
+      ['192.0.2.1 is excluded by the reservation printer', '192.0.2.2 is excluded by the reservation routers'],
+      [],
+      ['192.0.2.1 belongs to the older reservation printer'],
+    ])
+  })
+
   test('if they have the same age, the lower uid counts', () => {
     const read = readReservations(['b', 'a'].map((name) => reservation(name, { addresses: ['192.0.2.1'] })))
     expect(new Reserved(read).of('192.0.2.1' as Ip)?.name).toBe('a')
@@ -75,7 +91,7 @@ describe('the reservation of an address', () => {
   test('a /8 and half of IPv6 are one range each, and an address in the middle splits them', () => {
     const read = readReservations([
       reservation('wide', { mode: 'Exclude', addresses: ['10.0.0.0/8', '8000::/1'] }, { created: 1 }),
-      reservation('one', { addresses: ['10.1.0.0'] }),
+      reservation('one', { mode: 'Exclude', addresses: ['10.1.0.0'] }),
     ])
     const reserved = new Reserved(read)
     const texts = (family: 'ipv4' | 'ipv6') =>

@@ -91,8 +91,13 @@ function shown(store: Store): ReadonlyMap<Ip, readonly ServiceView[]> {
 }
 
 /** A search through all of them. */
+function reservationOf(ip: Ip, read: readonly Reservation[]): Reservation | undefined {
+  const listing = read.filter((one) => reservationHas(one, ip))
+  return listing.find(({ mode }) => mode === 'Exclude') ?? listing[0]
+}
+
 function mayGain(ip: Ip, view: ServiceView, read: readonly Reservation[], now: number): boolean {
-  const first = read.find((one) => reservationHas(one, ip))
+  const first = reservationOf(ip, read)
   return first === undefined || (isFor(first, view, LABELS.get(view.namespace)) && !isExpired(first, now))
 }
 
@@ -114,7 +119,7 @@ function usedUnder(
   for (const [ip, views] of shown(store)) for (const { namespace } of views) count(ip, namespace)
   for (let i = 0; i < 18; i++) {
     const ip = `198.51.100.${i}` as Ip
-    for (const key of read.find((r) => reservationHas(r, ip))?.autoBind ?? []) count(ip, key.split('/')[0] ?? '')
+    for (const key of reservationOf(ip, read)?.autoBind ?? []) count(ip, key.split('/')[0] ?? '')
   }
   return new Map([...under].map(([bucket, ips]) => [bucket, ips.size]))
 }

@@ -83,7 +83,7 @@ const status = z.object({
   conditions: z
     .array(condition)
     .meta(listMap('type'))
-    .describe('Ready: the reservation is in force. Conflict: an older reservation has some of its addresses.')
+    .describe('Ready: the reservation is in force. Conflict: an exclusion or an older reservation has some of its addresses.')
     .default([]),
 })
 

@@ -21,9 +21,10 @@ export function lists({ spec, chosen }: ReservationView, ip: Ip): boolean {
   return (spec.addresses ?? chosen).includes(ip)
 }
 
-/** The oldest, if there are several. */
+/** The oldest exclusion, or else the oldest reservation. */
 export function reservationOf(ip: Ip, { reservations }: Pick<Restrained, 'reservations'>): ReservationView | undefined {
-  return reservations.find((one) => lists(one, ip))
+  const listing = reservations.filter((one) => lists(one, ip))
+  return listing.find(({ spec }) => spec.mode === 'Exclude') ?? listing[0]
 }
 
 export function byAge(reservations: Iterable<ReservationView>): readonly ReservationView[] {

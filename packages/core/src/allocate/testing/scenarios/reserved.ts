@@ -60,6 +60,33 @@ export const RESERVED = inP4AndHold4([
     events: [failed('a', 'address 198.51.100.0 is excluded: no service gets it'), failed('b', 'no available IPs')],
   },
   {
+    given: 'a younger exclusion has the address of a reservation: no Service gets it',
+    reservations: [
+      reservation('vip', forShop, { created: 1 }),
+      reservation('router', { mode: 'Exclude', addresses: [RESERVED_VIP] }, { created: 2 }),
+    ],
+    services: [
+      { name: 'a', ask: [RESERVED_VIP] },
+      { name: 'b', askReservation: 'vip' },
+    ],
+    expect: { a: 'AddressExcluded', b: 'ReservationExhausted' },
+    events: [
+      failed('a', 'address 198.51.100.0 is excluded: no service gets it'),
+      failed('b', 'no free address in reservation "vip"'),
+    ],
+  },
+  {
+    given: 'a holder keeps the address of its reservation that is excluded later, although the reservation has another',
+    reservations: [reservation('vip', { ...forShop, addresses: [RESERVED_VIP, '198.51.100.1'] }, { created: 1 })],
+    services: [{ name: 'a', askReservation: 'vip' }],
+    reservationsLater: [
+      reservation('vip', { ...forShop, addresses: [RESERVED_VIP, '198.51.100.1'] }, { created: 1 }),
+      reservation('router', { mode: 'Exclude', addresses: [RESERVED_VIP] }, { created: 2 }),
+    ],
+    expect: { a: '198.51.100.0 from p4' },
+    events: [assigned('a', RESERVED_VIP)],
+  },
+  {
     given: 'a holder keeps an address that is excluded later',
     services: [{ name: 'a' }],
     reservationsLater: [reservation('router', { mode: 'Exclude', addresses: ['198.51.0.0/16'] })],
