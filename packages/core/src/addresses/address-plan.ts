@@ -9,9 +9,8 @@
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import type { PoolView, ServiceKey } from '../facts.ts'
 import { countable } from '../pools/pool.ts'
-import { firstPlace } from '../pools/sorted.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
-import { parseSpan, type Span, spanOf, spanOfCidr, spansMeet } from '../reserve/span.ts'
+import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin } from '../reserve/span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
 
 /** `cluster`: nodes, pods, cluster IPs or spec.externalIPs use it, so it is assigned last. */
@@ -56,15 +55,12 @@ export function planAddresses(index: AddressIndex): AddressPlan {
   const { reserved } = index.restraints
   const held = Map.groupBy(index.holdings(), ({ pool }) => pool)
   const heldIn = (pool: string | undefined) =>
-    (held.get(pool) ?? []).map((one) => stretchOfHolding(one, reserved)).sort(byAddress)
+    (held.get(pool) ?? []).map((one) => stretchOfHolding(one, reserved)).sort(compareSpans)
   return {
     pools: Array.from(index.pools?.all() ?? [], ({ view }) => planPool(view, heldIn(view.name), reserved)),
     outside: heldIn(undefined).filter(({ state }) => state === 'used'),
   }
 }
-
-const isBefore = (a: Span, b: Span): boolean => (a.family === b.family ? a.last < b.first : a.family === 'ipv4')
-const byAddress = (a: Span, b: Span): number => (isBefore(a, b) ? -1 : 1)
 
 function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
   const { ip, claim, shownBy, plannedFor } = holding
@@ -84,7 +80,7 @@ function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved):
   const splitUnreserved = (span: Span) =>
     fillGaps(
       span,
-      within(ofCluster, span).flatMap((part) => describe(part, 'cluster')),
+      spansWithin(ofCluster, span).flatMap((part) => describe(part, 'cluster')),
       (gap) => describe(gap, 'free'),
     )
   const splitUnused = (span: Span) =>
@@ -97,16 +93,9 @@ function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved):
     )
   const ranges = view.written.flatMap((written): readonly PlannedRange[] => {
     const span = parseSpan(written)
-    return 'fault' in span ? [] : [{ ...span, written, stretches: fillGaps(span, within(held, span), splitUnused) }]
+    return 'fault' in span ? [] : [{ ...span, written, stretches: fillGaps(span, spansWithin(held, span), splitUnused) }]
   })
   return { view, ranges, counts: countStates(ranges) }
-}
-
-/** The parts of sorted spans that lie in `span`. */
-function within<T extends Span>(sorted: readonly T[], span: Span): readonly T[] {
-  const from = firstPlace(sorted, (one) => isBefore(one, span))
-  const to = firstPlace(sorted, (one) => !isBefore(span, one))
-  return sorted.slice(from, to).map((one) => (one.first === one.last ? one : { ...one, ...spansMeet(one, span) }))
 }
 
 /** `known` lies in the span, in order. */
@@ -134,7 +123,7 @@ function trimAvoided({ family, first, last }: Span, view: PoolView): Span {
 
 function countStates(ranges: readonly PlannedRange[]): PoolPlan['counts'] {
   const counts = new Map<Family, Record<AddressUse, bigint>>()
-  for (const { family, stretches } of ranges.toSorted(byAddress)) {
+  for (const { family, stretches } of ranges.toSorted(compareSpans)) {
     const count = counts.get(family) ?? { used: 0n, reserved: 0n, excluded: 0n, 'cool-down': 0n, cluster: 0n, free: 0n }
     for (const { state, size } of stretches) count[state] += size
     counts.set(family, count)
@@ -156,7 +145,7 @@ export interface PlannedAddress {
 
 /** Returns undefined if no pool and no Service has the address. */
 export function lookUpAddress({ pools, outside }: AddressPlan, ip: Ip): PlannedAddress | undefined {
-  const cutOut = (stretches: readonly Stretch[]) => within(stretches, spanOf(ip)).map((one) => ({ ...one, size: 1n }))
+  const cutOut = (stretches: readonly Stretch[]) => spansWithin(stretches, spanOf(ip)).map((one) => ({ ...one, size: 1n }))
   for (const { view, ranges } of pools) {
     const [stretch] = ranges.flatMap(({ stretches }) => cutOut(stretches))
     if (stretch !== undefined && !isAvoided(ipToInt(ip), familyOf(ip), view)) return { pool: view, stretch }

@@ -1,7 +1,7 @@
 import { cidrText, type Ip, ipFromInt, parseCidr } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { parseSpan, type Span, spanSize, spansMeet, spanText } from './span.ts'
+import { joinSpans, overlaySpans, parseSpan, type Span, spanSize, spansMeet, spanText, subtractSpans } from './span.ts'
 
 const span = (first: number, last: number): Span => ({ family: 'ipv4', first: BigInt(first), last: BigInt(last) })
 
@@ -60,4 +60,46 @@ test('a CIDR stays one', () => {
       expect('fault' in read ? read : spanText(read)).toBe(text)
     }),
   )
+})
+
+describe('lists of spans agree with lists of their addresses', () => {
+  const spans = fc.array(
+    fc
+      .tuple(fc.constantFrom('ipv4' as const, 'ipv6' as const), fc.nat(20), fc.nat(6))
+      .map(([family, first, more]): Span => ({ ...span(first, first + more), family })),
+    { maxLength: 6 },
+  )
+  const addressesOf = (some: readonly Span[]) =>
+    some.flatMap((one) => Array.from({ length: Number(spanSize(one)) }, (_, i) => `${one.family} ${100 + Number(one.first) + i}`))
+  const distinct = (some: readonly Span[]) => [...new Set(addressesOf(some))].sort()
+
+  test('joinSpans', () =>
+    fc.assert(
+      fc.property(spans, (some) => {
+        const joined = joinSpans(some)
+        expect(addressesOf(joined)).toEqual(distinct(some))
+        expect(joined.filter((one, i) => one.family === joined[i + 1]?.family && one.last + 1n === joined[i + 1]?.first)).toEqual(
+          [],
+        )
+      }),
+    ))
+
+  test('subtractSpans', () =>
+    fc.assert(
+      fc.property(spans, spans, (some, cuts) => {
+        expect(addressesOf(subtractSpans(some, cuts))).toEqual(addressesOf(some).filter((ip) => !distinct(cuts).includes(ip)))
+      }),
+    ))
+
+  test('overlaySpans', () =>
+    fc.assert(
+      fc.property(spans, spans, (top, below) => {
+        const all = overlaySpans<Span & { isTop?: boolean }>(
+          top.map((one) => ({ ...one, isTop: true })),
+          below,
+        )
+        expect(addressesOf(all)).toEqual(distinct([...top, ...below]))
+        expect(addressesOf(all.filter(({ isTop }) => isTop))).toEqual(distinct(top))
+      }),
+    ))
 })

@@ -12,6 +12,7 @@ import {
   parseAddresses,
   parseIp,
 } from '@clarion/inet'
+import { firstPlace } from '../pools/sorted.ts'
 
 export interface Span {
   readonly family: Family
@@ -59,4 +60,58 @@ export function spansMeet(a: Span, b: Span): Span | undefined {
   const [, { first }] = a.first < b.first ? [a, b] : [b, a]
   const [{ last }] = a.last < b.last ? [a, b] : [b, a]
   return a.family === b.family && first <= last ? { family: a.family, first, last } : undefined
+}
+
+const isBefore = (a: Span, b: Span): boolean => (a.family === b.family ? a.last < b.first : a.family === 'ipv4')
+
+/** IPv4 before IPv6, then by the first address. */
+export function compareSpans(a: Span, b: Span): number {
+  if (a.family !== b.family) return a.family === 'ipv4' ? -1 : 1
+  return Number(a.first - b.first)
+}
+
+/** The parts of sorted spans that lie in `span`. The sorted spans do not overlap. */
+export function spansWithin<T extends Span>(sorted: readonly T[], span: Span): readonly T[] {
+  const from = firstPlace(sorted, (one) => isBefore(one, span))
+  const to = firstPlace(sorted, (one) => !isBefore(span, one))
+  return sorted.slice(from, to).map((one) => (one.first === one.last ? one : { ...one, ...spansMeet(one, span) }))
+}
+
+/** The fewest spans with the same addresses, sorted. */
+export function joinSpans(spans: readonly Span[]): readonly Span[] {
+  const joined: Span[] = []
+  for (const { family, first, last } of spans.toSorted(compareSpans)) {
+    const before = joined.at(-1)
+    if (before?.family !== family || before.last + 1n < first) joined.push({ family, first, last })
+    else if (before.last < last) joined[joined.length - 1] = { ...before, last }
+  }
+  return joined
+}
+
+/** The parts of `spans` that lie in none of `cuts`. Each part keeps the other fields of its span. */
+export function subtractSpans<T extends Span>(spans: readonly T[], cuts: readonly Span[]): readonly T[] {
+  const sorted = joinSpans(cuts)
+  return spans.flatMap((span) => {
+    const inside = spansWithin(sorted, span)
+    const starts = [span.first, ...inside.map(({ last }) => last + 1n)]
+    return starts.flatMap((first, i) => {
+      const last = (inside[i]?.first ?? span.last + 1n) - 1n
+      return first <= last ? { ...span, first, last } : []
+    })
+  })
+}
+
+/** Sorted spans that do not overlap. An address belongs to the first layer that has it, and there to the span that begins first. */
+export function overlaySpans<T extends Span>(...layers: readonly (readonly T[])[]): readonly T[] {
+  let top: readonly T[] = []
+  for (const layer of layers) {
+    const apart: T[] = []
+    for (const span of layer.toSorted(compareSpans)) {
+      const before = apart.at(-1)
+      if (before === undefined || isBefore(before, span)) apart.push(span)
+      else if (before.last < span.last) apart.push({ ...span, first: before.last + 1n })
+    }
+    top = top.concat(subtractSpans(apart, top)).sort(compareSpans)
+  }
+  return top
 }
