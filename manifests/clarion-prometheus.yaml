@@ -3164,3 +3164,11 @@ spec:
             summary: '{{ $labels.pod }} has no BFD session with {{ $labels.peer }}'
             description: 'The BGP session is up. If the node fails, the router sends traffic to it until the hold time ends.'
             runbook_url: docs/monitoring.md#clarionbfdsessiondown
+        - alert: ClarionNetBoxStale
+          expr: max by (namespace, job, pool) (clarion_netbox_stale) == 1
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'pool {{ $labels.pool }} does not follow NetBox'
+            description: 'The passes of `clarion netbox` fail or do not run. New Services may get addresses that NetBox has closed since. `clarion doctor` shows the cause.'
+            runbook_url: docs/monitoring.md#clarionnetboxstale

@@ -11,7 +11,7 @@ const REPEATED: readonly (readonly [files: string, version: RegExp])[] = [
   ['{packages/*,scripts}/package.json', /(?<="version": ")[^"]+/g],
   ['packages/program/src/version.ts', /(?<=VERSION = ')[^']+/g],
   ['charts/clarion/Chart.yaml', /(?<=^(?:version|appVersion): ).+/gm],
-  ['kustomize/base/*.yaml', /(?<=\/clarion:)\d[\w.-]*/g],
+  ['kustomize/**/*.yaml', /(?<=\/clarion:)\d[\w.-]*/g],
 ]
 
 const { version }: { readonly version: string } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))

@@ -178,6 +178,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    netBoxStale:
+      enabled: true
+      labels:
+        severity: warning
     # Your own alerting rules, which are added to the PrometheusRule.
     extraAlerts: []
     # The URL of your copy of this repository, with a slash at the end. Each alert links to docs/monitoring.md there.
@@ -375,6 +379,26 @@ markPodsOfLostNodes:
   enabled: false
   # The namespaces in which the controller may mark pods. They must exist, and an empty list means all.
   namespaces: []
+
+netbox:
+  # Only in Clarion. The URL of your NetBox. With it a CronJob runs `clarion netbox`, with the controller's image, user, node selector and tolerations.
+  url: ''
+  # The Secret that has the API token under the key `token`.
+  tokenSecret: ''
+  # The Secret that has your certificate authority under the key `ca.crt`. By default the public authorities are trusted.
+  caSecret: ''
+  # The names of the pools that follow NetBox. Each needs the annotation `clarion.dev/netbox-tag`.
+  pools: []
+  # Append tagged IPs to these pools. Do not use it for pools from Git.
+  grow: false
+  # More flags, such as `--adopt=1a2b3c4d`.
+  extraArgs: []
+  # Requests and limits. The default requests are 100m of CPU and 128Mi of memory.
+  resources: {}
+  # Annotations for the pods.
+  podAnnotations: {}
+  # Labels for the pods.
+  labels: {}
 
 bgp:
   # Only in Clarion. Turn BGP off, so that speakers connect to no BGPPeer and get no rights for BGP.

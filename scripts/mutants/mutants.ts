@@ -15,6 +15,7 @@ import { INPUT_MUTANTS } from './input.ts'
 import { LEADING_MUTANTS } from './leading.ts'
 import { MARKING_MUTANTS } from './marking.ts'
 import { MONITORING_MUTANTS } from './monitoring.ts'
+import { NETBOX_MUTANTS } from './netbox.ts'
 import { PAGE_MUTANTS } from './page.ts'
 import { RESERVATION_MUTANTS } from './reserving.ts'
 import { RESTING_MUTANTS } from './resting.ts'
@@ -38,6 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ALLOCATION_MUTANTS,
   ...RESERVATION_MUTANTS,
   ...RESTING_MUTANTS,
+  ...NETBOX_MUTANTS,
   ...CONFIGURATION_MUTANTS,
   ...LEADING_MUTANTS,
   ...FOLDER_MUTANTS,

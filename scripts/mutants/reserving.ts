@@ -58,8 +58,8 @@ export const RESERVATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'an excluded address is given by request',
     file: `${RESERVE}/restraints.ts`,
-    find: "if (reservation.mode === 'Exclude') return {",
-    replace: "if (reservation.mode === 'Exclude') return undefined\n    if (false) return {",
+    find: "return { why: 'AddressExcluded', ip, reservation: name, ...(closedByNetBox && { closedByNetBox }) }",
+    replace: 'return undefined',
     tests: [`${ALLOCATE}/model-reserved`],
   },
   {

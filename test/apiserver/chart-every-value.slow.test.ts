@@ -28,7 +28,7 @@ const withoutProbe = (probe: string): PlainObject => ({
 
 /** Some values count only beside others. Each must have an effect in one of these releases. */
 const RELEASES: readonly PlainObject[] = [
-  withMonitor('podMonitor'),
+  { ...withMonitor('podMonitor'), netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['a'] } },
   { ...withMonitor('serviceMonitor'), ...withoutProbe('livenessProbe') },
   { l2Advertisements: { all: {} }, ...withoutProbe('readinessProbe') },
 ]

@@ -139,6 +139,12 @@ export const REFUSED_VALUES: readonly (readonly [what: string, values: PlainObje
     { markPodsOfLostNodes: { enabled: true }, speaker: { fastFailureDetection: false } },
     /no pod would be marked/,
   ],
+  ['NetBox without pools', { netbox: { url: 'https://netbox.example', tokenSecret: 'a' } }, /netbox\.pools need each other/],
+  [
+    'growing a pool of the chart',
+    { ...CONFIGURATION_VALUES, netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['lan'], grow: true } },
+    /would shrink addressPools\.lan/,
+  ],
   ['a letter too many', { speakers: { enabled: false } }, /speakers is not .* Write speaker,/],
   ['a wrong letter', { controller: { replikas: 2 } }, /Write controller\.replicas,/],
   ['swapped letters', { speaker: { lables: { a: 'b' } } }, /Write speaker\.labels,/],

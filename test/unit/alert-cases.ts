@@ -212,4 +212,14 @@ export const CASES: readonly AlertCase[] = [
     severity: 'warning',
     summary: 'speaker-1 has no BFD session with 2001:db8::1',
   },
+  {
+    alert: 'ClarionNetBoxStale',
+    beside: [[`clarion_netbox_stale${at('pool="lan",reason="PassOverdue"')}`, 0]],
+    series: `clarion_netbox_stale${at('pool="lan",reason="PassFailed"')}`,
+    while: 1,
+    after: 0,
+    labels: lan,
+    severity: 'warning',
+    summary: 'pool lan does not follow NetBox',
+  },
 ]

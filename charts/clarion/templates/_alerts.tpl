@@ -232,6 +232,19 @@
     description: The BGP session is up. If the node fails, the router sends traffic to it until the hold time ends.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionbfdsessiondown
 {{- end }}
+{{- if .Values.prometheus.prometheusRule.netBoxStale.enabled }}
+- alert: ClarionNetBoxStale
+  expr: max by (namespace, job, pool) (clarion_netbox_stale) == 1
+  for: 5m
+  {{- with .Values.prometheus.prometheusRule.netBoxStale.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  annotations:
+    summary: pool {{ "{{" }} $labels.pool }} does not follow NetBox
+    description: The passes of `clarion netbox` fail or do not run. New Services may get addresses that NetBox has closed since. `clarion doctor` shows the cause.
+    runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionnetboxstale
+{{- end }}
 {{- if $.Values.prometheus.prometheusRule.addressPoolUsage.enabled }}
 {{- range $.Values.prometheus.prometheusRule.addressPoolUsage.thresholds }}
 - alert: MetalLBAddressPoolUsage{{ .percent }}Percent

@@ -134,6 +134,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    netBoxStale:
+      enabled: true
+      labels:
+        severity: warning
     extraAlerts: []
     runbooks: ""
 controller:
@@ -251,6 +255,16 @@ networkpolicies:
 markPodsOfLostNodes:
   enabled: false
   namespaces: []
+netbox:
+  url: ""
+  tokenSecret: ""
+  caSecret: ""
+  pools: []
+  grow: false
+  extraArgs: []
+  resources: {}
+  podAnnotations: {}
+  labels: {}
 bgp:
   ignore: false
   passwordSecrets: null
@@ -380,6 +394,9 @@ prometheus:
     bfdSessionDown:
       enabled:
       labels:
+    netBoxStale:
+      enabled:
+      labels:
     extraAlerts:
 controller:
   enabled:
@@ -495,6 +512,16 @@ networkpolicies:
 markPodsOfLostNodes:
   enabled:
   namespaces:
+netbox:
+  url:
+  tokenSecret:
+  caSecret:
+  pools:
+  grow:
+  extraArgs:
+  resources:
+  podAnnotations:
+  labels:
 configInline:
 bgp:
   ignore:

@@ -47,6 +47,16 @@
 {{- if and .Values.markPodsOfLostNodes.enabled (not (and .Values.controller.enabled .Values.speaker.enabled .Values.speaker.memberlist.enabled .Values.speaker.fastFailureDetection)) }}
 {{- $no = append $no "markPodsOfLostNodes.enabled needs controller.enabled, speaker.enabled, speaker.memberlist.enabled and speaker.fastFailureDetection: no pod would be marked." }}
 {{- end }}
+{{- with .Values.netbox }}
+{{- if and (or .url .tokenSecret .pools) (not (and .url .tokenSecret .pools)) }}
+{{- $no = append $no "netbox.url, netbox.tokenSecret and netbox.pools need each other: no pass would succeed." }}
+{{- end }}
+{{- range $pool := .pools }}
+{{- if and $.Values.netbox.grow (hasKey $.Values.addressPools $pool) }}
+{{- $no = append $no (printf "netbox.grow: the next upgrade would shrink addressPools.%s again, and move its Services. Create that pool without the chart." $pool) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $prometheus := .Values.prometheus }}
 {{- if and $prometheus.podMonitor.enabled $prometheus.serviceMonitor.enabled }}
 {{- $no = append $no "prometheus.podMonitor.enabled and prometheus.serviceMonitor.enabled: every metric would be scraped twice." }}

@@ -25,6 +25,7 @@ import { explainService } from './commands/explain/explain-service.ts'
 import { findSubject } from './commands/explain/find-subject.ts'
 import { renderExplanation } from './commands/explain/render.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
+import { type NetBoxOptions, parseClusterId, renderPass, runNetBox } from './commands/netbox/netbox.ts'
 import { ownerReports, renderOwners } from './commands/owners.ts'
 import { watchOwners } from './commands/owners-watch.ts'
 import { findRouter } from './commands/peers/find-router.ts'
@@ -43,7 +44,7 @@ import {
   numberOf,
   parsed,
 } from './options.ts'
-import { type Answer, FORMATS } from './output/answer.ts'
+import { type Answer, CommandRefused, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
 
 /** Called with the result of the command. */
@@ -60,14 +61,14 @@ interface PeersOptions extends CommonOptions {
 const WITH_BGP: KindsToRead = { also: [...BGP_KINDS, 'ConfigurationState'] }
 
 const EXIT_CODES = `
-Exit codes: 0 success; 1 a problem was found (plan, doctor, convert), too few addresses are free, or restore or leave
+Exit codes: 0 success; 1 a problem was found (plan, doctor, convert, netbox), too few addresses are free, or restore or leave
 could not do everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
 
 /** `say` prints text that is no answer. */
 export function makeProgram(take: Take, say: (text: string) => void = () => {}): Command {
   const program = new Command('clarion')
     .description(
-      'Shows which Service has which address and which node answers for it, finds faults, and predicts what a change does. Only restore and leave change the cluster.',
+      'Shows which Service has which address and which node answers for it, finds faults, and predicts what a change does. Only restore, leave and netbox change the cluster.',
     )
     .version(VERSION, '--version')
     .addHelpText('after', EXIT_CODES)
@@ -245,6 +246,23 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
       const report = await diagnose(options)
       take({ value: report, text: () => renderDiagnosis(report), code: 0 }, options)
     })
+  addCommonOptions(
+    program
+      .command('netbox')
+      .description('exclude the addresses that NetBox closes, and record the used ones there; exit code 1 if there is a conflict')
+      .argument('[pool...]', 'only these pools (default: all with the annotation clarion.dev/netbox-tag)')
+      .addOption(new Option('--url <url>', 'the address of NetBox').env('NETBOX_URL').makeOptionMandatory())
+      .option('--token-file <file>', 'the file with the API token (default: the variable NETBOX_TOKEN has the token)')
+      .option('--ca-file <file>', 'trust only these certificate authorities, in PEM')
+      .option('--allow-http', 'accept a URL without TLS, although the token then travels in clear text', false)
+      .option('--dry-run', 'print the changes, and make none', false)
+      .option('--grow', 'append tagged addresses that no pool has to the pool', false)
+      .option('--adopt <id>', 'take over the records of the cluster that this one replaces', parsed(parseClusterId)),
+  ).action(async (pools: readonly string[], options: NetBoxOptions) => {
+    const pass = await runNetBox(pools, options)
+    take({ value: pass, text: () => renderPass(pass), code: pass.conflicts.length > 0 ? 1 : 0 }, options)
+    if (pass.failures.length > 0) throw new CommandRefused(pass.failures.join('\n'))
+  })
   program
     .command('convert')
     .description(

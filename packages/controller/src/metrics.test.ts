@@ -1,5 +1,8 @@
+import { rebuildAddressIndex } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
+import { pool } from '../../core/src/allocate/testing/views.ts'
+import { reservation } from '../../core/src/reserve/testing/objects.ts'
 import { controllerMetrics, pendingByReason } from './metrics.ts'
 
 test('Services without an address are counted by reason; one that keeps an address while it waits for another is not pending', () => {
@@ -28,4 +31,27 @@ test('a controller that does not lead any more counts no Services', async () => 
   expect(await counted()).toBe('1')
   decisions([])
   expect(await counted()).toBe('0')
+})
+
+test('only pools that follow NetBox have its series, and each stale one names its reason', async () => {
+  const { count, registry } = controllerMetrics('test')
+  const reports = { good: { lastPass: Date.now() }, old: { lastPass: 0 }, failing: { lastPass: Date.now(), failure: 'down' } }
+  const netbox = { tag: 'prod', spares: 0 }
+  const pools = [...Object.keys(reports), 'new'].map((name, i) => pool(name, [`10.0.${i}.0/24`], { netbox }))
+  const reservations = Object.entries(reports).map(([name, report]) => {
+    const exclusion = reservation(`netbox-${name}`, { mode: 'Exclude', addresses: ['10.0.0.1'] })
+    return [
+      exclusion.name,
+      { ...exclusion, netbox: { pool: name, conflictCount: 0, conflicts: [], closed: {}, ...report } },
+    ] as const
+  })
+  const config = { pools: [...pools, pool('plain', ['10.1.0.0/24'])], l2Advertisements: [], bgp: undefined }
+  const none = new Map()
+  const facts = { services: none, claims: none, namespaces: none, quotas: none, reservations: new Map(reservations) }
+  count(rebuildAddressIndex({ ...facts, config, lbClass: undefined }))
+  expect((await registry.metrics()).match(/(?<=^clarion_netbox_stale).*(?= 1$)/gm)?.sort()).toEqual([
+    '{pool="failing",reason="PassFailed"}',
+    '{pool="new",reason="NoPassYet"}',
+    '{pool="old",reason="PassOverdue"}',
+  ])
 })

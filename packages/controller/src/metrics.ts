@@ -1,5 +1,15 @@
 /** The controller's metrics under MetalLB's names. */
-import { ADDRESS_STATES, type AddressIndex, type Decision, type Pool, planAddresses, poolCounters } from '@clarion/core'
+import {
+  ADDRESS_STATES,
+  type AddressIndex,
+  type Decision,
+  exclusionNameOf,
+  NETBOX_STALE_REASONS,
+  type Pool,
+  planAddresses,
+  poolCounters,
+  whyNetBoxStale,
+} from '@clarion/core'
 import { type CommonMetrics, commonMetrics } from '@clarion/program'
 import { Counter, Gauge } from 'prom-client'
 
@@ -64,6 +74,24 @@ export function controllerMetrics(version: string): ControllerMetrics {
     labelNames: [],
     registers,
   })
+  const netBoxStale = new Gauge({
+    name: 'clarion_netbox_stale',
+    help: '1 while a pool does not follow NetBox. The reason is NoPassYet, PassFailed, or PassOverdue after ten minutes.',
+    labelNames: ['pool', 'reason'],
+    registers,
+  })
+  const netBoxConflicts = new Gauge({
+    name: 'clarion_netbox_conflicts',
+    help: 'Conflicts that the last good pass of `clarion netbox` found.',
+    labelNames: ['pool'],
+    registers,
+  })
+  const countPasses = (pool: string, { restraints }: AddressIndex) => {
+    const report = restraints.reserved.get(exclusionNameOf(pool))?.object.netbox
+    const stale = whyNetBoxStale(report, Date.now())
+    for (const reason of NETBOX_STALE_REASONS) netBoxStale.set({ pool, reason }, Number(reason === stale))
+    netBoxConflicts.set({ pool }, report?.conflictCount ?? 0)
+  }
   const own = (name: string, help: string) => new Gauge({ name: `clarion_${name}`, help, registers })
   return {
     ...common,
@@ -98,7 +126,8 @@ export function controllerMetrics(version: string): ControllerMetrics {
       for (const [reason, count] of Object.entries(byReason)) notAdvertised.set({ reason }, count)
     },
     count(index) {
-      for (const each of [total, inUse, total4, inUse4, total6, inUse6, resting, byState]) each.reset()
+      for (const each of [total, inUse, total4, inUse4, total6, inUse6, resting, byState, netBoxStale, netBoxConflicts])
+        each.reset()
       for (const { view, counts } of planAddresses(index).pools)
         for (const [family, count] of counts)
           for (const state of ADDRESS_STATES) byState.set({ pool: view.name, family, state }, Number(count[state]))
@@ -118,6 +147,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
         total6.set({ pool }, Number(used6 + free6 + kept6))
         total.set({ pool }, Number(used4 + used6 + free4 + free6 + kept4 + kept6))
         if (counted.view.rest !== undefined) resting.set({ pool }, counted.resting('ipv4') + counted.resting('ipv6'))
+        if (counted.view.netbox !== undefined) countPasses(pool, index)
       }
     },
   }

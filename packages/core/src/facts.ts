@@ -170,6 +170,14 @@ export interface PoolView {
   readonly order: PoolOrder
   /** undefined: warn. */
   readonly conflict?: ConflictPolicy | undefined
+  readonly netbox?: NetBoxRule | undefined
+}
+
+/** Annotations clarion.dev/netbox-tag and clarion.dev/netbox-spare of a pool. */
+export interface NetBoxRule {
+  readonly tag: string
+  /** So many free addresses of each family are recorded ahead, and only recorded ones are open. 0: no address needs a record first. */
+  readonly spares: number
 }
 
 /** Annotation clarion.dev/rest-released of a pool. */

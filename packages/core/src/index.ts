@@ -123,7 +123,7 @@ export type {
   L2AdvertisementSpec,
   LabelSelectorRequirement,
 } from './config/objects.ts'
-export { POOL_ANNOTATIONS } from './config/pools.ts'
+export { NETBOX_TAG, POOL_ANNOTATIONS } from './config/pools.ts'
 export { type ConfigRead, readConfig } from './config/read-config.ts'
 export { matches, parseSelector, type Selector, type SelectorFault } from './config/selector.ts'
 export {
@@ -198,12 +198,32 @@ export { Pool, type PoolCounters, poolCounters } from './pools/pool.ts'
 export { whyNotForNamespace } from './pools/service-allocation.ts'
 export { compareIps } from './pools/sorted.ts'
 export { ChosenAddresses, chooseAddresses } from './reserve/chosen-addresses.ts'
-export type { QuotaView, ReservationView } from './reserve/objects.ts'
+export {
+  exclusionNameOf,
+  NETBOX_REFRESH_MS,
+  NETBOX_STALE_REASONS,
+  type NetBoxStale,
+  whyNetBoxClosed,
+  whyNetBoxStale,
+} from './reserve/netbox.ts'
+export type { NetBoxReport, QuotaView, ReservationView } from './reserve/objects.ts'
 export { quotaStatus } from './reserve/quotas.ts'
 export { heldByReservation, heldOf, reservationStatusIn } from './reserve/reservation-status.ts'
 export type { Reservation } from './reserve/reservations.ts'
 export { isForNamespace } from './reserve/restraints.ts'
-export { spanOf } from './reserve/span.ts'
+export {
+  joinSpans,
+  overlaySpans,
+  parseSpan,
+  type Span,
+  spanOf,
+  spanOfCidr,
+  spanSize,
+  spansMeet,
+  spansWithin,
+  spanText,
+  subtractSpans,
+} from './reserve/span.ts'
 export { exclusionWarnings, quotaWarnings, releaseWarnings, reservationWarnings, type StoredObjects } from './reserve/warnings.ts'
 export {
   believedSessions,

@@ -161,6 +161,17 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
       crds: fields({ enabled: flag, clarion: flag, validationFailurePolicy: oneOf('Fail', 'Ignore') }),
       networkpolicies: fields({ enabled: flag, defaultDeny: flag, apiPort: port }),
       markPodsOfLostNodes: fields({ enabled: flag, namespaces: { type: 'array', items: { ...text, pattern: '^[a-z0-9-]+$' } } }),
+      netbox: fields({
+        url: text,
+        tokenSecret: text,
+        caSecret: text,
+        pools: { type: 'array', items: { ...text, pattern: '^[a-z0-9][a-z0-9.-]*$' } },
+        grow: flag,
+        extraArgs: POD.extraArgs,
+        resources: object,
+        podAnnotations: scalars,
+        labels: scalars,
+      }),
       configInline: {}, // _refusals.tpl names the remedy
       bgp: fields({ ignore: flag, passwordSecrets: orNull({ type: 'array', items: { ...text, minLength: 1 } }) }),
       ...Object.fromEntries(configuration),

@@ -34,6 +34,16 @@ const SET_BY_USERS: readonly Row[] = [
     '`warn`, `yield` or `defend` decides [what happens in an IP conflict](layer2.md#choose-what-happens-in-an-ip-conflict).',
   ],
   [
+    'clarion.dev/netbox-tag',
+    'IPAddressPool',
+    'Names the slug of the tag by which the pool [follows NetBox](netbox.md). Several pools of one installation can have the same tag.',
+  ],
+  [
+    'clarion.dev/netbox-spare',
+    'IPAddressPool',
+    'Records up to 100 [spare IPs](netbox.md#share-a-range-between-clusters) of each family in NetBox, and closes all IPs without a record.',
+  ],
+  [
     'clarion.dev/take-over',
     'BGPPeer',
     '`"true"` lets speakers connect as soon as another program’s session has ended, instead of two minutes later. It also activates a peer that existed before an upgrade from 0.2.',
@@ -70,6 +80,11 @@ const SET_BY_CLARION: readonly Row[] = [
     'Keeps a copy of the status, so that a [restore](maintenance.md#restore-a-cluster) gives each Service its former IP. On a Service it is written when the IP changes, and once when a controller begins to lead.',
   ],
   ['clarion.dev/released-at', 'Service', 'Makes the delayed write of a former leader fail after an IP was released.'],
+  [
+    'status.clarion.dev/netbox',
+    'AddressReservation',
+    'Records the last good pass of `clarion netbox`, its conflicts, a failure since then, and why NetBox closes each entry.',
+  ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],
   ['clarion.dev/reported-by', 'ServiceL2Status', 'Names the node of a speaker up to 0.3 that reports an unannounced Service.'],

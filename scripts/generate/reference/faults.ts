@@ -48,6 +48,11 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
     ['… is no policy for conflicts: write warn, yield, defend; conflicts are reported, and the address is announced'],
     'Fix or remove the annotation `clarion.dev/conflict` of the pool.',
   ],
+  NetBoxInvalid: [
+    'warning',
+    ['… is not …; the pool does not follow NetBox'],
+    'Fix the annotation `clarion.dev/netbox-tag` or `clarion.dev/netbox-spare` of the pool.',
+  ],
   HostBitsSet: [
     'warning',
     ['… begins at …'],

@@ -245,7 +245,9 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
   `--namespace`, `--lb-class` and `--ignore-exclude-lb` yourself.
 - If `-n` names a namespace without Clarion, `explain`, `owners` and `addresses` take it as the namespace of the Services.
 - `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
-  `deprecated`.
+  `deprecated`. NetBox permits duplicates of the role `vip`, so a second import doubles every record. [`clarion netbox`](netbox.md) keeps records current.
+- `netbox` ends with 1 after a conflict, and with 2 after a failure. It fails if an answer takes more than 30 s or has more than 16 MiB, or if a tag is on
+  more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next pass. It uses no proxy.
 - `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
   Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.

@@ -1,5 +1,13 @@
 /** The words for the address plan, which `addresses`, `pools`, `explain` and the page share. */
-import type { AddressUse, BlockedRelease, PlannedAddress, PoolView, Reservation, Selector } from '@clarion/core'
+import {
+  type AddressUse,
+  type BlockedRelease,
+  type PlannedAddress,
+  type PoolView,
+  type Reservation,
+  type Selector,
+  whyNetBoxClosed,
+} from '@clarion/core'
 import { ipFromInt } from '@clarion/inet'
 import type { Reason } from '../commands/explain/explanation.ts'
 import { remedyFor } from '../commands/explain/remedies.ts'
@@ -28,11 +36,14 @@ export interface AddressRow {
   readonly for: readonly string[]
   /** The end of the cool-down, or of the reservation. */
   readonly until: string | null
+  /** Only an address that NetBox closes has it: why, or for whom. */
+  readonly closedByNetBox?: string
 }
 
 export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
   const { family, first, last, size, state, services, reservation, holding } = stretch
   const until = state === 'cool-down' ? holding?.claim?.rest?.until : reservation?.expires
+  const closedByNetBox = whyNetBoxClosed(reservation, stretch)
   return {
     first: ipFromInt(first, family),
     last: ipFromInt(last, family),
@@ -43,6 +54,7 @@ export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
     reservation: reservation?.name ?? null,
     for: reservation === undefined ? [] : listReservedFor(reservation),
     until: until === undefined ? null : timeText(until),
+    ...(closedByNetBox && { closedByNetBox }),
   }
 }
 
@@ -50,11 +62,11 @@ export const rangeText = ({ first, last }: Pick<AddressRow, 'first' | 'last'>): 
   first === last ? first : `${first}-${last}`
 
 /** It says what the state alone does not. */
-export function describeRow({ state, pool, reservation, for: whom, until }: AddressRow): string {
+export function describeRow({ state, pool, reservation, for: whom, until, closedByNetBox }: AddressRow): string {
   const reserved = `reservation ${reservation}${whom.length > 0 ? ` for ${whom.join(', ')}` : ''}`
   return [
     pool === null && 'no pool has it',
-    reservation !== null && reserved,
+    reservation !== null && (closedByNetBox === undefined ? reserved : `closed by NetBox: ${closedByNetBox}`),
     state === 'cluster' && 'a node, a pod or a Service uses it otherwise',
     until !== null && `until ${until}`,
   ]

@@ -109,7 +109,8 @@ export type Refusal =
   | { readonly why: 'PoolsExhausted'; readonly wanted: IpFamilies; readonly untried?: boolean } // untried: no pool assigns to it
   | { readonly why: NotFor; readonly pool: string }
   | { readonly why: 'PoolChanged'; readonly from: string; readonly to: string }
-  | { readonly why: 'AddressReserved' | 'AddressExcluded'; readonly ip: Ip; readonly reservation: string }
+  | { readonly why: 'AddressReserved'; readonly ip: Ip; readonly reservation: string }
+  | { readonly why: 'AddressExcluded'; readonly ip: Ip; readonly reservation: string; readonly closedByNetBox?: string }
   | {
       readonly why: 'ReservationUnknown' | 'ReservationDenied' | 'ReservationExpired' | 'ReservationChoosing'
       readonly reservation: string

@@ -71,6 +71,7 @@ export type ConfigFaultWord =
   | 'RestInvalid'
   | 'OrderInvalid'
   | 'ConflictInvalid'
+  | 'NetBoxInvalid'
   | 'HostBitsSet'
   | 'AddressOfNode'
   | 'AddressOfService'

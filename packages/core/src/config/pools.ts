@@ -10,7 +10,7 @@ import {
   parseCidr,
   parseIp,
 } from '@clarion/inet'
-import type { ConflictPolicy, PoolAllocation, PoolOrder, PoolView, RestRule } from '../facts.ts'
+import type { ConflictPolicy, NetBoxRule, PoolAllocation, PoolOrder, PoolView, RestRule } from '../facts.ts'
 import { parseDuration } from './duration.ts'
 import { byText, type ConfigFault, faultAt, itemOf, namesTwice, type Place, quote } from './fault.ts'
 import type { ConfigObject, IPAddressPoolSpec, ServiceAllocationSpec } from './objects.ts'
@@ -53,7 +53,7 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
   const pinned = readServiceAllocation(spec.serviceAllocation, at('spec.serviceAllocation'))
   const cidrs = entries.flatMap((entry) => entry.cidrs)
   const { autoAssign, avoidBuggyIPs: avoidBuggyIps } = spec
-  const { rest, order, conflict, warnings } = readPoolAnnotations(annotations ?? {}, at)
+  const { rest, order, conflict, netbox, warnings } = readPoolAnnotations(annotations ?? {}, at)
   const view = {
     name,
     labels,
@@ -65,6 +65,7 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
     rest,
     order,
     ...(conflict && { conflict }),
+    ...(netbox && { netbox }),
     ...(created && { created }),
   }
   return { view, entries, faults: [...faults, ...pinned.faults], warnings: [...entries.flatMap(doubtsAbout), ...warnings] }
@@ -106,7 +107,9 @@ const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${
 export const REST_RELEASED = 'clarion.dev/rest-released'
 export const ORDER = 'clarion.dev/order'
 export const CONFLICT = 'clarion.dev/conflict'
-export const POOL_ANNOTATIONS: readonly string[] = [REST_RELEASED, ORDER, CONFLICT]
+export const NETBOX_TAG = 'clarion.dev/netbox-tag'
+const NETBOX_SPARE = 'clarion.dev/netbox-spare'
+export const POOL_ANNOTATIONS: readonly string[] = [REST_RELEASED, ORDER, CONFLICT, NETBOX_TAG, NETBOX_SPARE]
 
 const SHORTEST = 1_000
 const LONGEST = 366 * 24 * 3_600_000
@@ -118,6 +121,7 @@ export interface PoolAnnotations {
   readonly rest: RestRule | undefined
   readonly order: PoolOrder
   readonly conflict: ConflictPolicy | undefined
+  readonly netbox: NetBoxRule | undefined
   readonly warnings: readonly ConfigFault[]
 }
 
@@ -143,7 +147,28 @@ export function readPoolAnnotations(
     const what = `${quote(conflictText)} is no policy for conflicts: write ${CONFLICT_POLICIES.join(', ')}; conflicts are reported, and the address is announced`
     warnings.push(faultAt(place(CONFLICT), 'ConflictInvalid', conflictText, what))
   }
-  return { rest, order: order ?? 'lowest', conflict, warnings }
+  return { rest, order: order ?? 'lowest', conflict, netbox: readNetBoxRule(annotations, place, warnings), warnings }
+}
+
+const TAG_SLUG = /^[\w-]{1,100}$/
+const MOST_SPARES = 100
+
+/** An unreadable number of spares voids the tag too. Otherwise a pass would open a range that other clusters share. */
+function readNetBoxRule(
+  annotations: Readonly<Record<string, string>>,
+  place: (name: string) => Place,
+  warnings: ConfigFault[],
+): NetBoxRule | undefined {
+  const { [NETBOX_TAG]: tagText, [NETBOX_SPARE]: spareText } = annotations
+  if (tagText === undefined && spareText === undefined) return undefined
+  const [tag, spares] = [tagText?.trim() ?? '', spareText?.trim() ?? '0']
+  const refuse = (name: string, text: string, what: string): undefined => {
+    warnings.push(faultAt(place(name), 'NetBoxInvalid', text, `${quote(text)} is not ${what}; the pool does not follow NetBox`))
+  }
+  if (!TAG_SLUG.test(tag)) return refuse(NETBOX_TAG, tag, 'the slug of a tag, such as clarion-prod')
+  if (!/^\d+$/.test(spares) || Number(spares) > MOST_SPARES)
+    return refuse(NETBOX_SPARE, spares, `a number of spare addresses from 0 to ${MOST_SPARES}`)
+  return { tag, spares: Number(spares) }
 }
 
 /** `24h`, `1h30m,strict` */

@@ -18,6 +18,23 @@ export interface ReservationView extends OperatorObject<AddressReservationSpec> 
   readonly lacksBackup?: true
   /** The other program that wrote it last, if it lacks the copy. */
   readonly otherWriter?: string
+  /** Only an exclusion that `clarion netbox` wrote has it. */
+  readonly netbox?: NetBoxReport
+}
+
+/** What the passes of `clarion netbox` record on the exclusion of a pool. */
+export interface NetBoxReport {
+  /** The pool as namespace/name, because two installations can have pools of one name. */
+  readonly pool: string
+  /** The last good pass, in milliseconds since the epoch. */
+  readonly lastPass?: number | undefined
+  /** Why the passes fail since then. */
+  readonly failure?: string | undefined
+  readonly conflictCount: number
+  /** The first conflicts of the last good pass, as sentences. */
+  readonly conflicts: readonly string[]
+  /** For each entry of spec.addresses: why NetBox closes it. */
+  readonly closed: Readonly<Record<string, string>>
 }
 
 export interface AddressReservationSpec {

@@ -8,10 +8,11 @@ import { matches } from '../config/selector.ts'
 import type { Labels, ServiceKey, ServiceView } from '../facts.ts'
 import { countable } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
+import { whyNetBoxClosed } from './netbox.ts'
 import type { QuotaView, ReservationView } from './objects.ts'
 import { type Bound, type Quota, QuotaCounts, readQuotas } from './quotas.ts'
 import { type Allow, isExpired, noReservations, type Reservation, Reserved, readReservations } from './reservations.ts'
-import { spanOfCidr } from './span.ts'
+import { spanOf, spanOfCidr } from './span.ts'
 
 /** The facts behind the counters, besides reservations and quotas. */
 export interface UsageFacts {
@@ -76,7 +77,10 @@ export class Restraints {
     const reservation = this.#reserved.of(ip)
     if (reservation === undefined) return undefined
     const { name } = reservation
-    if (reservation.mode === 'Exclude') return { why: 'AddressExcluded', ip, reservation: name }
+    if (reservation.mode === 'Exclude') {
+      const closedByNetBox = whyNetBoxClosed(reservation, spanOf(ip))
+      return { why: 'AddressExcluded', ip, reservation: name, ...(closedByNetBox && { closedByNetBox }) }
+    }
     if (!this.isFor(reservation, service)) return { why: 'AddressReserved', ip, reservation: name }
     if (reservation.proposed.has(ip)) return { why: 'ReservationChoosing', reservation: name }
     return isExpired(reservation, now) ? { why: 'ReservationExpired', reservation: name } : undefined

@@ -13,6 +13,7 @@ import {
   timestamp,
   validations,
 } from './fields.ts'
+import { NETBOX_REPORT, readNetBoxReport } from './netbox-report.ts'
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' }
 const LONGEST_RANGE = 95 // two IPv6 addresses of 45 characters, a dash, spaces
@@ -145,7 +146,8 @@ export type AddressReservationObject = z.output<typeof addressReservationSchema>
 /** Its status belongs to the controller; only the chosen addresses are read from it. */
 export function viewReservation({ metadata, spec, status }: AddressReservationObject): ReservationView {
   const chosen = status?.chosen.length ? status.chosen : restoredChoice({ metadata, spec })
-  return { ...identityOf(metadata), spec, chosen }
+  const netbox = readNetBoxReport(metadata.annotations[NETBOX_REPORT])
+  return { ...identityOf(metadata), spec, chosen, ...(netbox && { netbox }) }
 }
 
 /** The annotation that keeps a choice in backups. */

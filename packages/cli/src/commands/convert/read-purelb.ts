@@ -36,7 +36,11 @@ export function readServiceGroup(object: unknown, others: ObjectsOfKind): Read |
   const { data, error } = serviceGroup.safeParse(object)
   if (error) return unreadable(error)
   const { local, remote, netbox, external } = data.spec
-  if ((netbox ?? external) !== undefined) return { why: 'ExternalIpam', message: 'another system gives its addresses' }
+  if ((netbox ?? external) !== undefined)
+    return {
+      why: 'ExternalIpam',
+      message: 'another system gives its addresses; a pool can follow NetBox instead, see docs/netbox.md',
+    }
   const all = remote ?? local ?? []
   if (all.length === 0) return { why: 'NoAddresses', message: 'it names no addresses' }
   const { name } = data.metadata

@@ -20,6 +20,7 @@ import { type Finding, skipped } from './finding.ts'
 import { gossipPortFindings } from './gossip-port.ts'
 import { arpFindings, echoFindings } from './lan-findings.ts'
 import { findBarringTaints, neighbourFindings } from './neighbour-findings.ts'
+import { netBoxFindings } from './netbox-findings.ts'
 import { kernelFindings, nodeFindings, type ReadText, runsIpvs } from './node-findings.ts'
 import { readNeighbours } from './read-neighbours.ts'
 import { listSelections, reversePathFindings } from './reverse-path-findings.ts'
@@ -100,6 +101,7 @@ async function examineCluster(
     ...clusterFindings(connection, answers, options.lbClass, neighbours && findBarringTaints(connection, neighbours, options)),
     ...(await leaderFindings(connection, options.healthPort)),
     ...(await calicoFindings(connection)),
+    ...netBoxFindings(connection, Date.now()),
     ...(neighbours === undefined ? [] : neighbourFindings(connection, neighbours, answers.states, options)),
   ]
 }

@@ -22,6 +22,7 @@ export type Check =
   | 'owners'
   | 'bgp'
   | 'neighbours'
+  | 'netbox'
   | 'gossip-port'
   | 'node'
   | 'packet-socket'

@@ -1,4 +1,4 @@
-import { type ClaimView, type ServiceKey, type ServiceView, sentence } from '@clarion/core'
+import { type ClaimView, type ServiceKey, type ServiceView, sentence, spanOf, whyNetBoxClosed } from '@clarion/core'
 import { type ClusterFacts, didYouMean, isBgpKind } from '@clarion/kube'
 import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
 import { type Decided, decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
@@ -48,6 +48,7 @@ export async function explainService(
       ...(view.unknownAnnotations ?? []),
       ...(view.hints ?? []),
       ...foreign,
+      ...closedByNetBox(view, decided),
       ...(part.no?.why === 'PoolsExhausted' || part.no?.why === 'PoolExhausted' ? notShared(view, decided) : []),
       ...decided.faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
       ...decided.bgpFaults.map(({ message }) => `the BGP objects are refused, and the last valid ones stay in force: ${message}`),
@@ -111,6 +112,13 @@ function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index
     return [
       `${ip} belongs to node ${home.name}: another load balancer has written it, such as ServiceLB of K3s. Stop that program, and do not add the address to a pool`,
     ]
+  })
+}
+
+function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
+  return ips.flatMap((ip) => {
+    const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
+    return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is closed by NetBox: ${why}`
   })
 }
 

@@ -72,7 +72,10 @@ const REFUSALS: Remedies = {
   NamespaceUnknown: () => 'wait until the controller has read the namespace',
   AddressReserved: ({ reservation }) =>
     `request another address, or add an entry with its namespace to spec.allow of AddressReservation ${reservation}`,
-  AddressExcluded: ({ reservation }) => `request another address: AddressReservation ${reservation} excludes this one`,
+  AddressExcluded: ({ reservation, closedByNetBox }) =>
+    closedByNetBox === undefined
+      ? `request another address: AddressReservation ${reservation} excludes this one`
+      : `request another address, or give this one the pool’s tag in NetBox. It is closed by NetBox: ${closedByNetBox}`,
   ReservationUnknown: ({ reservation }) =>
     `create the AddressReservation ${reservation}, or change the annotation clarion.dev/reservation`,
   ReservationDenied: ({ reservation }) =>

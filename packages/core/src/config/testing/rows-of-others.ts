@@ -30,6 +30,21 @@ export const ROWS_OF_OTHERS: readonly FaultRow[] = [
     ],
   },
   {
+    when: 'invalid annotations for NetBox',
+    written: {
+      pools: [
+        poolObject('a', ['10.0.0.0/24'], { annotations: { 'clarion.dev/netbox-tag': 'Clarion Prod' } }),
+        poolObject('b', ['10.0.1.0/24'], {
+          annotations: { 'clarion.dev/netbox-tag': 'prod', 'clarion.dev/netbox-spare': 'five' },
+        }),
+      ],
+    },
+    found: [
+      'NetBoxInvalid IPAddressPool/a metadata.annotations[clarion.dev/netbox-tag] Clarion Prod',
+      'NetBoxInvalid IPAddressPool/b metadata.annotations[clarion.dev/netbox-spare] five',
+    ],
+  },
+  {
     when: 'a pool that contains the address of a node, and one that lies in the network of its pods',
     written: {
       pools: [poolObject('lan', ['10.0.0.0/24']), poolObject('pods', ['10.244.1.16/28']), poolObject('web', ['10.0.1.0/24'])],

@@ -1,0 +1,58 @@
+/** Fits the closed addresses of a pool into one AddressReservation. */
+import { createHash } from 'node:crypto'
+import { joinSpans, type Span, spanSize, spansWithin, spanText } from '@clarion/core'
+import { ipFromInt } from '@clarion/inet'
+import { MOST_RESERVED_ADDRESSES } from '@clarion/kube'
+import { CommandRefused } from '../../output/answer.ts'
+import type { Closure } from './openings.ts'
+import { contains } from './read-netbox.ts'
+
+export interface Exclusion {
+  /** Each entry of spec.addresses, and why NetBox closes it. */
+  readonly closed: Readonly<Record<string, string>>
+  /** So many open addresses are excluded only because the reservation is full. */
+  readonly lost: bigint
+}
+
+/**
+ * `closures` are sorted, and lie in `addresses`. If they are too many, the smallest gaps between them are closed too. A gap with a spare
+ * address closes last, and a gap that leaves the pool never does, because another pool may have its addresses.
+ */
+export function fitExclusion(
+  pool: string,
+  addresses: readonly Span[],
+  closures: readonly Closure[],
+  spares: readonly Span[],
+): Exclusion {
+  if (closures.length === 0) return { closed: { [placeholderOf(pool)]: 'nothing; this entry is a placeholder' }, lost: 0n }
+  const ranges = joinSpans(addresses)
+  const gaps = closures.flatMap((next, i) => {
+    const before = closures[i - 1]
+    if (before?.family !== next.family) return []
+    const withEnds = { family: next.family, first: before.last, last: next.first }
+    if (!spansWithin(ranges, withEnds).some((part) => contains(part, withEnds))) return []
+    return { next, size: spanSize(withEnds) - 2n, hasSpare: spares.some((spare) => contains(withEnds, spare)) }
+  })
+  const excess = Math.max(0, closures.length - MOST_RESERVED_ADDRESSES)
+  if (excess > gaps.length)
+    throw new CommandRefused(
+      `NetBox closes addresses in more than ${MOST_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
+    )
+  const filled = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
+  const joining = new Set(filled.map(({ next }) => next))
+  const entries: { readonly head: Closure; readonly last: bigint }[] = []
+  for (const next of closures) entries.push({ head: (joining.has(next) && entries.pop()?.head) || next, last: next.last })
+  const closed = entries.map(({ head, last }) => [
+    spanText({ ...head, last }),
+    last === head.last ? head.why : `one of several records or ranges, the first ${head.why}`,
+  ])
+  return { closed: Object.fromEntries(closed), lost: filled.reduce((sum, { size }) => sum + size, 0n) }
+}
+
+/**
+ * A reservation needs an entry, and it must exist to record the passes. So it lists an address of the discard prefix 100::/64 (RFC 6666).
+ * Each pool has its own, or the reservations would report a conflict with each other.
+ */
+function placeholderOf(pool: string): string {
+  return ipFromInt((0x100n << 112n) + createHash('sha256').update(pool).digest().readBigUInt64BE(), 'ipv6')
+}

@@ -1,0 +1,88 @@
+/**
+ * Decides which addresses NetBox opens for a cluster, and whose each record is. A *grant* is an active prefix or IP range with the
+ * cluster's tag. A grant 192.0.2.0/24 with a printer and a DHCP range gives these areas:
+ *
+ *     192.0.2.0                  closed   not usable in its prefix
+ *     192.0.2.1-192.0.2.8        open
+ *     192.0.2.9                  closed   recorded for printer
+ *     192.0.2.10-192.0.2.99      open
+ *     192.0.2.100-192.0.2.199    closed   in the IP range DHCP
+ */
+import { joinSpans, overlaySpans, type Span, spansMeet, spansWithin, subtractSpans } from '@clarion/core'
+import { BITS } from '@clarion/inet'
+import { type Block, contains, type IpRecord, type NetBoxFacts } from './read-netbox.ts'
+
+export interface Closure extends Span {
+  /** It continues "closed by NetBox: ". */
+  readonly why: string
+}
+
+export interface Opening extends Span {
+  readonly grant: Block
+}
+
+export type Area = Closure | Opening
+
+/** The description of a record that Clarion wrote begins with the mark of its cluster. */
+export const markOf = (clusterId: string): string => `clarion/${clusterId}: `
+const ANY_MARK = /^clarion\/\w+: /
+
+/** `given`: a person has recorded the address for this cluster. Clarion uses the address, and never changes the record. */
+export type Ownership = 'ours' | 'given' | 'foreign'
+
+export function ownershipOf({ tags, description, isAttached }: IpRecord, tag: string, clusterIds: readonly string[]): Ownership {
+  if (!tags.includes(tag) || isAttached) return 'foreign'
+  if (clusterIds.some((id) => description.startsWith(markOf(id)))) return 'ours'
+  return ANY_MARK.test(description) ? 'foreign' : 'given'
+}
+
+const EVERYTHING: readonly Span[] = (['ipv4', 'ipv6'] as const).map((family) => ({
+  family,
+  first: 0n,
+  last: 2n ** BigInt(BITS[family]) - 1n,
+}))
+
+export const closure = ({ family, first, last }: Span, why: string): Closure => ({ family, first, last, why })
+
+/** Returns sorted areas that contain every address once. */
+export function mapAreas({ tag, grants, others }: NetBoxFacts, foreign: readonly IpRecord[]): readonly Area[] {
+  const byVrf = new Map(
+    Array.from(
+      Map.groupBy(grants, ({ vrf }) => vrf),
+      ([vrf, own]) => [vrf, joinSpans(own)],
+    ),
+  )
+  const inTwoVrfs = [...byVrf.values()].flatMap((spans, i, all) =>
+    all
+      .slice(0, i)
+      .flat()
+      .flatMap((other) => spansWithin(spans, other)),
+  )
+  const recorded = foreign.filter((one) => spansWithin(byVrf.get(one.vrf) ?? [], one).length > 0)
+  const blocks = [...others, ...grants.filter(({ kind }) => kind === 'prefix')]
+  const cutsOf = (grant: Block) => blocks.filter((one) => isCutOutOf(grant, one))
+  const openingsOf = (kind: Block['kind']) =>
+    grants.flatMap((grant) => (grant.kind === kind ? subtractSpans([{ ...usablePartOf(grant), grant }], cutsOf(grant)) : []))
+  const cuts = others.filter((one) => grants.some((grant) => isCutOutOf(grant, one)))
+  return overlaySpans<Area>(
+    recorded.map((one) => closure(one, `recorded for ${one.name}`)),
+    inTwoVrfs.map((one) => closure(one, 'tagged in two VRFs')),
+    openingsOf('IP range'),
+    openingsOf('prefix'),
+    cuts.map((one) => closure(one, `in the ${one.kind} ${one.name}`)),
+    grants.map((one) => closure(one, 'not usable in its prefix')),
+    EVERYTHING.map((one) => closure(one, `in no active prefix or IP range with the tag ${tag}`)),
+  )
+}
+
+/** A range or a child prefix decides about its own addresses. A prefix around the grant does not. */
+function isCutOutOf(grant: Block, other: Block): boolean {
+  if (other.vrf !== grant.vrf || spansMeet(grant, other) === undefined) return false
+  return other.kind === 'IP range' || !contains(other, grant)
+}
+
+/** NetBox leaves out the first address of a prefix, and the last one of IPv4, unless the prefix is a pool or a point-to-point link. */
+export function usablePartOf({ family, first, last, isPool }: Block): Span {
+  if (isPool || last - first < 2n) return { family, first, last }
+  return { family, first: first + 1n, last: family === 'ipv4' ? last - 1n : last }
+}

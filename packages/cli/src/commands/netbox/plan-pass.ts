@@ -1,0 +1,204 @@
+/** Computes from NetBox's records and the cluster's address plan what one pass changes. It reads and writes nothing. */
+import {
+  type AddressPlan,
+  addressesOfStretch,
+  joinSpans,
+  overlaySpans,
+  type PoolPlan,
+  type Span,
+  type Stretch,
+  spanOf,
+  spanSize,
+  spansWithin,
+  subtractSpans,
+} from '@clarion/core'
+import { type Ip, ipFromInt } from '@clarion/inet'
+import { type Exclusion, fitExclusion } from './exclusion.ts'
+import { type Area, closure, mapAreas, markOf, ownershipOf, usablePartOf } from './openings.ts'
+import type { Block, IpRecord, NetBoxFacts } from './read-netbox.ts'
+
+const KEEP_RELEASED_MS = 24 * 3_600_000
+const LARGEST_RECORDED_RESERVATION = 256n
+const LONGEST_DESCRIPTION = 200
+
+export interface PassFacts {
+  readonly netbox: NetBoxFacts
+  /** The whole plan of the cluster, computed without the exclusions that the passes wrote. */
+  readonly plan: AddressPlan
+  /** The pools of this pass that have the tag. */
+  readonly pools: readonly PoolPlan[]
+  /** The cluster's own id, and perhaps that of the cluster which it replaces. */
+  readonly clusterIds: readonly [string, ...string[]]
+  readonly mayGrow: boolean
+  readonly now: number
+}
+
+/** What a record says about its address. */
+interface Use {
+  readonly status: 'active' | 'reserved' | 'deprecated'
+  readonly text: string
+}
+
+const SPARE: Use = { status: 'reserved', text: 'spare' }
+const RELEASED: Use = { status: 'deprecated', text: 'released' }
+
+export type RecordChange = {
+  readonly ip: Ip
+  readonly status: Use['status']
+  readonly description: string
+  readonly isSpare: boolean
+} & ({ readonly do: 'create'; readonly grant: Block } | { readonly do: 'update' | 'delete'; readonly record: IpRecord })
+
+export interface Conflict {
+  readonly address: Ip
+  readonly reason: 'AddressClosed' | 'WriteRefused'
+  readonly message: string
+}
+
+export interface PoolChanges extends Exclusion {
+  readonly pool: PoolPlan
+  /** These addresses are appended to the pool. */
+  readonly growth: readonly Span[]
+  readonly conflicts: readonly Conflict[]
+}
+
+export interface PassPlan {
+  readonly pools: readonly PoolChanges[]
+  /** The urgent ones come first. */
+  readonly changes: readonly RecordChange[]
+  /** Tagged addresses that no pool has or gets. */
+  readonly lacking: readonly Span[]
+}
+
+/** NetBox as this cluster sees it. */
+interface Ledger {
+  readonly areas: readonly Area[]
+  /** Returns undefined for a closed address. */
+  grantOf(ip: Ip): Block | undefined
+  /** One record for each address. Its duplicates, and records in another VRF than that of its grant, are released. */
+  readonly ours: ReadonlyMap<Ip, IpRecord>
+  readonly allOurs: readonly IpRecord[]
+  readonly given: ReadonlySet<Ip>
+}
+
+export function planPass(facts: PassFacts): PassPlan {
+  const { netbox, plan, pools, mayGrow } = facts
+  const ledger = openLedger(facts)
+  // All pools count, so that a pass for one pool does not release the records of another.
+  const withTag = plan.pools.filter(({ view }) => view.netbox?.tag === netbox.tag)
+  const uses = new Map([...listUses(plan), ...withTag.flatMap((pool) => chooseSpares(pool, ledger, facts))])
+  const tagged = joinSpans(netbox.grants.map(usablePartOf))
+  const inPools = plan.pools.flatMap(({ ranges }) => ranges)
+  const lacking = subtractSpans(tagged, inPools)
+  // If several pools have the tag, nothing says which of them a new range is for.
+  const isGrowing = mayGrow && withTag.length === 1
+  return {
+    pools: pools.map((pool) => planPool(pool, isGrowing ? lacking : [], uses, ledger)),
+    changes: listChanges(uses, ledger, facts),
+    lacking: isGrowing ? [] : lacking,
+  }
+}
+
+function openLedger({ netbox, clusterIds }: PassFacts): Ledger {
+  const byOwner = Object.groupBy(netbox.records, (one) => ownershipOf(one, netbox.tag, clusterIds))
+  const { ours = [], given = [], foreign = [] } = byOwner
+  const areas = mapAreas(netbox, foreign)
+  const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
+  const isInItsVrf = (record: IpRecord) => (grantOf(record.ip) ?? record).vrf === record.vrf
+  const oldestLast = ours.filter(isInItsVrf).toReversed()
+  return {
+    areas,
+    grantOf,
+    ours: new Map(oldestLast.map((one) => [one.ip, one])),
+    allOurs: ours,
+    given: new Set(given.filter(isInItsVrf).map(({ ip }) => ip)),
+  }
+}
+
+const stretchesOf = ({ ranges }: PoolPlan): readonly Stretch[] => ranges.flatMap(({ stretches }) => stretches)
+
+function* listUses({ pools, outside }: AddressPlan): Generator<readonly [Ip, Use]> {
+  for (const stretch of outside)
+    yield [ipFromInt(stretch.first, stretch.family), { status: 'active', text: stretch.services.join(', ') }]
+  for (const pool of pools) {
+    for (const stretch of stretchesOf(pool)) {
+      const use = useOf(stretch)
+      if (use !== undefined) for (const ip of addressesOfStretch(stretch, pool.view)) yield [ip, use]
+    }
+  }
+}
+
+function useOf({ state, services, reservation }: Stretch): Use | undefined {
+  if (state === 'used') return { status: 'active', text: services.join(', ') }
+  if (state === 'cool-down') return { status: 'reserved', text: ['cool-down', ...services].join(' for ') }
+  if (state !== 'reserved' || reservation === undefined) return undefined
+  const size = reservation.entries.reduce((sum, { span }) => sum + spanSize(span), 0n)
+  return size > LARGEST_RECORDED_RESERVATION ? undefined : { status: 'reserved', text: `reservation ${reservation.name}` }
+}
+
+/** For each family: the present spares, then released records, then the lowest addresses without a record. */
+function chooseSpares(
+  pool: PoolPlan,
+  { areas, ours, given }: Ledger,
+  { clusterIds }: PassFacts,
+): readonly (readonly [Ip, Use])[] {
+  const count = pool.view.netbox?.spares ?? 0
+  if (count === 0) return []
+  const free = stretchesOf(pool).filter(({ state }) => state === 'free')
+  const open = free.flatMap((one) => spansWithin(areas, one)).filter((area) => 'grant' in area && !area.grant.isPopulated)
+  const isSpare = ({ description }: IpRecord) => description === markOf(clusterIds[0]) + SPARE.text
+  return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((some) => {
+    const spans = joinSpans(some)
+    const recorded = [...ours.values()].filter((one) => spansWithin(spans, one).length > 0)
+    const reused = recorded.sort((a, b) => Number(isSpare(b)) - Number(isSpare(a)) || a.id - b.id).slice(0, count)
+    const unrecorded = spans
+      .values()
+      .flatMap((span) => addressesOfStretch(span, pool.view))
+      .filter((ip) => !ours.has(ip) && !given.has(ip))
+    return [...reused.map(({ ip }) => ip), ...unrecorded.take(count - reused.length)].map((ip) => [ip, SPARE] as const)
+  })
+}
+
+function planPool(
+  pool: PoolPlan,
+  growth: readonly Span[],
+  uses: ReadonlyMap<Ip, Use>,
+  { areas, ours, given }: Ledger,
+): PoolChanges {
+  const addresses = joinSpans([...pool.ranges, ...growth])
+  const closed = addresses.flatMap((span) => spansWithin(areas, span)).filter((area) => 'why' in area)
+  // In a shared range an address opens only after NetBox has accepted its record, so no two clusters open the same one.
+  const recorded = [...given, ...ours.keys().filter((ip) => uses.has(ip))].map(spanOf)
+  const unrecorded = pool.view.netbox?.spares ? subtractSpans(addresses, recorded) : []
+  const notSpare = unrecorded.map((span) => closure(span, 'not recorded as a spare of this cluster'))
+  const spares = [...uses].flatMap(([ip, use]) => (use === SPARE ? spanOf(ip) : []))
+  const conflicts = stretchesOf(pool).flatMap((stretch) =>
+    (stretch.state === 'used' ? spansWithin(closed, stretch) : []).map(({ first, family, why }): Conflict => {
+      const address = ipFromInt(first, family)
+      return { address, reason: 'AddressClosed', message: `${stretch.services[0]} has ${address}, which NetBox closes: ${why}` }
+    }),
+  )
+  return { pool, growth, conflicts, ...fitExclusion(pool.view.name, addresses, overlaySpans(closed, notSpare), spares) }
+}
+
+function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, now }: PassFacts): readonly RecordChange[] {
+  const { ours, allOurs, given, grantOf } = ledger
+  const describe = (ip: Ip, use: Use) => {
+    const description = (markOf(clusterIds[0]) + use.text).slice(0, LONGEST_DESCRIPTION).trim() // NetBox trims too.
+    return { ip, status: use.status, description, isSpare: use === SPARE }
+  }
+  const created = [...uses].flatMap(([ip, use]): readonly RecordChange[] => {
+    const grant = ours.has(ip) || given.has(ip) ? undefined : grantOf(ip)
+    return grant === undefined || grant.isPopulated ? [] : [{ do: 'create', grant, ...describe(ip, use) }]
+  })
+  const changed = allOurs.flatMap((record): readonly RecordChange[] => {
+    const use = (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
+    const wanted = { record, ...describe(record.ip, use) }
+    if (record.status !== wanted.status || record.description !== wanted.description) return [{ do: 'update', ...wanted }]
+    const isExpired = use === RELEASED && now - Date.parse(record.lastUpdated ?? '') > KEEP_RELEASED_MS
+    return isExpired && !record.isExtended ? [{ do: 'delete', ...wanted }] : []
+  })
+  // New Services wait for spares, and other machines could take a used address that has no record.
+  const rankOf = ({ isSpare, status }: RecordChange) => (isSpare ? -1 : ['active', 'reserved', 'deprecated'].indexOf(status))
+  return [...created, ...changed].sort((a, b) => rankOf(a) - rankOf(b))
+}
