@@ -6,6 +6,7 @@ import { netBoxFindings } from '../../packages/cli/src/commands/doctor/netbox-fi
 import { explainService } from '../../packages/cli/src/commands/explain/explain-service.ts'
 import type { SendHttp } from '../../packages/cli/src/commands/netbox/client.ts'
 import { renderPass } from '../../packages/cli/src/commands/netbox/netbox.ts'
+import { describeAddressUse } from '../../packages/cli/src/commands/ui/view/address-map.ts'
 import { FakeNetBox, type FakePlan, stampsOf, TOKEN } from './fake.ts'
 import { type Gate, openSite, type Site, sendTo, writesOf } from './site.ts'
 
@@ -356,7 +357,7 @@ describe('what operators see', () => {
     expect(findings()[1]).toBe('problem pool lan: shop/web has 192.0.2.128, which NetBox closes: recorded for printer (office)')
   })
 
-  test('addresses and explain name the record on one line, and events do not tell tenants about it', async () => {
+  test('addresses, the page and explain name the record on one line, and events do not tell tenants about it', async () => {
     await site.create('old')
     netbox.add('ip-addresses', { address: '192.0.2.129/24', description: 'camera\n\u001b[31m<b>\u202e' })
     await site.pass()
@@ -364,6 +365,8 @@ describe('what operators see', () => {
     expect(renderAddresses(listAddresses(connection(), undefined, { pools: [] }), 'table')).toMatch(
       /192\.0\.2\.129 +1 +lan +excluded +- +closed by NetBox: recorded for camera \[31m<b>\n/,
     )
+    const { entries } = listAddresses(connection(), undefined, { pools: [], state: 'excluded' })
+    expect(entries.map(describeAddressUse)).toEqual(['excluded, closed by NetBox: recorded for camera [31m<b>'])
     const explain = (key: string) => explainService(key, connection(), { lbClass: undefined, ignoreExcludeLB: false, at: '' })
     expect((await explain('shop/new')).decision.no?.remedy).toContain('closed by NetBox: recorded for camera')
     expect((await explain('shop/old')).notes).toContainEqual(expect.stringContaining('closed by NetBox: recorded for printer'))

@@ -75,7 +75,7 @@ const REFUSALS: Remedies = {
   AddressExcluded: ({ reservation, closedByNetBox }) =>
     closedByNetBox === undefined
       ? `request another address: AddressReservation ${reservation} excludes this one`
-      : `request another address, or give this one the pool’s tag in NetBox. It is closed by NetBox: ${closedByNetBox}`,
+      : `request another address, or correct NetBox if this one is meant for the Service. It is closed by NetBox: ${closedByNetBox}`,
   ReservationUnknown: ({ reservation }) =>
     `create the AddressReservation ${reservation}, or change the annotation clarion.dev/reservation`,
   ReservationDenied: ({ reservation }) =>
