@@ -43,10 +43,11 @@ export class Silences {
     if (silences?.size === 0) this.#scopes.delete(scope)
   }
 
-  /** This speaker was paused for so long, and could send no probe that renews a silence. */
+  /** This speaker was paused for so long, and could send no probe that renews a silence. A pending silence was made after the pause. */
   postpone(ms: number): void {
     for (const silences of this.#scopes.values())
-      for (const [address, silence] of silences) silences.set(address, { ...silence, until: silence.until + ms })
+      for (const [address, silence] of silences)
+        if (!this.isPending(address)) silences.set(address, { ...silence, until: silence.until + ms })
   }
 
   /** Returns some of the addresses whose silence has begun, ended or expired. */
