@@ -225,7 +225,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'an island wins against a node that once started alone',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'this.reception.stateAt(this.#now).mayConfirm',
+    find: "this.reception.stateAt(this.#now).reach === 'Confirmed'",
     replace: 'false',
     tests: ['test/chaos/calm'],
   },

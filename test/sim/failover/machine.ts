@@ -341,7 +341,7 @@ export class SimulatedNode {
     this.#world.after(1, () => {
       if (port.deaf || !lan.isOpen(port, now)) return
       if (lan.sideOf(port) === 0 && !port.mute) this.rules.gatewayAnswered(port.linkIndex, now + 1)
-      else this.rules.counted(port.linkIndex, now + 1)
+      else this.rules.arrived(port.linkIndex, now + 1)
     })
   }
 }

@@ -307,7 +307,7 @@ export class LinkRules implements LinkView {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
     if (standingOf(term) === 'Confirmed' || standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
-    return this.reception.stateAt(this.#now).mayConfirm && !this.members.hasOpenVerdicts ? 'LinkConfirmed' : undefined
+    return this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.hasOpenVerdicts ? 'LinkConfirmed' : undefined
   }
 
   #stepWhenDue(contest: Contest, step: Step): void {

@@ -28,8 +28,6 @@ export interface LinkState {
   readonly hearing: 'Down' | 'Listening' | 'Open'
   /** Away: cut off for so long that the others may have taken our addresses. Recovering: a better hold may not have been heard yet. */
   readonly reach: 'Away' | 'CutOff' | 'Recovering' | 'Confirmed'
-  /** The link's counter shows frames late, so a link without a gateway seems cut off between two readings and confirms its holds all the same. */
-  readonly mayConfirm: boolean
 }
 
 interface ReceivingLink {
@@ -86,10 +84,10 @@ export class Reception implements OwnLink {
   /** The first condition that fits counts, for each field. */
   stateAt(now: number): LinkState {
     const hearing = !this.#link.facts.carrier ? 'Down' : now < this.listeningUntil ? 'Listening' : 'Open'
-    const mayConfirm = now - this.#cutOffAt >= CONFIRMED_AFTER_INTERVALS * unhurried(this.#link.intervalMs)
-    if (now - this.#workedAt >= GRACE_MS) return { hearing, reach: 'Away', mayConfirm }
-    if (this.isCutOff(now)) return { hearing, reach: 'CutOff', mayConfirm }
-    return { hearing, reach: mayConfirm ? 'Confirmed' : 'Recovering', mayConfirm }
+    if (now - this.#workedAt >= GRACE_MS) return { hearing, reach: 'Away' }
+    if (this.isCutOff(now)) return { hearing, reach: 'CutOff' }
+    const isSteady = now - this.#cutOffAt >= CONFIRMED_AFTER_INTERVALS * unhurried(this.#link.intervalMs)
+    return { hearing, reach: isSteady ? 'Confirmed' : 'Recovering' }
   }
 
   /** Nothing arrives, although the gateway gets probes. */
