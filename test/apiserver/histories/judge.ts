@@ -5,7 +5,7 @@ import { epoch } from '../../lab/epoch.ts'
 import { neverUnansweredLongerThan } from '../../lab/history.ts'
 import type { ArpWatch } from '../../lab/instruments.ts'
 import { statusAddresses, upheavals } from '../assignments.ts'
-import { type AuditedRequest, readAudit } from '../audit.ts'
+import { readAudit } from '../audit.ts'
 import { nameOf } from '../backup.ts'
 import { ALL_SERVICES, type Stage } from '../stage.ts'
 
@@ -79,14 +79,11 @@ export class Judge {
 
   /**
    * Ten seconds after the last change nobody writes, except for Leases. The call counts as a change, and so does an address that fails
-   * back to another node. Requests count even if they are refused or change nothing, but for `findsSecret`.
+   * back to another node. Requests count even if they are refused or change nothing.
    */
   async assertQuiet(): Promise<void> {
     const { lane, witness } = this.#stage
-    const requests = () =>
-      readAudit(lane.server)
-        .filter(({ verb, resource }) => WRITING.includes(verb) && resource !== 'leases')
-        .filter((asked) => !findsSecret(asked))
+    const requests = () => readAudit(lane.server).filter(({ verb, resource }) => WRITING.includes(verb) && resource !== 'leases')
     const called = epoch()
     for (let changed = called; ; changed = this.#lastMove()) {
       assert.ok(changed - called < 3 * WITHIN_MS, 'NeverQuiet: the addresses keep moving')
@@ -125,10 +122,6 @@ export class Judge {
     )
   }
 }
-
-/** The controller may not read the gossip key. Once a minute it learns that the Secret exists from a creation that stores nothing. */
-const findsSecret = ({ verb, resource, code }: AuditedRequest): boolean =>
-  verb === 'create' && resource === 'secrets' && code === 409
 
 async function awaitNone(findBreaches: () => readonly string[]): Promise<void> {
   const end = performance.now() + WITHIN_MS
