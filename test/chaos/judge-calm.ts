@@ -167,9 +167,11 @@ export class CalmJudge {
   /** Two candidates may take an address at the same moment, and the winner announces again. That counts as one move. */
   #isRestless({ at, from }: Move, earlier: readonly Move[]): boolean {
     const since = Math.min(from.at, at - CAUSE_LASTS_MS)
-    const changesAt = this.#spans.flatMap(({ world, from }) =>
-      world.facts.all('replace').length > 0 ? [from, from + STAND_IN_MS] : from,
-    )
+    const changesAt = this.#spans.flatMap(({ world: { facts }, from }) => [
+      from,
+      ...(facts.all('replace').length > 0 ? [from + STAND_IN_MS] : []),
+      ...(facts.all('network-unavailable').length > 0 ? [from + UNAVAILABLE_FOR_MS] : []),
+    ])
     const causes = changesAt.filter((time) => time > since - CAUSE_LASTS_MS && time <= at).length
     const times = [...earlier.map((move) => move.at), at].filter((time) => time > since)
     return times.filter((time, i) => time - (times[i - 1] ?? since - ALIKE_WITHIN_MS) >= ALIKE_WITHIN_MS).length > 2 * causes
