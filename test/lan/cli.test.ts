@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test'
 import { parseIp } from '@clarion/inet'
 import { electionOrder } from '../lab/election.ts'
 import { eventually } from '../lab/eventually.ts'
+import { faultsOf } from '../lab/faults.ts'
 import { whyNoLan } from '../lab/lane.ts'
 import { type Lifetime, openLifetime } from '../lab/lifetime.ts'
 import { clusterManifests, SPEAKER_LABELS, WEB } from '../lab/manifests.ts'
@@ -127,8 +128,9 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     )
   })
 
-  test('after the owner is killed it names the new one, and the lost member', async () => {
+  test('after the owner has died it names the new one, and the lost member', async () => {
     const heirs = speakers.get(heir().name)
+    faultsOf(lan).cutUplink(owner())
     await speakers.get(owner().name)?.kill()
     await heirs?.log.message('took over', { within: READY_MS }, ({ ip }) => ip === ADDRESS)
     const explained = () => JSON.parse(clarion(heir(), 'explain', 'service', WEB, '-o', 'json').output).announcement
