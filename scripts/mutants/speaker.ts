@@ -131,7 +131,7 @@ export const SPEAKER_MUTANTS: readonly Mutant[] = [
   {
     name: 'nothing is withdrawn when the last carrier goes',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: "for (const address of [...this.holds.addresses()]) this.#stop(address, 'CarrierLost', undefined)",
+    find: "this.#stop(address, 'CarrierLost', undefined)",
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },

@@ -33,6 +33,7 @@ import {
 import type { StandInEnd, StandIns } from './stand-ins.ts'
 import { type HoldEvent, standingOf } from './standing.ts'
 import {
+  AFTER_CUT_CHECK_MS,
   EARLY_ANNOUNCEMENT_MS,
   GRACE_MS,
   HAND_OVER_MS,
@@ -62,6 +63,8 @@ export class LinkRules implements LinkView {
   /** The state at the last tick. */
   #state: LinkState | undefined
   #isJustBack = false
+  /** The time at which a lost carrier has cut a check for rivals short. */
+  #checkCutAt = NEVER
   #readySince: number | undefined
   #tickAt = NEVER
   #now = 0
@@ -119,7 +122,10 @@ export class LinkRules implements LinkView {
     } else {
       this.reception.noteCarrierLost(now)
       this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, now)
-      for (const address of [...this.holds.addresses()]) this.#stop(address, 'CarrierLost', undefined)
+      for (const address of [...this.holds.addresses()]) {
+        if (this.#common.options.silenceOn?.(this.index, address)?.why === 'BeingChecked') this.#checkCutAt = now
+        this.#stop(address, 'CarrierLost', undefined)
+      }
     }
   }
 
@@ -348,7 +354,8 @@ export class LinkRules implements LinkView {
     // A holder whose kernel answered to the end may still answer itself, behind a filter of heartbeats.
     const mayLive = cause === 'StandsIn' || (last !== undefined && (silentMs ?? 0) >= GRACE_MS && !hasDeadKernel(last))
     const mayHaveMissed = cause === 'Vacant' || (cause === 'FirstByGossip' && this.#isJustBack)
-    const needsCheck = mayLive || contest.options.needsCheck?.(link, address, mayHaveMissed) === true
+    const mayCheck = now - this.#checkCutAt >= AFTER_CUT_CHECK_MS
+    const needsCheck = mayCheck && (mayLive || contest.options.needsCheck?.(link, address, mayHaveMissed) === true)
     const news = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
     this.#apply(this.#nameTake(address, last, needsCheck), address, news)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()

@@ -146,6 +146,8 @@ export const PROBE_SPACING_MS = { new: 1, contested: 2, taken: 20, routine: 125 
 
 /** A probe has its answers after 200 ms. A check takes this time once, and once more for each better candidate that may answer first. */
 export const CHECK_MS = 300
+/** No check would end on a link that flaps, so one that a lost carrier has cut short is not repeated for this long. */
+export const AFTER_CUT_CHECK_MS = 10_000
 /** While nothing happens, a few addresses get a probe in turn this often. */
 export const SAMPLE_EVERY_MS = 500
 /** A rival needs less than this to notice us and to become silent. */
