@@ -22,7 +22,7 @@ export interface ReservationView extends OperatorObject<AddressReservationSpec> 
   readonly netbox?: NetBoxReport
 }
 
-/** What the passes of `clarion netbox` record on the exclusion of a pool. */
+/** The passes of `clarion netbox` record this on the exclusion of a pool. */
 export interface NetBoxReport {
   /** The pool as namespace/name, because two installations can have pools of one name. */
   readonly pool: string

@@ -46,7 +46,7 @@ export type Verdict =
   | 'AwaitsAnswer'
   | 'Lost'
 
-/** What the last heartbeat of a witness says about a silent member. */
+/** The last report of a witness about a silent member. */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
 
 export interface LinkMember {

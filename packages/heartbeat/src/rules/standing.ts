@@ -1,5 +1,5 @@
 /**
- * Of two holders the one with the higher term keeps the address. It should be the one that the clients have used. A takeover raises the term
+ * The holder with the higher term keeps the address. It should be the one that the clients have used. A takeover raises the term
  * above all that were heard, but a node that is cut off takes addresses too, and a successor that has restarted has heard no terms. So the two
  * lowest terms say that a holder doubts itself.
  */

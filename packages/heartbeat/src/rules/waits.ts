@@ -41,7 +41,7 @@ export interface Wait {
 
 const RETURNS_AT_ONCE = 25
 
-/** What all links of the node share for a failback. A loose cable or a flapping pod must move an address only once. */
+/** All links of the node share these facts for a failback. A loose cable or a flapping pod must move an address only once. */
 export class Failbacks {
   /** Since when this node is an uncordoned candidate for each address, and has not lost it to another holder. */
   readonly candidateSince = new Map<Ip, number>()

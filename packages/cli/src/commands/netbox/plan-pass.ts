@@ -33,7 +33,7 @@ export interface PassFacts {
   readonly now: number
 }
 
-/** What a record says about its address. */
+/** The meaning of a record for its address. */
 interface Use {
   readonly status: 'active' | 'reserved' | 'deprecated'
   readonly text: string

@@ -1,4 +1,4 @@
-/** What a change of the pools does to the Services that have addresses. The planner decides that, as for `clarion plan`. */
+/** The effect of a change of the pools on Services that have addresses. The planner decides that, as for `clarion plan`. */
 import { type ConfigObjects, type Decision, decideServices, readConfig, type ServiceKey, type ServiceView } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
 
