@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { MAKE_AGAIN_MS } from '../../packages/controller/src/gossip-secret.ts'
 import { at } from '../../packages/kube/src/kinds/plain.ts'
 import { electionOrder } from '../lab/election.ts'
 import { epoch } from '../lab/epoch.ts'
@@ -16,7 +17,7 @@ import type { Program } from '../lab/processes.ts'
 import { buildLan, type Host, type Lan } from '../lab/topology.ts'
 import type { ApiServer } from './apiserver.ts'
 import { upheavals } from './assignments.ts'
-import { METALLB_AT, refusedRequests } from './lane.ts'
+import { METALLB_AT, NAMESPACE, refusedRequests } from './lane.ts'
 import { makeNode, makeServed, saidToAnswer } from './nodes.ts'
 import type { RunningProgram } from './programs.ts'
 import { isList } from './proxy.ts'
@@ -190,6 +191,16 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
     await answersFrom(web, first(web), since, READY_MS)
     await soon('one to be said to answer', async () => String(await saidToAnswer(stage, 'web')) === first(web).name)
     await answersFrom(web, first(web), epoch() + 1_000, READY_MS)
+  })
+
+  test('the gossip Secret deleted: the speakers report it, the controller creates another, and the address stays', async () => {
+    const web = await stage.assigned('web')
+    const [since, mark] = [epoch(), controller.log.mark()]
+    await stage.lane.admin('DELETE', `/api/v1/namespaces/${NAMESPACE}/secrets/memberlist`)
+    await controller.log.message('gossip secret created', { within: MAKE_AGAIN_MS + READY_MS, since: mark })
+    const states = async () => JSON.stringify(await stage.lane.admin('GET', `${METALLB_AT}/configurationstates`))
+    await soon('the reports to end', async () => !(await states()).includes('GossipSecretMissing'))
+    await alwaysAnswered(web, since)
   })
 
   test('the pool CRD deleted: all announcements stay', async () => {

@@ -117,8 +117,14 @@ describe('the programs with the roles, environment and pods of the manifest', {
     await Promise.all(
       lan.nodes.map((node) => startSpeaker(node).log.message('waiting for the gossip secret', { within: READY_MS })),
     )
+    const countReports = async () =>
+      listOf(await lane.admin('GET', `${METALLB_AT}/configurationstates`)).filter((state) =>
+        JSON.stringify(at(state, 'status') ?? '').includes('clarion.dev/GossipSecretMissing'),
+      ).length
+    await eventually('each speaker to report the missing Secret', async () => (await countReports()) === lan.nodes.length)
     await runController()
     for (const { log } of speakers.values()) await log.message('joined', { within: READY_MS })
+    await eventually('the reports to end', async () => (await countReports()) === 0)
     const deployment = await lane.admin('GET', `${collectionAt(CONTROLLER)}/controller`)
     assert.deepEqual(ownersOf(await lane.admin('GET', SECRET_AT)), [
       `Deployment controller ${textAt(deployment, 'metadata', 'uid')}`,

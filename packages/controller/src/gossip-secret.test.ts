@@ -1,67 +1,64 @@
 import type { Effect, Outcome } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
+import { virtualClock } from 'memberlist-ts'
 import { MAKE_AGAIN_MS, makeGossipSecret } from './gossip-secret.ts'
 
-const BYTES = new Uint8Array(16).fill(255)
-
-/** Creates the Secret at a cluster with these answers; returns its requests, the log's messages, and the waits, which end at once. */
-async function made(...answers: readonly Outcome[]) {
+/** Creates the Secret at a cluster with these answers. Every further request succeeds. */
+function start(...answers: readonly Outcome[]) {
   const asked: Effect[] = []
   const said: string[] = []
   const say = (msg: string) => void said.push(msg)
-  let waits = 0
-  const turn = Promise.withResolvers<void>()
-  const stop = makeGossipSecret({
+  const reports = new Set<string>()
+  const clock = virtualClock()
+  makeGossipSecret({
     name: 'memberlist',
     deployment: 'controller',
-    bytes: () => BYTES,
+    bytes: () => new Uint8Array(16).fill(255),
     cluster: {
-      async perform(effect) {
-        asked.push(effect)
-        const answer = answers[asked.length - 1]
-        if (asked.length === answers.length) queueMicrotask(turn.resolve)
-        return answer ?? { done: true }
-      },
+      facts: { nodesWithoutGossipSecret: reports },
+      perform: async (effect) => answers[asked.push(effect) - 1] ?? { done: true },
     },
-    clock: {
-      now: () => 0,
-      after(ms, run) {
-        if (ms === MAKE_AGAIN_MS && asked.length === answers.length) return () => {}
-        waits++
-        queueMicrotask(run)
-        return () => {}
-      },
-    },
+    clock,
     random: () => 1,
     log: { debug: say, info: say, warn: say, error: say },
   })
-  await turn.promise
-  await Promise.resolve()
-  stop()
-  return { asked, said, waits }
+  const passMinutes = async (minutes: number) => {
+    for (let i = 0; i < minutes; i++) {
+      await new Promise(setImmediate)
+      await clock.advance(MAKE_AGAIN_MS)
+    }
+    await new Promise(setImmediate)
+  }
+  return { asked, said, reports, passMinutes }
 }
 
 const no = (why: 'AlreadyExists' | 'Unavailable' | 'Forbidden'): Outcome => ({ done: false, why, message: 'no' })
 
 describe('the gossip Secret', () => {
   test('is 16 bytes as base64 without padding, and owned by the Deployment', async () => {
-    const { asked, said } = await made({ done: true })
+    const { asked, said, passMinutes } = start()
+    await passMinutes(3)
     expect(asked).toEqual([
       { do: 'make-gossip-secret', name: 'memberlist', secret: '/////////////////////w', deployment: 'controller' },
     ])
     expect(said).toEqual(['gossip secret created'])
   })
 
-  test('is left alone if it exists', async () => {
-    expect(await made(no('AlreadyExists'))).toMatchObject({ said: [], waits: 0 })
-  })
-
-  test('is created again if it has gone since', async () => {
-    expect(await made(no('AlreadyExists'), { done: true })).toMatchObject({ said: ['gossip secret created'], waits: 1 })
+  test('is requested again only while a speaker reports it missing', async () => {
+    const { asked, said, reports, passMinutes } = start(no('AlreadyExists'))
+    await passMinutes(3)
+    expect([asked.length, said]).toEqual([1, []])
+    reports.add('n1')
+    await passMinutes(1)
+    reports.clear()
+    await passMinutes(3)
+    expect([asked.length, said]).toEqual([2, ['gossip secret created']])
   })
 
   test('is tried again while the server is unavailable, but not if it is forbidden', async () => {
-    expect(await made(no('Unavailable'), no('Unavailable'), no('AlreadyExists'))).toMatchObject({ waits: 2 })
-    expect(await made(no('Forbidden'))).toMatchObject({ said: ['write failed'], waits: 0 })
+    const [away, forbidden] = [start(no('Unavailable'), no('Unavailable')), start(no('Forbidden'))]
+    await Promise.all([away.passMinutes(5), forbidden.passMinutes(5)])
+    expect([away.asked.length, forbidden.asked.length]).toEqual([3, 1])
+    expect(forbidden.said).toEqual(['write failed'])
   })
 })

@@ -301,6 +301,8 @@ export interface WriteConfigurationState {
   readonly sessions?: readonly SessionReport[] | undefined
   /** The nodes that a speaker reports as lost. */
   readonly lostNodes?: readonly string[] | undefined
+  /** A speaker sees no gossip Secret. The controller may not read the Secret, so only this tells it. */
+  readonly lacksGossipSecret?: boolean | undefined
   /** The Services for which this speaker reports why no node answers. */
   readonly unanswered?: ReadonlyMap<ServiceKey, string> | undefined
   /** The Services for which the cluster refuses a write of the controller, with the server's reason. */

@@ -48,6 +48,8 @@ export interface ClusterFacts {
   readonly clusterUid?: string | undefined
   /** The gossip secret's text, if the cluster keeps it. */
   readonly gossipSecret: Uint8Array | undefined
+  /** The nodes whose speakers report that the Secret does not exist; only for the controller. */
+  readonly nodesWithoutGossipSecret?: ReadonlySet<string> | undefined
   /** Annotation clarion.dev/confirm-release on our namespace: the release that an operator confirms (core, allocate/mass-release.ts). */
   readonly confirmedRelease?: string | undefined
   /** All objects could be read. If not, a Service that is not among the facts may still exist, and keeps its addresses. */

@@ -22,8 +22,8 @@ interface Fault {
 }
 
 const RESTORE_SHARE = 0.25
-/** To judge the quiet takes a quarter of a minute, and the controller's request for the gossip Secret breaks it. Short histories end before. */
-const QUIET_EVERY_ROUNDS = 3
+/** To judge the quiet takes a quarter of a minute. */
+const QUIET_EVERY_ROUNDS = 2
 
 /** Plays rounds while `goesOn`, and throws at the first breach. `tell` gets each step in words. */
 export async function playHistory(

@@ -67,6 +67,7 @@ export class ApiFacts implements ClusterFacts {
   readonly speakers = new Map<string, SpeakerPodView>()
   readonly namespaces = new Map<string, Labels>()
   readonly passwords = new Map<string, PasswordRead>()
+  readonly nodesWithoutGossipSecret = new Set<string>()
   sessions: Sessions | undefined
   refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   config: ConfigObjects = { pools: [], l2Advertisements: [], bgp: undefined }
@@ -279,6 +280,8 @@ export class ApiFacts implements ClusterFacts {
 
   #setSpeakerReport(node: string, view: SpeakerReport | undefined, before: SpeakerReport | undefined): void {
     for (const key of this.#announcers.setUnanswered(node, view?.unanswered)) this.#options.changed({ kind: 'announced', key })
+    if (view?.lacksGossipSecret) this.nodesWithoutGossipSecret.add(node)
+    else this.nodesWithoutGossipSecret.delete(node)
     if (isDeepStrictEqual(view?.sessions, before?.sessions)) return
     set(this.#sessions, node, view?.sessions)
     this.#options.changed({ kind: 'sessions' })

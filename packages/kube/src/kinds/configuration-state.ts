@@ -48,6 +48,7 @@ export function configurationStateObject(
     warnings,
     sessions = [],
     lostNodes = [],
+    lacksGossipSecret = false,
     unanswered = new Map(),
     refusedWrites = new Map(),
   }: WriteConfigurationState,
@@ -79,6 +80,7 @@ export function configurationStateObject(
           one.since === undefined ? dated(sessionCondition(one, since)) : sessionCondition(one, one.since),
         ),
         ...(lostNodes.length > 0 ? [dated(lostNodesCondition(lostNodes, since))] : []),
+        ...(lacksGossipSecret ? [dated(secretMissingCondition(since))] : []),
         ...(unanswered.size > 0 ? [dated(servicesCondition(UNANSWERED, 'NoNodeAnswers', unanswered, since))] : []),
         ...(refusedWrites.size > 0 ? [dated(servicesCondition(WRITES_REFUSED, 'WriteRefused', refusedWrites, since))] : []),
       ],
@@ -136,6 +138,7 @@ export interface SpeakerReport {
   readonly node: string
   readonly sessions: readonly SessionReport[] | undefined
   readonly unanswered: ReadonlyMap<ServiceKey, string>
+  readonly lacksGossipSecret: boolean
 }
 
 /** Returns undefined for the controller's object. */
@@ -144,7 +147,8 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
   if (node === undefined || status === undefined) return undefined
   const sessions = status.conditions.filter(({ type }) => type.startsWith(SESSION_PREFIX)).map(readSession)
   const unanswered = readServicesCondition(UNANSWERED, status.conditions)
-  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered }
+  const lacksGossipSecret = status.conditions.some(({ type }) => type === SECRET_MISSING)
+  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret }
 }
 
 /** What the controller reports in its ConfigurationState, beside the verdict. */
@@ -200,6 +204,14 @@ function readServicesCondition(
   for (const [, services = '', reason = ''] of message.matchAll(/^([^:\n]+): (.+)$/gm))
     for (const service of services.split(' ')) reasons.set(service as ServiceKey, reason)
   return reasons
+}
+
+const SECRET_MISSING = 'clarion.dev/GossipSecretMissing'
+
+/** The condition exists only while it is True. */
+function secretMissingCondition(since: number): PlainObject {
+  const message = 'the Secret with the gossip key does not exist; the controller creates it within a minute'
+  return { type: SECRET_MISSING, status: 'True', reason: 'NotFound', message, lastTransitionTime: seconds(since) }
 }
 
 const NODES_LOST = 'clarion.dev/NodesLost'

@@ -49,6 +49,7 @@ export interface ConfigInForce {
   reportSecretFaults(sentences: readonly string[]): void
   reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
   reportLostNodes(nodes: readonly string[]): void
+  reportGossipSecret(isMissing: boolean): void
 }
 
 export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
@@ -122,5 +123,6 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
     },
     reportUnanswered: (unanswered) => writeState({ unanswered }),
     reportLostNodes: (lostNodes) => void writeState({ lostNodes }),
+    reportGossipSecret: (lacksGossipSecret) => void writeState({ lacksGossipSecret }),
   }
 }

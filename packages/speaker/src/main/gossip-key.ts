@@ -65,6 +65,23 @@ export function watchGossipKey({ folder, key, clock, stop, onKey }: KeyWatch): v
   stop.addEventListener('abort', () => cancel(), { once: true })
 }
 
+/** Reports when the Secret is missing, and when it is back. The controller then creates it: it may not look for itself. */
+export function reportMissingSecret(
+  { folder, cluster }: Pick<KeySource, 'folder' | 'cluster'>,
+  report: (isMissing: boolean) => void,
+): void {
+  const isMeantToHaveKey = folder !== '' || cluster.facts.gossipSecret !== undefined
+  if (!isMeantToHaveKey) return
+  let wasMissing = false
+  const compare = () => {
+    const isMissing = cluster.facts.gossipSecret === undefined
+    if (isMissing !== wasMissing) report(isMissing)
+    wasMissing = isMissing
+  }
+  compare()
+  cluster.onChange(compare)
+}
+
 function awaitSecret(folder: string, cluster: KeySource['cluster'], log: Log): Promise<Uint8Array> {
   log.warn('waiting for the gossip secret', { op: 'memberDiscovery', folder })
   return new Promise((resolve) => {

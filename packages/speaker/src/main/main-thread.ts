@@ -36,6 +36,8 @@ export interface MainThread {
   serve(secretKey: Uint8Array | undefined, former?: ConfigObjects): void
   /** The Secret was replaced: this key is the newest from now on. */
   newGossipKey(key: Uint8Array): void
+  /** Writes into the ConfigurationState whether the gossip Secret is missing. It may come before `serve`. */
+  reportGossipSecret(isMissing: boolean): void
   /** The reasons why it is not ready: words. */
   missing(): readonly string[]
   decisions(): ReadonlyMap<ServiceKey, AnnouncementDecision>
@@ -141,6 +143,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     newGossipKey(key) {
       for (const announcer of announcers) announcer.newGossipKey(key)
     },
+    reportGossipSecret: config.reportGossipSecret,
     missing: () => [
       ...(isSynced ? [] : ['NotSynced']),
       ...(config.now() === undefined ? ['ConfigNotLoaded'] : []),
