@@ -5,18 +5,18 @@ packages:
 # One version of everything shared.
 catalog:
   '@aws-cdk/lambda-layer-kubectl-v35': 2.2.2
-  '@biomejs/biome': 2.6.8
+  '@biomejs/biome': 2.6.11
   '@jest/globals': 30.5.2
   '@jest/reporters': 30.5.2
   '@kubernetes/client-node': 2.0.2
   '@msgpack/msgpack': 3.1.3
-  '@peculiar/x509': 2.2.0
+  '@peculiar/x509': 3.1.0
   '@types/node': ^24.0.0
   '@types/ws': 8.18.2
   axe-core: 4.14.1
   commander: 15.1.0
   esbuild: 0.28.2
-  fast-check: 4.10.2
+  fast-check: 4.11.1 # In version 5 `assert` returns a promise, so every property that does not await it would pass.
   ipaddr.js: 2.5.0
   jest: 30.5.2
   jest-environment-node: 30.5.2
@@ -29,8 +29,8 @@ catalog:
   raw-socket: 1.8.1
   re2js: 2.10.0
   reflect-metadata: 0.2.2
-  typescript: 7.0.2
-  ws: 8.23.0
+  typescript: 7.1.2
+  ws: 8.23.4
   yaml: 2.9.1
   zod: 4.6.7
 
