@@ -4,6 +4,7 @@ import { VERSION } from '@clarion/program'
 import { NODE_SURROUNDINGS, PACKAGES } from '../build.ts'
 import { architectureOf } from './architecture.ts'
 import { layersOf, NOBODY } from './contents.ts'
+import { readDistribution } from './libraries.ts'
 import { type Image, packImage } from './oci.ts'
 import { partsFor } from './parts.ts'
 import { sbom } from './sbom.ts'
@@ -22,7 +23,8 @@ export function buildImage(dist: string, reference = IMAGE_REFERENCE, machine: s
   const packages = JSON.parse(readFileSync(join(dist, PACKAGES), 'utf8'))
   const node = process.versions.node // the other machine's has the same version: the lock file has only one
   const { libraries } = parts
-  const materials = `${JSON.stringify(sbom({ version: VERSION, architecture, node, packages, libraries }), undefined, 2)}\n`
+  const bill = sbom({ version: VERSION, architecture, node, packages, libraries, distribution: readDistribution() })
+  const materials = `${JSON.stringify(bill, undefined, 2)}\n`
   const image = packImage({
     reference,
     architecture: architecture.name,

@@ -1,6 +1,14 @@
 /** The shared libraries of the building machine: those that Node and the addon are linked against, and their packages. */
 import { spawnSync } from 'node:child_process'
-import { readFileSync, realpathSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { parseEnv } from 'node:util'
+
+export interface DebianPackage {
+  readonly name: string
+  readonly version: string
+  /** Security advisories name the source package: `glibc` for `libc6`. */
+  readonly source: { readonly name: string; readonly version: string }
+}
 
 export interface Library {
   /** Its path for the loader, `/lib/x86_64-linux-gnu/libc.so.6`. */
@@ -8,9 +16,12 @@ export interface Library {
   readonly bytes: Buffer
   /** Package and version, `libc6 2.36-9`; without a package manager, that it is unknown. */
   readonly origin: string
+  readonly debian?: DebianPackage
   /** The package's own licence file, if Debian has one. */
   readonly copyright?: { readonly path: string; readonly bytes: Buffer }
 }
+
+type Origin = Pick<Library, 'origin' | 'debian' | 'copyright'>
 
 /**
  * The libraries that these files need, from `ldd`, loader included, each once. The paths stay as they are: the loader comes along, and
@@ -33,7 +44,7 @@ export function pathsIn(ldd: string): readonly string[] {
 }
 
 /** The package that owns a file of this machine. */
-export function originOf(path: string): Pick<Library, 'origin' | 'copyright'> {
+export function originOf(path: string): Origin {
   for (const known of [path, realpathSync(path), `/usr${path}`]) {
     const name = said('dpkg-query', ['--search', known])?.split(':', 1)[0]
     if (name !== undefined) return ofDebian(name)
@@ -43,15 +54,37 @@ export function originOf(path: string): Pick<Library, 'origin' | 'copyright'> {
   return { origin: 'of an unknown package' }
 }
 
-function ofDebian(name: string): Pick<Library, 'origin' | 'copyright'> {
-  const version = said('dpkg-query', ['--show', '--showformat', '${Version}\n', name])?.split('\n', 1)[0]
+function ofDebian(name: string): Origin {
+  const format = '${Version}|${source:Package}|${source:Version}|${Built-Using}\n'
+  const debian = readDebianPackage(name, said('dpkg-query', ['--show', '--showformat', format, name])?.split('\n', 1)[0] ?? '')
   const path = `/usr/share/doc/${name}/copyright`
-  const origin = `${name} ${version ?? ''}`.trim()
+  const origin = `${name} ${debian.version}`.trim()
   try {
-    return { origin, copyright: { path, bytes: readFileSync(path) } }
+    return { origin, debian, copyright: { path, bytes: readFileSync(path) } }
   } catch {
-    return { origin } // small Debian images leave the documentation out
+    return { origin, debian } // small Debian images leave the documentation out
   }
+}
+
+/** A cross package only repacks a library, and no advisory names it. Its true source is among those that it was built with. */
+export function readDebianPackage(name: string, fields: string): DebianPackage {
+  const [version = '', ownSource = name, ownVersion = version, builtUsing = ''] = fields.split('|')
+  const repacked = name.startsWith('libc6-') ? /\b(glibc) \(= (\S+)\)/ : /\b(gcc-\d+) \(= (\S+)\)/
+  const [, source = ownSource, sourceVersion = ownVersion] = (name.endsWith('-cross') && repacked.exec(builtUsing)) || []
+  return { name, version, source: { name: source, version: sourceVersion } }
+}
+
+export interface Distribution {
+  /** `debian` */
+  readonly id: string
+  /** `12`; a distribution without releases has none. */
+  readonly version: string | undefined
+}
+
+/** The distribution of the building machine, whose libraries the image gets. */
+export function readDistribution(): Distribution {
+  const fields = existsSync('/etc/os-release') ? parseEnv(readFileSync('/etc/os-release', 'utf8')) : {}
+  return { id: fields.ID ?? 'linux', version: fields.VERSION_ID }
 }
 
 /** The output of a command, undefined if the command is missing or fails. */

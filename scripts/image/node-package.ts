@@ -35,6 +35,24 @@ export function locked(name: string, lock: string): { readonly version: string; 
   return { version, integrity }
 }
 
+/** Returns the latest release of the same major version, if it is later than the pinned one. */
+export function findNewerNode(pinned: string, published: readonly string[]): string | undefined {
+  const [major] = pinned.split('.')
+  const releases = published.filter((version) => version.startsWith(`${major}.`) && /^[\d.]+$/.test(version))
+  const latest = [pinned, ...releases].sort(new Intl.Collator('en', { numeric: true }).compare).at(-1)
+  return latest === pinned ? undefined : latest
+}
+
+/** Returns one sentence if the image's Node may lack security fixes. */
+export function warnOfNewerNode(): string | undefined {
+  const pinned = process.versions.node
+  const ask = ['view', `node-linux-${process.arch}`, 'versions', '--json', '--fetch-retries=0']
+  const { status, stdout } = spawnSync('npm', ask, { encoding: 'utf8', timeout: 20_000 })
+  if (status !== 0) return `npm did not say whether there is a newer Node than ${pinned}.`
+  const newer = findNewerNode(pinned, JSON.parse(stdout))
+  return newer && `npm has Node ${newer}, and this release gets ${pinned}. Update package.json and the lock file for its fixes.`
+}
+
 function run(command: string, args: readonly string[]): void {
   const { status, stderr, error } = spawnSync(command, args, { encoding: 'utf8', timeout: 300_000 })
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`)

@@ -91,7 +91,13 @@ export function renderKrewManifest(archives: readonly (readonly [CliSystem, Buff
     apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
     kind: 'Plugin',
     metadata: { name: 'clarion' },
-    spec: { version: `v${VERSION}`, shortDescription: 'Show and plan the external IPs of Clarion and MetalLB', platforms },
+    spec: {
+      version: `v${VERSION}`,
+      shortDescription: 'Show and plan the external IPs of Clarion and MetalLB',
+      description:
+        'Shows which Service has which external IP and which node announces it,\nexplains why, and predicts the effect of a change.\n',
+      platforms,
+    },
   })
 }
 

@@ -10,6 +10,7 @@ import { bundle, DIST } from '../build.ts'
 import { renderManifests } from '../generate/manifests.ts'
 import { type BuiltImage, buildImage, IMAGE_REFERENCE } from '../image/build-image.ts'
 import { describeMissingCompiler, hasCompiler, installCross } from '../image/cross.ts'
+import { warnOfNewerNode } from '../image/node-package.ts'
 import { pushImages, requireSkopeo } from '../image/push.ts'
 import { ROOT } from '../tools.ts'
 import { packChart, packNpmPackage } from './archives.ts'
@@ -27,6 +28,8 @@ async function makeRelease(options: ReleaseOptions): Promise<void> {
   for (const architecture of architectures) installCross(architecture)
   const names = architectures.map(({ name }) => name).join(' and ')
   for (const other of leftOut) console.error(`Building for ${names} only: ${describeMissingCompiler(other)}.`)
+  const warning = warnOfNewerNode()
+  if (warning !== undefined) console.error(`Warning: ${warning}`)
 
   await bundle(DIST, { withDemo: true })
   const reference = image.text.includes('@') ? IMAGE_REFERENCE : image.text
@@ -55,7 +58,7 @@ async function packCommandLine({ architectures, url }: ReleaseOptions): Promise<
   const archives = await Promise.all(systems.map(async (system) => [system, await cliArchive(system, DIST)] as const))
   return [
     ...archives.map(([system, bytes]): ReleaseFile => [`cli/${cliArchiveName(system)}.tar.gz`, bytes]),
-    ['cli/clarion-krew.yaml', renderKrewManifest(archives, url)],
+    ['cli/clarion.yaml', renderKrewManifest(archives, url)],
   ]
 }
 

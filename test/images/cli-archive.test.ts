@@ -44,7 +44,10 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
 
   test('has a manifest for krew with the checksums of the archives', () => {
     const sums = readFileSync(join(release, 'SHA256SUMS'), 'utf8')
-    const { platforms } = parse(readFileSync(join(release, 'cli', 'clarion-krew.yaml'), 'utf8')).spec
+    const { metadata, spec } = parse(readFileSync(join(release, 'cli', 'clarion.yaml'), 'utf8'))
+    const { platforms, version, shortDescription, description } = spec
+    assert.deepEqual([metadata.name, version], ['clarion', `v${VERSION}`])
+    assert.ok(shortDescription.length > 0 && description.length > 0)
     assert.equal(platforms.length, 4)
     for (const { sha256, uri } of platforms) assert.ok(sums.includes(`${sha256}  cli/${basename(uri)}\n`), uri)
   })

@@ -35,6 +35,7 @@ test('a fresh clone pushes with the listed programs alone', { skip: whyNoRegistr
   const digest = user.run(clone, 'skopeo', 'inspect', '--format', '{{.Digest}}', `docker://${image}`)
   assert.ok(printed.includes(`Building for ${name} only`), printed)
   assert.ok(printed.includes(`Pushed ${image} for ${name}: ${digest}`), printed)
-  assert.deepEqual(readdirSync(join(clone, 'release', 'cli')), [`clarion-${VERSION}-linux-${name}.tar.gz`])
+  const ofLinux = readdirSync(join(clone, 'release', 'cli')).filter((file) => file.includes('-linux-'))
+  assert.deepEqual(ofLinux, [`clarion-${VERSION}-linux-${name}.tar.gz`])
   assert.ok(readFileSync(join(clone, 'release', 'manifests', 'clarion.yaml'), 'utf8').includes(`image: ${image}\n`))
 })

@@ -228,7 +228,7 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
 | `images/` | An OCI archive and a CycloneDX SBOM for each architecture. |
 | `manifests/` | `clarion.yaml`, and `clarion-prometheus.yaml` for the Prometheus operator. |
 | `charts/` | The Helm chart. |
-| `cli/` | The command line for Linux, macOS and Windows, and an untested manifest for `kubectl krew install --manifest`. |
+| `cli/` | The command line for Linux, macOS and Windows, and `clarion.yaml` for `kubectl krew install --manifest`. |
 | `npm/` | The packages `clarion` and `memberlist-ts`. `npm install --global` of the first is another way to get the command line. |
 | `SHA256SUMS` | The checksums of all files. |
 
