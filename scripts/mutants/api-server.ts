@@ -184,4 +184,11 @@ export const API_SERVER_MUTANTS: readonly Mutant[] = [
     replace: 'PAUSE_AFTER_FAILURE_MS = 0',
     tests: ['packages/kube/src/write/order'],
   },
+  {
+    name: 'client-node no longer starts a login plugin by the private member that we replace',
+    file: 'packages/kube/src/client/kubeconfig/authenticate.ts',
+    find: "config['execAuth']['execFn'] =",
+    replace: "config['execAuth']['formerExecFn'] =",
+    tests: ['kubeconfig/authenticate'],
+  },
 ]

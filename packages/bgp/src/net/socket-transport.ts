@@ -76,6 +76,7 @@ interface TcpHandle {
 /**
  * Without a zone libuv takes the first interface that has a link-local address, and the kernel refuses that on a socket of another one.
  * Node would take `fe80::1%up_1` for a host name, because of the underscore. So the zone is added below Node's check.
+ * The member is private: the unnumbered session of test/lan/bgp-sessions.test.ts fails if Node no longer calls it.
  */
 function connectInZone(socket: Socket, device: string): void {
   const handle = (socket as Socket & { _handle: TcpHandle })._handle

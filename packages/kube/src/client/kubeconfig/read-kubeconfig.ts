@@ -2,7 +2,7 @@
  * Reads kubeconfig files as kubectl does. The first of several files that has an entry counts, and only the entries of the context are
  * checked. Paths are relative to their file; data comes before a file, and a token's file before a token.
  */
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import * as z from 'zod'
 import { parseYaml } from '../../folder/manifests/parse-yaml.ts'
 import { base64, parseAs, stringMap } from '../../kinds/fields.ts'
@@ -122,7 +122,8 @@ function whatIsSet(entry: unknown): unknown {
 const absolute = (path: string | undefined, folder: string): string | undefined =>
   path === undefined ? undefined : resolve(folder, path)
 
-/** A command without a slash is searched on the PATH. */
+/** A command without a folder is searched on the PATH. */
 function pluginIn(folder: string, plugin: LoginPlugin | undefined): LoginPlugin | undefined {
-  return plugin?.command.includes('/') ? { ...plugin, command: resolve(folder, plugin.command) } : plugin
+  const isPath = plugin !== undefined && basename(plugin.command) !== plugin.command
+  return isPath ? { ...plugin, command: resolve(folder, plugin.command) } : plugin
 }
