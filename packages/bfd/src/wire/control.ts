@@ -26,12 +26,7 @@ export interface Control {
 }
 
 export type ControlDrop =
-  | 'bfd-truncated'
-  | 'bfd-other-version'
-  | 'bfd-authenticated'
-  | 'bfd-multipoint'
-  | 'bfd-no-multiplier'
-  | 'bfd-no-discriminator'
+  'bfd-truncated' | 'bfd-other-version' | 'bfd-authenticated' | 'bfd-multipoint' | 'bfd-no-multiplier' | 'bfd-no-discriminator'
 
 const VERSION = 1
 const LENGTH = 24

@@ -30,8 +30,7 @@ export interface Announcement {
 
 /** No node announces the Service. The reasons are MetalLB's reasons for withdrawing. */
 export type NotAnnounced =
-  | NotAnnounceable
-  | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
+  NotAnnounceable | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
 
 /** Decides about one Service as MetalLB's speakers do (metallb-compatibility.md#election). */
 export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Announcement | NotAnnounced {

@@ -37,12 +37,7 @@ export interface Routed {
 export type NodeUnfit = 'NodeNetworkUnavailable' | 'NodeLabeledExcludeBalancers'
 
 export type RouteRefusal =
-  | NodeUnfit
-  | 'NoBGPAdvertisement'
-  | 'NodeNotSelected'
-  | 'NoLocalEndpoints'
-  | 'NoPeer'
-  | 'ConflictingAdvertisements'
+  NodeUnfit | 'NoBGPAdvertisement' | 'NodeNotSelected' | 'NoLocalEndpoints' | 'NoPeer' | 'ConflictingAdvertisements'
 
 export type NotRouted = NotAnnounceable | { readonly service: ServiceKey; readonly why: RouteRefusal }
 

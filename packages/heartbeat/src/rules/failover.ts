@@ -26,8 +26,7 @@ export interface FailoverOptions extends ElectionOptions {
 }
 
 export type EntryChange =
-  | { readonly do: 'set'; readonly entry: AddressCandidates }
-  | { readonly do: 'delete'; readonly address: Ip }
+  { readonly do: 'set'; readonly entry: AddressCandidates } | { readonly do: 'delete'; readonly address: Ip }
 
 export class Failover {
   readonly #links = new Map<number, LinkRules>()

@@ -36,15 +36,7 @@ export interface Kernel {
 
 /** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
-  | 'Heard'
-  | 'Unjudged'
-  | 'Vouched'
-  | 'InGrace'
-  | 'AwaitsKernel'
-  | 'AwaitsWitness'
-  | 'AwaitsProof'
-  | 'AwaitsAnswer'
-  | 'Lost'
+  'Heard' | 'Unjudged' | 'Vouched' | 'InGrace' | 'AwaitsKernel' | 'AwaitsWitness' | 'AwaitsProof' | 'AwaitsAnswer' | 'Lost'
 
 /** The last report of a witness about a silent member. */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'

@@ -24,14 +24,7 @@ import {
 } from './timing.ts'
 
 export type WaitReason =
-  | 'BetterCandidates'
-  | 'WorseLink'
-  | 'Proxy'
-  | 'Route'
-  | 'ShortPause'
-  | 'Successor'
-  | 'FormerHolder'
-  | 'Failback'
+  'BetterCandidates' | 'WorseLink' | 'Proxy' | 'Route' | 'ShortPause' | 'Successor' | 'FormerHolder' | 'Failback'
 
 export interface Wait {
   readonly at: number

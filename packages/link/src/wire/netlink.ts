@@ -57,11 +57,7 @@ export type NetlinkMessage = Envelope &
   )
 
 export type NetlinkDrop =
-  | 'netlink-truncated'
-  | 'netlink-bad-length'
-  | 'netlink-bad-link'
-  | 'netlink-bad-address'
-  | 'netlink-bad-route'
+  'netlink-truncated' | 'netlink-bad-length' | 'netlink-bad-link' | 'netlink-bad-address' | 'netlink-bad-route'
 
 /** One datagram: all of its messages, or nothing. */
 export function decodeNetlink(b: Uint8Array): readonly NetlinkMessage[] | Drop<NetlinkDrop> {

@@ -26,8 +26,7 @@ export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Flag<infer T> 
 
 /** The flags of the command line; or a text to print instead of running (help, version, a refusal) and the exit code. */
 export type ParsedValues<V> =
-  | { readonly values: V; readonly warnings: readonly string[] }
-  | { readonly exit: 0 | 2; readonly text: string }
+  { readonly values: V; readonly warnings: readonly string[] } | { readonly exit: 0 | 2; readonly text: string }
 
 export type Parsed<F> = ParsedValues<ValuesOf<F>>
 

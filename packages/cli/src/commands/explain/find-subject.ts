@@ -9,8 +9,7 @@ import { CommandRefused } from '../../output/answer.ts'
 
 /** `sharers` are further Services with the address. An address without a Service has only its row of the address plan. */
 export type ExplainedSubject =
-  | { readonly key: ServiceKey; readonly sharers: readonly ServiceKey[] }
-  | { readonly address: AddressRow }
+  { readonly key: ServiceKey; readonly sharers: readonly ServiceKey[] } | { readonly address: AddressRow }
 
 const KIND = /^(svc|services?)$/i
 

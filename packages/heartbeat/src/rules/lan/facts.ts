@@ -39,15 +39,7 @@ export interface OwnLinks {
 }
 
 type Elected =
-  | 'holdsOn'
-  | 'heldOn'
-  | 'heardOn'
-  | 'livesOn'
-  | 'wasHeardOn'
-  | 'mayAnswer'
-  | 'betterCandidates'
-  | 'isCordoned'
-  | 'targetsOf'
+  'holdsOn' | 'heldOn' | 'heardOn' | 'livesOn' | 'wasHeardOn' | 'mayAnswer' | 'betterCandidates' | 'isCordoned' | 'targetsOf'
 
 export interface LanFacts {
   readonly node: string

@@ -101,9 +101,7 @@ export interface ChosenState {
 }
 
 export type StateObject =
-  | { readonly service: ServiceRecord }
-  | { readonly claim: ClaimView }
-  | { readonly reservation: ChosenState }
+  { readonly service: ServiceRecord } | { readonly claim: ClaimView } | { readonly reservation: ChosenState }
 export interface Unreadable {
   readonly invalid: string
   readonly line: number
