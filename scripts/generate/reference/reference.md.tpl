@@ -6,6 +6,7 @@
 - Diagnosis: [reasons](#reasons), [configuration faults](#configuration-faults), [webhooks](#webhooks), [status objects](#status-objects), [metrics](#metrics)
 - Settings: [chart values](#chart-values), [flags and variables](#flags-and-variables), [interfaces](#interfaces), [gossip](#gossip)
 - Tools: [release](#release), [command line](#command-line), [`clarion plan`](#output-of-clarion-plan)
+- Limits: [what is tested](#what-is-tested)
 
 `kubectl explain` describes the fields of every kind, and `clarion COMMAND --help` lists the options of the command line.
 
@@ -186,8 +187,6 @@ The following interfaces announce an IP only if all its L2Advertisements have `s
 - An interface in a VRF, because the VRF needs your routes to the pods.
 - A macvlan, macvtap or ipvlan, because its parent announces. If only the macvlan has an IPv4 address, the two change roles.
 
-Clarion is tested on virtual cards with active-backup and LACP bonds, VLANs, bridges, Open vSwitch, macvlans and VRFs.
-
 ## Gossip
 
 Speakers find each other through their pods, and gossip at their node's address. If DHCP changes that address, the speaker follows it, and no IP moves.
@@ -267,3 +266,20 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 - It does not check your rights, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
 - It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow.
 - A file can have 16 MiB and 100,000 objects, and an object 64 levels and about 50,000 lines.
+
+## What is tested
+
+For everything in the last column, the manual follows that project's documentation.
+
+| topic | tested | not tested |
+| --- | --- | --- |
+| Kubernetes | a whole cluster of 1.36; the API server of 1.31 | K3s, kind, Talos, MicroK8s, OpenShift |
+| container networks | kube-proxy with iptables and nftables; flannel. Calico 3.31 with VXLAN and network policies was tried once with Clarion 0.4, and no test repeats that | Cilium, kube-router, Antrea |
+| network cards | virtual ones, with active-backup and LACP bonds, VLANs, bridges, Open vSwitch, macvlans and VRFs | physical cards and switches, Wi-Fi, the filters of hypervisors |
+| routers | FRR, BIRD, GoBGP, OpenBGPD | hardware routers |
+| migration from MetalLB | the manifest and the Helm chart; with BGP, the manifest in the native and FRR modes | Helm with BGP, frr-k8s, kustomize, the MicroK8s add-on, kubespray, Bitnami's chart, the operator |
+| early marking of pods | IPv4 node addresses | IPv6 node addresses; an etcd member on the dead node |
+| GitOps and backups | server-side apply, and imitations of operators and mutating webhooks | Flux, Argo CD, Velero |
+| NetBox | a fake that follows recorded answers of NetBox 4.6.8 | a real NetBox |
+| ingress and DNS | | Traefik, Envoy Gateway, external-dns |
+| building and installing | Linux, also in a container with buildah | Docker; the command line on macOS and Windows; krew |
