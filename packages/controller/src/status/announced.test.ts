@@ -108,7 +108,8 @@ test('assignments come first, and a thousand conditions are written few at a tim
   expect(paused).toBeLessThanOrEqual(256)
   world.atRest = true
   await advance(3_000)
-  expect(world.written.length - paused).toBeLessThanOrEqual(4 * 128)
+  expect(world.written.length - paused).toBeGreaterThan(450)
+  expect(world.written.length - paused).toBeLessThanOrEqual(3 * 256)
   await advance(10_000)
   expect(world.written).toHaveLength(1_000)
   expect(new Set(world.written).size).toBe(1_000)

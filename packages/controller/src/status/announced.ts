@@ -32,7 +32,7 @@ const GATHER_MS = 1_000 // between looks, and from a change to its write
 const SETTLE_MS = 5_000 // no node announces: written when it lasts, because the next speaker may just be taking over
 const UNEXPLAINED_MS = 8_000
 const IN_FLIGHT = 4 // of the client's 16: assignments find room
-const AT_ONCE = 128 // per look, so per second: thousands are written without other writes waiting behind them
+const AT_ONCE = 256 // per look, so per second at most: every kube-proxy gets each write
 
 const OF_ALL_ROUTES: readonly Change['kind'][] = ['sessions', 'node', 'readiness']
 
@@ -133,10 +133,11 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
     if (!leads()) return marked.clear() // everything is marked when it leads again
     if (refused || !atRest()) return arm(GATHER_MS)
     writing = true
+    const began = clock.now()
     const steps = due()
     await Promise.all(steps.map((step) => limiter(() => carryOut(step))))
     writing = false
-    arm(GATHER_MS)
+    arm(steps.length < AT_ONCE ? GATHER_MS : Math.max(0, began + GATHER_MS - clock.now()))
   }
 
   /** Removes from the list the Services that are written now, and those that need no write. */
