@@ -19,6 +19,14 @@ const wanted = first < 0 ? given : given.slice(0, first)
 const options = first < 0 ? [] : given.slice(first)
 const files = readdirSync(join(ROOT, 'bench')).filter((file) => file.endsWith('.ts') && file !== 'main.ts')
 const names = files.map((file) => file.replace(/\.ts$/, '')).sort()
+if (given.includes('--help')) {
+  console.log('Usage: npm run bench -- [NAME…] [OPTION…]\n')
+  console.log(`${names.map((name) => `  ${name}`).join('\n')}\n`)
+  console.log(
+    `Without a name, all but ${ALONE.join(', ')} run. The first lines of bench/NAME.ts describe a benchmark and its options.`,
+  )
+  process.exit()
+}
 const unknown = wanted.filter((name) => !names.includes(name))
 if (unknown.length > 0) throw new Error(`no measurement is called ${unknown.join(', ')}; there are ${names.join(', ')}`)
 

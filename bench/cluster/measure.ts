@@ -1,6 +1,7 @@
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { bundle } from '../../scripts/build.ts'
+import { epoch } from '../../test/lab/epoch.ts'
 import { type Summary, summarize } from '../../test/lab/measure.ts'
 import type { Program } from '../../test/lab/processes.ts'
 import { layCable, runIp } from '../../test/lan/link/cable.ts'
@@ -150,12 +151,17 @@ async function metallbRound(setting: Setting, start: () => Program, names: reado
 
 async function present(setting: Setting, names: readonly string[], first: Awaited<ReturnType<typeof race>>): Promise<void> {
   const { admin, server } = setting
+  const assigned = Math.max(...setting.watch.since.values())
+  const other = setting.bystander()
   await settled(setting, services)
   tellSingle('controller, while it writes conditions', services, await single(setting))
   await settled(setting, services)
-  const waited = performance.now()
-  await quiet(server, 'controller')
-  note('until all conditions are written', services, ms(performance.now() - waited))
+  const written = await quiet(server, 'controller')
+  const waits = other.log.lines.slice(1).filter(({ at }) => at <= epoch() - (performance.now() - written))
+  await other.kill()
+  note('from the last address until all conditions are written', services, ms(written - assigned))
+  note('  a bystander’s writes meanwhile', services, spread(summarize(waits.map(({ text }) => Number(text)))))
+  note('  until all events are written too, and 8 s more', services, ms(performance.now() - assigned))
   tellSingle('controller', services, await single(setting))
   await settled(setting, services)
   note('one deleted, the next one created', services, spread(await deleteOneCreateOne(setting, names.slice(0, DELETED))))

@@ -44,12 +44,16 @@ export function writesIn(counts: ReadonlyMap<string, number>): string {
   return writes.length === 0 ? 'none' : writes.map(([what, times]) => `${times} ${what}`).join(', ')
 }
 
-/** Resolves when the user has written only its Lease for a while. */
-export async function quiet(server: ApiServer, user: ApiUser): Promise<void> {
+/** Resolves when the user has written only its Lease for a while, with the time of its last write to a Service, to the second. */
+export async function quiet(server: ApiServer, user: ApiUser): Promise<number> {
+  let lastOfService = performance.now()
   const count = requestCounter(server, user)
   count()
   for (let seconds = 0; seconds < QUIET; seconds++) {
     await sleep(1_000)
-    if ([...count().keys()].some((what) => WRITES.test(what) && !what.endsWith(' leases'))) seconds = -1
+    const writes = [...count().keys()].filter((what) => WRITES.test(what) && !what.endsWith(' leases'))
+    if (writes.length > 0) seconds = -1
+    if (writes.includes('patch services/status')) lastOfService = performance.now()
   }
+  return lastOfService
 }
