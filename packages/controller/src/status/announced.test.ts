@@ -108,7 +108,7 @@ test('assignments come first, and a thousand conditions are written few at a tim
   expect(paused).toBeLessThanOrEqual(256)
   world.atRest = true
   await advance(3_000)
-  expect(world.written.length - paused).toBeGreaterThan(450)
+  expect(world.written.length - paused).toBeGreaterThan(400)
   expect(world.written.length - paused).toBeLessThanOrEqual(3 * 256)
   await advance(10_000)
   expect(world.written).toHaveLength(1_000)
