@@ -103,4 +103,11 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     replace: '',
     tests,
   },
+  {
+    name: 'a member that gossip has wrongly lost is not dialled at once',
+    file: 'packages/speaker/src/worker/l2/lifecycle.ts',
+    find: "      if (change === 'lost') this.rejoin.soon()\n",
+    replace: '',
+    tests: ['test/chaos/calm.slow'],
+  },
 ]

@@ -62,6 +62,14 @@ describe('a node that holds nothing takes nothing after', () => {
 })
 
 describe('a deaf node announces once, and the holder corrects it', () => {
+  test('and its gossip, which has missed the refutation of a suspicion, moves nothing later', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    for (let i = 0; i < 12; i++) {
+      await play(2_000, `deaf ${SECOND}`)
+      expect(await play(12_137, `end deaf ${SECOND}`)).toEqual([])
+    }
+  })
+
   test('at once', async () => {
     const play = await begin(...THREE, 'gateway ipv4')
     await play(0, `deaf ${THIRD}`)
