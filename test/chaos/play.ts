@@ -49,7 +49,7 @@ export async function findBreach(history: History, open: OpenStage = openMemoryS
   return undefined
 }
 
-/** What a play leaves beside its breaches. */
+/** A play leaves these notes beside its breaches. */
 export class Notes {
   readonly meter = new Meter()
   readonly epochs: Epoch[] = []

@@ -1,5 +1,5 @@
 /**
- * What clients get, measured all the time and without excuses. The meter only watches, so it changes no history.
+ * The score measures what clients get, all the time and without excuses. The meter only watches, so it changes no history.
  *
  *     unserved   no node would answer the client, or it keeps the MAC of a card that cannot serve, while another node could
  *     outage     the unserved time of one client and address, until that client is served again

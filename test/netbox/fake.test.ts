@@ -17,7 +17,7 @@ const named = (name: string) => exchanges.find((one) => one.name === name)
 for (const { id, description, last_updated } of named('addresses').response.body.results)
   Object.assign(netbox.lists['ip-addresses'][id - 1] ?? {}, { description, last_updated })
 
-/** What people did between the exchanges, as their notes and the counts tell. */
+/** People made these edits between the exchanges, as their notes and the counts tell. */
 const BEFORE: Readonly<Record<string, () => unknown>> = {
   'create-duplicate-in-vrf-without-enforce-unique': () => netbox.add('ip-addresses', { address: '203.0.113.9/24', vrf: 2 }),
   'page-2-by-offset-after-a-deletion': () => [2, 9, 11].map((id) => netbox.remove('ip-addresses', id)),

@@ -24,7 +24,7 @@ export const SAVED_KINDS = [
 
 export type SavedKind = (typeof SAVED_KINDS)[number]
 
-/** An object without its identity, status and namespace. What its status must keep stands in an annotation. */
+/** An object without its identity, status and namespace. An annotation keeps the lasting parts of its status. */
 export interface Saved {
   readonly kind: SavedKind
   readonly name: string

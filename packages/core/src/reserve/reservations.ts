@@ -62,7 +62,7 @@ export function readReservations(objects: readonly ReservationView[]): readonly 
   return objects.map((object) => readReservation(object, twice.get(placeOf(object).object) ?? [])).sort(byAge)
 }
 
-/** Of two reservations with one mode, the first has an address that both list. */
+/** If two reservations with one mode list an address, the first gets it. */
 function byAge({ object: a }: Reservation, { object: b }: Reservation): number {
   return a.created - b.created || byText(a.uid, b.uid) || byText(a.name, b.name)
 }

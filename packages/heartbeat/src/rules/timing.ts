@@ -74,7 +74,7 @@ export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 export const GRACE_MS = 2_000
 /** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */
 export const STAND_IN_AFTER_MS = 350
-/** That stand-in ends when gossip would have given its verdict. The kubelet has restarted a crashed speaker by then. */
+/** An undeclared stand-in ends when gossip would have given its verdict. The kubelet has restarted a crashed speaker by then. */
 export const UNDECLARED_STAND_IN_MS = 5_000
 /** A speaker that has declared a restart and is not back by then may not come at all. */
 export const STAND_IN_MS = 60_000

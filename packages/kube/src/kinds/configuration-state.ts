@@ -151,7 +151,7 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
   return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret }
 }
 
-/** What the controller reports in its ConfigurationState, beside the verdict. */
+/** The controller reports this in its ConfigurationState, beside the verdict. */
 export interface ControllerReport {
   readonly refusedWrites: ReadonlyMap<ServiceKey, string>
 }

@@ -24,7 +24,7 @@ export function findOtherWriter(object: unknown): string | undefined {
   return manager && printable(manager, LONGEST_MANAGER)
 }
 
-/** Who has set the field at this path. It is undefined if the server does not say. */
+/** Returns the manager that has set the field at this path, or undefined if the server does not say. */
 export function findSetter(object: unknown, ...path: readonly string[]): 'Clarion' | 'Other' | undefined {
   const keys = path.map((name) => `f:${name}`)
   const setters = entriesOf(object).filter((entry) => at(entry, 'fieldsV1', ...keys) !== undefined)
