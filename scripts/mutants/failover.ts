@@ -162,7 +162,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'after an outage of a whole switch, no speaker waits for the former holder',
     file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, now)',
+    find: 'this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, this.holds.size > 0, now)',
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },

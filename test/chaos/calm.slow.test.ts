@@ -239,6 +239,18 @@ describe('an address returns', () => {
   })
 })
 
+test('a holder whose carrier flaps for twenty seconds announces after each return', async () => {
+  const play = await begin(...TWO, 'gateway ipv4', `stop ${SECOND}`)
+  const announced = []
+  for (let i = 0; i < 24; i++) {
+    await play(250, `cable-out ${FIRST} lan`)
+    await play(0, `end cable-out ${FIRST} lan`)
+    await play.stage.pass(600)
+    announced.push(play.stage.takeClaims('c1').length > 0)
+  }
+  expect(announced.slice(2)).not.toContain(false)
+})
+
 test('a node without IPv6 answers for an IPv6 address only while no other node does', async () => {
   const [first = '', second = ''] = orderOf('2001:db8:1::131', 'n1', 'n2')
   const play = await begin(...nodes(first, second), 'service s1 ipv6', `without-ipv6 ${first}`, `stop ${second}`)

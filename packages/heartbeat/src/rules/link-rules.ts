@@ -121,7 +121,7 @@ export class LinkRules implements LinkView {
       this.touchAll()
     } else {
       this.reception.noteCarrierLost(now)
-      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, now)
+      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, this.holds.size > 0, now)
       for (const address of [...this.holds.addresses()]) {
         if (this.#common.options.silenceOn?.(this.index, address)?.why === 'BeingChecked') this.#checkCutAt = now
         this.#stop(address, 'CarrierLost', undefined)

@@ -125,8 +125,9 @@ export class Waits {
     this.#successorUntil.delete(address)
   }
 
-  noteCarrierLost(addresses: Iterable<Ip>, holderOf: (address: Ip) => NodeId | undefined, now: number): void {
-    if (this.#formerHolders.size === 0) this.#cutAt = now
+  /** A link that flaps keeps its former holders. They are as old as the first cut, unless the link has held addresses since. */
+  noteCarrierLost(addresses: Iterable<Ip>, holderOf: (address: Ip) => NodeId | undefined, hasHolds: boolean, now: number): void {
+    if (hasHolds || this.#formerHolders.size === 0) this.#cutAt = now
     this.#backAt.clear()
     for (const address of addresses) {
       const holder = holderOf(address)
