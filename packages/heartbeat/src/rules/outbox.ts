@@ -58,7 +58,7 @@ export class Outbox {
   tick(now: number): void {
     const { holds, members } = this.#link
     this.#requestLists(now)
-    const isDue = now - this.#beatAt >= this.#link.interval.sendsEveryMs
+    const isDue = now >= this.#beatAt + this.#link.interval.sendsEveryMs // as in wakeAt, so that both round alike
     if (isDue || this.isAsked) this.#beat(now)
     if (isDue) for (const { to, of } of members.apart(now)) this.queueList(to.mac, of)
     if (now < this.#pausedUntil) return
