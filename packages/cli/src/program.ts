@@ -34,6 +34,7 @@ import { routerConfig } from './commands/peers/router-config.ts'
 import { type PlanOptions, planManifests } from './commands/plan/plan.ts'
 import { renderPlan } from './commands/plan/render.ts'
 import { poolReports, renderPools } from './commands/pools.ts'
+import { parseInterface, renderNftables } from './commands/pools-nftables.ts'
 import { runUi, type UiOptions } from './commands/ui/ui.ts'
 import {
   acceptServiceNamespace,
@@ -52,6 +53,10 @@ export type Take = (answer: Answer, options: Pick<CommonOptions, 'output'>) => v
 
 interface ConvertOptions extends Pick<CommonOptions, 'output' | 'namespace'> {
   readonly filename: readonly string[]
+}
+
+interface PoolsOptions extends CommonOptions {
+  readonly interface?: readonly string[]
 }
 
 interface PeersOptions extends CommonOptions {
@@ -115,12 +120,21 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   )
   answering(
     reading('pools')
-      .description('show how full the address pools are; -o wide: also their addresses')
-      .argument('[name...]', 'only these pools'),
-    async (connection, { lbClass, output, namespace }: CommonOptions, names) => {
-      const reports = poolReports(surveyPools(connection, lbClass, names))
+      .description('show how full the address pools are; -o wide: also their addresses; -o nftables: rules that answer ping')
+      .argument('[name...]', 'only these pools')
+      .option(
+        '--interface <name>',
+        'with -o nftables: where clients’ packets arrive; repeatable (default: the interface of the node’s route to the address)',
+        (name, before?: readonly string[]) => several(parsed(parseInterface)(name), before),
+      ),
+    async (connection, { lbClass, output, namespace, interface: interfaces = [] }: PoolsOptions, names) => {
+      const survey = surveyPools(connection, lbClass, names)
+      const reports = poolReports(survey)
+      if (String(output) === 'nftables') return { value: reports, text: () => renderNftables(survey.plan, interfaces), code: 0 }
       return { value: reports, text: (paint) => renderPools(reports, output === 'wide', namespace, paint), code: 0 }
     },
+    {},
+    [...FORMATS, 'nftables'],
   )
   answering(
     reading('addresses')

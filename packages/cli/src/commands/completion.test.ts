@@ -26,7 +26,8 @@ describe('completion', () => {
     expect(offered('pl')).toEqual(['plan'])
     expect(offered('explain', 'service', '--name')).toEqual(['--namespace'])
     expect(offered('plan', '--off')).toEqual(['--offline'])
-    for (const flag of ['--output', '-o']) expect(offered('pools', flag, '')).toEqual(['table', 'wide', 'json', 'yaml'])
+    for (const flag of ['--output', '-o'])
+      expect(offered('pools', flag, '')).toEqual(['table', 'wide', 'json', 'yaml', 'nftables'])
     expect(offered('plan', '-f', '')).toEqual([]) // the shell offers files then
   })
 

@@ -1,0 +1,63 @@
+/**
+ * `clarion pools -o nftables`: a table for the nodes. kube-proxy translates only the ports of Services, so a node forwards every other packet
+ * for an external IP, and a router sends it back until its TTL ends. The table answers pings, and drops the rest.
+ */
+import { type AddressPlan, joinSpans, type Span, spanText, subtractSpans } from '@clarion/core'
+import type { Family } from '@clarion/inet'
+import { FlagRefused } from '@clarion/program'
+
+const TABLE = 'table inet clarion_pools'
+
+/** The name becomes a part of the rules, so it may have no character that nft interprets. */
+export function parseInterface(name: string): string {
+  if (!/^[\w.-]{1,15}$/.test(name)) throw new FlagRefused('must be the exact name of an interface')
+  return name
+}
+
+/** The text has addresses and `interfaces`, and no other word from outside. nft loads a file in one transaction. */
+export function renderNftables(plan: AddressPlan, interfaces: readonly string[]): string {
+  const spans = listAssignable(plan)
+  // A pod's packet never returns to its pod, so this test needs no names, and spares the pods of every CNI.
+  const fromOutside =
+    interfaces.length === 0 ? 'fib daddr . iif oif exists' : `iifname { ${interfaces.map((name) => `"${name}"`).join(', ')} }`
+  const stray = `fib daddr type unicast ${fromOutside}`
+  return `# Load this on every node with nft -f. It replaces the table of an earlier run.
+${TABLE}
+delete ${TABLE}
+${TABLE} {
+${renderSet('ipv4', spans)}
+${renderSet('ipv6', spans)}
+  chain answer_ping {
+    type nat hook prerouting priority dstnat - 5
+    ip daddr @ipv4_pools icmp type echo-request ${stray} redirect
+    ip6 daddr @ipv6_pools icmpv6 type echo-request ${stray} redirect
+  }
+  # A packet that kube-proxy has not translated belongs to no Service.
+  chain end_loops {
+    type filter hook prerouting priority dstnat + 5
+    ct status dnat accept
+    icmpv6 type nd-neighbor-solicit accept
+    ip daddr @ipv4_pools ${stray} drop
+    ip6 daddr @ipv6_pools ${stray} drop
+  }
+}
+`
+}
+
+/** Excluded addresses and those of nodes and pods belong to other machines, and a node may be on the way to them. */
+function listAssignable({ pools }: AddressPlan): readonly Span[] {
+  const ranges = pools.flatMap((pool) => pool.ranges)
+  const foreign = ranges.flatMap(({ stretches }) => stretches.filter(({ state }) => state === 'excluded' || state === 'cluster'))
+  return subtractSpans(joinSpans(ranges), foreign)
+}
+
+/** nft refuses an empty list of elements. */
+function renderSet(family: Family, spans: readonly Span[]): string {
+  const elements = spans.filter((span) => span.family === family).map((span) => `      ${spanText(span)},`)
+  return [
+    `  set ${family}_pools {`,
+    `    type ${family}_addr; flags interval`,
+    ...(elements.length === 0 ? [] : ['    elements = {', ...elements, '    }']),
+    '  }',
+  ].join('\n')
+}
