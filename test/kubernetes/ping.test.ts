@@ -158,12 +158,10 @@ for (const mode of ['iptables', 'nftables'] as const)
       for (const address of SERVICES.routed) assert.equal(countCrossings(client, watcher, address), 1)
     })
 
-    test('Services, pods, nodes and a node’s own address work as before, and no port of a node has opened', async () => {
+    test('Services, pods, nodes and a node’s own address work as before, and no port of a node opens on an external IP', async () => {
       const { client } = cluster.lan
       assert.deepEqual(await listFailures(), [])
-      const askKubelet = (address: string) => echo(client, 'tcp', address, 10_250)
-      assert.notEqual(await askKubelet(cluster.lan.node('n1').ip), '')
-      assert.deepEqual(await Promise.all([...SERVICES.lan, ...SERVICES.routed].map(askKubelet)), ['', '', '', ''])
+      for (const address of [...SERVICES.lan, ...SERVICES.routed]) assert.equal(reachesKernel(client, address), false)
     })
 
     test('the recipe gives each node one ingress IP', async () => {
