@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib'
 import type { Page } from 'playwright-core'
 import { bundle } from '../scripts/build.ts'
 import { measureRest, openLargeCluster, type Usage } from '../test/apiserver/ui/large-cluster.ts'
-import { awaitVerdict } from '../test/apiserver/ui/reading.ts'
+import { awaitVerdict, timeOfText } from '../test/apiserver/ui/reading.ts'
 import { openSmallCluster } from '../test/apiserver/ui/small-cluster.ts'
 import { watchTakeover } from '../test/apiserver/ui/takeover.ts'
 import { openBrowser, startUi } from '../test/lab/browser.ts'
@@ -61,8 +61,24 @@ async function measureLarge(): Promise<void> {
     print('from the change of a Service to the page', `${await changeService(page, `pool-${run}`)} ms`)
     await sleep(SETTLE_MS / RUNS)
   }
+  await measureTable(page)
   let bytes = 0
   for (const file of ['', 'main.js', 'style.css']) bytes += gzipSync(await (await fetch(ui.address + file)).text()).length
   print('HTML, script and style, gzipped', `${(bytes / 1_000).toFixed(1)} kB`)
   lifetime.end()
+}
+
+/** Each step changes the address, as a link does, and ends when the page has the text. */
+async function measureTable(page: Page): Promise<void> {
+  const steps = [
+    ['to the last page of Services', 'page=400', '9,976–10,000 of'],
+    ['to sort them by port', 'sort=Ports&page=2', '26–50 of'],
+    ['to filter them', 'text=s99', 'leave 111 of'],
+    ['to the last holders of a pool', 'pool=lan&detailsPage=400', '9,976–10,000 of 10,001'],
+  ] as const
+  for (const [what, route, text] of steps) {
+    const [shown, begun] = [timeOfText(page, text), Date.now()]
+    await page.evaluate(`location.hash = '#/${route}'`)
+    print(what, `${(await shown) - begun} ms`)
+  }
 }

@@ -101,6 +101,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
 
   addClusterOptions(reading('ui').description('open a live page: who answers for what, what moved, what waits and why'))
     .option('--port <port>', 'port of the page on 127.0.0.1 (default: a free one)', parsed(listenPort))
+    .option('--view <view>', 'open these filters and details, as the page’s button Share writes them')
     .option('--no-open', 'print the address, and start no browser')
     .action((options: UiOptions) => runUi(options, say))
 

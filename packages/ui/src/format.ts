@@ -1,17 +1,17 @@
 /** Names, numbers and times as the page writes them. */
-const LONGEST_NAME = 44
-const LONGEST_PART = 20
-const KEPT_END = 6
+const LONGEST_WHOLE_NAME = 20
+/** The last words of a name, or else its last letters. */
+const KEPT_END = /(?<=-).{1,12}$|\/.{1,11}$|.{7}$/
 
 /** Invisible and direction-changing characters are written out, so that one name cannot pose as another. */
 export const reveal = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cf}]/gu, (char) => `\\u${char.codePointAt(0)?.toString(16).padStart(4, '0')}`)
 
-/** A long name keeps both ends, because these tell Services apart. */
-export function shortenName(name: string): string {
-  const cut = (part: string) =>
-    part.length <= LONGEST_PART ? part : `${part.slice(0, LONGEST_PART - KEPT_END - 1)}…${part.slice(-KEPT_END)}`
-  return name.length <= LONGEST_NAME ? name : name.split('/').map(cut).join('/')
+/** The page may shorten the first part. It keeps the second, because the end tells Services apart. */
+export function splitLongName(name: string): readonly [string, string] | undefined {
+  if (name.length <= LONGEST_WHOLE_NAME) return undefined
+  const end = name.search(KEPT_END)
+  return [name.slice(0, end), name.slice(end)]
 }
 
 /** The digits of an IPv6 pool are of no use. */

@@ -4,4 +4,5 @@
  */
 export { type PageFile, pageFiles } from './files.ts'
 export { countOf, formatCount } from './format.ts'
+export { fragmentOf, type Route, readRoute, type ServiceFilter, writeRoute } from './route.ts'
 export * from './view.ts'

@@ -1,9 +1,11 @@
 /** The data that the server sends to the page. Both are in one program, so these types may change freely. Times are in RFC 3339. */
+import type { ServiceFilter } from './route.ts'
 
 /** The stream `events` has a ping this often. */
 export const PING_EVERY_MS = 5_000
 /** A cluster with more nodes is shown as tiles, without addresses. */
 export const MOST_CARDS = 12
+export const PAGE_ROWS = 25
 
 /** The first event `view` has all fields, and each later one has those that changed. */
 export interface View {
@@ -13,6 +15,7 @@ export interface View {
   readonly pace: 'live' | 'every 10 s' | 'not live'
   readonly verdict: Verdict
   readonly needs: readonly Need[]
+  readonly idle: Table
   readonly moves: readonly MoveRow[]
   /** Earlier moves may be missing. It is null if no speaker tells its moves. */
   readonly movesSince: string | null
@@ -21,7 +24,7 @@ export interface View {
   readonly nodes: readonly NodeCard[]
   /** The addresses that only BGP announces. They have no single owner. */
   readonly routed: Table
-  readonly pools: readonly PoolRow[]
+  readonly pools: readonly ListedPool[]
   /** The pools cannot be counted now, and these are their last counts. */
   readonly arePoolsOld: boolean
   readonly reservations: Table
@@ -39,7 +42,7 @@ export interface Verdict {
 
 export const SUBJECT_KINDS = ['service', 'node', 'pool', 'peer', 'move', 'address', 'reservation'] as const
 
-/** The path `KIND?name=NAME` has the details of a subject. */
+/** The path `details?ROUTE` has the details of a subject. An address may also be a range. */
 export interface Subject {
   readonly kind: (typeof SUBJECT_KINDS)[number]
   readonly name: string
@@ -50,6 +53,8 @@ export interface Cell {
   readonly text: string
   readonly kind?: Subject['kind']
   readonly look?: 'code' | 'soft' | 'bad'
+  /** A table writes these words behind the text. */
+  readonly after?: string
 }
 
 export interface Table {
@@ -57,6 +62,15 @@ export interface Table {
   readonly rows: readonly (readonly Cell[])[]
   /** The number of rows that were left out. */
   readonly more: number
+  /** The Services with this filter include the rows that were left out. */
+  readonly rest?: Partial<ServiceFilter>
+}
+
+export interface PagedTable extends Pick<Table, 'title' | 'rows'> {
+  /** It is the last page if the route names a later one. */
+  readonly page: number
+  /** The number of rows on all pages. */
+  readonly count: number
 }
 
 /** An entry of "Needs attention" stands for all things with the same reason and remedy. */
@@ -127,6 +141,13 @@ export interface PoolRow {
   readonly stretches: Table
 }
 
+export interface ListedPool extends PoolRow {
+  /** Why it stands near the top, if its counts do not say so. */
+  readonly warning: string
+  /** A folded pool has its map only in its details. */
+  readonly isFolded: boolean
+}
+
 export interface MapStretch {
   readonly state: AddressState
   readonly addresses: readonly string[]
@@ -136,9 +157,21 @@ export interface MapStretch {
 export const SERVICE_COLUMNS = ['Service', 'External IP', 'Ports', 'Pool', 'Node'] as const
 export type ServiceColumn = (typeof SERVICE_COLUMNS)[number]
 
-/** The path `services?sort=COLUMN&descending&namespace=NAME` has the first rows. */
-export interface ServiceTable extends Table {
-  readonly namespaces: readonly string[]
+export const SERVICE_STATES = ['pending', 'not announced', 'no ready pod', 'announced by a node', 'announced by BGP'] as const
+export type ServiceState = (typeof SERVICE_STATES)[number]
+
+/** The path `services?ROUTE` has one page of the Services. The other fields do not depend on the filters. */
+export interface ServiceTable extends PagedTable {
+  readonly all: number
+  readonly namespaces: readonly Choice[]
+  readonly pools: readonly Choice[]
+  readonly states: readonly Choice[]
+}
+
+/** A value of a filter, and the number of its Services. */
+export interface Choice {
+  readonly value: string
+  readonly count: number
 }
 
 export interface PeerRow extends SessionCount {
@@ -158,7 +191,7 @@ export interface Details {
   readonly notes: readonly string[]
   readonly needs: readonly Need[]
   readonly pools: readonly PoolRow[]
-  readonly tables: readonly Table[]
+  readonly tables: readonly PagedTable[]
   /** The command that prints the same in a terminal. */
   readonly command: string | null
 }

@@ -24,13 +24,17 @@ export const timeOfText = (page: Page, text: string): Promise<number> =>
     setTimeout(() => reject(new Error(document.body.innerText)), 30000)
   })`)
 
-/** Lists the elements that stick out of the window or hide a part of their contents, and the findings of axe. */
+/** Lists the elements that stick out of the window or hide a part of their contents, and the findings of axe. A name may be shortened if its title has all of it. */
 export async function findBarriers(page: Page): Promise<readonly string[]> {
   await page.evaluate(axe.source)
-  return page.evaluate(`axe.run({ preload: false }).then(({ violations }) => [
+  return page.evaluate(`axe.run({ preload: false }).then(({ violations }) => {
+    const isShortened = (one, name = one.closest('a.name')) =>
+      name !== null && name.title === name.textContent && name.getBoundingClientRect().right <= innerWidth
+    return [
     ...violations.map(({ id, nodes }) => id + ': ' + nodes[0].html),
     ...[...document.querySelectorAll('body, body :not(.spoken)')]
       .filter((one) => one.getBoundingClientRect().right > innerWidth || one.scrollWidth > one.clientWidth + 1)
+      .filter((one) => !isShortened(one))
       .map((one) => 'cut off: ' + one.outerHTML.slice(0, 100)),
-  ])`)
+  ]})`)
 }

@@ -46,5 +46,35 @@ describe('the page with 10,000 Services on 200 nodes', { skip: whyNoBrowser() ??
     await page.getByRole('searchbox').fill('many/')
     await page.getByRole('banner').getByText('and 9,950 more').waitFor()
     assert.equal(await page.getByRole('banner').getByRole('row').count(), 50)
+    await page.getByRole('searchbox').clear()
+  })
+
+  test('reaches the last Service, keeps its place through details, a change and a reload', async () => {
+    const services = partOf(page, 'Services')
+    await services.getByLabel('Port', { exact: true }).pressSequentially('80/tcp')
+    await services.getByRole('button', { name: 'Last page' }).click()
+    await services.getByRole('link', { name: 'many/s9999' }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click()
+    await page.waitForURL(/#\/port=80\/tcp&page=400$/)
+    await cluster.changeService(page, 'elsewhere')
+    await page.reload()
+    await services.getByText('9,976–10,000 of 10,000').waitFor()
+    assert.equal(await services.getByLabel('Port', { exact: true }).inputValue(), '80/tcp')
+    await services.getByLabel('Name or IP').fill('s999')
+    await services.getByText('The filters leave 11 of 10,000 Services.').waitFor()
+    assert.equal(await services.locator('tbody tr').count(), 11)
+  })
+
+  test('opens a used stretch to its last holder, and shares this view without the secret', async () => {
+    await partOf(page, 'Address pools').getByRole('link', { name: '198.18.0.0-198.18.39.15' }).click()
+    const details = page.getByRole('dialog')
+    await details.getByRole('button', { name: 'Last page' }).click()
+    await details.getByRole('link', { name: 'many/s9999' }).waitFor()
+    assert.equal(
+      await details.getByRole('button', { name: 'Share' }).getAttribute('title'),
+      "clarion ui --view 'text=s999&port=80/tcp&address=198.18.0.0-198.18.39.15&detailsPage=400'",
+    )
+    await page.goBack()
+    await details.getByText('1–25 of 10,000').waitFor()
   })
 })

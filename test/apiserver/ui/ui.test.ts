@@ -1,6 +1,6 @@
 /** Uses `clarion ui` as a person does, in Chromium. The tests share one cluster and one open page, and run in this order. */
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import type { Browser, Page } from 'playwright-core'
@@ -118,6 +118,21 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
     await services.getByRole('button', { name: 'External IP' }).click()
     await services.locator('tbody tr:first-child', { hasText: /shop\/search.*192.0.2.138.*7\/UDP.*lan.*n\d/ }).waitFor()
     assert.equal(await services.locator('tbody tr').count(), 3)
+    await services.getByRole('button', { name: 'Show all' }).click()
+  })
+
+  test('opens a shared view in the browser of another command, whatever else the text has', async () => {
+    rmSync(fileOf('browser.txt'))
+    const view = `${ui.address}#/namespace=shop&service=shop/web&other='$(id)`
+    const shared = await startUi([...as('viewer'), '--view', view], cluster.lifetime, { BROWSER: fileOf('browser') })
+    await eventually('the browser is started', async () => existsSync(fileOf('browser.txt')))
+    const other = await browser.newPage()
+    await other.goto(readFileSync(fileOf('browser.txt'), 'utf8').trim())
+    await other.getByRole('dialog').getByRole('heading', { name: 'shop/web' }).waitFor()
+    await other.getByText('The filters leave 3 of 12 Services.').waitFor()
+    assert.equal(other.url(), shared.address)
+    assert.match(shared.address, /\/#\/namespace=shop&service=shop\/web$/)
+    await Promise.all([other.close(), shared.stop()])
   })
 
   test('names each right that the account lacks, and is not green without it', async () => {
@@ -181,7 +196,7 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
     await page.getByRole('dialog').getByText('<img src=x>\\u202e').first().waitFor()
     assert.equal(await page.locator('img').count(), 0)
     const paths = new Set(requested.map((url) => url.replace(ui.address, '').split('?')[0]))
-    assert.deepEqual([...paths].filter((path) => path !== 'events').sort(), ['address', 'find', 'service', 'services'])
+    assert.deepEqual([...paths].filter((path) => path !== 'events').sort(), ['details', 'find', 'services'])
   })
 
   test('cuts nothing off and passes axe: narrow and dark, at 200 % zoom, and wide', async () => {

@@ -1,8 +1,9 @@
 /** The pools with their address maps. Each state has a shape of its own, so the map needs no colour. */
 import type { VNode } from 'preact'
-import { formatCount, reveal } from '../format.ts'
-import { type AddressState, type MapStretch, type PoolRow, STATE_WORDS, type View } from '../view.ts'
-import { Folded, linkTo, Rows, Text, UNFOLDED_ROWS } from './parts.tsx'
+import { countOf, formatCount, reveal } from '../format.ts'
+import { type AddressState, type ListedPool, type MapStretch, type PoolRow, STATE_WORDS, type View } from '../view.ts'
+import { linkTo } from './navigation.ts'
+import { Folded, Rows, Text } from './parts.tsx'
 
 /** The bar of a larger pool would always look empty. */
 const LARGEST_BAR = 2 ** 20
@@ -10,19 +11,22 @@ const STATES = Object.keys(STATE_WORDS) as readonly AddressState[]
 
 export function Pools({ pools, arePoolsOld }: View): VNode {
   if (pools.length === 0) return <p class="soft">{arePoolsOld ? 'They cannot be counted now.' : 'There are none.'}</p>
+  const [shown, folded] = [pools.filter(({ isFolded }) => !isFolded), pools.filter(({ isFolded }) => isFolded)]
+  const used = folded.reduce((sum, { counts }) => sum + counts.used, 0)
+  const urgent = folded.filter(({ warning, counts }) => warning !== '' || counts.free === 0).length
   return (
     <div class={arePoolsOld ? 'old' : undefined}>
       {arePoolsOld && <p class="soft">They cannot be counted now. These are their last counts.</p>}
       <Folded
-        rows={pools.map((pool) => <Pool key={`${pool.name} ${pool.family}`} {...pool} />)}
-        shown={UNFOLDED_ROWS}
-        ofRest={`with ${formatCount(pools[UNFOLDED_ROWS]?.counts.free ?? 0)} or more free addresses`}
+        rows={[...shown, ...folded].map((pool) => <Pool key={`${pool.name} ${pool.family}`} {...pool} />)}
+        shown={shown.length}
+        ofRest={`with ${countOf(used, 'used address', 'used addresses')}${urgent > 0 ? `; ${countOf(urgent, 'needs', 'need')} attention` : ''}`}
       />
     </div>
   )
 }
 
-export function Pool({ name, family, about, counts, grid, stretches }: PoolRow): VNode {
+export function Pool({ name, family, about, counts, grid, stretches, warning = '' }: PoolRow & Partial<ListedPool>): VNode {
   const present = STATES.filter((state) => counts[state] > 0)
   const size = present.reduce((sum, state) => sum + counts[state], 0)
   return (
@@ -42,6 +46,7 @@ export function Pool({ name, family, about, counts, grid, stretches }: PoolRow):
             </span>
           ))}
           {counts.free === 0 && <Text look="bad" text="none free" />}
+          {warning !== '' && <Text look="bad" text={warning} />}
         </p>
       </div>
       {grid.length > 0 && <Grid grid={grid} />}
@@ -52,7 +57,7 @@ export function Pool({ name, family, about, counts, grid, stretches }: PoolRow):
           ))}
         </div>
       )}
-      {stretches.rows.length > 1 && <Rows {...stretches} />}
+      {stretches.rows.length > 1 && <Rows {...stretches} moreAt={linkTo('pool', name)} />}
     </li>
   )
 }

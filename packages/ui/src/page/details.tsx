@@ -1,39 +1,34 @@
-/** The fragment of the address names the open details, so that links, reloading and the Back button work. */
 import type { VNode } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { reveal } from '../format.ts'
-import { type Details, SUBJECT_KINDS, type Subject } from '../view.ts'
+import { type Route, writeRoute } from '../route.ts'
+import type { Details } from '../view.ts'
 import { Pool } from './address-map.tsx'
 import { useFetched } from './hooks.ts'
-import { Command, Needs, Rows } from './parts.tsx'
-
-function readSubject(): Subject | undefined {
-  const fragment = new URLSearchParams(location.hash.slice('#/'.length))
-  const kind = SUBJECT_KINDS.find((one) => fragment.has(one))
-  return kind && { kind, name: fragment.get(kind) ?? '' }
-}
+import { changeRoute, presentRoute } from './navigation.ts'
+import { Pager } from './pager.tsx'
+import { Command, Needs, Rows, ShareButton } from './parts.tsx'
 
 export function DetailsOfLocation({ revision }: { revision: number }): VNode {
-  const [subject, setSubject] = useState(readSubject)
+  const route = presentRoute()
+  const subject = route.subject && `${route.subject.kind} ${route.subject.name}`
   const dialog = useRef<HTMLDialogElement>(null)
-  useLayoutEffect(() => addEventListener('hashchange', () => setSubject(readSubject())), [])
   useLayoutEffect(() => (subject === undefined ? dialog.current?.close() : dialog.current?.showModal()), [subject])
-  const forget = () => {
-    history.replaceState(null, '', location.pathname)
-    setSubject(undefined)
-  }
+  // The event `close` comes late, when other details may be open already.
+  const forget = () => dialog.current?.open || changeRoute({ subject: undefined }, 'replaceState')
   return (
     <dialog ref={dialog} aria-label="Details" closedby="any" onClose={forget}>
-      <button type="button" onClick={forget}>
+      <button type="button" onClick={() => dialog.current?.close()}>
         Close
       </button>
-      {subject !== undefined && <Contents key={`${subject.kind} ${subject.name}`} {...subject} revision={revision} />}
+      <ShareButton />
+      {subject !== undefined && <Contents key={subject} route={route} revision={revision} />}
     </dialog>
   )
 }
 
-function Contents({ kind, name, revision }: Subject & { revision: number }): VNode {
-  const details = useFetched<Details>(`${kind}?name=${encodeURIComponent(name)}`, revision)
+function Contents({ route, revision }: { route: Route; revision: number }): VNode {
+  const details = useFetched<Details>(`details?${writeRoute(route)}`, revision)
   if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : 'Asking …'}</p>
   const { title, notes, needs, pools, tables, command } = details
   return (
@@ -54,7 +49,10 @@ function Contents({ kind, name, revision }: Subject & { revision: number }): VNo
         .filter(({ rows }) => rows.length > 0)
         .map((table) => (
           <section key={table.title}>
-            <h3>{table.title}</h3>
+            <div class="titled">
+              <h3>{table.title}</h3>
+              <Pager table={table} turnTo={(detailsPage) => changeRoute({ detailsPage })} />
+            </div>
             <Rows {...table} />
           </section>
         ))}

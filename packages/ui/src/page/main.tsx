@@ -16,6 +16,8 @@ followView((view) => {
   document.startViewTransition(draw).ready.catch(() => {}) // A transition that the browser skips still draws.
 })
 
+addEventListener('hashchange', draw)
+
 function draw(): void {
   if (newest !== undefined) render(<Page view={newest} />, document.body)
 }

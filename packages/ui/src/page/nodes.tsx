@@ -3,7 +3,8 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, formatCount, reveal } from '../format.ts'
 import { type AddressRow, MOST_CARDS, type NodeCard } from '../view.ts'
-import { linkTo, Names, Sessions, Text } from './parts.tsx'
+import { linkTo } from './navigation.ts'
+import { More, Names, Sessions, Text } from './parts.tsx'
 
 const TILES_IN_ROW = 10
 const DARKEST_PERCENT = 38
@@ -45,11 +46,7 @@ function Card({ name, links, isLost, isCordoned, sessions, count, rows }: NodeCa
           </div>
         ),
       )}
-      {count > rows.length && (
-        <p class="soft">
-          <a href={linkTo('node', name)}>and {formatCount(count - rows.length)} more</a>
-        </p>
-      )}
+      {count > rows.length && <More count={count - rows.length} href={linkTo('node', name)} />}
     </section>
   )
 }

@@ -5,8 +5,9 @@ import type { Table, Verdict, View } from '../view.ts'
 import { Pools } from './address-map.tsx'
 import { DetailsOfLocation } from './details.tsx'
 import { useThrottled } from './hooks.ts'
+import { linkTo } from './navigation.ts'
 import { Nodes } from './nodes.tsx'
-import { linkTo, Needs, Rows } from './parts.tsx'
+import { Needs, Rows } from './parts.tsx'
 import { Peers } from './peers.tsx'
 import { Search } from './search.tsx'
 import { Services } from './services.tsx'
@@ -21,7 +22,7 @@ const ICONS = {
 }
 
 export function Page({ view }: { view: View }): VNode {
-  const { revision, cluster, pace, verdict, needs, nodes, routed, reservations, quotas, peers } = view
+  const { revision, cluster, pace, verdict, needs, idle, nodes, routed, reservations, quotas, peers } = view
   const isOld = pace === 'not live'
   return (
     <>
@@ -40,6 +41,7 @@ export function Page({ view }: { view: View }): VNode {
                 <Needs needs={needs} />
               </Part>
             )}
+            <TablePart {...idle} />
             <Part title="Moves">
               <Moves {...view} />
               {view.limits.map((limit) => (
@@ -64,10 +66,10 @@ export function Page({ view }: { view: View }): VNode {
             )}
             <TablePart {...reservations} />
             <TablePart {...quotas} />
-            <Part title="Services">
-              <Services revision={revision} />
-            </Part>
           </div>
+          <Part title="Services">
+            <Services revision={revision} />
+          </Part>
         </div>
       </main>
       <DetailsOfLocation revision={revision} />

@@ -1,20 +1,24 @@
 /** The pieces that the page, the search and the details share. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { countOf, formatAge, formatCount, reveal, shortenName } from '../format.ts'
-import type { Cell, Need, SessionCount, Subject, Table } from '../view.ts'
+import { countOf, formatAge, formatCount, reveal, splitLongName } from '../format.ts'
+import { writeRoute } from '../route.ts'
+import type { Cell, Need, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
-
-/** The slash marks a route. Without it, tools for accessibility look for an element of that name. */
-export const linkTo = (kind: Subject['kind'], name: string): string => `#/${kind}=${encodeURIComponent(name)}`
+import { linkTo, linkToServices, presentRoute } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
   if (kind === undefined) return <span class={look}>{reveal(text)}</span>
+  const name = reveal(text)
+  const parts = kind === 'address' ? undefined : splitLongName(name)
   return (
-    <a class={look} href={linkTo(kind, text)}>
-      {reveal(shortenName(text))
-        .split(/(?<=\/)/)
-        .flatMap((part, i) => (i === 0 ? part : [<wbr key={i} />, part]))}
+    <a
+      class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`}
+      href={linkTo(kind, text)}
+      title={name}
+      aria-label={parts && name}
+    >
+      {parts?.map((part, i) => <span key={i}>{part}</span>) ?? name}
     </a>
   )
 }
@@ -30,7 +34,14 @@ export const Names = ({ names }: { names: readonly Cell[] }): VNode => (
   </>
 )
 
-export function Rows({ title, rows, more, head }: Table & { head?: readonly VNode[] }): VNode {
+interface RowsProps extends Omit<Table, 'more'> {
+  readonly more?: number
+  readonly head?: readonly VNode[]
+  /** The link to the rows that were left out. */
+  readonly moreAt?: string
+}
+
+export function Rows({ title, rows, more = 0, rest, head, moreAt = rest && linkToServices(rest) }: RowsProps): VNode {
   return (
     <>
       <table aria-label={title}>
@@ -43,17 +54,23 @@ export function Rows({ title, rows, more, head }: Table & { head?: readonly VNod
           {rows.map((cells) => (
             <tr key={`${cells[0]?.text} ${cells[1]?.text}`}>
               {cells.map((cell, column) => (
-                <td key={column}>
+                <td key={column} class={cell.after && 'followed'}>
                   <Text {...cell} />
+                  {cell.after !== undefined && <Text look="soft" text={cell.after} />}
                 </td>
               ))}
             </tr>
           ))}
         </tbody>
       </table>
-      {more > 0 && <p class="soft">and {formatCount(more)} more</p>}
+      {more > 0 && <More count={more} href={moreAt} />}
     </>
   )
+}
+
+export function More({ count, href }: { count: number; href: string | undefined }): VNode {
+  const text = `and ${formatCount(count)} more`
+  return <p class="more soft">{href === undefined ? text : <a href={href}>{text}</a>}</p>
 }
 
 export const Sessions = ({ up, all, isBad }: SessionCount): VNode => (
@@ -96,7 +113,6 @@ export function Needs({ needs }: { needs: readonly Need[] }): VNode {
 
 /** A line breaks between its words, and inside of one only if it is longer than the line. */
 export function Command({ command }: { command: string }): VNode {
-  const [copied, setCopied] = useState('')
   return (
     <div class="command">
       <code class="code">
@@ -104,14 +120,24 @@ export function Command({ command }: { command: string }): VNode {
           <span key={i}>{reveal(word)}</span>
         ))}
       </code>
-      <button type="button" onClick={() => navigator.clipboard.writeText(command).then(() => setCopied(command))}>
-        {copied === command ? 'Copied' : 'Copy'}
-      </button>
+      <CopyButton text={command} label="Copy" done="Copied" />
     </div>
   )
 }
 
-export const UNFOLDED_ROWS = 4
+export function CopyButton({ text, label, done }: { text: string; label: string; done: string }): VNode {
+  const [copied, setCopied] = useState('')
+  return (
+    <button type="button" title={text} onClick={() => navigator.clipboard.writeText(text).then(() => setCopied(text))}>
+      {copied === text ? done : label}
+    </button>
+  )
+}
+
+/** The address of the page has a secret and leads to this machine, so a colleague gets a command. */
+export const ShareButton = (): VNode => (
+  <CopyButton text={`clarion ui --view '${writeRoute(presentRoute())}'`} label="Share" done="Command copied" />
+)
 
 export const Folded = ({ rows, shown, ofRest }: { rows: readonly VNode[]; shown: number; ofRest: string }): VNode => (
   <>

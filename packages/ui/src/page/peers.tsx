@@ -1,6 +1,8 @@
 import type { VNode } from 'preact'
 import type { PeerRow } from '../view.ts'
-import { Folded, Sessions, Text, UNFOLDED_ROWS } from './parts.tsx'
+import { Folded, Sessions, Text } from './parts.tsx'
+
+const UNFOLDED_ROWS = 4
 
 export function Peers({ peers }: { peers: readonly PeerRow[] }): VNode {
   const rows = peers.map(({ name, router, ...sessions }) => (

@@ -2,7 +2,8 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Table } from '../view.ts'
 import { fetchJson, useFetched } from './hooks.ts'
-import { linkTo, Rows } from './parts.tsx'
+import { linkTo } from './navigation.ts'
+import { Rows } from './parts.tsx'
 
 const pathOf = (text: string): string => `find?q=${encodeURIComponent(text)}`
 

@@ -1,30 +1,102 @@
+/** The table of all Services. The server filters, sorts and pages it, so the page holds only the rows that it shows. */
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
-import { SERVICE_COLUMNS, type ServiceColumn, type ServiceTable } from '../view.ts'
+import { useEffect, useRef } from 'preact/hooks'
+import { countOf, formatCount, reveal } from '../format.ts'
+import { isFiltered, LONGEST_VALUE, NO_FILTER, type Route, writeRoute } from '../route.ts'
+import { type Choice, PAGE_ROWS, SERVICE_COLUMNS, type ServiceColumn, type ServiceTable } from '../view.ts'
 import { useFetched } from './hooks.ts'
-import { Rows } from './parts.tsx'
+import { changeRoute, presentRoute } from './navigation.ts'
+import { Pager } from './pager.tsx'
+import { Rows, ShareButton } from './parts.tsx'
 
 export function Services({ revision }: { revision: number }): VNode {
-  const [namespace, setNamespace] = useState('')
-  const [order, setOrder] = useState<{ sort: ServiceColumn; isDescending: boolean }>({ sort: 'External IP', isDescending: false })
-  const { sort, isDescending } = order
-  const query = new URLSearchParams({ sort, namespace, ...(isDescending && { descending: '' }) })
+  const route = presentRoute()
+  const query = writeRoute({ ...route, subject: undefined })
   const table = useFetched<ServiceTable>(`services?${query}`, revision)
+  const place = useRef<HTMLDivElement>(null)
+  const isLoaded = table !== undefined
+  // A link to filtered Services brings them into sight.
+  useEffect(() => {
+    const section = place.current?.parentElement
+    if (query !== '' && isLoaded && !section?.contains(document.activeElement)) section?.scrollIntoView()
+  }, [query, isLoaded])
   if (typeof table !== 'object') return <p class="soft">{table === 'failed' ? 'clarion ui does not answer.' : 'Asking …'}</p>
-  const heading = (column: ServiceColumn) => (
-    <th key={column} aria-sort={column !== sort ? undefined : isDescending ? 'descending' : 'ascending'}>
-      <button type="button" onClick={() => setOrder({ sort: column, isDescending: column === sort && !isDescending })}>
+  return (
+    <div ref={place} class={table.all > PAGE_ROWS ? 'services paged' : 'services'}>
+      <div class="filters">
+        <Field name="text" label="Name or IP" route={route} />
+        <Menu name="namespace" label="Namespace" route={route} choices={table.namespaces} />
+        <Menu name="inPool" label="Pool" route={route} choices={table.pools} />
+        <Menu name="state" label="State" route={route} choices={table.states} />
+        <Field name="port" label="Port" route={route} />
+        <ShareButton />
+        <Pager table={table} turnTo={(page) => changeRoute({ page })} />
+      </div>
+      {isFiltered(route) && (
+        <p class="soft">
+          The filters leave {formatCount(table.count)} of {countOf(table.all, 'Service')}.{' '}
+          <button type="button" onClick={() => changeRoute({ ...NO_FILTER, page: 1 })}>
+            Show all
+          </button>
+        </p>
+      )}
+      <Rows {...table} head={SERVICE_COLUMNS.map((column) => <Heading key={column} column={column} route={route} />)} />
+    </div>
+  )
+}
+
+interface FilterProps<Name> {
+  readonly name: Name
+  readonly label: string
+  readonly route: Route
+}
+
+const Field = ({ name, label, route }: FilterProps<'text' | 'port'>): VNode => (
+  <input
+    name={name}
+    aria-label={label}
+    placeholder={label}
+    maxLength={LONGEST_VALUE}
+    autocomplete="off"
+    value={route[name]}
+    onInput={({ currentTarget }) => changeRoute({ [name]: currentTarget.value, page: 1 }, 'replaceState')}
+  />
+)
+
+/** The chosen value stays in the menu when its last Service is gone. */
+function Menu({
+  name,
+  label,
+  route,
+  choices,
+}: FilterProps<'namespace' | 'inPool' | 'state'> & { choices: readonly Choice[] }): VNode {
+  const chosen = route[name]
+  const isListed = chosen === '' || choices.some(({ value }) => value === chosen)
+  return (
+    <select
+      aria-label={label}
+      value={chosen}
+      onChange={({ currentTarget }) => changeRoute({ [name]: currentTarget.value, page: 1 })}
+    >
+      <option value="">All {label.toLowerCase()}s</option>
+      {(isListed ? choices : [{ value: chosen, count: 0 }, ...choices]).map(({ value, count }) => (
+        <option key={value} value={value}>
+          {reveal(value)} ({formatCount(count)})
+        </option>
+      ))}
+    </select>
+  )
+}
+
+function Heading({ column, route: { sort, isDescending } }: { column: ServiceColumn; route: Route }): VNode {
+  return (
+    <th aria-sort={column !== sort ? undefined : isDescending ? 'descending' : 'ascending'}>
+      <button
+        type="button"
+        onClick={() => changeRoute({ sort: column, isDescending: column === sort && !isDescending, page: 1 })}
+      >
         {column}
       </button>
     </th>
-  )
-  return (
-    <div class="services">
-      <select aria-label="Namespace" value={namespace} onChange={({ currentTarget }) => setNamespace(currentTarget.value)}>
-        <option value="">All namespaces</option>
-        {[...new Set([...table.namespaces, namespace])].map((name) => name !== '' && <option key={name}>{name}</option>)}
-      </select>
-      <Rows {...table} head={SERVICE_COLUMNS.map(heading)} />
-    </div>
   )
 }

@@ -5,7 +5,7 @@ import { virtualClock } from 'memberlist-ts/net'
 import { type PageServer, type Site, servePage } from './server.ts'
 
 const SITE: Site = {
-  listServices: () => ({ title: '', rows: [], more: 0 }),
+  listServices: () => ({ title: '', rows: [], page: 1, count: 0, all: 0, namespaces: [], pools: [], states: [] }),
   files: new Map([['', { type: 'text/html', text: 'the page' }]]),
   follow: (page) => page.end(),
   find: (title) => ({ title, rows: [], more: 0 }),
@@ -37,7 +37,8 @@ test.each<[string, RequestOptions, number]>([
   ['constructor', {}, 404],
   ['find', { method: 'POST' }, 405],
   ['', { headers: { host: 'localhost.example.com' } }, 421],
-  ['service?name=a/b', {}, 500],
+  ['details?page=2', {}, 404],
+  ['details?service=a/b', {}, 500],
 ])('%j with %j is answered with %d, and with the protecting headers', async (path, options, status) => {
   const { statusCode, headers } = await ask(path, options)
   expect(statusCode).toBe(status)

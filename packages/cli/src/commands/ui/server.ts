@@ -5,15 +5,15 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import type { Writable } from 'node:stream'
 import type { Clock } from '@clarion/program'
-import { type Details, type PageFile, SUBJECT_KINDS, type Subject, type Table } from '@clarion/ui'
+import { type Details, type PageFile, type Route, readRoute, type ServiceTable, type Subject, type Table } from '@clarion/ui'
 import { CommandRefused } from '../../output/answer.ts'
 
 export interface Site {
   readonly files: ReadonlyMap<string, PageFile>
   follow(page: Writable): void
   find(text: string): Table
-  listServices(query: URLSearchParams): Table
-  describe(subject: Subject): Promise<Details>
+  listServices(route: Route): ServiceTable
+  describe(subject: Subject, page: number): Promise<Details>
 }
 
 export interface PageServer {
@@ -88,10 +88,10 @@ async function answer(path: string, query: URLSearchParams, site: Site, response
     return response.req.method === 'HEAD' ? void response.end() : site.follow(response)
   }
   if (path === 'find') return sendJson(response, site.find(query.get('q') ?? ''))
-  if (path === 'services') return sendJson(response, site.listServices(query))
-  const kind = SUBJECT_KINDS.find((one) => one === path)
-  if (kind === undefined) return refuse(response, 404, 'The page has no such path.')
-  sendJson(response, await site.describe({ kind, name: query.get('name') ?? '' }))
+  const route = readRoute(String(query))
+  if (path === 'services') return sendJson(response, site.listServices(route))
+  if (path !== 'details' || route.subject === undefined) return refuse(response, 404, 'The page has no such path.')
+  sendJson(response, await site.describe(route.subject, route.detailsPage))
 }
 
 function send(response: ServerResponse, status: number, { type, text }: PageFile): void {

@@ -10,7 +10,7 @@
 import { spawn } from 'node:child_process'
 import type { Change } from '@clarion/kube'
 import { backgroundClock, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
-import { pageFiles } from '@clarion/ui'
+import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
 import { followCluster } from '../../cluster/follow-cluster.ts'
 import { followSpeakers } from '../../feed/follow-speakers.ts'
 import type { CommonOptions } from '../../options.ts'
@@ -26,6 +26,7 @@ import { createViewStream } from './view-stream.ts'
 export interface UiOptions extends CommonOptions {
   readonly port?: number
   readonly open: boolean
+  readonly view?: string
 }
 
 /** Serves the page until SIGINT or SIGTERM. */
@@ -52,12 +53,14 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
       files: pageFiles(),
       follow: stream.follow,
       find: (text) => findSubjects(text, getSurvey()),
-      listServices: (query) => tabulateServices(query, getSurvey()),
-      describe: (subject) => describeSubject(subject, getSurvey(), repeatOptions(options)),
+      listServices: (route) => tabulateServices(route, getSurvey()),
+      describe: (subject, page) => describeSubject(subject, getSurvey(), repeatOptions(options), page),
     })
     const stopped = new Promise((stop) => process.once('SIGINT', stop).once('SIGTERM', stop))
-    say(`The page is at ${server.address}\nKeep this address to yourself. Ctrl-C ends the command.\n`)
-    if (options.open) openBrowser(server.oneTimeAddress, () => say('No browser could be started: open the address yourself.\n'))
+    const fragment = options.view === undefined ? '' : fragmentOf(readRoute(options.view))
+    say(`The page is at ${server.address}${fragment}\nKeep this address to yourself. Ctrl-C ends the command.\n`)
+    if (options.open)
+      openBrowser(server.oneTimeAddress + fragment, () => say('No browser could be started: open the address yourself.\n'))
     await stopped
     stream.end()
     server.close()

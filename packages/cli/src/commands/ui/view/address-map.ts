@@ -1,18 +1,21 @@
 /** The address plan on the page: a grid for a small pool, stretches for a large one, and the details of one address or reservation. */
 import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
 import { type Cell, formatCount, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
-import { describeRow, listTeams, rangeText, toAddressRow } from '../../../cluster/address-words.ts'
+import { type AddressRow, describeRow, listTeams, rangeText, toAddressRow } from '../../../cluster/address-words.ts'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 
 export const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
-export const LARGEST_GRID = 256
+const LARGEST_GRID = 256
+const MOST_STRETCHES = 6
 const MOST_RANGES = 3
 
-/** With `mostStretches` 0 the rows have no map. */
-export function mapPool({ view: pool, ranges, counts }: PoolPlan, mostStretches: number): readonly PoolRow[] {
+export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, true)
+export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, false)
+
+function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean): readonly PoolRow[] {
   return Array.from(counts, ([family, count]) => {
     const own = ranges.filter((range) => range.family === family)
-    const stretches = mostStretches === 0 ? [] : own.flatMap((range) => range.stretches)
+    const stretches = hasMap ? own.flatMap((range) => range.stretches) : []
     const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= LARGEST_GRID
     const teams = listTeams(pool)
     const about = [
@@ -41,19 +44,19 @@ export function mapPool({ view: pool, ranges, counts }: PoolPlan, mostStretches:
         addresses: [...addressesOfStretch(stretch, pool)],
         note: [...stretch.services, describeRow(toAddressRow({ pool, stretch }))].filter((part) => part !== '').join(', '),
       })),
-      stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), mostStretches),
+      stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), MOST_STRETCHES),
     }
   })
 }
 
-/** Neighbouring addresses in use become one stretch, without their Services. */
+/** Neighbouring addresses in use become one stretch, with the Services of its first address. */
 function joinUsed(stretches: readonly Stretch[]): readonly Stretch[] {
   const joined: Stretch[] = []
   for (const next of stretches) {
     const before = joined.at(-1)
     const follows = before?.state === 'used' && next.state === 'used' && before.last + 1n === next.first
     if (!follows || before.reservation !== next.reservation) joined.push(next)
-    else joined[joined.length - 1] = { ...before, last: next.last, size: before.size + 1n, services: [] }
+    else joined[joined.length - 1] = { ...before, last: next.last, size: before.size + 1n }
   }
   return joined
 }
@@ -67,13 +70,18 @@ export function tabulateStretches(
   return tabulate(title, stretches, (stretch) => describeStretch({ pool, stretch }), most)
 }
 
+/** The addresses of a used stretch are a link to its holders. */
 function describeStretch(entry: PlannedAddress): readonly Cell[] {
   const row = toAddressRow(entry)
-  const [service, ...sharers] = row.services
+  const addresses = row.state === 'used' ? link('address', rangeText(row)) : code(rangeText(row))
   const count = row.count === 1 ? '' : `${formatCount(Number(row.count))} `
-  const whose =
-    service === undefined || sharers.length > 0 ? soft([...row.services, describeRow(row)].join(' ')) : link('service', service)
-  return [code(rangeText(row)), plain(`${count}${STATE_WORDS[row.state]}`), whose]
+  return [addresses, plain(`${count}${STATE_WORDS[row.state]}`), describeHolders(row)]
+}
+
+function describeHolders(row: AddressRow): Cell {
+  const [service, ...sharers] = row.services
+  if (service === undefined) return soft(describeRow(row))
+  return { ...link('service', service), ...((row.count !== 1 || sharers.length > 0) && { after: 'and others' }) }
 }
 
 /** "excluded, reservation printers" */

@@ -4,7 +4,6 @@ import {
   few,
   heldByReservation,
   isOurs,
-  type PoolPlan,
   quotaStatus,
   reservationStatusIn,
   type ServiceView,
@@ -18,7 +17,7 @@ import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
 import { type PoolSurvey, surveyPools } from '../../../cluster/survey-pools.ts'
 import { decisionReason } from '../../explain/decision-part.ts'
 import type { Reason } from '../../explain/explanation.ts'
-import { FAMILY_NAMES, mapPool } from './address-map.ts'
+import { countPool, FAMILY_NAMES } from './address-map.ts'
 import { bad, code, link, plain, soft, tabulate } from './cells.ts'
 
 export interface Allocation extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'blocked'> {
@@ -27,16 +26,13 @@ export interface Allocation extends Pick<Decided, 'config' | 'faults' | 'bgpFaul
   /** The Services of Clarion's class. */
   readonly services: readonly ServiceView[]
   readonly refusals: ReadonlyMap<string, Reason>
-  /** The fullest row comes first. The pools are undefined if they cannot be counted. */
+  /** The pools are undefined if they cannot be counted. */
   readonly pools: (PoolSurvey & { readonly rows: readonly PoolRow[] }) | undefined
   readonly reservations: Table
   readonly quotas: Table
 }
 
 const ONLY_ANNOUNCING: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
-/** Further pools have their map only in their details. */
-const MOST_MAPS = 12
-const MOST_STRETCHES = 6
 const MOST_RESTRAINTS = 20
 
 export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
@@ -61,18 +57,10 @@ export function surveyAllocation(connection: LiveConnection): Allocation {
     isBlind,
     services: [...facts.services.values()].filter((view) => isOurs(view, lbClass)),
     refusals,
-    pools: pools && { ...pools, rows: listPoolRows(pools) },
+    pools: pools && { ...pools, rows: pools.plan.pools.flatMap(countPool) },
     reservations: tabulateReservations(index, facts),
     quotas: tabulateQuotas(index),
   }
-}
-
-function listPoolRows({ plan }: PoolSurvey): readonly PoolRow[] {
-  const leastFree = ({ counts }: PoolPlan) => Math.min(...Array.from(counts.values(), ({ free }) => Number(free)))
-  return plan.pools
-    .toSorted((a, b) => leastFree(a) - leastFree(b))
-    .flatMap((pool, i) => mapPool(pool, i < MOST_MAPS ? MOST_STRETCHES : 0))
-    .sort((a, b) => a.counts.free - b.counts.free)
 }
 
 function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): Table {

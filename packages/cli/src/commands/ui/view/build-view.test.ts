@@ -1,6 +1,6 @@
 /** The states of the page that the tests in a browser do not reach. */
 import { bgpWords } from '@clarion/core'
-import { SUBJECT_KINDS, type View } from '@clarion/ui'
+import { readRoute, SUBJECT_KINDS, type Subject, type View } from '@clarion/ui'
 import { expect, test } from '@jest/globals'
 import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
 import {
@@ -125,16 +125,22 @@ test('a shared address counts once, and stays on its node while another stands i
 })
 
 test('the search has the exact address first', async () => {
-  const both = await survey(SERVED, { owners: [{ ...OWNER, address: '192.0.2.10', service: 'shop/api' }, OWNER] })
+  const both = await survey(POOL + serviceYaml('api', { ip: '192.0.2.10' }) + WEB, {
+    owners: [{ ...OWNER, address: '192.0.2.10', service: 'shop/api' }, OWNER],
+  })
   expect(findSubjects(' 192.0.2.1', both).rows.map(([name]) => name?.text)).toEqual(['shop/web', 'shop/api'])
 })
 
 test.each([
   ['192.0.2.77', ['192.0.2.77', 'lan', 'free']],
   ['192.0.2.9', ['192.0.2.9', 'lan', 'excluded, reservation printers']],
+  ['pending', ['shop/new', 'pending', '']],
+  ['80/tcp', ['shop/new', 'pending', '']],
   ['print', ['printers', '192.0.2.8/30', 'reservation']],
 ])('the search finds %s', async (text, hit) => {
-  const known = await survey(SERVED + reservationYaml('printers', 'mode: Exclude, addresses: [192.0.2.8/30]'))
+  const known = await survey(
+    SERVED + serviceYaml('new') + reservationYaml('printers', 'mode: Exclude, addresses: [192.0.2.8/30]'),
+  )
   expect(findSubjects(text, known).rows[0]?.map((cell) => cell.text)).toEqual(hit)
 })
 
@@ -147,22 +153,85 @@ test('a held release is the headline, with the command that confirms it', async 
 
 test('a small pool is a grid, and a large one joins its used addresses', async () => {
   const services = [0, 1, 2].map((n) => serviceYaml(`s${n}`, { ip: `10.0.0.${n}` }))
-  const [small, large] = (await view(SERVED + poolYaml('large', '10.0.0.0/16') + services.join(''))).pools
+  const [large, small] = (await view(SERVED + poolYaml('large', '10.0.0.0/16') + services.join(''), { owners })).pools
   expect(small?.grid.map(({ state, addresses, note }) => `${addresses.length} ${state} ${note}`)).toEqual([
     '1 free ',
     '1 used shop/web',
     '254 free ',
   ])
-  expect(large?.stretches.rows.map((row) => row[1]?.text)).toEqual(['3 used', '65,533 free'])
+  expect(large?.stretches.rows).toMatchObject([
+    [{ kind: 'address', text: '10.0.0.0-10.0.0.2' }, { text: '3 used' }, { text: 'shop/s0', after: 'and others' }],
+    [{}, { text: '65,533 free' }, {}],
+  ])
 })
 
-test('Services are sorted by address or a column, and filtered by namespace', async () => {
-  const other = serviceYaml('db', { ip: '192.0.2.20' }).replace('namespace: shop', 'namespace: data')
-  const known = await survey(SERVED + serviceYaml('api', { ip: '192.0.2.3' }) + other)
-  const names = (query: string) => tabulateServices(new URLSearchParams(query), known).rows.map(([name]) => name?.text)
-  expect(names('')).toEqual(['shop/web', 'shop/api', 'data/db'])
-  expect(names('sort=Service')).toEqual(['data/db', 'shop/api', 'shop/web'])
-  expect(names('descending&namespace=shop')).toEqual(['shop/api', 'shop/web'])
+test('pools stand by need of attention and then by use, and the busiest is never folded', async () => {
+  const pools = { busy: 3, calm: 1, empty: 0, full1: 1, full2: 1, full3: 1, near: 2, silent: 1, some: 2 }
+  const manifests = Object.entries(pools).flatMap(([name, used], n) => [
+    poolYaml(name, `10.${n}.0.0/${name.startsWith('full') ? 32 : 24}`),
+    ...Array.from({ length: used }, (_, i) => serviceYaml(`${name}-${i}`, { ip: `10.${n}.0.${i}` })),
+  ])
+  const closed = reservationYaml('most', 'mode: Exclude, addresses: [10.6.0.2-10.6.0.250]')
+  const shown = await view(manifests.join('') + closed + endpointsYaml('silent-0', 'n1'))
+  expect(
+    shown.pools.map(({ name, warning, isFolded }) => [name, warning, isFolded ? 'folded' : ''].filter(Boolean).join(' ')),
+  ).toEqual([
+    'silent 1 Service not announced',
+    'full1',
+    'full2',
+    'full3',
+    'near nearly full',
+    'busy',
+    'some folded',
+    'calm folded',
+    'empty folded',
+  ])
+})
+
+test.each([
+  ['', 'new web api db six'],
+  ['sort=Service', 'db api new six web'],
+  ['descending&namespace=shop', 'six api web new'],
+  ['inPool=six', 'six'],
+  ['state=pending', 'new'],
+  ['state=no+ready+pod&inPool=lan', 'api db'],
+  ['state=announced+by+a+node', 'web'],
+  ['port=53', 'db'],
+  ['port=53/udp', 'db'],
+  ['port=53/TCP', ''],
+  ['port=8', ''],
+  ['text=192.0.2.2', 'db'],
+  ['text=+SHOP/A&page=7', 'api'],
+  ['namespace=gone', ''],
+  ['state=__proto__&sort=constructor&page=-1', 'new web api db six'],
+])('the Services of the route "%s" are: %s', async (route, names) => {
+  const db = serviceYaml('db', { ip: '192.0.2.20' }).replace('shop', 'data').replace('port: 80', 'port: 53, protocol: UDP')
+  const six = poolYaml('six', '2001:db8::/64') + serviceYaml('six', { ip: "'2001:db8::1'" })
+  const others = serviceYaml('api', { ip: '192.0.2.3' }) + serviceYaml('new') + db + six
+  const nobody = ['shop/api', 'data/db', 'shop/six'].map(
+    (service): OwnerReport => ({ ...OWNER, service, node: null, from: 'nobody' }),
+  )
+  const { rows } = tabulateServices(readRoute(route), await survey(SERVED + others, { owners: [OWNER, ...nobody] }))
+  expect(rows.map(([name]) => name?.text.split('/')[1]).join(' ')).toBe(names)
+})
+
+test('the pages have every Service once: in the table, in a pool and in a used stretch; idle ones are named', async () => {
+  const names = Array.from({ length: 60 }, (_, i) => `shop/s${i}`)
+  const services = names.map((_, i) => serviceYaml(`s${i}`, { ip: `10.0.0.${i}` }))
+  const known = await survey(poolYaml('large', '10.0.0.0/16') + services.join(''))
+  const readDetails = (subject: Subject) => async (page: number) => (await describeSubject(subject, known, [], page)).tables[0]
+  const readers = [
+    async (page: number) => tabulateServices(readRoute(`page=${page}&sort=Pool&descending`), known),
+    readDetails({ kind: 'pool', name: 'large' }),
+    readDetails({ kind: 'address', name: '10.0.0.0-10.0.0.59' }),
+  ]
+  for (const read of readers) {
+    const cells = (await Promise.all([1, 2, 3].map(read))).flatMap((table) => table?.rows.flat() ?? [])
+    expect(cells.flatMap(({ kind, text }) => (kind === 'service' ? text : [])).sort()).toEqual(names.toSorted())
+    expect(await read(4)).toMatchObject({ page: 3 })
+  }
+  const { idle } = buildView(known, undefined, NOW)
+  expect([idle.rows[0]?.[0]?.text, idle.more, idle.rest]).toEqual(['shop/s0', 55, { state: 'no ready pod' }])
 })
 
 test.each(SUBJECT_KINDS)('a %s has details, and an unknown one gets a sentence and no command', async (kind) => {

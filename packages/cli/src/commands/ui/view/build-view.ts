@@ -17,6 +17,8 @@ import { describeCause, type OwnerReport } from '../../owners.ts'
 import type { PeerSession } from '../../peers/peers.ts'
 import { code, compare, link, MOST_NAMED, nameNodes, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
+import { listPools } from './pools.ts'
+import { tabulateIdle } from './services.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
 import { findDoubts, findProblems, groupTroubles, isFaulty, type Problem, type Trouble } from './troubles.ts'
 
@@ -37,12 +39,13 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
     pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
     verdict: judgeCluster(survey, problems, doubts),
     needs: [...problems.map(({ troubles }) => troubles), doubts].flatMap(listNeeds),
+    idle: tabulateIdle(survey),
     moves: moves.map((move) => describeMove(move, now)),
     movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
     nodes: listNodes(survey, now),
-    routed: tabulateRouted(survey),
-    pools: allocation.pools?.rows ?? last?.pools ?? [],
+    routed: { ...tabulateRouted(survey), rest: { state: 'announced by BGP' } },
+    pools: listPools(survey) ?? last?.pools ?? [],
     arePoolsOld: allocation.pools === undefined,
     reservations: allocation.reservations,
     quotas: allocation.quotas,

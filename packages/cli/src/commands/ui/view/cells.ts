@@ -1,6 +1,5 @@
-import { type Cell, countOf, type Subject, type Table } from '@clarion/ui'
+import { type Cell, countOf, PAGE_ROWS, type PagedTable, type Subject, type Table } from '@clarion/ui'
 
-const MOST_ROWS = 50
 export const MOST_NAMED = 3
 
 export const { compare } = new Intl.Collator('en', { numeric: true })
@@ -11,8 +10,19 @@ export const code = (text: string): Cell => ({ text, look: 'code' })
 export const soft = (text: string): Cell => ({ text, look: 'soft' })
 export const bad = (text: string): Cell => ({ text, look: 'bad' })
 
-export function tabulate<T>(title: string, items: readonly T[], toRow: (item: T) => readonly Cell[], most = MOST_ROWS): Table {
+export function tabulate<T>(title: string, items: readonly T[], toRow: (item: T) => readonly Cell[], most = items.length): Table {
   return { title, rows: items.slice(0, most).map(toRow), more: Math.max(0, items.length - most) }
+}
+
+/** A page behind the last one becomes the last one, because rows may vanish while it is open. */
+export function tabulatePage<T>(
+  title: string,
+  items: readonly T[],
+  toRow: (item: T) => readonly Cell[],
+  wanted: number,
+): PagedTable {
+  const page = Math.max(1, Math.min(wanted, Math.ceil(items.length / PAGE_ROWS)))
+  return { title, page, count: items.length, rows: items.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS).map(toRow) }
 }
 
 /** "n1", "n1 and n2", "n1, n2 and n3", "4 nodes". */

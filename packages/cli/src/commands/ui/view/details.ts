@@ -1,5 +1,5 @@
 /** Everything about one subject, from the reports of `explain`, `owners`, `pools` and `peers`. */
-import { lookUpAddress } from '@clarion/core'
+import { lookUpAddress, parseSpan, spansWithin } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import type { Cell, Details, PoolRow, Subject, Table } from '@clarion/ui'
 import { listReservedFor } from '../../../cluster/address-words.ts'
@@ -10,8 +10,8 @@ import { listStretches } from '../../addresses.ts'
 import { explainService } from '../../explain/explain-service.ts'
 import { type Explanation, type OwnerPart, usesLayer2 } from '../../explain/explanation.ts'
 import type { PeerSession } from '../../peers/peers.ts'
-import { describeAddressUse, LARGEST_GRID, mapPool, tabulateStretches } from './address-map.ts'
-import { bad, code, link, plain, soft, tabulate } from './cells.ts'
+import { describeAddressUse, mapPool, tabulateStretches } from './address-map.ts'
+import { bad, code, link, plain, soft, tabulate, tabulatePage } from './cells.ts'
 import { describeMove, describeOutage } from './moves.ts'
 import { describePorts } from './services.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
@@ -41,7 +41,12 @@ const DESCRIBERS = {
 }
 
 /** `options` are appended to the suggested command. */
-export async function describeSubject({ kind, name }: Subject, survey: Survey, options: readonly string[]): Promise<Details> {
+export async function describeSubject(
+  { kind, name }: Subject,
+  survey: Survey,
+  options: readonly string[],
+  page = 1,
+): Promise<Details> {
   const { title = name, notes = [], troubles, pools = [], tables = [], command } = await describeOrRefuse({ kind, name }, survey)
   const { away } = survey.connection
   const isOwn = (trouble: Trouble) => trouble.name.kind === kind && trouble.name.text === name
@@ -50,7 +55,7 @@ export async function describeSubject({ kind, name }: Subject, survey: Survey, o
     notes: away === undefined ? notes : [`${away} This is the last known state.`],
     needs: groupTroubles(troubles ?? findProblems(survey).flatMap((problem) => problem.troubles.filter(isOwn))),
     pools,
-    tables,
+    tables: tables.map((table) => tabulatePage(table.title, table.rows, (row) => row, page)),
     command: command === undefined ? null : ['clarion', ...command, ...options].map(quoteForShell).join(' '),
   }
 }
@@ -177,8 +182,6 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
   }
 }
 
-const MOST_STRETCHES = 50
-
 /** Throws the sentence of `clarion addresses` if the pools cannot be counted. */
 const planOf = ({ connection, allocation }: Survey) =>
   (allocation.pools ?? surveyPools(connection, connection.settings.lbClass, [], allocation)).plan
@@ -186,14 +189,26 @@ const planOf = ({ connection, allocation }: Survey) =>
 function describePool(name: string, survey: Survey): Description {
   const pool = planOf(survey).pools.find(({ view }) => view.name === name)
   if (pool === undefined) return { notes: ['There is no pool of this name.'] }
-  const pools = mapPool(pool, MOST_STRETCHES)
-  const inGrid = pools.some(({ grid }) => grid.length > 0) ? pool.ranges.flatMap(({ stretches }) => stretches) : []
-  return { pools, tables: [tabulateStretches('Addresses', pool.view, inGrid, LARGEST_GRID)], command: ['addresses', name] }
+  const stretches = pool.ranges.flatMap((range) => range.stretches)
+  return { pools: mapPool(pool), tables: [tabulateStretches('Addresses', pool.view, stretches)], command: ['addresses', name] }
+}
+
+function describeRange(text: string, survey: Survey): Description {
+  const span = parseSpan(text)
+  const tables = planOf(survey).pools.map(({ view, ranges }) => {
+    const inside = 'fault' in span ? [] : ranges.flatMap(({ stretches }) => spansWithin(stretches, span))
+    const used = inside.filter(({ state }) => state === 'used')
+    return tabulateStretches(`Used in pool ${view.name}`, view, used)
+  })
+  const found = tables.filter(({ rows }) => rows.length > 0)
+  if (found.length === 0) return { notes: ['No Service has an address of a pool in this range.'] }
+  return { tables: found, command: ['addresses', '--state', 'used'] }
 }
 
 function describeAddress(text: string, survey: Survey): Description {
   const ip = parseIp(text)
-  const found = ip && lookUpAddress(planOf(survey), ip)
+  if (ip === undefined) return describeRange(text, survey)
+  const found = lookUpAddress(planOf(survey), ip)
   if (found === undefined) return { notes: ['No pool and no Service has this address.'] }
   const { services, reservation } = found.stretch
   const links = [

@@ -1,13 +1,16 @@
 import { few, lookUpAddress } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
-import { type Cell, formatCount, type Subject, type Table } from '@clarion/ui'
-import type { OwnerReport } from '../../owners.ts'
+import { type Cell, formatCount, SERVICE_STATES, type Subject, type Table } from '@clarion/ui'
 import { describeAddressUse } from './address-map.ts'
-import { bad, code, link, plain, soft, tabulate } from './cells.ts'
-import { nodeWithTraffic, type Survey } from './survey.ts'
+import { code, link, plain, soft, tabulate } from './cells.ts'
+import { describeIps, hasPort, listServices } from './services.ts'
+import type { Survey } from './survey.ts'
 
-/** Finds the text in names and addresses. Enter opens the first hit, so 192.0.2.1 comes before 192.0.2.10. */
-export function findSubjects(text: string, { allocation, speakers, services }: Survey): Table {
+const MOST_HITS = 50
+
+/** Finds the text in names and addresses, and as a port or a state. Enter opens the first hit, so 192.0.2.1 comes before 192.0.2.10. */
+export function findSubjects(text: string, survey: Survey): Table {
+  const { allocation, speakers } = survey
   const word = text.trim().toLowerCase()
   const has = (name: string) => word !== '' && name.includes(word)
   const named = (kind: Subject['kind'], names: readonly string[], what: Cell) =>
@@ -15,15 +18,16 @@ export function findSubjects(text: string, { allocation, speakers, services }: S
   const ip = parseIp(word)
   const planned = ip && allocation.pools && lookUpAddress(allocation.pools.plan, ip)
   const reservations = [...(allocation.pools?.index.restraints.reserved.all() ?? [])]
+  const state = SERVICE_STATES.find((one) => one.toLowerCase() === word)
+  const all = listServices(survey)
+  const byName = all.filter(({ view }) => has(view.key) || view.ips.some((one) => has(one) || one === ip))
+  const byPort = all.filter(({ view }) => hasPort(view, word))
+  const services = new Set([...byPort, ...all.filter((one) => one.state === state), ...byName])
+  const rest = state !== undefined ? { state } : byPort.length > byName.length ? { port: word } : { text: word }
   const rows = [
     ...(planned?.pool !== undefined && planned.stretch.state !== 'used'
       ? [[link('address', word), link('pool', planned.pool.name), soft(describeAddressUse(planned))]]
       : []),
-    ...named(
-      'service',
-      services.waiting.map(({ key }) => key),
-      bad('waits'),
-    ),
     ...named(
       'node',
       speakers.nodes.map(({ name }) => name),
@@ -41,25 +45,15 @@ export function findSubjects(text: string, { allocation, speakers, services }: S
       speakers.sessions.map(({ peer }) => peer),
       soft('BGP peer'),
     ),
-    ...speakers.owners
-      .filter(({ service, address }) => has(service) || has(address) || address === ip)
-      .map((owner) => [link('service', owner.service), code(owner.address), describeOwner(owner)]),
+    ...Array.from(services, ({ view, owner }) => [link('service', view.key), describeIps(view), owner]),
   ]
   const rank = ([name, address]: readonly Cell[]) =>
     Math.max(
-      ...[name?.text, name?.kind === 'service' ? address?.text : ''].map(
+      ...[name?.text, ...(name?.kind === 'service' ? (address?.text.split(', ') ?? []) : [])].map(
         (one) => Number(one === word) + Number(one?.endsWith(word)),
       ),
     )
-  const title = rows.length === 0 ? 'Nothing has this in its name or address.' : `${formatCount(rows.length)} found`
-  return tabulate(
-    title,
-    rows.sort((a, b) => rank(b) - rank(a)),
-    (row) => row,
-  )
-}
-
-function describeOwner(owner: OwnerReport): Cell {
-  if (owner.from === 'nobody') return bad('not announced')
-  return plain(nodeWithTraffic(owner) ?? 'by BGP')
+  const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
+  const ranked = rows.map((row) => ({ row, rank: rank(row) })).sort((a, b) => b.rank - a.rank)
+  return { ...tabulate(title, ranked, ({ row }) => row, MOST_HITS), ...(services.size > 0 && { rest }) }
 }

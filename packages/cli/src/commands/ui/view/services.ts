@@ -1,46 +1,114 @@
-/** The table of Services. It is sorted and filtered here, so the page gets only the rows that it shows. */
-import { compareIps, type ServiceView } from '@clarion/core'
-import { type Cell, SERVICE_COLUMNS, type ServiceColumn, type ServiceTable } from '@clarion/ui'
-import { bad, code, compare, link, plain, soft, tabulate } from './cells.ts'
+/** The table of Services. It is filtered, sorted and paged here, so the page gets only the rows that it shows. */
+import type { ServiceView } from '@clarion/core'
+import { familyOf, ipToInt } from '@clarion/inet'
+import type { Cell, Choice, Route, ServiceColumn, ServiceFilter, ServiceState, ServiceTable, Table } from '@clarion/ui'
+import { bad, code, compare, link, plain, soft, tabulate, tabulatePage } from './cells.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
 
-export function tabulateServices(query: URLSearchParams, { allocation, speakers }: Survey): ServiceTable {
-  const namespace = query.get('namespace') || undefined
-  const column = SERVICE_COLUMNS.find((one) => one === query.get('sort')) ?? 'External IP'
-  const owners = new Map(speakers.owners.toReversed().map((owner) => [owner.service, owner]))
-  const nodeOf = ({ key }: ServiceView): Cell => {
-    const owner = owners.get(key)
-    const node = owner && nodeWithTraffic(owner)
-    return node ? link('node', node) : soft(owner?.from === 'bgp' ? 'by BGP' : 'none')
-  }
-  const poolOf = ({ ips: [ip] }: ServiceView): string => (ip && allocation.pools?.index.poolAt(ip)?.name) ?? ''
-  const byText = (textOf: (view: ServiceView) => string) => (a: ServiceView, b: ServiceView) => compare(textOf(a), textOf(b))
-  const orders: Record<ServiceColumn, (a: ServiceView, b: ServiceView) => number> = {
-    Service: byText(({ key }) => key),
-    // Services that wait come first.
-    'External IP': ({ ips: [a] }, { ips: [b] }) => (a && b ? compareIps(a, b) : Number(Boolean(a)) - Number(Boolean(b))),
-    Ports: byText(describePorts),
-    Pool: byText(poolOf),
-    Node: byText((view) => nodeOf(view).text),
-  }
-  const sign = query.has('descending') ? -1 : 1
-  const shown = allocation.services
-    .filter((view) => namespace === undefined || view.namespace === namespace)
-    .sort((a, b) => sign * orders[column](a, b) || (a.key < b.key ? -1 : 1))
-  const toRow = (view: ServiceView): readonly Cell[] => [
-    link('service', view.key),
-    view.ips.length === 0 ? bad('pending') : code(view.ips.join(', ')),
-    plain(describePorts(view)),
-    poolOf(view) === '' ? plain('') : link('pool', poolOf(view)),
-    nodeOf(view),
-  ]
-  return {
-    ...tabulate('Services', shown, toRow),
-    namespaces: [...new Set(allocation.services.map((view) => view.namespace))].sort(),
-  }
+export interface ListedService {
+  readonly view: ServiceView
+  readonly state: ServiceState
+  /** It is empty without an address, or if no pool has the address. */
+  readonly pool: string
+  /** The node that announces it, or else its state. */
+  readonly owner: Cell
 }
 
 const MOST_PORTS = 6
+const MOST_IDLE = 5
+const AFTER_IPV4 = 2n ** 32n
+
+export function listServices({ allocation, speakers, services }: Survey): readonly ListedService[] {
+  const owners = new Map(speakers.owners.toReversed().map((owner) => [owner.service, owner]))
+  const list = (view: ServiceView, state: ServiceState, owner: Cell): ListedService => {
+    const [ip] = view.ips
+    return { view, state, owner, pool: (ip && allocation.pools?.index.poolAt(ip)?.name) ?? '' }
+  }
+  const listAnnounced = (view: ServiceView): ListedService => {
+    const owner = owners.get(view.key)
+    if (owner?.from === 'bgp') return list(view, 'announced by BGP', soft('by BGP'))
+    const node = owner && nodeWithTraffic(owner)
+    return list(view, 'announced by a node', node ? link('node', node) : soft('none'))
+  }
+  return [
+    ...services.waiting.map((view) => list(view, 'pending', plain(''))),
+    ...services.unanswered.map((view) => list(view, 'not announced', bad('not announced'))),
+    ...services.idle.map((view) => list(view, 'no ready pod', soft('no ready pod'))),
+    ...services.announced.map(listAnnounced),
+  ]
+}
+
+export function tabulateServices(route: Route, survey: Survey): ServiceTable {
+  const all = listServices(survey)
+  const sign = route.isDescending ? -1 : 1
+  const shown = all
+    .filter(passes(route))
+    .map((service) => ({ service, rank: RANKS[route.sort](service) }))
+    .sort((a, b) => sign * compareRanks(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
+  const toRow = ({ view, pool, owner }: ListedService): readonly Cell[] => [
+    link('service', view.key),
+    describeIps(view),
+    plain(describePorts(view)),
+    pool === '' ? plain('') : link('pool', pool),
+    owner,
+  ]
+  return {
+    ...tabulatePage('Services', shown, ({ service }) => toRow(service), route.page),
+    all: all.length,
+    namespaces: countValues(all.map(({ view }) => view.namespace)),
+    pools: countValues(all.map(({ pool }) => pool)),
+    states: countValues(all.map(({ state }) => state)),
+  }
+}
+
+export const tabulateIdle = ({ services }: Survey): Table => ({
+  ...tabulate('Services without a ready pod', services.idle, (view) => [link('service', view.key), describeIps(view)], MOST_IDLE),
+  rest: { state: 'no ready pod' },
+})
+
+function passes({ text, namespace, inPool, state, port }: ServiceFilter): (service: ListedService) => boolean {
+  const [part, wantedPort] = [text.trim().toLowerCase(), port.trim()]
+  return (one) =>
+    (namespace === '' || one.view.namespace === namespace) &&
+    (inPool === '' || one.pool === inPool) &&
+    (state === '' || one.state === state) &&
+    (wantedPort === '' || hasPort(one.view, wantedPort)) &&
+    (one.view.key.includes(part) || one.view.ips.some((ip) => ip.includes(part)))
+}
+
+/** `wanted` is a number, a protocol, or both with a slash between them. */
+export function hasPort({ ports }: ServiceView, wanted: string): boolean {
+  const parts = wanted.toUpperCase().split('/').filter(Boolean)
+  return parts.length > 0 && ports.some((port) => parts.every((part) => port.split('/').includes(part)))
+}
+
+type Rank = string | bigint
+
+const RANKS: Readonly<Record<ServiceColumn, (service: ListedService) => Rank>> = {
+  Service: ({ view }) => view.key,
+  // Pending Services come first, and IPv6 last.
+  'External IP': ({
+    view: {
+      ips: [ip],
+    },
+  }) => (ip === undefined ? -1n : ipToInt(ip) + (familyOf(ip) === 'ipv6' ? AFTER_IPV4 : 0n)),
+  Ports: ({ view }) => describePorts(view),
+  Pool: ({ pool }) => pool,
+  Node: ({ owner }) => owner.text,
+}
+
+function compareRanks(a: Rank, b: Rank): number {
+  if (a === b) return 0
+  if (typeof a === 'string' && typeof b === 'string') return compare(a, b)
+  return a < b ? -1 : 1
+}
+
+const countValues = (values: readonly string[]): readonly Choice[] =>
+  Array.from(Map.groupBy(values, String), ([value, equal]) => ({ value, count: equal.length }))
+    .filter(({ value }) => value !== '')
+    .sort((a, b) => compare(a.value, b.value))
+
+export const describeIps = ({ ips }: ServiceView): Cell => (ips.length === 0 ? bad('pending') : code(ips.join(', ')))
 
 /** kubectl writes a port as `80/TCP`. */
 export function describePorts({ ports }: ServiceView): string {
