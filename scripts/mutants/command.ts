@@ -191,4 +191,18 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
     replace: 'connects(ip, PORT)',
     tests: ['packages/cli/src/commands/doctor/gossip-port'],
   },
+  {
+    name: 'the name of an interface becomes a rule of nftables',
+    file: 'packages/cli/src/commands/pools-nftables.ts',
+    find: '{1,15}$/',
+    replace: '{1,15}/',
+    tests: ['packages/cli/src/commands/pools-nftables'],
+  },
+  {
+    name: 'the nodes drop packets for excluded addresses',
+    file: 'packages/cli/src/commands/pools-nftables.ts',
+    find: "state === 'excluded' || ",
+    replace: '',
+    tests: ['packages/cli/src/commands/pools-nftables'],
+  },
 ]

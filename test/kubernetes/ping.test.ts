@@ -61,6 +61,7 @@ function describeWorkload(): string {
       ports: [
         { name: 'http', port: 80 },
         { name: 'udp', port: 7, protocol: 'UDP' },
+        { name: 'idle', port: 99, targetPort: 'absent' },
       ],
     },
   }))
@@ -114,6 +115,9 @@ for (const mode of ['iptables', 'nftables'] as const)
       return failures
     }
 
+    /** No pod serves this port, so curl fails with a message. */
+    const askIdlePort = () => curl(cluster.lan.client, `http://${SERVICES.routed[0]}:99/`).catch(String)
+
     before(async () => {
       cluster = await openCluster(mode, { isDualStack: true })
       const { kubectl, lan } = cluster
@@ -140,6 +144,7 @@ for (const mode of ['iptables', 'nftables'] as const)
         [],
       )
       for (const address of SERVICES.routed) assert.ok(countCrossings(client, watcher, address) > 30)
+      assert.match(await askIdlePort(), /curl: \(7\)/)
     })
 
     test('loaded twice, they answer every ping and end the loop', async () => {
@@ -156,6 +161,7 @@ for (const mode of ['iptables', 'nftables'] as const)
         [],
       )
       for (const address of SERVICES.routed) assert.equal(countCrossings(client, watcher, address), 1)
+      assert.match(await askIdlePort(), /curl: \(28\)/, 'the manual says that it times out')
     })
 
     test('Services, pods, nodes and a node’s own address work as before, and no port of a node opens on an external IP', async () => {
