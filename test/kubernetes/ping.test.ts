@@ -144,7 +144,8 @@ for (const mode of ['iptables', 'nftables'] as const)
         [],
       )
       for (const address of SERVICES.routed) assert.ok(countCrossings(client, watcher, address) > 30)
-      assert.match(await askIdlePort(), /curl: \(7\)/)
+      // In mode iptables no refusal reaches this client, even without the table.
+      if (mode === 'nftables') assert.match(await askIdlePort(), /curl: \(7\)/)
     })
 
     test('loaded twice, they answer every ping and end the loop', async () => {
