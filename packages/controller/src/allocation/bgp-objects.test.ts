@@ -63,7 +63,7 @@ async function stage() {
     cluster.tell({ kind: 'config' })
   }
   const stale = async () => (await metrics.configStale.get()).values[0]?.value
-  return { clock, cluster, states, lines, stale, write, decisions: () => allocator.decisions() }
+  return { clock, cluster, states, lines, metrics, stale, write, decisions: () => allocator.decisions() }
 }
 
 test('its faults make the configuration stale until they are fixed, and stop no pool', async () => {
@@ -152,4 +152,11 @@ test('hundreds of new nodes cause one check for all of them', async () => {
   cluster.tell(...Array.from({ length: 500 }, (_, i) => ({ kind: 'node' as const, name: `n${i}` })))
   expect(looks).toBeGreaterThan(0)
   expect(looks).toBeLessThan(10)
+})
+
+test('a change of the configuration counts as an update, also without Services', async () => {
+  const { metrics, write } = await stage()
+  metrics.updates.reset()
+  write(GOOD)
+  expect((await metrics.updates.get()).values[0]?.value).toBe(1)
 })

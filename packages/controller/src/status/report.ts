@@ -88,6 +88,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
   return {
     config({ faults, bgpFaults, warnings, taken }) {
       const refused = [...faults, ...bgpFaults]
+      metrics.updates.inc()
       metrics.configStale.set(refused.length > 0 ? 1 : 0)
       if (taken !== undefined) metrics.configLoaded.set(1)
       reportRefused(refused)
