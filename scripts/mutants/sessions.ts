@@ -99,4 +99,18 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replace: 'true',
     tests: ['packages/core/src/config/keep-config'],
   },
+  {
+    name: "BFD invites echoes unasked",
+    file: "packages/bfd/src/rules/session.ts",
+    find: "echoMode ? DEFAULT_ECHO_MS : 0",
+    replace: "DEFAULT_ECHO_MS",
+    tests: ["packages/bfd/src/rules/session"],
+  },
+  {
+    name: "BFD invites echoes over several hops",
+    file: "packages/bfd/src/rules/session.ts",
+    find: "this.multihop ? 0 : ",
+    replace: "",
+    tests: ["packages/bfd/src/rules/session"],
+  },
 ]

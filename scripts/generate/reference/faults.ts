@@ -225,7 +225,6 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
       'an IPv6 address has no effect as a router ID',
       'localPref has no effect on peers in another AS',
       'prepending has no effect on peers in the same AS',
-      'speakers send no echo packets, and the router may send them without echoMode',
     ],
     'Remove the field.',
   ],

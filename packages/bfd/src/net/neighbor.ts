@@ -40,17 +40,16 @@ export class Neighbor {
   readonly #session: Session
   readonly #counts = { packetsSent: 0, packetsReceived: 0, upEvents: 0, downEvents: 0 }
   #wanted: WantedSession
-  #multihop: boolean
   #cancel = () => {}
 
   /** `drain` delivers the packets that wait in the kernel. */
   constructor(wanted: WantedSession, socket: UdpSocket, drain: () => void, ports: NeighborPorts) {
     this.#wanted = wanted
-    this.#multihop = wanted.multihop
     this.#socket = socket
     this.#drain = drain
     this.#ports = ports
     this.#session = new Session(wanted.profile, ports.random)
+    this.#session.multihop = wanted.multihop
     this.#advance()
   }
 
@@ -59,14 +58,14 @@ export class Neighbor {
   }
 
   get status(): BfdStatus {
-    const { state, remoteState, detectionMs } = this.#session
+    const { state, remoteState, multihop, detectionMs } = this.#session
     const whySilent = this.#counts.upEvents > 0 ? 'BfdTimeExpired' : 'BfdNoAnswer'
     const reason = remoteState === undefined ? whySilent : 'BfdDownAtPeer'
-    return { state, reason: state === 'Up' ? undefined : reason, multihop: this.#multihop, detectionMs, ...this.#counts }
+    return { state, reason: state === 'Up' ? undefined : reason, multihop, detectionMs, ...this.#counts }
   }
 
   configure(wanted: WantedSession): void {
-    if (wanted.multihop !== this.#wanted.multihop && this.#session.state === 'Down') this.#multihop = wanted.multihop
+    if (wanted.multihop !== this.#wanted.multihop && this.#session.state === 'Down') this.#session.multihop = wanted.multihop
     this.#wanted = wanted
     this.#session.configure(wanted.profile)
     this.#schedule()
@@ -74,8 +73,8 @@ export class Neighbor {
 
   receive(packet: Control, multihop: boolean): void {
     const { state } = this.#session
-    if (multihop !== this.#multihop && state !== 'Down') return void this.#ports.onDrop('bfd-on-other-port')
-    this.#multihop = multihop
+    if (multihop !== this.#session.multihop && state !== 'Down') return void this.#ports.onDrop('bfd-on-other-port')
+    this.#session.multihop = multihop
     this.#counts.packetsReceived++
     this.#advance(packet)
   }
@@ -123,7 +122,7 @@ export class Neighbor {
 
   #send(packet: Control | undefined): void {
     if (packet === undefined) return
-    const port = this.#multihop ? MULTIHOP_PORT : SINGLE_HOP_PORT
+    const port = this.#session.multihop ? MULTIHOP_PORT : SINGLE_HOP_PORT
     if (this.#socket.send(encodeControl(packet), this.#wanted.remote, port)) this.#counts.packetsSent++
     else this.#ports.onDrop('bfd-not-sent')
   }

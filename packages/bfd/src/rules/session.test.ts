@@ -71,7 +71,13 @@ test('it is silent when passive, and when the peer asks for no packets', () => {
   expect(sessionAfter(packet('Init'), packet('Up', { demand: true, final: true })).tick(1)).toBeUndefined()
 })
 
-test('the router may send echoes, as with MetalLB', () => {
-  const offered = (echoInterval?: number) => new Session({ echoInterval }, () => 0).tick(0)?.requiredMinEchoRx
-  expect([offered(), offered(70)]).toEqual([50_000, 70_000])
+test.each([
+  [{}, false, 0],
+  [{ echoMode: true }, false, 50_000],
+  [{ echoInterval: 70 }, false, 70_000],
+  [{ echoMode: true, echoInterval: 70 }, true, 0],
+])('the profile %j invites echoes (several hops: %s) every %d µs', (profile, multihop, invited) => {
+  const session = new Session(profile, () => 0)
+  session.multihop = multihop
+  expect(session.tick(0)?.requiredMinEchoRx).toBe(invited)
 })

@@ -6,7 +6,8 @@ export interface Profile {
   readonly receiveInterval?: number | undefined
   readonly transmitInterval?: number | undefined
   readonly detectMultiplier?: number | undefined
-  /** The peer may send echoes at this interval. The kernel returns them. */
+  /** Either field invites the peer's echoes. The kernel returns them only if the node's firewall lets it forward them. */
+  readonly echoMode?: boolean
   readonly echoInterval?: number | undefined
   /** The session sends nothing until it hears the peer. */
   readonly passiveMode?: boolean
@@ -36,6 +37,8 @@ const TRANSITIONS: Readonly<Record<State, Partial<Record<State, State>>>> = {
 }
 
 export class Session {
+  /** Echoes must not be used over several hops (RFC 5883 §3). */
+  multihop = false
   readonly discriminator: number
   readonly #random: () => number
   #profile: Profile
@@ -157,7 +160,7 @@ export class Session {
   }
 
   #packet(): Control {
-    const { detectMultiplier = DEFAULT_MULTIPLIER, echoInterval = DEFAULT_ECHO_MS } = this.#profile
+    const { detectMultiplier = DEFAULT_MULTIPLIER, echoMode, echoInterval = echoMode ? DEFAULT_ECHO_MS : 0 } = this.#profile
     return {
       diagnostic: this.#diagnostic,
       state: this.#state,
@@ -169,7 +172,7 @@ export class Session {
       yourDiscriminator: this.#remote?.myDiscriminator ?? 0,
       desiredMinTx: 1_000 * this.#offered.txMs,
       requiredMinRx: 1_000 * this.#offered.rxMs,
-      requiredMinEchoRx: 1_000 * echoInterval,
+      requiredMinEchoRx: this.multihop ? 0 : 1_000 * echoInterval,
     }
   }
 }

@@ -14,7 +14,7 @@ export const bfdProfileSchema = z
         receiveInterval: milliseconds('Shortest time between control packets that can be received; 300 where unset'),
         transmitInterval: milliseconds('Shortest time between control packets to send; 300 where unset'),
         detectMultiplier: int32({ min: 2, max: 255 }).describe('Missed packets after which the session is down.').optional(),
-        echoInterval: milliseconds('Shortest time between echo packets; 50 where unset'),
+        echoInterval: milliseconds('Lets the router send echo packets, with this time between them; 50 with echoMode alone'),
         echoMode: z
           .boolean()
           .describe('Lets the router send echo packets; speakers send none. IPv4 and one hop only.')

@@ -2,14 +2,13 @@
 import { familyOf } from '@clarion/inet'
 import { type ConfigFault, faultAt } from '../fault.ts'
 import { annotationField, PREPEND } from './annotations.ts'
-import { type BfdProfileView, type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer } from './bgp-config.ts'
+import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
 
-export function findDoubts({ peers, advertisements, bfdProfiles }: BgpConfig, placement: Placement): readonly ConfigFault[] {
+export function findDoubts({ peers, advertisements }: BgpConfig, placement: Placement): readonly ConfigFault[] {
   return [
     ...peers.flatMap((peer) => [...doubtPeer(peer, placement)]),
     ...advertisements.flatMap((advertisement) => [...doubtAdvertisement(advertisement, peers)]),
-    ...bfdProfiles.flatMap(doubtProfile),
   ]
 }
 
@@ -65,9 +64,4 @@ function* doubtAdvertisement(advertisement: BgpAdvertisementView, all: readonly 
       'prepending has no effect on peers in the same AS',
     )
   }
-}
-
-function doubtProfile({ name, echoMode }: BfdProfileView): readonly ConfigFault[] {
-  const what = 'speakers send no echo packets, and the router may send them without echoMode'
-  return echoMode ? [faultAt({ object: `BFDProfile/${name}`, field: 'spec.echoMode' }, 'FieldWithoutEffect', 'true', what)] : []
 }

@@ -159,7 +159,7 @@ export const ROWS_OF_BGP_ADVERTISEMENTS: readonly FaultRow[] = [
       peers: [peerObject('p', { bfdProfile: 'echo' }), peerObject('q', { bfdProfile: 'echo' })],
       bfdProfiles: [profileObject('echo', { echoMode: true })],
     },
-    found: ['EchoWithIPv6 BGPPeer/p spec.bfdProfile echo', 'FieldWithoutEffect BFDProfile/echo spec.echoMode true'],
+    found: ['EchoWithIPv6 BGPPeer/p spec.bfdProfile echo'],
   },
   {
     when: 'IPv4 for a peer whose BFD has echo mode',
@@ -169,6 +169,6 @@ export const ROWS_OF_BGP_ADVERTISEMENTS: readonly FaultRow[] = [
       peers: [peerObject('p', { bfdProfile: 'echo' })],
       bfdProfiles: [profileObject('echo', { echoMode: true })],
     },
-    found: ['FieldWithoutEffect BFDProfile/echo spec.echoMode true'],
+    found: [],
   },
 ]
