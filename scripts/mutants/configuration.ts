@@ -14,9 +14,9 @@ export const CONFIGURATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a faulty BGP configuration is accepted',
-    file: `${CONFIG}/read-config.ts`,
-    find: 'bgpFaults.length === 0 && read !== undefined',
-    replace: 'read !== undefined',
+    file: `${CONFIG}/bgp/fault-scope.ts`,
+    find: 'all.size) return before',
+    replace: 'all.size) return this.#bgp',
     tests: [`${CONFIG}/read-config`],
   },
   {
@@ -116,5 +116,33 @@ export const CONFIGURATION_MUTANTS: readonly Mutant[] = [
     find: "'SpeakerStatusUnreadable', 'BGPObjectInvalid'])",
     replace: "'SpeakerStatusUnreadable'])",
     tests: ['packages/kube/src/folder/live-facts'],
+  },
+  {
+    name: 'a speaker counts the faults of other racks',
+    file: 'packages/core/src/config/bgp/read-bgp.ts',
+    find: 'node === undefined || fault.nodes === undefined',
+    replace: 'true',
+    tests: ['packages/core/src/config/bgp/fault-scope'],
+  },
+  {
+    name: 'the faulty object of another rack stays in the configuration',
+    file: 'packages/core/src/config/bgp/fault-scope.ts',
+    find: '!suspects.has(user) || ',
+    replace: 'true || ',
+    tests: ['packages/core/src/config/bgp/fault-scope'],
+  },
+  {
+    name: 'an object with an invalid selector affects only the nodes of its other selectors',
+    file: 'packages/core/src/config/bgp/fault-scope.ts',
+    find: 'this.#unplaced.has(user) ? [] : ',
+    replace: '',
+    tests: ['packages/core/src/config/bgp/fault-scope'],
+  },
+  {
+    name: 'a node that moves into a faulty rack is not judged again',
+    file: 'packages/speaker/src/main/main-thread.ts',
+    find: 'config.hasOtherLabels(keeper.now.objects)',
+    replace: 'false',
+    tests: ['packages/speaker/src/main/bgp/bgp-announcer'],
   },
 ]

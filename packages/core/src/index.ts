@@ -108,7 +108,7 @@ export {
 export type { ClusterNetworks } from './config/cluster-networks.ts'
 export { DELIBERATE_MS } from './config/deletion.ts'
 export { parseDuration } from './config/duration.ts'
-export type { ConfigFault, ConfigFaultWord } from './config/fault.ts'
+export { type ConfigFault, type ConfigFaultWord, nameNodes } from './config/fault.ts'
 export { type KeptConfig, type KeptKind, keepConfig, keepsObjects, keptSentence, NOTHING_KEPT } from './config/keep-config.ts'
 export { passwordSentence, stateSentence } from './config/metallb-sentences.ts'
 export type {

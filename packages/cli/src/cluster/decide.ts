@@ -6,6 +6,7 @@ import {
   type ConfigObjects,
   type Configuration,
   decideServices,
+  nameNodes,
   rankBy,
   readConfig,
 } from '@clarion/core'
@@ -36,7 +37,7 @@ export function decideAll(
   const options = { ...doubts, now, confirmed: facts.confirmedRelease, hash: sha256 }
   const decided = decideServices({ ...indexedFacts(facts), config, lbClass }, options)
   const [faults, warnings] = 'faults' in read ? [read.faults, []] : [[], read.warnings]
-  return { config, faults, bgpFaults: read.bgpFaults, warnings, ...decided }
+  return { config, faults, bgpFaults: read.bgpFaults.map(nameNodes), warnings, ...decided }
 }
 
 /** Facts are live objects with getters: this copies the ones that an index needs. */

@@ -35,7 +35,7 @@ export interface Report extends AllocatorReport {
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
 }
 
-const fieldsOf = ({ message: error, ...place }: ConfigFault) => ({ ...place, error })
+const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
 
 export function createReport({ log, lasting, metrics, poolStatus, perform }: ReportOptions): Report {
   let writes = true

@@ -9,6 +9,8 @@ export interface ConfigFault {
   readonly entry: string
   /** One sentence that stands alone: it names object and field, and holds the fragment of MetalLB's that tools match on. */
   readonly message: string
+  /** The nodes on which a BGP fault counts, sorted. undefined: on all, or the nodes are unknown. */
+  readonly nodes?: readonly string[]
 }
 
 export type ConfigFaultWord =
@@ -87,6 +89,17 @@ export interface Place {
 
 export function faultAt(place: Place, fault: ConfigFaultWord, entry: string, what: string): ConfigFault {
   return { fault, ...place, entry, message: `${place.object}, ${place.field}: ${what}` }
+}
+
+const MOST_NAMED_NODES = 5
+
+/** The same fault, with its nodes in the message. Faults are compared without them, because nodes come and go. */
+export function nameNodes(fault: ConfigFault): ConfigFault {
+  const { nodes, message } = fault
+  if (nodes === undefined) return fault
+  const more = nodes.length > MOST_NAMED_NODES ? ` and ${nodes.length - MOST_NAMED_NODES} more` : ''
+  const where = nodes.length === 0 ? 'no node' : `only ${nodes.slice(0, MOST_NAMED_NODES).join(', ')}${more}`
+  return { ...fault, message: `${message} (this affects ${where})` }
 }
 
 /** The place of one item of a list. */

@@ -1,5 +1,5 @@
 import type { Configuration } from '../facts.ts'
-import { isForPeer, NO_BGP } from './bgp/bgp-config.ts'
+import { isForPeer } from './bgp/bgp-config.ts'
 import { readBgp } from './bgp/read-bgp.ts'
 import { type ClusterNetworks, poolsInCluster } from './cluster-networks.ts'
 import { type ConfigFault, faultAt, sortFaults } from './fault.ts'
@@ -9,8 +9,10 @@ import { readPools } from './pools.ts'
 
 /** Node selectors are compared with the nodes; without any, nothing is proved to be apart. */
 export interface Beside extends ClusterNetworks {
-  /** The last valid one: its BGP part stays if the new BGP objects have faults. */
+  /** The last valid one: its BGP part stays where the new BGP objects have faults. */
   readonly before?: Configuration | undefined
+  /** The speaker of this node reads: it judges only the BGP objects that apply to it. */
+  readonly node?: string | undefined
 }
 
 export type ConfigRead = {
@@ -20,10 +22,10 @@ export type ConfigRead = {
 
 /**
  * The operator's objects as one configuration, or all their faults. One fault refuses the whole, and the last valid configuration stays in
- * force; but a BGP fault refuses only the BGP part. The order of the objects does not change the result.
+ * force; but a BGP fault refuses only the BGP part, on the nodes that it affects. The order of the objects does not change the result.
  */
 export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigRead {
-  const { nodes = new Map(), before } = beside
+  const { nodes = new Map(), node, before } = beside
   const { pools: written, faults: poolFaults, warnings: poolWarnings } = readPools(objects.pools)
   const { pools, warnings: clusterWarnings } = poolsInCluster(written, beside)
   const {
@@ -31,13 +33,12 @@ export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigR
     faults: l2Faults,
     warnings: l2Warnings,
   } = readL2Advertisements(objects.l2Advertisements, pools)
-  const read = objects.bgp && readBgp(objects.bgp, pools, { written: objects.pools, nodes })
+  const read = objects.bgp && readBgp(objects.bgp, pools, { written: objects.pools, nodes, node, before: before?.bgp })
   const bgpFaults = sortFaults(read?.faults ?? [])
   const faults = sortFaults([...poolFaults, ...l2Faults])
   const said = [...poolWarnings, ...clusterWarnings, ...l2Warnings, ...(read?.warnings ?? [])]
   if (faults.length > 0) return { faults, bgpFaults, warnings: sortFaults(said) }
-  const bgp = bgpFaults.length === 0 && read !== undefined ? read.bgp : (before?.bgp ?? (read && NO_BGP))
-  const config: Configuration = { pools, l2Advertisements, bgp }
+  const config: Configuration = { pools, l2Advertisements, bgp: read?.bgp ?? before?.bgp }
   return { config, warnings: sortFaults([...said, ...unannouncedPools(config)]), bgpFaults }
 }
 

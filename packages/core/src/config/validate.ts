@@ -7,7 +7,7 @@
 
 import { cidrText } from '@clarion/inet'
 import type { ClusterNetworks } from './cluster-networks.ts'
-import { type ConfigFault, type ConfigFaultWord, faultAt, sortFaults } from './fault.ts'
+import { type ConfigFault, type ConfigFaultWord, faultAt, nameNodes, sortFaults } from './fault.ts'
 import type {
   BFDProfileSpec,
   BGPAdvertisementSpec,
@@ -108,7 +108,7 @@ function judge(before: Existing, after: Existing, incoming: string): Verdict {
   const known = new Set(everythingWrong(before).map(({ message }) => message))
   const why = everythingWrong(after).filter(({ object, message }) => object === incoming || !known.has(message))
   const refuses = ({ fault, object, isWarning }: Found) => !isWarning && !LATER.has(fault) && object.startsWith(kind)
-  const plain = (found: readonly Found[]) => sortFaults(found.map(({ isWarning: _, ...fault }) => fault))
+  const plain = (found: readonly Found[]) => sortFaults(found.map(({ isWarning: _, ...fault }) => nameNodes(fault)))
   return {
     faults: plain(why.filter(refuses)),
     warnings: plain(why.filter((found) => !refuses(found) && !TOO_EARLY.has(found.fault))),

@@ -42,8 +42,8 @@ export interface ConfigInForce {
   now(): Configuration | undefined
   take(objects: ConfigObjects): ConfigVerdict
   isBgpRefused(): boolean
-  /** Whether the BGP objects have other faults after a change of nodes: some of them must not meet on a node. */
-  hasOtherBgpFaults(objects: ConfigObjects): boolean
+  /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
+  hasOtherLabels(objects: ConfigObjects): boolean
   report(verdict: ConfigVerdict, kept: KeptConfig): void
   reportSessions(sessions: readonly SessionReport[]): Promise<void>
   reportSecretFaults(sentences: readonly string[]): void
@@ -55,6 +55,7 @@ export interface ConfigInForce {
 export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
+  let judgedLabels: NodeView['labels'] | undefined
   /** undefined until the first verdict. */
   let errors: readonly string[] | undefined
   let secretFaults: readonly string[] = []
@@ -74,11 +75,6 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
     ({ kinds }) => log.info('configuration is back', { event: 'configBack', kinds }),
   )
 
-  const readObjects = (objects: ConfigObjects) => {
-    const labelled = new Map(Array.from(nodes, ([name, { labels }]) => [name, { labels }]))
-    return readConfig(bgp ? objects : { ...objects, bgp: undefined }, { nodes: labelled, before: config })
-  }
-
   const writeState = (part: Partial<WriteConfigurationState>) => {
     const all = [...(errors ?? []), ...secretFaults]
     state = { ...state, ...part, result: all.length > 0 ? 'Invalid' : 'Valid', errors: all }
@@ -86,7 +82,9 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
   }
 
   const take = (objects: ConfigObjects): ConfigVerdict => {
-    const read = readObjects(objects)
+    judgedLabels = nodes.get(node)?.labels
+    const labelled = new Map(judgedLabels && [[node, { labels: judgedLabels }]])
+    const read = readConfig(bgp ? objects : { ...objects, bgp: undefined }, { nodes: labelled, node, before: config })
     bgpFaults = read.bgpFaults
     if ('faults' in read) return { faults: read.faults, warnings: [] }
     // Refused BGP objects without a valid predecessor leave BGP unknown, so routes from kept facts stay.
@@ -113,7 +111,10 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
     now: () => config,
     take,
     isBgpRefused: () => bgpFaults.length > 0,
-    hasOtherBgpFaults: (objects) => !isDeepStrictEqual(readObjects(objects).bgpFaults, bgpFaults),
+    hasOtherLabels(objects) {
+      const hasBgp = bgp && Object.values(objects.bgp ?? {}).some((ofKind) => ofKind.length > 0)
+      return hasBgp && !isDeepStrictEqual(nodes.get(node)?.labels, judgedLabels)
+    },
     report,
     reportSessions: (sessions) => writeState({ sessions }),
     reportSecretFaults(sentences) {

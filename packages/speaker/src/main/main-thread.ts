@@ -111,7 +111,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
     const isConfigNew =
-      keeper.look(changes) || changes === undefined || (touches(changes, 'node') && config.hasOtherBgpFaults(keeper.now.objects))
+      keeper.look(changes) || changes === undefined || (touches(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
     const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
     for (const announcer of announcers) announcer.pass(changes, isConfigNew)
     if (verdict !== undefined) config.report(verdict, keeper.now)

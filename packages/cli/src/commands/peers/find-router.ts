@@ -1,4 +1,13 @@
-import { type BgpConfig, type BgpPeerView, isForPeer, type NodeView, type PoolView, peersOn, readConfig } from '@clarion/core'
+import {
+  type BgpConfig,
+  type BgpPeerView,
+  isForPeer,
+  type NodeView,
+  nameNodes,
+  type PoolView,
+  peersOn,
+  readConfig,
+} from '@clarion/core'
 import { BITS, type Cidr, cidrOf, cidrText, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
@@ -11,7 +20,7 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
   const [missing] = [...BGP_KINDS, 'Node'].flatMap((kind) => unread.get(kind) ?? [])
   if (missing !== undefined) throw new CommandRefused(`The ${missing.unread} objects cannot be listed: ${missing.message}.`)
   const read = readConfig(facts.config, { nodes: facts.nodes })
-  const [fault] = 'faults' in read ? read.faults : read.bgpFaults
+  const [fault] = 'faults' in read ? read.faults : read.bgpFaults.map(nameNodes)
   if ('faults' in read || fault !== undefined) throw new CommandRefused(`The configuration is refused: ${fault?.message}.`)
   const { pools, bgp } = read.config
   if (bgp === undefined || bgp.peers.length === 0) throw new CommandRefused('There is no BGPPeer.')

@@ -1,5 +1,5 @@
 /** The BGP sessions of all nodes, as their speakers report them. `-o json` prints it. */
-import { type BgpConfig, believedSessions, bgpWords, peersOn, readConfig, type SessionReport } from '@clarion/core'
+import { type BgpConfig, believedSessions, bgpWords, nameNodes, peersOn, readConfig, type SessionReport } from '@clarion/core'
 import { didYouMean } from '@clarion/kube'
 import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
 import { judgeable, whyUnjudged } from '../../cluster/decide.ts'
@@ -37,7 +37,7 @@ export function peerReports(connection: ClusterConnection, names: readonly strin
   refuseUnknownPeers(names, [...written, ...sessions.map(({ peer }) => peer)])
   const idle = (bgp?.peers ?? []).filter(({ name }) => !sessions.some(({ peer }) => peer === name))
   const notes = [
-    ...[...('faults' in read ? read.faults : []), ...read.bgpFaults].map(
+    ...[...('faults' in read ? read.faults : []), ...read.bgpFaults.map(nameNodes)].map(
       ({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`,
     ),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),

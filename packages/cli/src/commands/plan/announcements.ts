@@ -37,14 +37,15 @@ export function compareAnnouncements(
   )
 }
 
-/** `lastValid` gives the BGP part if that of the facts has faults. */
+/** `lastValid` gives the BGP part where that of the facts has faults. */
 function readInForce(facts: ClusterFacts, options: ComparisonOptions, lastValid: () => InForce | undefined): InForce | undefined {
   const read = readConfig(facts.config, { nodes: facts.nodes })
   if ('faults' in read) return undefined
   if (options.isBgpOff) return { config: { ...read.config, bgp: NO_BGP }, knowsPeers: true }
   if (BGP_KINDS.some((kind) => options.unread.has(kind))) return readWithoutPeers(facts.config)
   const last = read.bgpFaults.length === 0 ? undefined : lastValid()
-  return last ? { ...last, config: { ...read.config, bgp: last.config.bgp } } : { config: read.config, knowsPeers: true }
+  const mixed = last && readConfig(facts.config, { nodes: facts.nodes, before: last.config })
+  return mixed && 'config' in mixed ? { ...last, config: mixed.config } : { config: read.config, knowsPeers: true }
 }
 
 /** Keeps only which pools and Services the BGPAdvertisements cover. */

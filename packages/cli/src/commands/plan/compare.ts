@@ -6,6 +6,7 @@ import {
   type Decision,
   exclusionWarnings,
   isOurs,
+  nameNodes,
   readConfig,
   type ServiceKey,
   type ServiceView,
@@ -134,10 +135,10 @@ function bgpFaultsOf(
   { unread }: ComparisonOptions,
 ): readonly [brought: readonly string[], standing: readonly string[]] {
   const was = before && readConfig(judgeable(before.config, unread), before)
-  const now = messagesOf(was?.bgpFaults ?? [])
-  const after = messagesOf(then)
-  const standing = after.filter((message) => now.includes(message)).map((message) => `in the cluster: ${message}`)
-  return [after.filter((message) => !now.includes(message)), standing]
+  const isStanding = ({ message, nodes }: ConfigFault) =>
+    was?.bgpFaults.some((old) => old.message === message && (!old.nodes || nodes?.every((node) => old.nodes?.includes(node))))
+  const standing = messagesOf(then.filter(isStanding).map(nameNodes)).map((message) => `in the cluster: ${message}`)
+  return [messagesOf(then.filter((fault) => !isStanding(fault)).map(nameNodes)), standing]
 }
 
 /** The facts after all decisions are done. */

@@ -37,7 +37,10 @@ export function localPrefConflicts(
       found.set(conflict.later, { ...conflict, pool })
     }
   }
-  return [...found.values()].map(conflictFault)
+  return Array.from(found.values(), (conflict) => ({
+    ...conflictFault(conflict),
+    nodes: placement.commonNodes(conflict.later.nodeSelectors, conflict.earlier.nodeSelectors),
+  }))
 }
 
 interface Competition {
@@ -119,6 +122,11 @@ export class Placement {
     const [few, many] = nodesA.size <= nodesB.size ? [nodesA, nodesB] : [nodesB, nodesA]
     for (const node of few) if (many.has(node)) return true
     return false
+  }
+
+  commonNodes(a: readonly Selector[], b: readonly Selector[]): readonly string[] {
+    const nodesB = this.nodesOf(b)
+    return [...this.nodesOf(a)].filter((node) => nodesB.has(node))
   }
 
   /** None selects every node. */

@@ -75,7 +75,13 @@ export function findClashes(
   placement: Placement,
 ): { readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
   const find = (rules: readonly Rule[]) => rules.flatMap((rule) => clashesBy(rule, seats, placement))
-  return { faults: find(REFUSED), warnings: find(WARNED) }
+  return {
+    faults: find(REFUSED).map(({ said, seat, first }) => ({
+      ...said,
+      nodes: placement.commonNodes(seat.nodeSelectors, first.nodeSelectors),
+    })),
+    warnings: find(WARNED).map(({ said }) => said),
+  }
 }
 
 /**
@@ -96,7 +102,9 @@ function clashesBy({ fault, field, group, clash, entry, what }: Rule, seats: rea
       }
     }
   }
-  return [...told].map(([seat, first]) =>
-    faultAt({ object: `BGPPeer/${seat.name}`, field }, fault, entry(seat), what(seat, first)),
-  )
+  return [...told].map(([seat, first]) => ({
+    said: faultAt({ object: `BGPPeer/${seat.name}`, field }, fault, entry(seat), what(seat, first)),
+    seat,
+    first,
+  }))
 }

@@ -7,15 +7,24 @@ import type { BgpConfig } from './bgp-config.ts'
 import { readBgpPeers } from './bgp-peers.ts'
 import { readCommunities } from './communities.ts'
 import { findDoubts } from './doubts.ts'
+import { FaultScope } from './fault-scope.ts'
 import { type Nodes, Placement } from './local-pref.ts'
 
-/** The BGP configuration as one value, and all its faults. It may be used if there are none. */
+interface Surroundings {
+  readonly written: readonly ConfigObject<IPAddressPoolSpec>[]
+  readonly nodes: Nodes
+  /** Only the faults and warnings that count on this node are wanted. */
+  readonly node: string | undefined
+  readonly before: BgpConfig | undefined
+}
+
+/** The BGP configuration in force, and the faults of the objects. If these count on all nodes, it is `before`, or else NO_BGP. */
 export function readBgp(
   objects: BgpObjects,
   pools: readonly PoolView[],
-  { written, nodes }: { readonly written: readonly ConfigObject<IPAddressPoolSpec>[]; readonly nodes: Nodes },
+  { written, nodes, node, before }: Surroundings,
 ): { readonly bgp: BgpConfig; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const placement = new Placement(nodes)
+  const placement = new Placement(node === undefined ? nodes : new Map([...nodes].filter(([name]) => name === node)))
   const { bfdProfiles, faults: profileFaults } = readBfdProfiles(objects.bfdProfiles)
   const { aliases, faults: communityFaults } = readCommunities(objects.communities)
   const { peers, ...saidOfPeers } = readBgpPeers(objects.peers, placement)
@@ -27,18 +36,19 @@ export function readBgp(
     placement,
   })
   const bgp: BgpConfig = { advertisements, peers, bfdProfiles }
-  return {
-    bgp,
-    faults: [
-      ...profileFaults,
-      ...communityFaults,
-      ...saidOfPeers.faults,
-      ...unknownProfiles(bgp),
-      ...saidOfAdvertisements.faults,
-      ...echoWithIpv6(bgp, pools),
-    ],
-    warnings: [...saidOfPeers.warnings, ...saidOfAdvertisements.warnings, ...findDoubts(bgp, placement)],
-  }
+  const faults = [
+    ...profileFaults,
+    ...communityFaults,
+    ...saidOfPeers.faults,
+    ...unknownProfiles(bgp),
+    ...saidOfAdvertisements.faults,
+    ...echoWithIpv6(bgp, pools, placement),
+  ]
+  const warnings = [...saidOfPeers.warnings, ...saidOfAdvertisements.warnings, ...findDoubts(bgp, placement)]
+  const scope = new FaultScope(objects, bgp, faults, placement)
+  const locate = (said: readonly ConfigFault[]) =>
+    said.map((fault) => scope.locate(fault)).filter((fault) => node === undefined || fault.nodes === undefined)
+  return { bgp: scope.configInForce(before), faults: locate(faults), warnings: node === undefined ? warnings : locate(warnings) }
 }
 
 /** A session with BFD must not run without it; the profile may come later. */
@@ -52,19 +62,25 @@ function unknownProfiles({ peers, bfdProfiles }: BgpConfig): readonly ConfigFaul
 }
 
 /** BFD's echo mode works only with IPv4: a peer that gets IPv6 routes cannot use it. */
-function echoWithIpv6({ peers, bfdProfiles, advertisements }: BgpConfig, pools: readonly PoolView[]): readonly ConfigFault[] {
+function echoWithIpv6(
+  { peers, bfdProfiles, advertisements }: BgpConfig,
+  pools: readonly PoolView[],
+  placement: Placement,
+): readonly ConfigFault[] {
   const echo = new Set(bfdProfiles.filter(({ echoMode }) => echoMode).map(({ name }) => name))
   const watched = peers.filter(({ bfdProfile }) => bfdProfile !== undefined && echo.has(bfdProfile))
   if (watched.length === 0) return []
   const ipv6 = new Set(pools.filter(({ cidrs }) => cidrs.some(({ family }) => family === 'ipv6')).map(({ name }) => name))
-  const telling = advertisements.flatMap(({ name, pools, peers }) => {
+  const telling = advertisements.flatMap(({ name, pools, peers, nodeSelectors }) => {
     const pool = [...pools].find((one) => ipv6.has(one))
-    return pool === undefined ? [] : [{ name, pool, peers: new Set(peers) }]
+    return pool === undefined ? [] : [{ name, pool, peers: new Set(peers), nodeSelectors }]
   })
-  return watched.flatMap(({ name, bfdProfile = '' }) => {
-    const by = telling.find(({ peers }) => peers.size === 0 || peers.has(name))
+  return watched.flatMap(({ name, bfdProfile = '', nodeSelectors }) => {
+    const forPeer = telling.filter(({ peers }) => peers.size === 0 || peers.has(name))
+    const by = forPeer.find((one) => placement.share(one.nodeSelectors, nodeSelectors)) ?? forPeer[0]
     if (by === undefined) return []
     const what = `the profile has echo mode, and IPv6 addresses of IPAddressPool/${by.pool} are advertised to this peer by BGPAdvertisement/${by.name}`
-    return [faultAt({ object: `BGPPeer/${name}`, field: 'spec.bfdProfile' }, 'EchoWithIPv6', bfdProfile, what)]
+    const fault = faultAt({ object: `BGPPeer/${name}`, field: 'spec.bfdProfile' }, 'EchoWithIPv6', bfdProfile, what)
+    return { ...fault, nodes: placement.commonNodes(by.nodeSelectors, nodeSelectors) }
   })
 }

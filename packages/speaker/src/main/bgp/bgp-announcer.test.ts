@@ -195,6 +195,18 @@ test.each([
   expect(stage.conditions()).toEqual([expected.includes('restarting') ? 'tor Established ipv4' : 'tor SpeakerStopped'])
 })
 
+test('the fault of another rack counts only after the node has moved there', async () => {
+  const stage = await serving({
+    peers: [peerObject('tor'), peerObject('b', { nodeSelectors: [inRack('b')], bfdProfile: 'gone' })],
+  })
+  const result = () => stage.effects.findLast((effect) => effect.do === 'write-configuration-state')?.result
+  expect([stage.first, result()]).toEqual([[ROUTE, 'peers tor'], 'Valid'])
+  stage.setNode('n1', { labels: new Map([['rack', 'b']]) })
+  expect([await stage.sent(), result()]).toEqual([[], 'Invalid'])
+  stage.setNode('n1')
+  expect(result()).toBe('Valid')
+})
+
 describe('kept facts', () => {
   const SIGNED = { peers: [peerObject('tor', { password: 'hunter2', bfdProfile: 'fast' })], bfdProfiles: [profileObject('fast')] }
 

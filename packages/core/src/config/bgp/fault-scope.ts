@@ -1,0 +1,77 @@
+/**
+ * A fault of the BGP objects counts only on the nodes that use the faulty object.
+ *
+ *     BGPPeer "tor-b" selects n3, and names a missing BFDProfile
+ *     n3 keeps its last valid BGP configuration, and reports the fault
+ *     n1 and n2 use the present objects without "tor-b", and report nothing
+ */
+import { byText, type ConfigFault } from '../fault.ts'
+import type { BgpObjects } from '../objects.ts'
+import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, NO_BGP } from './bgp-config.ts'
+import type { Placement } from './local-pref.ts'
+
+/** These objects select nodes. Profiles and communities apply through them. */
+type User = BgpPeerView | BgpAdvertisementView
+
+export class FaultScope {
+  readonly #objects: BgpObjects
+  readonly #bgp: BgpConfig
+  readonly #placement: Placement
+  readonly #faults: readonly ConfigFault[]
+  readonly #peers: ReadonlyMap<string, readonly BgpPeerView[]>
+  /** An invalid selector may have been meant for any node. */
+  readonly #unplaced: ReadonlySet<User>
+
+  constructor(objects: BgpObjects, bgp: BgpConfig, faults: readonly ConfigFault[], placement: Placement) {
+    this.#objects = objects
+    this.#bgp = bgp
+    this.#placement = placement
+    this.#faults = faults
+    this.#peers = Map.groupBy(bgp.peers, ({ name }) => name)
+    const ofSelectors = faults.filter(({ fault, field }) => fault !== 'SelectorTwice' && field.startsWith('spec.nodeSelectors'))
+    this.#unplaced = new Set(ofSelectors.flatMap((fault) => this.#findUsers(fault)))
+  }
+
+  /** Gives a fault its `nodes`. The fault of a pair of objects comes with the nodes on which they meet. */
+  locate({ nodes: met, ...fault }: ConfigFault): ConfigFault {
+    const nodes = new Set(met ?? this.#findUsers(fault).flatMap((user) => this.#nodesOf(user)))
+    return nodes.size === this.#placement.nodesOf([]).size ? fault : { ...fault, nodes: [...nodes].sort(byText) }
+  }
+
+  /** The present objects, without the faulty ones. Where a fault counts, their versions in `before` stand in. */
+  configInForce(before: BgpConfig = NO_BGP): BgpConfig {
+    if (this.#faults.length === 0) return this.#bgp
+    const all = this.#placement.nodesOf([])
+    const affected = new Set(this.#faults.flatMap((fault) => this.locate(fault).nodes ?? [...all]))
+    if (affected.size === all.size) return before
+    const suspects = new Set(this.#faults.flatMap((fault) => this.#findUsers(fault)))
+    const isAffected = (node: string) => affected.has(node)
+    const inForce = <T extends User>(present: readonly T[], last: readonly T[]) =>
+      present.flatMap((user) => {
+        const isUsable = !suspects.has(user) || !this.#nodesOf(user).every(isAffected)
+        return isUsable ? user : last.filter((old) => old.name === user.name && this.#nodesOf(old).some(isAffected))
+      })
+    const { advertisements, peers, bfdProfiles } = this.#bgp
+    return { advertisements: inForce(advertisements, before.advertisements), peers: inForce(peers, before.peers), bfdProfiles }
+  }
+
+  #findUsers({ fault, object, entry }: ConfigFault): readonly User[] {
+    const { advertisements, peers } = this.#bgp
+    const [kind, name = ''] = object.split(/\/(.*)/)
+    if (kind === 'BGPPeer') return this.#peers.get(name) ?? []
+    if (kind === 'BGPAdvertisement') return advertisements.filter((advertisement) => advertisement.name === name)
+    if (kind === 'BFDProfile') return peers.filter(({ bfdProfile }) => bfdProfile === name)
+    const defined = this.#objects.communities.flatMap(({ spec }) => spec.communities)
+    const aliases = fault === 'AliasTwice' ? [entry] : defined.filter(({ value = '' }) => value === entry).map(({ name }) => name)
+    const using = this.#objects.advertisements.filter(({ spec }) => spec.communities.some((alias) => aliases.includes(alias)))
+    return advertisements.filter((advertisement) => using.some((one) => one.name === advertisement.name))
+  }
+
+  /** An advertisement for certain peers applies only where one of them does. An unknown peer may come to any node. */
+  #nodesOf(user: User): readonly string[] {
+    const selected = [...this.#placement.nodesOf(this.#unplaced.has(user) ? [] : user.nodeSelectors)]
+    if (!('peers' in user) || user.peers.length === 0 || !user.peers.every((name) => this.#peers.has(name))) return selected
+    const peered = new Set(user.peers.flatMap((name) => this.#peers.get(name) ?? []).flatMap((peer) => this.#nodesOf(peer)))
+    return selected.filter((node) => peered.has(node))
+  }
+}
