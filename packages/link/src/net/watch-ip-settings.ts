@@ -2,7 +2,7 @@ import { type Family, type Ip, isDrop } from '@clarion/inet'
 import { backgroundClock, type Clock } from '@clarion/program/clock'
 import { sameIpSettings } from '../rules/diff-links.ts'
 import { type IpSettings, MOST_ADDRESSES } from '../rules/link.ts'
-import type { AddressMessage, LinkAddress } from '../wire/address-message.ts'
+import type { AddressMessage, DefaultRoute, GatewayMessage, LinkAddress } from '../wire/address-message.ts'
 import {
   decodeNetlink,
   encodeAddressDump,
@@ -31,11 +31,18 @@ const PAUSE_FACTOR = 20
 /** The answer was lost with a full queue, or the kernel still works on the former list. */
 const UNANSWERED_MS = 1_000
 
+interface Found {
+  readonly addresses: LinkAddress[]
+  readonly gateways: Ip[]
+  defaultRoutes?: DefaultRoute[]
+  routed?: LinkAddress[]
+}
+
 interface Listing {
   readonly sequence: number
   /** Lists that are still to be requested: the kernel makes one at a time for each socket. */
   readonly next: readonly ('addresses' | Family)[]
-  readonly found: Map<number, { readonly addresses: LinkAddress[]; readonly gateways: Ip[]; routed?: LinkAddress[] }>
+  readonly found: Map<number, Found>
   /** The subnets that have a route so far. */
   readonly subnets: Set<string>
   readonly interrupted: boolean
@@ -93,10 +100,7 @@ export function watchIpSettings(
       const { addresses } = ofLink(listing, linkIndex)
       if (addresses.length < MOST_ADDRESSES) addresses.push(address)
     } else if (message.kind === 'route') {
-      for (const { linkIndex, ip } of message.gateways) {
-        const { gateways } = ofLink(listing, linkIndex)
-        if (gateways.length < MOST_ADDRESSES && !gateways.includes(ip)) gateways.push(ip)
-      }
+      for (const gateway of message.gateways) addGateway(listing, gateway)
       if (message.subnet !== undefined) addRoute(listing, message.subnet)
     } else if (message.kind === 'done' || message.kind === 'error') ask(listing) // a kernel without a family has none of its routes
   }
@@ -126,6 +130,13 @@ export function watchIpSettings(
     { once: true },
   )
   listAfter(0)
+}
+
+function addGateway(listing: Listing, { linkIndex, isGeneral, ...route }: GatewayMessage): void {
+  const settings = ofLink(listing, linkIndex)
+  const { gateways, defaultRoutes = [] } = settings
+  if (gateways.length < MOST_ADDRESSES && !gateways.includes(route.ip)) gateways.push(route.ip)
+  if (isGeneral && defaultRoutes.length < MOST_ADDRESSES) settings.defaultRoutes = [...defaultRoutes, route]
 }
 
 /** The kernel lists the routes to one subnet in the order in which it prefers them. */

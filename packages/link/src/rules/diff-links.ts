@@ -40,6 +40,7 @@ export function sameLink(a: Link, b: Link): boolean {
     a.kind === b.kind &&
     a.mtu === b.mtu &&
     a.bondDelayMs === b.bondDelayMs &&
+    a.vrfTable === b.vrfTable &&
     sameIpSettings(a, b)
   )
 }
@@ -49,6 +50,7 @@ export function sameIpSettings(a: IpSettings, b: IpSettings): boolean {
   return (
     a.gateways.length === b.gateways.length &&
     a.gateways.every((ip, i) => ip === b.gateways[i]) &&
+    JSON.stringify(a.defaultRoutes) === JSON.stringify(b.defaultRoutes) &&
     sameAddresses(a.addresses, b.addresses) &&
     sameAddresses(a.routed ?? [], b.routed ?? [])
   )

@@ -1,5 +1,6 @@
 export * from './counting-links.ts'
 export * from './diff-links.ts'
+export { findGateways, type Gateway } from './find-gateways.ts'
 export * from './frame-drop.ts'
 export * from './frame-match.ts'
 export * from './judge-link.ts'

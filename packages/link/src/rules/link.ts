@@ -1,5 +1,5 @@
 import type { Ip, Mac } from '@clarion/inet'
-import type { LinkAddress } from '../wire/address-message.ts'
+import type { DefaultRoute, LinkAddress } from '../wire/address-message.ts'
 
 /** The kernel's IP settings of a link. */
 export interface IpSettings {
@@ -7,6 +7,8 @@ export interface IpSettings {
   readonly addresses: readonly LinkAddress[]
   /** Next hops of the default routes over this link; at most MOST_ADDRESSES. */
   readonly gateways: readonly Ip[]
+  /** Those next hops that carry ordinary traffic, once for each table and metric; at most MOST_ADDRESSES. */
+  readonly defaultRoutes?: readonly DefaultRoute[]
   /** The subnets that the main routing table reaches directly, and by this link before any other; at most MOST_ADDRESSES. */
   readonly routed?: readonly LinkAddress[]
 }
@@ -36,4 +38,6 @@ export interface Link extends IpSettings {
   readonly mtu: number
   /** A bond needs up to this time to notice that one of its cards has failed. */
   readonly bondDelayMs?: number
+  /** The routing table of a VRF. */
+  readonly vrfTable?: number | undefined
 }

@@ -1,6 +1,8 @@
 import { ip, mac } from '../../../inet/src/testing/addresses.ts'
 import type { NetlinkMessage } from '../wire/netlink.ts'
 
+const gateway = (text: string, metric = 0) => ({ linkIndex: 3, ip: ip(text), table: 254, metric, isGeneral: true })
+
 export interface NetlinkVector {
   readonly source: string
   readonly hex: string
@@ -250,7 +252,7 @@ export const NETLINK_VECTORS: readonly NetlinkVector[] = [
       multi: false,
       interrupted: false,
       kind: 'route',
-      gateways: [{ linkIndex: 3, ip: ip('192.0.2.1') }],
+      gateways: [gateway('192.0.2.1')],
     },
   },
   {
@@ -263,10 +265,7 @@ export const NETLINK_VECTORS: readonly NetlinkVector[] = [
       multi: true,
       interrupted: false,
       kind: 'route',
-      gateways: [
-        { linkIndex: 3, ip: ip('192.0.2.1') },
-        { linkIndex: 3, ip: ip('192.0.2.3') },
-      ],
+      gateways: [gateway('192.0.2.1'), gateway('192.0.2.3')],
     },
   },
   {
@@ -275,7 +274,7 @@ export const NETLINK_VECTORS: readonly NetlinkVector[] = [
       740000001800020009000000545800000a000000fe0300010000000008000f00fe00000008000600000400001400050020010db800010000
       0000000000000001080004000300000024000c00000000000000000000000000000000000000000000000000000000000000000005001400
       00000000`,
-    value: { sequence: 9, multi: true, interrupted: false, kind: 'route', gateways: [{ linkIndex: 3, ip: ip('2001:db8:1::1') }] },
+    value: { sequence: 9, multi: true, interrupted: false, kind: 'route', gateways: [gateway('2001:db8:1::1', 1_024)] },
   },
   {
     source: 'Linux 6.18.44 x86_64, a namespace of its own: list of routes: to a subnet',

@@ -30,10 +30,12 @@ const IFA_F_TENTATIVE = 0x40
 const RTA_DST = 1
 const RTA_OIF = 4
 const RTA_GATEWAY = 5
+const RTA_PRIORITY = 6
 const RTA_MULTIPATH = 9
+const RTA_TABLE = 15
 const RTA_VIA = 18
 const RTN_UNICAST = 1
-const RT_TABLE_MAIN = 254
+export const RT_TABLE_MAIN = 254
 const RTNH_F_DEAD = 1
 /** RTPROT_KERNEL, BOOT, STATIC, RA and DHCP. The many routes of routing daemons are not decoded. */
 const LOCAL_PROTOCOLS = [2, 3, 4, 9, 16]
@@ -51,9 +53,16 @@ export interface AddressMessage extends LinkAddress {
 }
 
 /** The next hop of a default route. */
-export interface GatewayMessage {
-  readonly linkIndex: number
+export interface DefaultRoute {
   readonly ip: Ip
+  readonly table: number
+  readonly metric: number
+}
+
+export interface GatewayMessage extends DefaultRoute {
+  readonly linkIndex: number
+  /** The next hop is alive, and the route applies to every source address and type of service. */
+  readonly isGeneral: boolean
 }
 
 /** 'unusable': IPv6 has not yet checked that the address is free, or found that it is not (RFC 4862 §5.4). undefined: lengths that do not fit. */
@@ -73,15 +82,22 @@ export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undef
   if (u8(b, 1) !== 0 || u8(b, 7) !== RTN_UNICAST) return []
   const attributes = decodeAttributes(b, ROUTE_HEADER)
   if (attributes === undefined) return undefined
+  const table = u32Attribute(attributes.get(RTA_TABLE)) ?? u8(b, 4)
+  const metric = u32Attribute(attributes.get(RTA_PRIORITY)) ?? 0
+  const decodeHop = (gateway: Uint8Array = new Uint8Array(), index: Uint8Array | undefined, flags: number) => {
+    const [ip, linkIndex] = [ipFromBytes(gateway), u32Attribute(index)]
+    const isGeneral = u8(b, 2) === 0 && u8(b, 3) === 0 && (flags & RTNH_F_DEAD) === 0
+    return ip === undefined || linkIndex === undefined ? [] : [{ linkIndex, ip, table, metric, isGeneral }]
+  }
   const several = attributes.get(RTA_MULTIPATH)
-  if (several === undefined) return gatewayOf(attributes, u32Attribute(attributes.get(RTA_OIF)))
+  if (several === undefined) return decodeHop(attributes.get(RTA_GATEWAY), attributes.get(RTA_OIF), u8(b, 8))
   const gateways: GatewayMessage[] = []
   for (let at = 0; at < several.length; ) {
     const length = u8(several, at) | (u8(several, at + 1) << 8)
     const hop = length < HOP_HEADER || length > several.length - at ? undefined : several.subarray(at, at + length)
     const ofHop = hop && decodeAttributes(hop, HOP_HEADER)
     if (hop === undefined || ofHop === undefined) return undefined
-    gateways.push(...gatewayOf(ofHop, u32Attribute(hop.subarray(4, 8))))
+    gateways.push(...decodeHop(ofHop.get(RTA_GATEWAY), hop.subarray(4, 8), u8(hop, 2)))
     at += (length + 3) & ~3
   }
   return gateways
@@ -97,9 +113,4 @@ export function decodeSubnet(b: Uint8Array): AddressMessage | undefined {
   if (ip === undefined || linkIndex === undefined || prefixLength === BITS[familyOf(ip)] || ip.startsWith('fe80:'))
     return undefined
   return { linkIndex, ip, prefixLength }
-}
-
-function gatewayOf(attributes: ReadonlyMap<number, Uint8Array>, linkIndex: number | undefined): readonly GatewayMessage[] {
-  const ip = ipFromBytes(attributes.get(RTA_GATEWAY) ?? new Uint8Array())
-  return ip === undefined || linkIndex === undefined ? [] : [{ linkIndex, ip }]
 }

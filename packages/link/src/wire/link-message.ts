@@ -21,6 +21,7 @@ const IFLA_OPERSTATE = 16
 const IFLA_LINKINFO = 18
 const IFLA_INFO_KIND = 1 // inside IFLA_LINKINFO
 const IFLA_INFO_DATA = 2
+const IFLA_VRF_TABLE = 1 // inside the IFLA_INFO_DATA of a VRF
 const IFLA_BOND_MIIMON = 3 // inside the IFLA_INFO_DATA of a bond
 const IFLA_BOND_DOWNDELAY = 5
 const IFLA_BOND_ARP_INTERVAL = 7
@@ -59,6 +60,7 @@ export interface LinkMessage {
   readonly kind: string | undefined
   readonly mtu: number
   readonly bondDelayMs?: number
+  readonly vrfTable?: number | undefined
   /** RFC 2863 §3.1.14 in Linux's numbers: 2 down, 5 dormant, 6 up, 0 unknown. */
   readonly operState: number | undefined
   /** IFLA_CARRIER, which a link that is switched off may still have. */
@@ -96,10 +98,13 @@ export function decodeLink(b: Uint8Array): LinkMessage | 'partial' | undefined {
     kind: kind && text(kind),
     mtu,
     ...(kind && text(kind) === 'bond' && { bondDelayMs: decodeBondDelay(info.get(IFLA_INFO_DATA)) }),
+    ...(kind && text(kind) === 'vrf' && { vrfTable: decodeVrfTable(info.get(IFLA_INFO_DATA)) }),
     operState: attributes.get(IFLA_OPERSTATE)?.[0],
     cable: cable === undefined ? undefined : cable !== 0,
   }
 }
+
+const decodeVrfTable = (data: Uint8Array = NOTHING) => u32Attribute(decodeAttributes(data)?.get(IFLA_VRF_TABLE))
 
 /** The link monitor looks every `miimon` and then waits for `downdelay`. The ARP monitor waits for its missed answers, and looks once more. */
 function decodeBondDelay(data: Uint8Array = NOTHING): number {

@@ -72,3 +72,13 @@ test('the request for a list: rtnetlink(7), accepted by Linux 6.18', () => {
   const hex = '28000000 1200 0103 07000000 00000000 00000000000000000000000000000000 0800 1d00 08000000'
   expect(toHex(encodeLinkDump(7))).toBe(toHex(fromHex(hex)))
 })
+
+test.each([
+  ['a source prefix', 18],
+  ['a type of service', 19],
+  ['a dead next hop', 24],
+])('a default route with %s does not carry ordinary traffic', (_, offset) => {
+  const wire = fromHex(NETLINK_VECTORS.find(({ value }) => value.kind === 'route' && value.gateways.length === 1)?.hex ?? '')
+  wire[offset] = 1
+  expect(decodeNetlink(wire)).toMatchObject([{ gateways: [{ isGeneral: false }] }])
+})

@@ -1,0 +1,22 @@
+import { type Family, familyOf, type Ip } from '@clarion/inet'
+import { RT_TABLE_MAIN } from '../wire/address-message.ts'
+import type { Link } from './link.ts'
+
+export interface Gateway {
+  readonly ip: Ip
+  readonly link: string
+}
+
+/**
+ * The next hops of the default routes with the lowest metric, in the main table or in the table of a VRF. A spare route, such as that of a
+ * management network, does not count. undefined: the VRF does not exist.
+ */
+export function findGateways(links: readonly Link[], family: Family, vrf: string): readonly Gateway[] | undefined {
+  const wantedTable = vrf === '' ? RT_TABLE_MAIN : links.find(({ name }) => name === vrf)?.vrfTable
+  if (wantedTable === undefined) return undefined
+  const routes = links
+    .flatMap(({ name, defaultRoutes = [] }) => defaultRoutes.map((route) => ({ ...route, link: name })))
+    .filter(({ ip, table }) => table === wantedTable && familyOf(ip) === family)
+  const lowest = routes.reduce((least, { metric }) => Math.min(least, metric), Number.POSITIVE_INFINITY)
+  return routes.filter(({ metric }) => metric === lowest).map(({ ip, link }) => ({ ip, link }))
+}
