@@ -7,6 +7,7 @@ import { run } from './run.ts'
 
 /** The release that clusters run before this one. */
 export const RELEASED = 'a29b015'
+export const RELEASE_WITHOUT_GATEWAYS = 'a29b015'
 export const FIRST_RELEASE_WITH_BGP = '5bc1f88'
 export const RELEASE_WITHOUT_BGP = 'aefe146'
 export const FIRST_RELEASE = '3359be8'

@@ -16,7 +16,7 @@ clusterTest('reported situations', 'bird', 1, async (cluster, t) => {
   cluster.startSpeaker(n1)
 
   await t.test('an advertisement that names all peers reaches each, with the origin IGP', async () => {
-    await becomes(() => [WEB_ROUTE, WEB_ROUTE6].flatMap(lan.nextHops), [n1.ip, n1.ip6])
+    await becomes(() => [WEB_ROUTE, WEB_ROUTE6].flatMap((prefix) => lan.nextHops(prefix)), [n1.ip, n1.ip6])
     assert.match(router.command('show route all'), /BGP.origin: IGP/)
   })
 

@@ -4,11 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { ConfigObjects } from '@clarion/core'
+import * as ourRules from '@clarion/core'
 import { PEER, ROUTE } from '../../packages/bgp/src/testing/samples.ts'
 import {
   advertisementObject,
   bgpObjects,
+  gatewayObject,
   inRack,
   peerObject,
   poolObject,
@@ -16,9 +17,9 @@ import {
 import { ip } from '../../packages/inet/src/testing/addresses.ts'
 import * as ourConfig from '../../packages/kube/src/kinds/kept-configuration.ts'
 import { textAt } from '../../packages/kube/src/kinds/plain.ts'
-import { packBgp } from '../../packages/speaker/src/main/bgp/kept-bgp.ts'
+import { packBgp, unpackBgp } from '../../packages/speaker/src/main/bgp/kept-bgp.ts'
 import * as ourFacts from '../../packages/speaker/src/main/kept-facts.ts'
-import { earlierRelease, RELEASE_WITHOUT_BGP, RELEASED, whyNoRelease } from '../lab/release.ts'
+import { earlierRelease, RELEASE_WITHOUT_BGP, RELEASE_WITHOUT_GATEWAYS, RELEASED, whyNoRelease } from '../lab/release.ts'
 
 const skip = whyNoRelease(RELEASE_WITHOUT_BGP) ?? false
 const importEarlier = (path: string, release = RELEASE_WITHOUT_BGP) =>
@@ -27,7 +28,7 @@ const importEarlier = (path: string, release = RELEASE_WITHOUT_BGP) =>
 test('the kept configuration opens after an upgrade, and without BGP after a roll-back', { skip }, async () => {
   const earlier: typeof ourConfig = await importEarlier('kube/src/kinds/kept-configuration.ts')
   const { spec } = poolObject('web', ['192.0.2.0/24', '2001:db8::/64'], { autoAssign: false })
-  const objects: ConfigObjects = {
+  const objects: ourRules.ConfigObjects = {
     pools: [{ name: 'web', labels: new Map([['zone', 'a']]), spec }],
     l2Advertisements: [
       advertisementObject('r1', { ipAddressPools: ['web'], nodeSelectors: [inRack('r1')], interfaces: ['eth1'] }),
@@ -60,7 +61,8 @@ test('facts.json opens after an upgrade, and without BGP after a roll-back', { s
   assert.deepEqual(await ourFacts.readFacts(folder, 'n1', now), { ...layer2, bgp: undefined })
 
   const routes = new Map([['203.0.113.1/32', [{ ...ROUTE, peer: 'tor' }]]])
-  const bgp = packBgp({ peers: [{ ...PEER, name: 'tor', bfd: undefined, ebgpMultiHop: false }], routes }, undefined)
+  const tor = { ...PEER, name: 'tor', bfd: undefined, ebgpMultiHop: false }
+  const bgp = packBgp({ peers: [tor], routes }, undefined)
   const entries = layer2.entries.map((entry) => ({ ...entry, preferred: ['n2'] }))
   await ourFacts.writeFacts(folder, 'n1', { ...layer2, entries, bgp }, now)
   assert.deepEqual(await earlier.readFacts(folder, 'n1', now), layer2)
@@ -71,4 +73,26 @@ test('facts.json opens after an upgrade, and without BGP after a roll-back', { s
   assert.ok(theirs !== undefined && 'bgp' in theirs && theirs.bgp !== undefined)
   await last.writeFacts(folder, 'n1', theirs, now)
   assert.deepEqual(await ourFacts.readFacts(folder, 'n1', now), ours)
+
+  const withGateway = packBgp({ peers: [tor, { ...tor, name: 'gateway', at: { gateway: 'ipv4' } }], routes }, undefined)
+  await ourFacts.writeFacts(folder, 'n1', { ...layer2, entries, bgp: withGateway }, now)
+  assert.deepEqual(await last.readFacts(folder, 'n1', now), theirs)
+  const reread = await ourFacts.readFacts(folder, 'n1', now)
+  assert.ok(reread !== undefined && 'bgp' in reread && reread.bgp !== undefined)
+  assert.deepEqual(
+    unpackBgp(reread.bgp, undefined).peers.map(({ at }) => at),
+    [tor.at, { gateway: 'ipv4' }],
+  )
+})
+
+test('0.4 accepts a kept configuration with default gateways, and finds no address to dial', { skip }, async () => {
+  const last: typeof ourConfig = await importEarlier('kube/src/kinds/kept-configuration.ts', RELEASE_WITHOUT_GATEWAYS)
+  const { readConfig }: typeof ourRules = await importEarlier('core/src/index.ts', RELEASE_WITHOUT_GATEWAYS)
+  const bgp = bgpObjects({ peers: [gatewayObject('a', 'ipv4'), gatewayObject('b', 'ipv6')] })
+  const kept = ourConfig.keptConfigObject({ pools: [], l2Advertisements: [], bgp }, 'x')
+  const [ours, theirs] = [ourConfig, last].map((release) => release.readKeptConfig(textAt(kept, 'data', 'objects.json')))
+  assert.ok(ours !== undefined && 'objects' in ours && theirs !== undefined && 'objects' in theirs)
+  const placesIn = (read: ourRules.ConfigRead) => 'config' in read && read.config.bgp?.peers.map(({ at }) => at)
+  assert.deepEqual(placesIn(ourRules.readConfig(ours.objects)), [{ gateway: 'ipv4' }, { gateway: 'ipv6' }])
+  assert.deepEqual(placesIn(readConfig(theirs.objects)), [{ interface: 'gateway-ipv4' }, { interface: 'gateway-ipv6' }])
 })

@@ -75,6 +75,24 @@ describe('kernels of servers', { timeout: 800_000 }, () => {
     await untilRoutes(1)
   })
 
+  test('a default gateway is that of the VRF', async (t) => {
+    const peer = { myASN: 64_512, peerASN: 64_500, interface: 'gateway-ipv4', vrf: 'red' }
+    const annotations = { 'clarion.dev/default-gateway': 'ipv4' }
+    const advertisement = resource('BGPAdvertisement', {}) + resource('BGPPeer', peer, 'v1beta2', 'lan', annotations)
+    function wire(node: Host) {
+      moveIntoVrf(node)
+      ipBatch(node.ns, ['route add default via 192.0.2.9 dev eth0 onlink'])
+      if (node.name === 'n1') ipBatch(node.ns, ['route add default via 192.0.2.10 vrf red metric 100'])
+    }
+    const { lan, speakerOf } = await openServers(t, { wire, members: addClusterNetwork, advertisement })
+    const refused = await speakerOf(lan.node('n1')).log.message('failed to connect to peer', { within: PATIENCE_MS })
+    const undialled = await speakerOf(lan.node('n2')).log.message('peer not dialled', { within: PATIENCE_MS })
+    assert.deepEqual(
+      [refused.fields.peerAddress, refused.fields.reason, undialled.fields.reason],
+      ['192.0.2.10', 'ConnectionRefused', 'NoGateway'],
+    )
+  })
+
   test("another program's session counts only in the peer's VRF", skipWithout('python3'), async (t) => {
     const peer = { myASN: 64_512, peerASN: 64_500, peerAddress: '192.0.2.10', vrf: 'red' }
     const advertisement = resource('BGPAdvertisement', {}) + resource('BGPPeer', peer, 'v1beta2')

@@ -22,8 +22,8 @@ const CALM_FOR_MS = 4_000
 
 const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
 
-export const resource = (kind: string, spec: object, version = 'v1beta1', name = 'lan'): string =>
-  `---\n${JSON.stringify({ apiVersion: `metallb.io/${version}`, kind, metadata: { name, namespace: NAMESPACE }, spec })}\n`
+export const resource = (kind: string, spec: object, version = 'v1beta1', name = 'lan', annotations: object = {}): string =>
+  `---\n${JSON.stringify({ apiVersion: `metallb.io/${version}`, kind, metadata: { name, namespace: NAMESPACE, annotations }, spec })}\n`
 
 const SERVICE = `apiVersion: v1
 kind: Service

@@ -102,6 +102,7 @@ export {
   type BgpAdvertisementView,
   type BgpConfig,
   type BgpPeerView,
+  familyOfPeer,
   isForPeer,
   NO_BGP,
 } from './config/bgp/bgp-config.ts'

@@ -40,9 +40,18 @@ export type ToBgpWorker = { readonly announcer: 'bgp' } & (
   | { readonly type: 'restarting' }
 )
 
+/** A default gateway has a status for each of its next hops. */
 export interface PeerStatus extends SessionStatus {
   readonly name: string
+  /** The next hop of this session. A link-local one has its interface: `fe80::1%eth0`. */
+  readonly gateway?: string | undefined
   readonly bfd: BfdStatus | undefined
+}
+
+/** The worker dials no next hop of a default gateway, or not all of them. */
+export interface Undialled {
+  readonly name: string
+  readonly reason: 'NoGateway' | 'InterfaceMissing' | 'GatewayHasPeer' | 'TooManyGateways'
 }
 
 /** The status of all peers. It comes at once after a change of state, and within a second after a change of counts. */
@@ -50,6 +59,7 @@ export interface FromBgpWorker {
   readonly announcer: 'bgp'
   readonly type: 'sessions'
   readonly peers: readonly PeerStatus[]
+  readonly undialled: readonly Undialled[]
   /** The BFD packets and router advertisements that were dropped since the last message, by reason. */
   readonly drops: ReadonlyMap<string, number>
 }

@@ -49,6 +49,11 @@ const SET_BY_USERS: readonly Row[] = [
     '`"true"` lets speakers connect as soon as another program’s session has ended, instead of two minutes later. It also activates a peer that existed before an upgrade from 0.2.',
   ],
   [
+    'clarion.dev/default-gateway',
+    'BGPPeer',
+    '`ipv4` or `ipv6` makes each node dial [its default gateways](bgp.md#peer-with-the-default-gateway) of that family in the peer’s VRF. Only speakers up to 0.4 then use `peerAddress` or `interface`.',
+  ],
+  [
     'clarion.dev/graceful-restart-seconds',
     'BGPPeer',
     'Sets how long the router keeps the routes in a graceful restart, from 1 to 4095. The default is 120.',

@@ -165,7 +165,11 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
   ],
   PeerAddressUnclear: [
     'BGP refused',
-    ['neither peerAddress nor interface is given', 'both peerAddress … and interface … are given'],
+    [
+      'neither peerAddress nor interface is given',
+      'both peerAddress … and interface … are given',
+      'a default gateway needs a placeholder: write interface: …, and no peerAddress',
+    ],
     'Write one of the two.',
   ],
   PeerAddressInvalid: [

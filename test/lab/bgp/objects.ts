@@ -75,3 +75,8 @@ export function nodeObjects({ name, ip, ip6 }: Host, { isCordoned = false, isPod
     },
   ]
 }
+
+export const gatewayPeer = (family: 'ipv4' | 'ipv6', spec: object = {}, name = 'tor') =>
+  bgpPeer({ peerAddress: undefined, interface: `gateway-${family}`, connectTime: '1s', ...spec }, name, {
+    'clarion.dev/default-gateway': family,
+  })

@@ -33,7 +33,7 @@ export interface RoutedLan extends Lan {
   readonly router: Host
   readonly far: Host
   /** The sorted next hops of a prefix in the router's kernel. */
-  nextHops(prefix: string): readonly string[]
+  nextHops(prefix: string, at?: Host): readonly string[]
   /** Resolves when exactly these nodes are the next hops of an IPv4 prefix. */
   routedTo(prefix: string, nodes: readonly Host[]): Promise<void>
 }
@@ -55,8 +55,8 @@ export function buildRoutedLan(options: Pick<LanOptions, 'prefix' | 'nodes' | 'l
     setSysctl(router.ns, name, 1)
   for (const { ns } of lan.nodes) ipBatch(ns, [`route add 198.51.100.0/24 via ${router.ip}`])
   for (const node of lan.nodes) for (const uplink of UPLINKS) addUplink(router, node, uplink)
-  const nextHops = (prefix: string) => {
-    const shown = run('ip', ['-n', router.ns, prefix.includes(':') ? '-6' : '-4', 'route', 'show', prefix])
+  const nextHops = (prefix: string, at = router) => {
+    const shown = run('ip', ['-n', at.ns, prefix.includes(':') ? '-6' : '-4', 'route', 'show', prefix])
     return Array.from(shown.matchAll(/via (?:inet6 )?(\S+)/g), ([, hop = '']) => hop).sort()
   }
   return {

@@ -11,7 +11,7 @@ export interface Target {
   readonly port: number
   /** Without one, the kernel chooses. */
   readonly source: Ip | undefined
-  /** The interface of an unnumbered peer, or the VRF. */
+  /** The interface of an unnumbered or link-local peer, or the VRF. */
   readonly device: string | undefined
   readonly password: string | undefined
 }
@@ -68,7 +68,7 @@ export function targetsOf(
   if ('address' in at) {
     if (source !== undefined && familyOf(source) !== familyOf(at.address))
       return { reason: 'SourceAddressMissing', detail: `${source} and ${at.address} are of different families` }
-    return [{ address: at.address, port, source, device: config.vrf || undefined, password }]
+    return [{ address: at.address, port, source, device: at.zone ?? (config.vrf || undefined), password }]
   }
   const link = namedLink(config, links)
   const linkLocal = link && linkLocalOf(link)

@@ -1,4 +1,4 @@
-export { isOnLink } from './addresses.ts'
+export { isLinkLocal, isOnLink } from './addresses.ts'
 export type { RouteAttributes } from './path.ts'
 export { type PeerConfig, restartSeconds } from './peer-config.ts'
 export type { WantedRoutes } from './rib-out.ts'

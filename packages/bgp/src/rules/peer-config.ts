@@ -7,7 +7,8 @@ export interface PeerConfig {
   /** The peer sees it instead of `myASN`. */
   readonly localASN: number | undefined
   readonly peerASN: number | 'internal' | 'external'
-  readonly at: { readonly address: Ip } | { readonly interface: string }
+  /** A link-local address needs a `zone`: the name of its interface. */
+  readonly at: { readonly address: Ip; readonly zone?: string } | { readonly interface: string }
   readonly port: number
   /** The default VRF has the empty name. */
   readonly vrf: string

@@ -13,6 +13,8 @@ export interface SessionReport {
   /** The families whose routes the node sends in this session. */
   readonly families: readonly Family[]
   readonly detail: string
+  /** The default gateways that the node dials for this peer. A link-local one has its interface: `fe80::1%eth0`. */
+  readonly gateways?: readonly string[] | undefined
   /** When the session came up or went down, in milliseconds since the epoch. If the speaker leaves it out, the writer adds it. */
   readonly since?: number | undefined
 }

@@ -10,7 +10,14 @@ import { BITS, cidrOf, cidrText, type Family, familyOf, type Ip, ipToInt } from 
 import { checkService, type NotAnnounceable } from '../announce/announceable.ts'
 import { EXCLUDE_LABEL, matchesAny } from '../announce/candidates.ts'
 import type { AnnounceFacts } from '../announce/facts.ts'
-import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer, NO_BGP } from '../config/bgp/bgp-config.ts'
+import {
+  type BgpAdvertisementView,
+  type BgpConfig,
+  type BgpPeerView,
+  familyOfPeer,
+  isForPeer,
+  NO_BGP,
+} from '../config/bgp/bgp-config.ts'
 import { compact, type EndpointView, type NodeView, type ServiceKey, type ServiceView } from '../facts.ts'
 
 /** A route that one advertisement asks for, because of one address. */
@@ -131,8 +138,7 @@ function offerAddress(ip: Ip, advertisement: BgpAdvertisementView, { peers: all,
   })
 }
 
-const takesFamily = ({ at, bothFamilies }: BgpPeerView, family: Family): boolean =>
-  bothFamilies || 'interface' in at || familyOf(at.address) === family
+const takesFamily = (peer: BgpPeerView, family: Family): boolean => peer.bothFamilies || (familyOfPeer(peer) ?? family) === family
 
 /** The configuration is refused for such a conflict, unless it depends on the labels of a Service. */
 const conflict = (a: Offer, b: Offer): boolean =>

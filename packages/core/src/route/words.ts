@@ -16,6 +16,10 @@ export const WORDS = {
   NodeNetworkUnavailable: ['the condition NetworkUnavailable of the node is True', standingRemedy('NodeNetworkUnavailable')],
   NodeLabeledExcludeBalancers: ['a label excludes the node from load balancers', standingRemedy('NodeLabeledExcludeBalancers')],
   NoLocalEndpoints: ['externalTrafficPolicy is Local, and no endpoint on the node is ready', standingRemedy('NoLocalEndpoints')],
+  BGPConfigRefused: [
+    'a BGP object of the node has a fault, so its speaker uses the last valid objects, or none',
+    'correct the fault: clarion doctor',
+  ],
   NoPeer: [
     'no BGPPeer takes the routes',
     'create a BGPPeer that selects the node, and that spec.peers of the advertisement permits; for addresses of the other family, set dualStackAddressFamily',
@@ -64,13 +68,25 @@ export const WORDS = {
     'recreate it with the type kubernetes.io/basic-auth and the key password',
   ],
   PasswordNotKept: ['the speaker uses a kept copy of the BGPPeer, which has no password', 'restore or correct the BGP objects'],
+  NoGateway: [
+    'the node has no default gateway of this family in the VRF of the peer',
+    'give the node a default route, or leave it out with spec.nodeSelectors',
+  ],
+  GatewayHasPeer: [
+    'another BGPPeer of the node names its default gateway, and has the session',
+    'delete that BGPPeer, or leave the node out with spec.nodeSelectors',
+  ],
+  TooManyGateways: [
+    'the default route has more than 8 next hops, and the speaker dials only 8',
+    'write a BGPPeer for each of the others',
+  ],
   SpeakerStopped: ['the speaker has stopped or crashed', 'check the speaker pod of the node, and its log'],
 
   // A session is down.
   Connecting: ['the first attempt has not ended yet', 'wait ten seconds'],
   SessionHeldByAnother: [
     'another program on the node has a session with this router, or had one in the last two minutes',
-    'stop that program, or use another sourceAddress or router: after a boot the speaker may dial first, and take its place',
+    'stop that program, use another router, or give each node a second address as sourceAddress and make the router passive for it (docs/bgp.md#run-beside-calico): after a boot the speaker may dial first, and take its place',
   ],
   InterfaceMissing: [
     'the interface or VRF does not exist on the node, or is down',

@@ -121,9 +121,9 @@ export function conditionsOf(object: unknown): readonly PlainObject[] {
 export const SESSION_PREFIX = 'bgp.clarion.dev/'
 
 /** The CRD is MetalLB's and has no field for the families, so the message of an established session begins with them: `sends ipv4; …`. */
-function sessionCondition({ peer, established, reason, families, detail }: SessionReport, since: number): PlainObject {
+function sessionCondition({ peer, established, reason, families, gateways, detail }: SessionReport, since: number): PlainObject {
   const sends = established ? `sends ${families.join(' and ') || 'nothing'}` : ''
-  const message = [sends, detail].filter((part) => part !== '').join('; ')
+  const message = [sends, gateways ? `gateway ${gateways.join(', ')}` : '', detail].filter((part) => part !== '').join('; ')
   return {
     type: SESSION_PREFIX + peer,
     status: established ? 'True' : 'False',
@@ -164,9 +164,19 @@ export function viewControllerReport({ metadata, status }: ConfigurationStateObj
 
 function readSession({ type, status, reason, message, lastTransitionTime: since }: z.output<typeof condition>): SessionReport {
   const established = status === 'True'
-  const [sends = '', ...details] = established ? message.split('; ') : ['', message]
+  const details = message.split('; ')
+  const sends = established ? (details.shift() ?? '') : ''
+  const gateways = /^gateway ([ -~]+)$/.exec(details[0] ?? '')?.[1]?.split(', ')
   const families = (['ipv4', 'ipv6'] as const).filter((family) => sends.includes(family))
-  return { peer: type.slice(SESSION_PREFIX.length), established, reason, families, detail: details.join('; '), since }
+  return {
+    peer: type.slice(SESSION_PREFIX.length),
+    established,
+    reason,
+    families,
+    ...(gateways && { gateways }),
+    detail: details.slice(gateways ? 1 : 0).join('; '),
+    since,
+  }
 }
 
 const UNANSWERED = 'clarion.dev/ServicesUnanswered'

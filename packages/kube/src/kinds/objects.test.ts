@@ -189,6 +189,20 @@ test('ServiceL2Status: the reason of a speaker of 0.3 is read', () => {
   expect(view).toEqual({ service: 'web/shop', node: 'n1', interfaces: undefined, unanswered: 'NoEndpoints: none' })
 })
 
+test.each([true, false])('ConfigurationState: the gateways of a session are read back (established: %s)', (established) => {
+  const session = {
+    peer: 'tor',
+    established,
+    reason: 'NoAnswer',
+    families: [],
+    gateways: ['192.0.2.1', 'fe80::1%eth0'],
+    detail: 'a; b',
+  }
+  const state = { do: 'write-configuration-state', name: 'speaker-n1', result: 'Valid', errors: [], warnings: [] } as const
+  const object = configurationStateObject({ ...state, sessions: [session] }, { namespace: 'x', since: NOW, hash })
+  expect(viewSpeakerReport(configurationStateSchema.parse(object))?.sessions).toMatchObject([session])
+})
+
 test('ConfigurationState: the reasons why no node answers are read back, as many as fit into a condition', () => {
   const readBack = (unanswered: ReadonlyMap<string, string>) => {
     const state = { do: 'write-configuration-state', name: 'speaker-n1', result: 'Valid', errors: [], warnings: [] } as const

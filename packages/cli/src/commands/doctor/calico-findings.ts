@@ -6,7 +6,8 @@ import { listSessions } from '../peers/peers.ts'
 import { type Finding, problem, skipped } from './finding.ts'
 
 const CALICO_AT = '/apis/crd.projectcalico.org/v1'
-const REMEDY = 'unless the two select different nodes, give the speakers another sourceAddress or another router'
+const REMEDY =
+  'unless the two select different nodes, use another router, or give each node a second address and a BGPPeer with that sourceAddress, and make the router passive for it: docs/bgp.md#run-beside-calico'
 
 export async function calicoFindings(connection: ClusterConnection): Promise<readonly Finding[]> {
   const { client } = connection
@@ -33,12 +34,16 @@ export async function calicoFindings(connection: ClusterConnection): Promise<rea
 /** The peers that speakers dial from the node's own address, as Calico does. */
 function listPeersFromNodeAddress(connection: ClusterConnection) {
   const { config, nodes } = connection.facts
-  const dormant = listSessions(connection).filter((session) => session.problem?.why === 'PeerDormant')
+  const sessions = listSessions(connection)
+  const dormant = sessions.filter((session) => session.problem?.why === 'PeerDormant')
   const networks = [...nodes.values()].flatMap((node) => node.networks ?? [])
   return (config.bgp?.peers ?? []).flatMap(({ name, spec }) => {
-    const [router, source] = [parseIp(spec.peerAddress ?? ''), parseIp(spec.sourceAddress ?? '')]
+    const source = parseIp(spec.sourceAddress ?? '')
     const hasOwnSource = source !== undefined && !networks.some((network) => cidrContains(network, source))
-    return router === undefined || hasOwnSource || dormant.some(({ peer }) => peer === name) ? [] : { name, router }
+    if (hasOwnSource || dormant.some(({ peer }) => peer === name)) return []
+    const gateways = new Set(sessions.flatMap(({ peer, gateways = [] }) => (peer === name ? gateways : [])))
+    const routers = (gateways.size > 0 ? [...gateways] : [spec.peerAddress ?? '']).flatMap((text) => parseIp(text) ?? [])
+    return routers.map((router) => ({ name, router }))
   })
 }
 

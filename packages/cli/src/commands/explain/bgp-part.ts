@@ -3,7 +3,6 @@ import {
   type AnnounceFacts,
   believedSessions,
   bgpWords,
-  type Configuration,
   coverage,
   createReach,
   lacksHostRoute,
@@ -18,6 +17,7 @@ import {
   whyNotSent,
 } from '@clarion/core'
 import type { ClusterConnection } from '../../cluster/connection.ts'
+import type { Decided } from '../../cluster/decide.ts'
 import type { AnnounceOptions } from './announcement-part.ts'
 import type { BgpPart, RoutePart } from './explanation.ts'
 
@@ -25,7 +25,7 @@ import type { BgpPart, RoutePart } from './explanation.ts'
 export function bgpPart(
   view: ServiceView,
   { facts, unread }: ClusterConnection,
-  config: Configuration | undefined,
+  { config, bgpFaults }: Pick<Decided, 'config' | 'bgpFaults'>,
   { lbClass }: AnnounceOptions,
 ): BgpPart | undefined {
   const { services, endpoints, nodes } = facts
@@ -38,12 +38,17 @@ export function bgpPart(
   const known = { services, endpoints, nodes, config, lbClass, ignoreExcludeLB: true }
   const reach = createReach(known, sessions)(view.key)
   const sorted = [...nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
+  const refusing = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))
+  const verdict = 'sentTo' in reach ? { sentTo: reach.sentTo, no: null } : { sentTo: [], no: reasonOf(reach.why) }
+  // Nodes that refuse the BGP objects may send by the last valid ones, which only the controller knows.
+  const ofController = refusing.size > 0 && verdict.no !== null ? readCondition(view) : undefined
   return {
-    sentTo: 'sentTo' in reach ? reach.sentTo : [],
-    no: 'why' in reach ? reasonOf(reach.why) : null,
+    ...(ofController ?? verdict),
     warning: view.onlyLocalEndpoints ? findStrayTraffic(view, known) : null,
     advertisements: covered.advertisements,
-    routes: sorted.flatMap((node) => routesOf(view.key, node, known, sessions)),
+    routes: sorted.flatMap((node) =>
+      refusing.has(node.name) ? noRoutes(node, 'BGPConfigRefused') : routesOf(view.key, node, known, sessions),
+    ),
   }
 }
 
@@ -67,15 +72,26 @@ function readCondition(view: ServiceView): BgpPart | undefined {
   return sentTo.length === 0 && no === null ? undefined : { sentTo, no, warning: null, advertisements: [], routes: [] }
 }
 
+const noRoutes = ({ name }: NodeView, why: string): readonly RoutePart[] => [
+  { node: name, peer: null, prefixes: [], standing: why, remedy: bgpWords(why).remedy },
+]
+
 function routesOf(key: ServiceKey, node: NodeView, facts: AnnounceFacts, sessions: Sessions): readonly RoutePart[] {
   const routed = routeService(facts, key, node)
-  if ('why' in routed)
-    return [{ node: node.name, peer: null, prefixes: [], standing: routed.why, remedy: bgpWords(routed.why).remedy }]
+  if ('why' in routed) return noRoutes(node, routed.why)
   return routed.peers.map((peer) => {
     const offers = routed.offers.filter(({ peers }) => peers.includes(peer))
     const why = whyNotSent(routed, peer, node, sessions)
     const standing = why ?? (offers.every(({ lowered }) => lowered) ? 'SentLowered' : 'Sent')
     const prefixes = [...new Set(offers.map(({ prefix }) => prefix))]
-    return { node: node.name, peer, prefixes, standing, remedy: why === undefined ? '' : bgpWords(why).remedy }
+    const gateways = sessions.get(node.name)?.find((report) => report.peer === peer)?.gateways
+    return {
+      node: node.name,
+      peer,
+      ...(gateways && { gateways }),
+      prefixes,
+      standing,
+      remedy: why === undefined ? '' : bgpWords(why).remedy,
+    }
   })
 }

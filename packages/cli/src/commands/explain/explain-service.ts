@@ -29,7 +29,7 @@ export async function explainService(
   const unjudged = whyUnjudged(connection.unread, facts.config)
   const foreign = addressesOfNodes(view, facts, decided)
   const layer2 = withoutPool(await announcementOf(key, connection, decided, options), foreign.length > 0)
-  const bgp = bgpPart(view, connection, decided.config, options)
+  const bgp = bgpPart(view, connection, decided, options)
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const announcement = isLeftToBgp ? { ...layer2, no: null } : layer2
   const refused = facts.refusedWrites?.get(key)

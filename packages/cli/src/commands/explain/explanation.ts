@@ -95,6 +95,8 @@ export interface RoutePart {
   readonly node: string
   /** Null: the node has no route for the Service. */
   readonly peer: string | null
+  /** The default gateways that the node dials for this peer. */
+  readonly gateways?: readonly string[]
   readonly prefixes: readonly string[]
   /** Sent, SentLowered, or the reason why the routes are not sent. */
   readonly standing: string

@@ -92,9 +92,9 @@ function renderAnnouncement({ at, no, advertisements, candidates, owners, notes 
 }
 
 function renderBgp({ sentTo, no, warning, advertisements, routes }: BgpPart, paint: Paint): string {
-  const rows = routes.map(({ node, peer, prefixes, standing, remedy }) => [
+  const rows = routes.map(({ node, peer, gateways, prefixes, standing, remedy }) => [
     node,
-    peer ?? '-',
+    gateways === undefined ? (peer ?? '-') : `${peer} (${gateways.join(', ')})`,
     prefixes.join(',') || '-',
     standing,
     remedy || '-',

@@ -1,6 +1,7 @@
 import {
   type BgpConfig,
   type BgpPeerView,
+  familyOfPeer,
   isForPeer,
   type NodeView,
   nameNodes,
@@ -8,8 +9,8 @@ import {
   peersOn,
   readConfig,
 } from '@clarion/core'
-import { BITS, type Cidr, cidrOf, cidrText, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
-import { BGP_KINDS } from '@clarion/kube'
+import { BITS, type Cidr, cidrOf, cidrText, type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
+import { BGP_KINDS, type ClusterFacts } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { refuseUnknownPeers } from './peers.ts'
@@ -32,7 +33,7 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
   if (names.length === 0) refuseSeveralRouters(peers)
   const advertisements = bgp.advertisements.filter((advertisement) => peers.some((peer) => isForPeer(advertisement, peer)))
   return {
-    sessions: peers.map((peer) => findSession(peer, bgp, [...facts.nodes.values()])),
+    sessions: peers.map((peer) => findSession(peer, bgp, facts)),
     prefixes: listPrefixes(pools, advertisements),
   }
 }
@@ -56,20 +57,27 @@ function listPrefixes(pools: readonly PoolView[], advertisements: BgpConfig['adv
   return [...new Map(prefixes.map((prefix) => [cidrText(prefix), prefix])).values()]
 }
 
-function findSession(peer: BgpPeerView, bgp: BgpConfig, nodes: readonly NodeView[]): RouterSession {
-  const { at, bfdProfile } = peer
-  const selected = nodes.filter((node) => peersOn(bgp, node).includes(peer)).sort((a, b) => a.name.localeCompare(b.name))
+function findSession(peer: BgpPeerView, bgp: BgpConfig, { nodes, sessions }: ClusterFacts): RouterSession {
+  const selected = [...nodes.values()]
+    .filter((node) => peersOn(bgp, node).includes(peer))
+    .sort((a, b) => a.name.localeCompare(b.name))
   return {
     peer,
-    bfd: bgp.bfdProfiles.find(({ name }) => name === bfdProfile),
-    nodes: selected.map((node) => ({ name: node.name, address: 'address' in at ? nearestAddress(node, at.address) : undefined })),
+    bfd: bgp.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
+    nodes: selected.map((node) => {
+      const [gateway = ''] = sessions?.get(node.name)?.find((report) => report.peer === peer.name)?.gateways ?? []
+      const family = familyOfPeer(peer)
+      if (family === undefined || gateway.includes('%')) return { name: node.name, address: undefined, isLinkLocal: true }
+      const router = 'address' in peer.at ? peer.at.address : parseIp(gateway)
+      return { name: node.name, address: nearestAddress(node, family, router) }
+    }),
   }
 }
 
-/** The node most likely dials from the address that shares the longest prefix with the router's. */
-function nearestAddress({ networks = [] }: NodeView, router: Ip): Ip | undefined {
-  const distance = ({ first }: Cidr) => first ^ ipToInt(router)
-  const own = networks.filter(({ family, length }) => family === familyOf(router) && length === BITS[family])
-  const [nearest] = own.sort((a, b) => (distance(a) < distance(b) ? -1 : 1))
+/** The node most likely dials from the address that shares the longest prefix with the router's. If that is unknown, it is the first. */
+function nearestAddress({ networks = [] }: NodeView, family: Family, router: Ip | undefined): Ip | undefined {
+  const distance = ({ first }: Cidr) => (router === undefined ? 0n : first ^ ipToInt(router))
+  const own = networks.filter((network) => network.family === family && network.length === BITS[family])
+  const [nearest] = own.sort((a, b) => Number(distance(a) - distance(b)))
   return nearest && ipFromInt(nearest.first, nearest.family)
 }

@@ -121,3 +121,30 @@ test('without the right to list peers, explain and owners read the condition', a
   expect(owners).toMatch(/sent by BGP to tor\n$/)
   expect(owners).not.toContain('nobody')
 })
+
+const GATEWAY = `---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata: {name: gw, namespace: metallb-system, annotations: {clarion.dev/default-gateway: ipv4}}
+spec: {myASN: 1, peerASN: 2, interface: gateway-ipv4}
+`
+
+test('peers, explain and the configuration of a router follow the reported gateways', async () => {
+  const node = (name: string) =>
+    `---\n{apiVersion: v1, kind: Node, metadata: {name: ${name}}, status: {addresses: [{address: 10.0.0.1}, {address: 192.0.2.11}]}}\n`
+  const web = serviceYaml('web', { ip: '203.0.113.1' }) + endpointsYaml('web', 'n1')
+  const cluster = await withSessions(GATEWAY + web, node('n1') + node('n2'))
+  Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, peer: 'gw', gateways: ['192.0.2.9'] }]]]) })
+  expect(renderPeers(peerReports(cluster, ['gw'], AT), PLAIN)).toMatch(/gw +n1 +Up .* gateway 192\.0\.2\.9\n/)
+  expect(renderExplanation(await explainService('shop/web', cluster, OPTIONS), PLAIN)).toMatch(/n1 +gw \(192\.0\.2\.9\) .* Sent/)
+  expect(findRouter(cluster, ['gw']).sessions).toMatchObject([{ nodes: [{ address: '192.0.2.11' }, { address: '10.0.0.1' }] }])
+})
+
+test('explain shows the routes of healthy nodes beside a node with a faulty peer', async () => {
+  const faulty = yaml('v1beta2', 'BGPPeer', 'b', 'myASN: 1, peerAddress: 192.0.2.2, nodeSelectors: [{matchLabels: {rack: b}}]')
+  const inRack = '---\n{apiVersion: v1, kind: Node, metadata: {name: n2, labels: {rack: b}}}\n'
+  const web = serviceYaml('web', { ip: '203.0.113.1' }) + endpointsYaml('web', 'n1')
+  const explanation = await explainService('shop/web', await withSessions(faulty + web, nodeYaml('n1') + inRack), OPTIONS)
+  expect(explanation.bgp).toMatchObject({ sentTo: ['tor'], routes: [{ standing: 'Sent' }, { standing: 'BGPConfigRefused' }] })
+  expect(explanation.notes).toContainEqual(expect.stringContaining('(this affects only n2)'))
+})

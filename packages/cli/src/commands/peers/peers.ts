@@ -21,6 +21,8 @@ export interface PeerSession {
   readonly state: 'Up' | 'Down' | 'Unknown'
   readonly since: string | null
   readonly families: readonly string[]
+  /** The default gateways that the node dials for this peer. */
+  readonly gateways?: readonly string[]
   readonly detail: string
   /** Why the session is not up, or what it lacks. */
   readonly problem: { readonly why: string; readonly message: string; readonly remedy: string } | null
@@ -82,20 +84,27 @@ function describeReport(report: SessionReport | undefined, isNodeDown: boolean):
     const why = isNodeDown ? 'NodeNotReady' : 'NoSessionReported'
     return { state: 'Unknown', since: null, families: [], detail: '', problem: { why, ...bgpWords(why) } }
   }
-  const { established, since, families, detail, reason: why } = report
+  const { established, since, families, gateways, detail, reason: why } = report
   const problem = why === 'Established' ? null : { why, ...bgpWords(why) }
-  return { state: established ? 'Up' : 'Down', since: since === undefined ? null : timeText(since), families, detail, problem }
+  return {
+    state: established ? 'Up' : 'Down',
+    since: since === undefined ? null : timeText(since),
+    families,
+    ...(gateways && { gateways }),
+    detail,
+    problem,
+  }
 }
 
 export function renderPeers({ at, sessions, notes }: PeerReports, paint: Paint): string {
-  const rows = sessions.map(({ peer, node, state, since, families, detail, problem }) => [
+  const rows = sessions.map(({ peer, node, state, since, families, gateways, detail, problem }) => [
     peer,
     node,
     state === 'Up' ? paint.good(state) : paint.bad(state),
     since === null ? '-' : age(Date.parse(since), Date.parse(at)),
     families.join(',') || '-',
     problem?.why ?? '-',
-    detail.replaceAll(/\p{C}/gu, '?') || '-',
+    [gateways && `gateway ${gateways.join(', ')}`, detail].filter(Boolean).join('; ').replaceAll(/\p{C}/gu, '?') || '-',
   ])
   const problems = new Map(sessions.flatMap(({ problem }) => (problem === null ? [] : [[problem.why, problem] as const])))
   return [

@@ -1,7 +1,7 @@
 /** The router's side of the sessions, for FRR and BIRD 2: neighbours, a filter for the pools, multipath and BFD. */
 import { crc32 } from 'node:zlib'
-import type { BfdProfileView, BgpPeerView } from '@clarion/core'
-import { BITS, type Cidr, cidrText, type Family, familyOf, type Ip } from '@clarion/inet'
+import { type BfdProfileView, type BgpPeerView, familyOfPeer } from '@clarion/core'
+import { BITS, type Cidr, cidrText, type Family, type Ip } from '@clarion/inet'
 
 export interface Router {
   readonly sessions: readonly RouterSession[]
@@ -12,8 +12,8 @@ export interface Router {
 export interface RouterSession {
   readonly peer: BgpPeerView
   readonly bfd: BfdProfileView | undefined
-  /** The nodes that the peer selects, each with its address of the peer's family. */
-  readonly nodes: readonly { readonly name: string; readonly address: Ip | undefined }[]
+  /** The nodes that the peer selects, each with its address of the peer's family. The cluster knows no link-local addresses. */
+  readonly nodes: readonly { readonly name: string; readonly address: Ip | undefined; readonly isLinkLocal?: boolean }[]
 }
 
 const FAMILIES: readonly Family[] = ['ipv4', 'ipv6']
@@ -23,7 +23,12 @@ const PLACEHOLDER = /<[^<>\s]+>/
 export function routerConfig(kind: 'frr' | 'bird', router: Router): string {
   const lines = kind === 'frr' ? frrConfig(router) : birdConfig(router)
   const hasPlaceholders = lines.some((line) => PLACEHOLDER.test(line))
-  return [...when(hasPlaceholders, `${kind === 'frr' ? '!' : '#'} Replace the words in angle brackets.`), ...lines, ''].join('\n')
+  const hasGateway = router.sessions.some(({ peer }) => 'gateway' in peer.at)
+  const notes = [
+    ...when(hasPlaceholders, 'Replace the words in angle brackets.'),
+    ...when(hasGateway, 'This fits the router of every rack. You can leave out the nodes of other racks.'),
+  ]
+  return [...notes.map((note) => `${kind === 'frr' ? '!' : '#'} ${note}`), ...lines, ''].join('\n')
 }
 
 const when = (condition: unknown, ...lines: readonly string[]): readonly string[] => (condition ? lines : [])
@@ -40,13 +45,16 @@ const routerAs = (peer: BgpPeerView) =>
 /** An internal peer may be in any subnet, and must not have ebgpMultiHop. */
 const isMultihop = (peer: BgpPeerView) => peer.ebgpMultiHop || ('address' in peer.at && routerAs(peer) === nodeAs(peer))
 const hasPassword = (peer: BgpPeerView) => Boolean(peer.password || peer.passwordSecret)
-const transportOf = ({ at }: BgpPeerView): Family => ('address' in at ? familyOf(at.address) : 'ipv6')
+const transportOf = (peer: BgpPeerView): Family => familyOfPeer(peer) ?? 'ipv6'
 const familiesOf = (peer: BgpPeerView) => (peer.bothFamilies || 'interface' in peer.at ? FAMILIES : [transportOf(peer)])
 const hasExtendedNextHop = (peer: BgpPeerView) => transportOf(peer) === 'ipv6' && familiesOf(peer).includes('ipv4')
 const usedFamilies = ({ sessions }: Router) =>
   FAMILIES.filter((family) => sessions.some(({ peer }) => familiesOf(peer).includes(family)))
 const addressOf = (peer: BgpPeerView, node: RouterSession['nodes'][number]) =>
-  peer.sourceAddress ?? node.address ?? `<address-of-${symbol(node.name)}>`
+  node.isLinkLocal
+    ? `<link-local-address-of-${symbol(node.name)}>`
+    : (peer.sourceAddress ?? node.address ?? `<address-of-${symbol(node.name)}>`)
+const portOf = (node: RouterSession['nodes'][number]) => `<interface-to-${symbol(node.name)}>`
 
 /** The router receives at the interval at which the nodes transmit. */
 const bfdTimes = (bfd: BfdProfileView) => ({
@@ -115,13 +123,13 @@ function frrNeighbors({ peer, bfd, nodes }: RouterSession): readonly string[] {
     ...when(hasExtendedNextHop(peer), 'capability extended-nexthop'),
     ...(bfd === undefined ? [] : ['bfd', `bfd profile ${symbol('clarion', bfd.name)}`]),
   ]
-  const members = nodes.map((node) =>
-    'address' in peer.at ? addressOf(peer, node) : `<interface-to-${symbol(node.name)}> interface`,
-  )
-  return [
-    ...settings.map((setting) => ` neighbor ${group} ${setting}`),
-    ...members.map((member) => ` neighbor ${member} peer-group ${group}`),
-  ]
+  // FRR learns a link-local address from router advertisements, which only an unnumbered speaker sends.
+  const members = nodes.flatMap((node) => {
+    if ('interface' in peer.at) return `${portOf(node)} interface peer-group ${group}`
+    const address = addressOf(peer, node)
+    return [`${address} peer-group ${group}`, ...when(node.isLinkLocal, `${address} interface ${portOf(node)}`)]
+  })
+  return [...settings.map((setting) => ` neighbor ${group} ${setting}`), ...members.map((member) => ` neighbor ${member}`)]
 }
 
 function frrFamily(family: Family, sessions: readonly RouterSession[]): readonly string[] {
@@ -194,11 +202,11 @@ function birdTemplate({ peer, bfd }: RouterSession): readonly string[] {
 function birdNeighbors({ peer, nodes }: RouterSession): readonly string[] {
   return nodes.flatMap((node) => {
     const head = `protocol bgp ${symbol('clarion', peer.name, node.name)} from ${symbol('clarion', peer.name)}`
-    if ('address' in peer.at) return [`${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; }`]
-    const link = `interface "<interface-to-${symbol(node.name)}>"`
+    if (!node.isLinkLocal) return [`${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; }`]
+    const link = `interface "${portOf(node)}"`
     return [
-      `protocol radv { ${link} { default lifetime 0; prefix ::/0 { skip; }; }; }`,
-      `${head} { neighbor <link-local-address-of-${symbol(node.name)}> as ${nodeAs(peer)}; ${link}; }`,
+      ...when('interface' in peer.at, `protocol radv { ${link} { default lifetime 0; prefix ::/0 { skip; }; }; }`),
+      `${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; ${link}; }`,
     ]
   })
 }

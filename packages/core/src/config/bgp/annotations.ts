@@ -1,8 +1,10 @@
 /** The annotations of BGP objects. They ask for behaviour that MetalLB's CRDs have no field for. */
+import type { Family } from '@clarion/inet'
 import { type ConfigFault, faultAt, type Place, quote } from '../fault.ts'
 import type { ConfigObject } from '../objects.ts'
 
 export const TAKE_OVER = 'clarion.dev/take-over'
+export const DEFAULT_GATEWAY = 'clarion.dev/default-gateway'
 export const RESTART_SECONDS = 'clarion.dev/graceful-restart-seconds'
 export const PREPEND = 'clarion.dev/as-path-prepend'
 export const MED = 'clarion.dev/med'
@@ -11,6 +13,7 @@ export const BANDWIDTH = 'clarion.dev/bandwidth-per-endpoint'
 
 const KIND_OF: Readonly<Record<string, string>> = {
   [TAKE_OVER]: 'BGPPeer',
+  [DEFAULT_GATEWAY]: 'BGPPeer',
   [RESTART_SECONDS]: 'BGPPeer',
   [PREPEND]: 'BGPAdvertisement',
   [MED]: 'BGPAdvertisement',
@@ -26,6 +29,7 @@ export const asksToTakeOver = ({ annotations }: ConfigObject<unknown>): boolean 
 
 export interface AnnotationReader {
   flag(name: string): boolean
+  family(name: string): Family | undefined
   integer(name: string, least: number, most: number): number | undefined
   /** An invalid annotation is ignored, and adds a warning to this list when it is read. */
   readonly warnings: readonly ConfigFault[]
@@ -47,6 +51,10 @@ export function readAnnotations(kind: string, { name: objectName, annotations = 
       const written = annotations[name] ?? 'false'
       if (written !== 'true' && written !== 'false') ignore(name, 'expected true or false')
       return written === 'true'
+    },
+    family(name) {
+      const written = annotations[name]
+      return written === undefined || written === 'ipv4' || written === 'ipv6' ? written : ignore(name, 'expected ipv4 or ipv6')
     },
     integer(name, least, most) {
       const written = annotations[name]

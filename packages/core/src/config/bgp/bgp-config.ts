@@ -1,5 +1,5 @@
 /** The BGP configuration, as the rules see it. */
-import type { Ip } from '@clarion/inet'
+import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { Selector } from '../selector.ts'
 
 /** Each by name. */
@@ -45,8 +45,8 @@ export interface BgpPeerView {
   readonly localASN: number | undefined
   /** A number, or any of the own AS or of another one. */
   readonly peerASN: number | 'internal' | 'external'
-  /** An address, or the interface at whose other end the peer is. */
-  readonly at: { readonly address: Ip } | { readonly interface: string }
+  /** An address, the interface at whose other end the peer is, or each node's default gateways of a family. */
+  readonly at: { readonly address: Ip } | { readonly interface: string } | { readonly gateway: Family }
   readonly port: number
   readonly vrf: string
   readonly sourceAddress: Ip | undefined
@@ -68,6 +68,10 @@ export interface BgpPeerView {
   /** The peer has a password, which the kept configuration lacks. */
   readonly passwordNotKept?: boolean | undefined
 }
+
+/** The family of the peer's address. An unnumbered peer may have either. */
+export const familyOfPeer = ({ at }: Pick<BgpPeerView, 'at'>): Family | undefined =>
+  'address' in at ? familyOf(at.address) : 'gateway' in at ? at.gateway : undefined
 
 /** Milliseconds; undefined: the BGP speaker chooses. */
 export interface PeerTimers {

@@ -1,10 +1,10 @@
 /** BGPPeers as the rules see them (metallb-compatibility.md#refused-configuration). */
-import { type Ip, parseIp } from '@clarion/inet'
+import { type Family, type Ip, parseIp } from '@clarion/inet'
 import { parseDuration } from '../duration.ts'
 import { byText, type ConfigFault, faultAt, namesTwice, type Place, quote } from '../fault.ts'
 import type { BGPPeerSpec, ConfigObject } from '../objects.ts'
 import { readSelectors } from '../selector.ts'
-import { RESTART_SECONDS, readAnnotations, TAKE_OVER } from './annotations.ts'
+import { DEFAULT_GATEWAY, RESTART_SECONDS, readAnnotations, TAKE_OVER } from './annotations.ts'
 import type { BgpPeerView, PeerTimers } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
 import { findClashes, type Seat } from './peer-clashes.ts'
@@ -62,13 +62,15 @@ function readPeer(object: PeerObject): Read {
   const [peerIp, sourceAddress, routerId] = [address('peerAddress'), address('sourceAddress'), address('routerID')]
   const { timers, faults: timerFaults } = readTimers(spec, at)
   const { selectors: nodeSelectors, faults: selectorFaults } = readSelectors(spec.nodeSelectors, at('spec.nodeSelectors'))
-  const seat = { name, nodeSelectors, at: (peerIp ?? peerAddress) || link, vrf, port, myASN, routerId: routerId ?? '' }
+  const gateway = annotations.family(DEFAULT_GATEWAY)
+  const written = peerIp === undefined ? { interface: link } : { address: peerIp }
+  const seat = { name, nodeSelectors, at: (peerIp ?? peerAddress) || link, gateway, vrf, port, myASN, routerId: routerId ?? '' }
   const view: BgpPeerView = {
     name,
     myASN,
     localASN: spec.localASN,
     peerASN: spec.dynamicASN === 'internal' || spec.dynamicASN === 'external' ? spec.dynamicASN : (spec.peerASN ?? 0),
-    at: peerIp === undefined ? { interface: link } : { address: peerIp },
+    at: gateway === undefined ? written : { gateway },
     port,
     vrf,
     sourceAddress,
@@ -89,9 +91,29 @@ function readPeer(object: PeerObject): Read {
   return {
     view,
     seat,
-    faults: [...exclusions(spec, at), ...addresses, ...timerFaults, ...selectorFaults],
+    faults: [...exclusions(spec, at), ...checkPlace(spec, gateway, at), ...addresses, ...timerFaults, ...selectorFaults],
     warnings: [...annotations.warnings, ...(spec.disableMP ? [deprecated] : [])],
   }
+}
+
+/**
+ * A default gateway needs an address or an interface too, because releases up to 0.4 ignore its annotation. They refuse all BGP objects if a
+ * peer has neither, and they dial the node itself at an address of zeros. An interface that does not exist is harmless.
+ */
+function checkPlace(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: string) => Place): readonly ConfigFault[] {
+  const { peerAddress = '', interface: link = '' } = spec
+  const fault = (field: string, entry: string, what: string) => [faultAt(at(`spec.${field}`), 'PeerAddressUnclear', entry, what)]
+  if (peerAddress !== '' && link !== '')
+    return fault('interface', link, `both peerAddress ${quote(peerAddress)} and interface ${quote(link)} are given`)
+  const isMissing = peerAddress === '' && link === ''
+  const isZero = ['0.0.0.0', '::'].includes(parseIp(peerAddress) ?? '')
+  if (gateway !== undefined && (isMissing || isZero))
+    return fault(
+      'interface',
+      '',
+      `a default gateway needs a placeholder: write interface: gateway-${gateway}, and no peerAddress`,
+    )
+  return isMissing ? fault('peerAddress', '', 'neither peerAddress nor interface is given') : []
 }
 
 /** Required fields, and fields that exclude each other. Zero is no AS number (RFC 7607), and an absent field means the same as an empty one. */
@@ -99,7 +121,7 @@ function exclusions(spec: BGPPeerSpec, at: (field: string) => Place): readonly C
   const faults: ConfigFault[] = []
   const fault = (field: string, ...[word, entry, what]: [ConfigFault['fault'], string, string]) =>
     faults.push(faultAt(at(`spec.${field}`), word, entry, what))
-  const { myASN, peerASN = 0, dynamicASN = '', peerAddress = '', interface: link = '', ebgpMultiHop } = spec
+  const { myASN, peerASN = 0, dynamicASN = '', ebgpMultiHop } = spec
   if (myASN === 0) fault('myASN', 'OwnASNMissing', '0', 'the AS number of this end is missing')
   if (peerASN === 0 && dynamicASN === '') fault('peerASN', 'PeerASNUnclear', '', 'neither peerASN nor dynamicASN is given')
   if (peerASN !== 0 && dynamicASN !== '') {
@@ -122,17 +144,6 @@ function exclusions(spec: BGPPeerSpec, at: (field: string) => Place): readonly C
       'LocalASNOfPeer',
       String(peerASN),
       `localASN ${peerASN} is the AS of the peer, which would drop all routes as loops`,
-    )
-  }
-  if (peerAddress === '' && link === '') {
-    fault('peerAddress', 'PeerAddressUnclear', '', 'neither peerAddress nor interface is given')
-  }
-  if (peerAddress !== '' && link !== '') {
-    fault(
-      'interface',
-      'PeerAddressUnclear',
-      link,
-      `both peerAddress ${quote(peerAddress)} and interface ${quote(link)} are given`,
     )
   }
   if (spec.password && spec.passwordSecret?.name) {

@@ -2,8 +2,10 @@
  * The faults of two BGPPeers that meet on a node. MetalLB judges pairs in its FRR modes only. Two sessions with one peer make no sense in
  * any mode and are refused here; a limit of MetalLB's FRR configuration alone is a warning.
  */
+import type { Family } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, quote } from '../fault.ts'
 import type { Selector } from '../selector.ts'
+import { annotationField, DEFAULT_GATEWAY } from './annotations.ts'
 import type { Placement } from './local-pref.ts'
 
 /** The fields by which pairs are judged. */
@@ -12,6 +14,8 @@ export interface Seat {
   readonly nodeSelectors: readonly Selector[]
   /** Address or interface; empty if neither is given. */
   readonly at: string
+  /** With a default gateway `at` is a placeholder. Older speakers compare it all the same, so it must not clash either. */
+  readonly gateway?: Family | undefined
   readonly vrf: string
   readonly port: number
   readonly myASN: number
@@ -39,6 +43,14 @@ const REFUSED: readonly Rule[] = [
     clash: () => true,
     entry: whereOf,
     what: (seat, first) => `peer ${quote(whereOf(seat))} already exists as ${other(first)}`,
+  },
+  {
+    fault: 'PeerTwice',
+    field: annotationField(DEFAULT_GATEWAY),
+    group: ({ gateway, vrf, port }) => gateway && `${gateway} ${vrf} ${port}`,
+    clash: (seat, first) => seat.at !== first.at,
+    entry: ({ gateway }) => `gateway-${gateway}`,
+    what: (seat, first) => `peer ${quote(`gateway-${seat.gateway}`)} already exists as ${other(first)}`,
   },
 ]
 

@@ -44,6 +44,11 @@ export function peerObject(name: string, spec: Partial<BGPPeerSpec> = {}): Confi
   return { name, labels: new Map(), spec: { ...session, disableMP: false, dualStackAddressFamily: false, ...spec } }
 }
 
+export const gatewayObject = (name: string, family: string, spec: Partial<BGPPeerSpec> = {}): ConfigObject<BGPPeerSpec> => ({
+  ...peerObject(name, { peerAddress: undefined, interface: `gateway-${family}`, ...spec }),
+  annotations: { 'clarion.dev/default-gateway': family },
+})
+
 export function profileObject(name: string, spec: BFDProfileSpec = {}): ConfigObject<BFDProfileSpec> {
   return { name, labels: new Map(), spec }
 }

@@ -1,6 +1,6 @@
 import type { BGPPeerSpec } from '../objects.ts'
 import type { FaultRow } from './fault-row.ts'
-import { bgpAdvertisementObject, inRack, peerObject, profileObject, racks } from './objects.ts'
+import { bgpAdvertisementObject, gatewayObject, inRack, peerObject, profileObject, racks } from './objects.ts'
 
 const one = (spec: Partial<BGPPeerSpec>) => ({ peers: [peerObject('x', spec)], bfdProfiles: [profileObject('fast')] })
 const two = (a: Partial<BGPPeerSpec>, b: Partial<BGPPeerSpec>) => ({ peers: [peerObject('b', b), peerObject('a', a)] })
@@ -204,6 +204,28 @@ export const ROWS_OF_PEERS: readonly FaultRow[] = [
   { when: 'two router IDs on two nodes', written: two({ routerID: '10.0.0.7', ...R1 }, R2), nodes: NODES, found: [] },
   { when: 'two AS numbers on a node', written: two({ myASN: 1 }, { myASN: 2 }), found: ['OwnASNsDiffer BGPPeer/b spec.myASN 2'] },
   { when: 'two AS numbers in two VRFs', written: two({ myASN: 1 }, { myASN: 2, vrf: 'red' }), found: [] },
+  { when: 'a gateway of each family', written: { peers: [gatewayObject('a', 'ipv4'), gatewayObject('b', 'ipv6')] }, found: [] },
+  {
+    when: 'a gateway of no family',
+    written: { peers: [gatewayObject('a', 'true')] },
+    found: ['AnnotationIgnored BGPPeer/a metadata.annotations[clarion.dev/default-gateway] true'],
+  },
+  {
+    when: 'one gateway twice',
+    written: { peers: [gatewayObject('a', 'ipv4'), gatewayObject('b', 'ipv4', { interface: 'other' })] },
+    found: ['PeerTwice BGPPeer/b metadata.annotations[clarion.dev/default-gateway] gateway-ipv4'],
+  },
+  {
+    when: 'two gateways with one placeholder, which 0.4 refuses',
+    written: { peers: [gatewayObject('a', 'ipv4'), gatewayObject('b', 'ipv6', { interface: 'gateway-ipv4' })] },
+    found: ['PeerTwice BGPPeer/b metadata.name gateway-ipv4'],
+  },
+  ...[undefined, '0.0.0.0', '0::0'].map((peerAddress) => ({
+    when: `a gateway with the address ${peerAddress}, which would harm 0.4`,
+    written: { peers: [gatewayObject('a', 'ipv4', { interface: undefined, peerAddress })] },
+    found: ['PeerAddressUnclear BGPPeer/a spec.interface'],
+    fragment: 'write interface: gateway-ipv4',
+  })),
 ]
 
 export const A_PASSWORD = PASSWORD

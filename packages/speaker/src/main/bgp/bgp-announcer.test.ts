@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { endpoints, node } from '../../../../core/src/announce/testing/sample-facts.ts'
-import { bgpAdvertisementObject, inRack, peerObject, profileObject } from '../../../../core/src/config/testing/objects.ts'
+import {
+  bgpAdvertisementObject,
+  gatewayObject,
+  inRack,
+  peerObject,
+  profileObject,
+} from '../../../../core/src/config/testing/objects.ts'
 import { PIECE } from '../table-sender.ts'
 import { bgpStage, configWith } from '../testing/bgp-stage.ts'
 import { servedService } from '../testing/sample-facts.ts'
@@ -205,6 +211,30 @@ test('the fault of another rack counts only after the node has moved there', asy
   expect([await stage.sent(), result()]).toEqual([[], 'Invalid'])
   stage.setNode('n1')
   expect(result()).toBe('Valid')
+})
+
+describe('a default gateway', () => {
+  const WRITTEN = { peers: [gatewayObject('tor', 'ipv4')] }
+
+  test('has one condition, and metrics for each next hop', async () => {
+    const stage = await serving(WRITTEN)
+    stage.report([{ gateway: '10.0.0.1' }, { ...DOWN, gateway: '10.0.0.2' }])
+    await stage.sent()
+    expect([stage.conditions(), stage.missing()]).toEqual([['tor NoAnswer ipv4'], []])
+    expect((await stage.metrics()).match(/^metallb_bgp_session_up.*/gm)).toEqual([
+      'metallb_bgp_session_up{peer="10.0.0.1:179",vrf="default"} 1',
+      'metallb_bgp_session_up{peer="10.0.0.2:179",vrf="default"} 0',
+    ])
+  })
+
+  test('that is missing has one word in the condition, the log and the metrics', async () => {
+    const stage = await serving(WRITTEN)
+    stage.report([], [{ name: 'tor', reason: 'NoGateway' }])
+    await stage.sent()
+    expect([stage.conditions(), stage.missing()]).toEqual([['tor NoGateway'], ['NoBGPSession']])
+    expect(stage.logged).toContainEqual(['peer not dialled', expect.objectContaining({ reason: 'NoGateway' })])
+    expect(await stage.metrics()).toContain('clarion_bgp_session_down{name="tor",reason="NoGateway"} 1')
+  })
 })
 
 describe('kept facts', () => {

@@ -15,7 +15,7 @@ import {
 } from '@clarion/core'
 import { type Family, familyOf } from '@clarion/inet'
 import type { Change } from '@clarion/kube'
-import type { FromBgpWorker, PeerStatus, ResolvedPeer } from '../../bgp-protocol.ts'
+import type { FromBgpWorker, PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
 import { type Announcer, type AnnouncerHost, type AnnouncerOptions, changedServices, touches } from '../announcer.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import type { AnsweredFor } from '../metrics.ts'
@@ -27,8 +27,8 @@ import { NodeRoutes, routesMessage } from './node-routes.ts'
 import { createSessionConditions, logPeerChanges, type SessionConditions } from './peer-reports.ts'
 import { describeSecretFaults, type NodePeer, resolvePeer } from './resolve-peers.ts'
 import { createServiceReports, type ServiceReports } from './service-reports.ts'
-import { logSessionChange } from './session-log.ts'
-import { describeDown, describeSession, familiesWithPools, type Session } from './session-report.ts'
+import { logSessionChanges } from './session-log.ts'
+import { describeDown, describePeer, familiesWithPools, type Session, sessionId } from './session-report.ts'
 
 /** The speaker waits this long for the API server to say whether its pod is being replaced. */
 const READ_POD_MS = 500
@@ -56,6 +56,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   /** The peers that the worker has. */
   #running: readonly ResolvedPeer[] = []
   #statuses: readonly PeerStatus[] = []
+  #undialled: readonly Undialled[] = []
   /** When each present session was established, in milliseconds since the epoch. */
   #establishedAt: ReadonlyMap<string, number> = new Map()
   /** The families of the advertised pools. */
@@ -84,7 +85,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
         false,
       ),
     )
-    metrics.bgp({ sessions: () => this.#sessions(), announced: () => this.#announced() })
+    metrics.bgp({
+      sessions: () => this.#peersWithFaults().flatMap((peer) => this.#sessionsOf(peer)),
+      announced: () => this.#announced(),
+    })
   }
 
   begin({ bgp }: KeptFacts, secretKey: Uint8Array | undefined): void {
@@ -121,13 +125,13 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#announce()
   }
 
-  receive({ peers, drops }: FromBgpWorker): void {
+  receive({ peers, undialled, drops }: FromBgpWorker): void {
     const { log, clock, wallNow = clock.now } = this.#options
-    const before = new Map(this.#statuses.map((status) => [status.name, status]))
-    for (const status of peers) logSessionChange(before.get(status.name), status, log)
-    const established = peers.filter(({ state }) => state === 'Established')
-    this.#establishedAt = new Map(established.map(({ name }) => [name, this.#establishedAt.get(name) ?? wallNow()]))
+    logSessionChanges(this.#statuses, peers, log)
+    const established = peers.filter(({ state }) => state === 'Established').map(sessionId)
+    this.#establishedAt = new Map(established.map((id) => [id, this.#establishedAt.get(id) ?? wallNow()]))
     this.#statuses = peers
+    this.#undialled = undialled
     this.#options.metrics.dropped(drops)
     if (this.#phase === 'serving') this.#report()
   }
@@ -241,19 +245,28 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   }
 
   #report(): void {
-    logPeerChanges(this.#loggedPeers, this.#peers, this.#options.log)
-    this.#loggedPeers = this.#peers
+    const peers = this.#peersWithFaults()
+    logPeerChanges(this.#loggedPeers, peers, this.#options.log)
+    this.#loggedPeers = peers
     const unfit = this.#routes.byService.size > 0 ? undefined : this.#self && whyUnfit(this.#self, this.#options.ignoreExcludeLB)
-    this.#conditions.set(this.#sessions().map((session) => describeSession(session, unfit, this.#families)))
+    this.#conditions.set(peers.map((peer) => describePeer(this.#sessionsOf(peer), unfit, this.#families)))
     this.#wasReady ||= this.missing().length === 0 && this.#config !== undefined
   }
 
-  #sessions(): readonly Session[] {
-    return this.#peers.map((peer) => ({
-      ...peer,
-      status: peer.dialled && this.#statuses.find(({ name }) => name === peer.view.name),
-      establishedAt: this.#establishedAt.get(peer.view.name),
-    }))
+  /** Only the worker knows the node's gateways. */
+  #peersWithFaults(): readonly NodePeer[] {
+    return this.#peers.map((peer) => {
+      const undialled = peer.dialled && this.#undialled.find(({ name }) => name === peer.view.name)
+      return undialled ? { ...peer, fault: undialled.reason } : peer
+    })
+  }
+
+  #sessionsOf(peer: NodePeer): readonly [Session, ...Session[]] {
+    const [first = { ...peer, status: undefined, establishedAt: undefined }, ...others] = this.#statuses
+      .filter(({ name }) => peer.dialled && name === peer.view.name)
+      .sort((a, b) => sessionId(a).localeCompare(sessionId(b)))
+      .map((status): Session => ({ ...peer, status, establishedAt: this.#establishedAt.get(sessionId(status)) }))
+    return [first, ...others]
   }
 
   *#announced(): Iterable<AnsweredFor> {

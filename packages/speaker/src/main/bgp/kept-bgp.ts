@@ -29,7 +29,7 @@ const peer = z.object({
   myASN: z.number(),
   localASN: optionalNumber,
   peerASN: z.union([z.number(), z.enum(['internal', 'external'])]),
-  at: z.union([z.object({ address }), z.object({ interface: z.string() })]),
+  at: z.union([z.object({ address }), z.object({ interface: z.string() }), z.object({ gateway: z.enum(['ipv4', 'ipv6']) })]),
   port: z.number(),
   vrf: z.string(),
   sourceAddress: orUndefined(address),
@@ -58,6 +58,8 @@ const prefix = z.string().refine((text) => parseCidr(text) !== undefined)
 
 export const keptBgpSchema = z.object({
   peers: z.array(peer),
+  /** Releases up to 0.4 would drop all peers and routes if they found one of these in `peers`. */
+  gatewayPeers: z.array(peer).optional(),
   routes: z.array(z.object({ route: z.array(peerRoute).readonly(), prefixes: z.array(prefix) })),
 })
 
@@ -71,19 +73,21 @@ interface Announced {
 /** Without a key, peers with a password are left out: they wait for the API server. */
 export function packBgp({ peers, routes }: Announced, gossipKey: Uint8Array | undefined): KeptBgp {
   const alike = Map.groupBy(routes, ([, route]) => route)
+  const sealed = peers.flatMap(({ password, ...open }) => {
+    if (password === undefined) return open
+    return gossipKey === undefined ? [] : { ...open, sealedPassword: seal(password, gossipKey) }
+  })
   return {
-    peers: peers.flatMap(({ password, ...open }) => {
-      if (password === undefined) return open
-      return gossipKey === undefined ? [] : { ...open, sealedPassword: seal(password, gossipKey) }
-    }),
+    peers: [],
+    ...Object.groupBy(sealed, ({ at }) => ('gateway' in at ? 'gatewayPeers' : 'peers')),
     routes: Array.from(alike, ([route, entries]) => ({ route, prefixes: entries.map(([text]) => text) })),
   }
 }
 
 /** Peers whose password does not open with this key are left out. */
-export function unpackBgp({ peers, routes }: KeptBgp, gossipKey: Uint8Array | undefined): Announced {
+export function unpackBgp({ peers, gatewayPeers = [], routes }: KeptBgp, gossipKey: Uint8Array | undefined): Announced {
   return {
-    peers: peers.flatMap(({ sealedPassword, ...open }): readonly ResolvedPeer[] => {
+    peers: [...peers, ...gatewayPeers].flatMap(({ sealedPassword, ...open }): readonly ResolvedPeer[] => {
       if (sealedPassword === undefined) return [{ ...open, password: undefined }]
       const password = gossipKey && unseal(sealedPassword, gossipKey)
       return password === undefined ? [] : [{ ...open, password }]

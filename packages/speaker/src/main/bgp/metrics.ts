@@ -1,4 +1,5 @@
 /** The metrics of BGP and BFD sessions, with MetalLB's names and labels. A series ends with its peer. */
+import { familyOfPeer } from '@clarion/core'
 import { seriesOf } from '@clarion/program'
 import { Counter, Gauge, type Registry } from 'prom-client'
 import type { BfdStatus, MessageCounts, PeerStatus } from '../../bgp-protocol.ts'
@@ -41,31 +42,38 @@ export function registerSessionMetrics(registry: Registry, sessions: () => reado
     const options = { name, help, labelNames, registers: [registry] }
     return type === Gauge ? new Gauge(options) : new Counter(options)
   }
-  // A dormant peer has none of MetalLB's series, so that an upgrade fires no alert.
-  const awake = () => sessions().filter(({ fault }) => fault !== 'PeerDormant')
+  // A dormant peer has none of MetalLB's series, so that an upgrade fires no alert. Nor has a gateway that another peer dials.
+  const awake = () => sessions().filter(({ fault }) => fault !== 'PeerDormant' && fault !== 'GatewayHasPeer')
   for (const [type, name, help, read] of BGP) {
     seriesOf(register(type, name, help), () =>
-      awake().map(({ view, status }) => ({ labels: labelsOf(view, `:${view.port}`), value: status ? read(status) : 0 })),
+      awake().map(({ view, status }) => ({ labels: labelsOf(view, status, `:${view.port}`), value: status ? read(status) : 0 })),
     )
   }
   for (const [type, name, help, read] of BFD) {
     seriesOf(register(type, name, help), () => {
       const series = sessions().flatMap(({ view, status }) =>
-        status?.bfd ? { labels: labelsOf(view, ''), value: read(status.bfd) } : [],
+        status?.bfd ? { labels: labelsOf(view, status, ''), value: read(status.bfd) } : [],
       )
-      // Peers at two ports of one address have the same labels.
-      return [...new Map(series.map((one) => [JSON.stringify(one.labels), one])).values()]
+      return distinct(series)
     })
   }
   seriesOf(register(Gauge, 'clarion_bgp_session_down', 'BGPPeers without a session, with the reason.', ['name', 'reason']), () =>
-    sessions().flatMap((session) => {
-      const { peer, established, reason } = describeSession(session)
-      return established ? [] : { labels: { name: peer, reason }, value: 1 }
-    }),
+    distinct(
+      sessions().flatMap((session) => {
+        const { peer, established, reason } = describeSession(session)
+        return established ? [] : { labels: { name: peer, reason }, value: 1 }
+      }),
+    ),
   )
 }
 
-const labelsOf = ({ at, vrf }: Session['view'], port: string) => ({
-  peer: 'address' in at ? `${at.address}${port}` : at.interface,
-  vrf: vrf || 'default',
-})
+/** Peers at two ports of one address have the same labels for BFD, and two gateways of one peer may be down for the same reason. */
+const distinct = <T extends { readonly labels: object }>(series: readonly T[]): T[] => [
+  ...new Map(series.map((one) => [JSON.stringify(one.labels), one])).values(),
+]
+
+function labelsOf({ at, vrf }: Session['view'], status: PeerStatus | undefined, port: string) {
+  const address = status?.gateway ?? ('address' in at ? at.address : undefined)
+  const name = 'interface' in at ? at.interface : `gateway-${familyOfPeer({ at })}`
+  return { peer: address === undefined ? name : `${address}${port}`, vrf: vrf || 'default' }
+}

@@ -17,7 +17,8 @@ export function logPeerChanges(before: readonly NodePeer[], now: readonly NodePe
     if (known === undefined) log.info('peer added', { event: 'peerAdded', peer })
     if (fault === undefined || fault === known?.fault || PASSING.includes(fault)) continue
     const { message: error, remedy } = bgpWords(fault)
-    log.warn(dialled ? 'peer keeps its last password' : 'peer not dialled', { peer, reason: fault, error, remedy })
+    const keepsPassword = dialled !== undefined && /^(Secret|Password)/.test(fault)
+    log.warn(keepsPassword ? 'peer keeps its last password' : 'peer not dialled', { peer, reason: fault, error, remedy })
   }
   for (const { view } of before) {
     if (!now.some((one) => one.view.name === view.name)) log.info('peer removed', { event: 'peerRemoved', peer: view.name })

@@ -4,6 +4,16 @@
  */
 import type { Log } from '@clarion/program'
 import type { PeerStatus } from '../../bgp-protocol.ts'
+import { sessionId } from './session-report.ts'
+
+export function logSessionChanges(before: readonly PeerStatus[], now: readonly PeerStatus[], log: Log): void {
+  for (const { name: peer, address: peerAddress, gateway } of before) {
+    const isDialled = now.some(({ name, address }) => name === peer && address === peerAddress)
+    if (gateway !== undefined && !isDialled) log.info('gateway no longer dialled', { peer, peerAddress })
+  }
+  const known = new Map(before.map((status) => [sessionId(status), status]))
+  for (const status of now) logSessionChange(known.get(sessionId(status)), status, log)
+}
 
 /** `event` and `op` have MetalLB's values. */
 export function logSessionChange(before: PeerStatus | undefined, now: PeerStatus, log: Log): void {

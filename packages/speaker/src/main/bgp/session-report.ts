@@ -9,9 +9,34 @@ export interface Session extends NodePeer {
   readonly establishedAt: number | undefined
 }
 
+export const sessionId = ({ name, gateway = '' }: PeerStatus): string => `${name} ${gateway}`
+
 export function familiesWithPools(pools: readonly PoolView[], { advertisements }: BgpConfig): ReadonlySet<Family> {
   const advertised = pools.filter(({ name }) => advertisements.some((advertisement) => advertisement.pools.has(name)))
   return new Set(advertised.flatMap(({ cidrs }) => cidrs.map(({ family }) => family)))
+}
+
+/** A peer has one report, also with several gateways. It is established while one session is, and names what the others lack. */
+export function describePeer(
+  sessions: readonly [Session, ...Session[]],
+  unfit: NodeUnfit | undefined,
+  needed: ReadonlySet<Family>,
+): SessionReport {
+  const first = describeSession(sessions[0], unfit, needed)
+  const gateways = sessions.flatMap(({ status }) => status?.gateway ?? [])
+  if (gateways.length < 2) return gateways.length === 0 ? first : { ...first, gateways }
+  const all = sessions.map((session) => describeSession(session, unfit, needed))
+  const up = all.filter(({ established }) => established)
+  const worst = all.find(({ established }) => !established) ?? all.find(({ reason }) => reason !== 'Established') ?? first
+  return {
+    peer: first.peer,
+    established: up.length > 0,
+    reason: worst.reason,
+    families: [...new Set(up.flatMap(({ families }) => families))].sort(),
+    gateways,
+    detail: all.flatMap(({ detail }, i) => (detail === '' ? [] : `${gateways[i]}: ${detail}`)).join('; '),
+    since: up.length > 0 ? Math.min(...up.flatMap(({ since }) => since ?? [])) : undefined,
+  }
 }
 
 /** Describes a session for the ConfigurationState. It has no counts and no attempts, so only news cause a write. */
@@ -23,7 +48,7 @@ export function describeSession(
   if (status?.state !== 'Established')
     return describeDown(view.name, fault ?? status?.down?.reason ?? 'Connecting', status?.down?.detail)
   // An unnumbered peer offers both families unasked, so a family without a pool is not missed.
-  const unusable = status.unusable.filter(({ family }) => 'address' in view.at || needed?.has(family))
+  const unusable = status.unusable.filter(({ family }) => !('interface' in view.at) || needed?.has(family))
   const lack: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason
   const details = [
     ...unusable.map(({ family }) => `no ${family}`),

@@ -4,7 +4,7 @@ import type { Change, Cluster, DormantPeers, PasswordRead } from '@clarion/kube'
 import { virtualClock } from 'memberlist-ts'
 import { endpoints, node, rank } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { bgpAdvertisementObject, bgpObjects, peerObject } from '../../../../core/src/config/testing/objects.ts'
-import type { PeerStatus, ToBgpWorker } from '../../bgp-protocol.ts'
+import type { PeerStatus, ToBgpWorker, Undialled } from '../../bgp-protocol.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import { createObserved } from '../l2/observed.ts'
 import { createMainThread, type MainThreadOptions } from '../main-thread.ts'
@@ -128,8 +128,10 @@ export function bgpStage(written: Partial<BgpObjects> | 'unread' = {}, more: Par
       facts.nodes.set(name, node(name, over))
       listener([{ kind: 'node', name }])
     },
-    report: (over: Partial<PeerStatus> = {}) =>
-      main.receive({ announcer: 'bgp', type: 'sessions', peers: [{ ...ESTABLISHED, ...over }], drops: new Map() }),
+    report(over: Partial<PeerStatus> | readonly Partial<PeerStatus>[] = {}, undialled: readonly Undialled[] = []) {
+      const peers = [over].flat().map((one) => ({ ...ESTABLISHED, ...one }))
+      main.receive({ announcer: 'bgp', type: 'sessions', peers, undialled, drops: new Map() })
+    },
     conditions: () =>
       effects
         .findLast((effect) => effect.do === 'write-configuration-state')

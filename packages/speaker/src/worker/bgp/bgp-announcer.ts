@@ -1,13 +1,14 @@
-/** BGP in the fast worker: a `Peer` for each BGPPeer, BFD beside it, the reports about both, and the way out when the speaker stops. */
+/** BGP in the fast worker: a `Peer` for each router, BFD beside it, the reports about both, and the way out when the speaker stops. */
 import { crc32 } from 'node:zlib'
 import { BfdSessions, type OpenUdp, sessionKey, type WantedSession } from '@clarion/bfd'
 import { type Ends, isOnLink, Peer, restartSeconds, type Transport } from '@clarion/bgp'
 import { type Ip, ipv4At } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
-import type { BfdStatus, FromBgpWorker, PeerStatus, ResolvedPeer, ToBgpWorker } from '../../bgp-protocol.ts'
+import type { BfdStatus, FromBgpWorker, PeerStatus, ResolvedPeer, ToBgpWorker, Undialled } from '../../bgp-protocol.ts'
 import type { FromWorker } from '../../protocol.ts'
 import type { Announcer } from '../announcer.ts'
+import { planSessions, type SessionConfig } from './plan-sessions.ts'
 import { RouteTable } from './route-table.ts'
 
 const COUNTS_EVERY_MS = 1_000
@@ -38,7 +39,7 @@ export interface BgpSockets {
 }
 
 interface Running {
-  readonly config: ResolvedPeer
+  readonly config: SessionConfig
   readonly peer: Peer
 }
 
@@ -53,7 +54,8 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #links: readonly Link[] | undefined
   #phase: 'serving' | 'leaving' | 'closed' = 'serving'
   #hasSuccessor = false
-  #reported: readonly PeerStatus[] = []
+  #undialled: readonly Undialled[] = []
+  #reported = JSON.stringify([[], []])
   #drops = new Map<string, number>()
   #cancelUpdate: (() => void) | undefined
   #cancelCounts = () => {}
@@ -140,27 +142,29 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   /** Peers wait for the links: without them a family has no next hop, and its End-of-RIB would delete the routes of the last speaker. */
   #updatePeers(): void {
     if (this.#links === undefined || this.#phase !== 'serving') return
-    for (const [name, { peer }] of this.#running) {
-      if (this.#configs.some((config) => config.name === name)) continue
+    const { sessions, undialled } = planSessions(this.#configs, this.#links)
+    this.#undialled = undialled
+    for (const [key, { peer }] of this.#running) {
+      if (sessions.has(key)) continue
       peer.deconfigure()
-      this.#running.delete(name)
+      this.#running.delete(key)
     }
-    for (const config of this.#configs) {
-      const known = this.#running.get(config.name)?.peer
+    for (const [key, config] of sessions) {
+      const known = this.#running.get(key)?.peer
       known?.configure(config)
-      this.#running.set(config.name, { config, peer: known ?? this.#startPeer(config, this.#links) })
+      this.#running.set(key, { config, peer: known ?? this.#startPeer(key, config, this.#links) })
     }
     this.#updateSoon()
   }
 
-  #startPeer(config: ResolvedPeer, links: readonly Link[]): Peer {
+  #startPeer(key: string, config: SessionConfig, links: readonly Link[]): Peer {
     const { node, report } = this.#options
     return new Peer(config, links, {
       ...this.#commonPorts(),
       transport: this.#transport,
       routes: this.#table.routesFor(config.name),
       fallbackId: identifierOf(node),
-      bfdWaitMs: (ends) => this.#bfdWaitMs(config.name, ends),
+      bfdWaitMs: (ends) => this.#bfdWaitMs(key, ends),
       onTooLong: (prefix) =>
         report({ type: 'log', level: 'error', msg: 'route has too many communities', fields: { peer: config.name, prefix } }),
     })
@@ -170,8 +174,8 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
    * FRR ignores a new speaker's BFD until the session of the last speaker has timed out. If BGP is up again by then, FRR resets it and drops
    * the routes. The router's own intervals can lengthen that time, so a speaker that may be restarting dials when its BFD is up.
    */
-  #bfdWaitMs(name: string, ends: Ends): number {
-    const config = this.#running.get(name)?.config
+  #bfdWaitMs(key: string, ends: Ends): number {
+    const config = this.#running.get(key)?.config
     if (config?.bfd === undefined || this.#bfd.statusOf(ends).upEvents > 0) return 0
     const longestMs = this.#bfd.hasHeardOldSession(ends) ? LONGEST_BFD_WAIT_MS : SILENT_BFD_WAIT_MS
     return this.#startedAt + Math.min(longestMs, (1_000 * restartSeconds(config)) / 3) - this.#options.clock.now()
@@ -200,7 +204,8 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     if (this.#phase === 'closed') return
     const wanted = [...this.#running.values()].flatMap(({ config, peer: { ends } }): WantedSession[] => {
       if (config.bfd === undefined || ends === undefined) return []
-      return [{ ...ends, profile: config.bfd, multihop: config.ebgpMultiHop || !isOnLink(ends.remote, this.#links ?? []) }]
+      const isNeighbor = config.gateway !== undefined || isOnLink(ends.remote, this.#links ?? [])
+      return [{ ...ends, profile: config.bfd, multihop: config.ebgpMultiHop || !isNeighbor }]
     })
     this.#bfd.setWanted(wanted)
   }
@@ -222,14 +227,15 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     const peers = Array.from(this.#running.values(), (running) => this.#statusOf(running))
     this.#cancelCounts()
     if (peers.length > 0) this.#cancelCounts = clock.after(COUNTS_EVERY_MS, () => this.#reportStatus())
-    if (this.#drops.size === 0 && JSON.stringify(peers) === JSON.stringify(this.#reported)) return
-    report({ announcer: 'bgp', type: 'sessions', peers, drops: this.#drops })
-    this.#reported = peers
+    const text = JSON.stringify([peers, this.#undialled])
+    if (this.#drops.size === 0 && text === this.#reported) return
+    report({ announcer: 'bgp', type: 'sessions', peers, undialled: this.#undialled, drops: this.#drops })
+    this.#reported = text
     this.#drops = new Map()
   }
 
   #statusOf({ config, peer }: Running): PeerStatus {
-    return { name: config.name, ...peer.status, bfd: config.bfd && this.#bfd.statusOf(peer.ends) }
+    return { name: config.name, gateway: config.gateway, ...peer.status, bfd: config.bfd && this.#bfd.statusOf(peer.ends) }
   }
 }
 

@@ -161,7 +161,9 @@ const countSessions = (sessions: readonly PeerSession[]): SessionCount => ({
 
 function describeRouter(name: string, { allocation }: Survey): string {
   const peer = allocation.config?.bgp?.peers.find((one) => one.name === name)
-  return peer === undefined ? '' : `${'address' in peer.at ? peer.at.address : peer.at.interface}, AS ${peer.peerASN}`
+  if (peer === undefined) return ''
+  const { at, peerASN } = peer
+  return `${'address' in at ? at.address : 'interface' in at ? at.interface : `${at.gateway} gateway`}, AS ${peerASN}`
 }
 
 const listPeers = (survey: Survey): readonly PeerRow[] =>

@@ -105,7 +105,7 @@ function findUnanswered({ connection, allocation, services, speakers }: Survey):
   const computeReason = (view: ServiceView, i: number) => {
     if (i >= MOST_ELECTIONS || allocation.isBlind) return null
     const announcement = computedPart(view.key, connection, allocation, options)
-    const bgp = bgpPart(view, connection, allocation.config, options)
+    const bgp = bgpPart(view, connection, allocation, options)
     return usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no
   }
   const areOwnersKnown = speakers.isLive || !unread.has('ServiceL2Status')

@@ -1,0 +1,50 @@
+/** The sessions that this node's peers ask for now. A default gateway becomes one session for each next hop. */
+import { isLinkLocal, type PeerConfig } from '@clarion/bgp'
+import { findGateways, type Gateway, type Link } from '@clarion/link/rules'
+import type { PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
+
+export type SessionConfig = Omit<ResolvedPeer, 'at'> & Pick<PeerConfig, 'at'> & Pick<PeerStatus, 'gateway'>
+
+export interface SessionPlan {
+  /** The key stays while the BGPPeer has the same router, so a session survives when its peer gets the annotation. */
+  readonly sessions: ReadonlyMap<string, SessionConfig>
+  readonly undialled: readonly Undialled[]
+}
+
+const MOST_GATEWAYS = 8
+
+export function planSessions(peers: readonly ResolvedPeer[], links: readonly Link[]): SessionPlan {
+  const sessions: SessionConfig[] = []
+  const undialled: Undialled[] = []
+  for (const peer of peers) {
+    const { name, at, vrf } = peer
+    if (!('gateway' in at)) {
+      sessions.push({ ...peer, at })
+      continue
+    }
+    const gateways = findGateways(links, at.gateway, vrf)
+    const free = (gateways ?? []).filter((gateway) => !peers.some((other) => hasSession(other, peer, gateway)))
+    const distinct = [...new Map(free.map((gateway) => [nameGateway(gateway), gateway]))].sort(([a], [b]) => (a < b ? -1 : 1))
+    for (const [gateway, { ip, link }] of distinct.slice(0, MOST_GATEWAYS))
+      sessions.push({ ...peer, gateway, at: isLinkLocal(ip) ? { address: ip, zone: link } : { address: ip } })
+    const reason = whyUndialled(gateways, distinct.length)
+    if (reason !== undefined) undialled.push({ name, reason })
+  }
+  return { sessions: new Map(sessions.map((session) => [JSON.stringify([session.name, session.at]), session])), undialled }
+}
+
+const nameGateway = ({ ip, link }: Gateway): string => (isLinkLocal(ip) ? `${ip}%${link}` : ip)
+
+/** A router keeps one session for each address of a node, so a peer that names the gateway goes first. */
+function hasSession({ at, port, vrf }: ResolvedPeer, peer: ResolvedPeer, { ip, link }: Gateway): boolean {
+  if (port !== peer.port) return false
+  if (isLinkLocal(ip)) return 'interface' in at && at.interface === link
+  return 'address' in at && at.address === ip && vrf === peer.vrf
+}
+
+function whyUndialled(gateways: readonly Gateway[] | undefined, free: number): Undialled['reason'] | undefined {
+  if (gateways === undefined) return 'InterfaceMissing'
+  if (gateways.length === 0) return 'NoGateway'
+  if (free === 0) return 'GatewayHasPeer'
+  return free > MOST_GATEWAYS ? 'TooManyGateways' : undefined
+}
