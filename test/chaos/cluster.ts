@@ -2,7 +2,7 @@
 import { NAMESPACE } from '../lab/manifests.ts'
 import { type Facts, isAmong } from './history.ts'
 import { gossipAddress, lanInterface } from './network.ts'
-import { bgpRoutersOf, peerSpecOf } from './routers.ts'
+import { peersOf } from './routers.ts'
 
 export interface Service {
   readonly name: string
@@ -50,11 +50,11 @@ function configObjects(facts: Facts): readonly object[] {
   const interfaces = facts.has('listed-interface') ? [lanInterface(facts)] : []
   const nodeSelectors = [{ matchLabels: { edge: 'true' } }]
   const bgp = [
-    ...bgpRoutersOf(facts).map((router) => ({
+    ...peersOf(facts).map(({ metadata, spec }) => ({
       apiVersion: 'metallb.io/v1beta2',
       kind: 'BGPPeer',
-      metadata: { name: router.name, namespace: NAMESPACE },
-      spec: peerSpecOf(facts, router),
+      metadata: { ...metadata, namespace: NAMESPACE },
+      spec,
     })),
     { ...head, kind: 'BGPAdvertisement', spec: { nodeSelectors } },
   ]

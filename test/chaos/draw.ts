@@ -49,7 +49,24 @@ export function drawHistory(seed: number): History {
   const history = drawLayer2(seed)
   if (!history.includes('bgp')) return history
   const die = new Dice(seed + 2) // The faults of a seed do not depend on its routers.
-  return [...['bgp-internal', 'bgp-unnumbered', 'second-router'].filter(() => die.happens(0.4)), ...history]
+  const routers = ['bgp-internal', 'bgp-unnumbered', 'second-router'].filter(() => die.happens(0.4))
+  if (!history.includes('gateway ipv4') || die.happens(0.3)) return [...routers, ...history]
+  return ['bgp-gateway', 'second-router', ...changeGateways(die, history)]
+}
+
+/** Default routes change at the moments of other changes, so the checks stay where they are. */
+function changeGateways(die: Dice, history: History): History {
+  const { nodes } = new Facts(history)
+  const open = new Map<string, string>()
+  return history.flatMap((line) => {
+    if (!line.startsWith('after ') || !die.happens(0.4)) return line
+    const node = die.pick(nodes)
+    const [before, via] = [open.get(node), `bgp-via ${node} ${die.pick(['router2', 'both', 'none'])}`]
+    const returns = before !== undefined && die.happens(0.4)
+    if (returns) open.delete(node)
+    else open.set(node, via)
+    return [...(before === undefined ? [] : [`end ${before}`]), ...(returns ? [] : [via]), line]
+  })
 }
 
 function drawLayer2(seed: number): History {

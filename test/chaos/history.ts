@@ -31,6 +31,7 @@ const SETTING = [
   'late-timers', // The timers of simulated speakers are late by up to 40 ms.
   'bgp-internal', // That router is in the AS of the nodes.
   'bgp-unnumbered', // The BGPPeer names the interface of the LAN.
+  'bgp-gateway', // One BGPPeer means the default gateway of IPv4. It needs `gateway ipv4`.
   'second-router', // The speakers have a second peer. A split leaves it with the client c2.
   'without-heartbeats',
   'release [0-9a-f]{7}', // Released speakers are those of this commit, with its default flags.
@@ -68,6 +69,7 @@ const CHANGES = [
   'split NETWORK NODES', // These nodes and the client c2 are on a switch of their own.
   'isolated-ports', // No frame passes from node to node on the LAN.
   'filter (heartbeats|multicast|gossip) NODES (>|<>) NODES', // A filter of multicast passes the heartbeats to one member.
+  'bgp-via NODE (router2|both|none)', // The default route of the main table changes. Layer 2 keeps its gateway, in another table.
   'foreign SERVICE', // A laptop on the LAN has the addresses of the Service.
 ]
 

@@ -212,7 +212,7 @@ function isStoodInFor(spans: readonly Span[], node: string): boolean {
   const replaced = spans.filter(({ world }) => world.facts.has('replace', node))
   const ms = (replaced.at(-1)?.until ?? 0) - (replaced[0]?.from ?? 0)
   const isSound = ({ facts }: World) =>
-    facts.changes.every((line) => /^(service|listed-interface)/.test(line) || line === `replace ${node}`)
+    facts.changes.every((line) => /^(service|listed-interface|bgp-via)/.test(line) || line === `replace ${node}`)
   return replaced.length > 0 && ms < STAND_IN_MS && spans.every(({ world }) => isSound(world) && !world.facts.has('no-stand-in'))
 }
 

@@ -5,6 +5,7 @@
 import { mayAnswer, servicesOf } from './cluster.ts'
 import { type Breach, reaches, runningNodes } from './judge-answers.ts'
 import { cardsOf, linkLocalOf } from './network.ts'
+import { dials } from './routers.ts'
 import type { Path, World } from './stages/stage.ts'
 
 export function judgeRoutes(world: World, router: string, address: string, paths: readonly Path[]): Breach | undefined {
@@ -18,6 +19,7 @@ export function judgeRoutes(world: World, router: string, address: string, paths
     view.has('network-unavailable', node) &&
     view.nodes.some((other) => !view.has('network-unavailable', other) && mayAnswer(view, other, address))
   const shouldAnnounce = (node: string) =>
+    dials(facts, node, router) &&
     reaches(world, router, node) &&
     mayAnswer(viewOf(node), node, address) &&
     (!mayWithdraw(node) || paths.map(nodeOf).includes(node))

@@ -16,6 +16,7 @@ export interface Card {
 
 export const CLIENTS = ['c1', 'c2']
 export const GATEWAY = { ipv4: '192.0.2.1', ipv6: '2001:db8:1::1' }
+export const ROUTE_TABLES = { main: 254, other: 100 }
 export const AS_NUMBERS = { nodes: 64_512, router: 64_500 }
 export const ETHERTYPE_HEARTBEAT = 0x88b5
 export const OVERLAY_PACKET_EVERY_MS = 2_000
@@ -67,6 +68,13 @@ export function gatewaysOf(facts: Facts, { machine, network, ips }: Card): reado
   if (!isNode(machine) || network !== 'lan' || ips.length === 0) return []
   const hasFamily = (family: string) => family === 'ipv4' || !facts.has('without-ipv6', machine)
   return Object.entries(GATEWAY).flatMap(([family, ip]) => (facts.has('gateway', family) && hasFamily(family) ? [ip] : []))
+}
+
+/** The routers to which the node's default route of IPv4 leads, if a BGPPeer means them. */
+export function nextRoutersOf(facts: Facts, node: string): readonly string[] {
+  const [via = 'router'] = facts.all('bgp-via', node).at(-1) ?? []
+  if (!facts.has('gateway', 'ipv4') || !cardsOf(facts, node).some(({ network }) => network === 'lan')) return []
+  return routersOf(facts).filter((router) => via === router || via === 'both')
 }
 
 export const hasCarrier = (facts: Facts, { machine, network }: Card): boolean =>

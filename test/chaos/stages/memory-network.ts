@@ -1,4 +1,5 @@
 /** The network of a history in memory: the links of each machine, the switches, and gossip over the same cables. */
+import { isDeepStrictEqual } from 'node:util'
 import { type Ip, type Mac, u8, u16 } from '@clarion/inet'
 import type { Link, MemoryPort } from '@clarion/link'
 import { memoryLan } from '@clarion/link/net'
@@ -10,18 +11,22 @@ import {
   allCards,
   type Card,
   ETHERTYPE_HEARTBEAT,
+  GATEWAY,
   gatewaysOf,
   gossipAddress,
   gossipCard,
   hasCarrier,
+  hostCard,
   isNode,
   isTunnelDown,
   LOSS_PERCENT,
   linkLocalOf,
   macOf,
+  nextRoutersOf,
   numberOf,
   OVERLAY_PACKET_EVERY_MS,
   passes,
+  ROUTE_TABLES,
   type Traffic,
 } from '../network.ts'
 
@@ -91,6 +96,7 @@ export class MemoryNetwork {
     for (const { card, port } of this.cards) {
       const carrier = hasCarrier(facts, card)
       if (carrier !== port.link.carrier) port.change({ carrier })
+      if (facts.has('bgp-gateway') && gatewaysOf(facts, card).includes(GATEWAY.ipv4)) this.#routeByDefault(facts, card, port)
     }
     for (const node of facts.has('tunnel') ? facts.nodes : []) {
       const [tunnel, carrier] = [this.#devices.get(node)?.at(-1), !isTunnelDown(facts, node)]
@@ -113,6 +119,13 @@ export class MemoryNetwork {
         if (kind === 'packet' || this.#passes(to.mac, from.mac, 'gossip')) deliver(to.machine, arrive)
       })
     return memoryTransport(network)
+  }
+
+  #routeByDefault(facts: Facts, { machine }: Card, port: MemoryPort): void {
+    const via = (router: string, table: number) => ({ ip: hostCard(router).ips[0] as Ip, table, metric: 0 })
+    const main = nextRoutersOf(facts, machine).map((router) => via(router, ROUTE_TABLES.main))
+    const defaultRoutes = [via('router', ROUTE_TABLES.other), ...main]
+    if (!isDeepStrictEqual(defaultRoutes, port.link.defaultRoutes)) port.change({ defaultRoutes })
   }
 
   #passes(fromMac: string, toMac: string, traffic: Traffic): boolean {

@@ -18,16 +18,20 @@ import {
   allCards,
   type Card,
   ETHERTYPE_HEARTBEAT,
+  GATEWAY,
   gatewaysOf,
   gossipAddress,
   gossipCard,
   hasCarrier,
+  hostCard,
   isNode,
   LOSS_PERCENT,
   macOf,
+  nextRoutersOf,
   numberOf,
   OVERLAY_PACKET_EVERY_MS,
   passes,
+  ROUTE_TABLES,
   routersOf,
   type Traffic,
 } from '../network.ts'
@@ -106,6 +110,17 @@ export function changeNetwork(facts: Facts): void {
     SWITCH,
     cards.map((card) => `link set ${portOf(card)} ${hasCarrier(facts, card) ? 'up' : 'down'}`),
   )
+  if (facts.has('bgp-gateway')) for (const card of cards) routeByDefault(facts, card)
+}
+
+/** The kernel lists the other table first, so layer 2 goes on probing the first router. */
+function routeByDefault(facts: Facts, card: Card): void {
+  if (!gatewaysOf(facts, card).includes(GATEWAY.ipv4)) return
+  const hops = nextRoutersOf(facts, card.machine).map((router) => `nexthop via ${hostCard(router).ips[0]} dev ${card.name}`)
+  ipBatch(namespaceOf(card.machine), [
+    `route replace default via ${GATEWAY.ipv4} dev ${card.name} table ${ROUTE_TABLES.other}`,
+    `route replace default ${hops.join(' ') || `dev ${card.name}`}`,
+  ])
 }
 
 function addCard(setting: Facts, card: Card): void {
