@@ -815,7 +815,7 @@ spec:
                   minimum: 2
                   maximum: 255
                 echoInterval:
-                  description: Shortest time between echo packets; 50 where unset, in milliseconds.
+                  description: Lets the router send echo packets, with this time between them; 50 with echoMode alone, in milliseconds.
                   type: integer
                   format: int32
                   minimum: 10
