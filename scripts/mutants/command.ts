@@ -89,8 +89,8 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
   {
     name: 'an existing BGP fault is a problem of the folder',
     file: 'packages/cli/src/commands/plan/compare.ts',
-    find: 'after.filter((message) => !now.includes(message))',
-    replace: 'after',
+    find: 'then.filter((fault) => !isStanding(fault))',
+    replace: 'then',
     tests: ['packages/cli/src/commands/plan/compare'],
   },
   {
