@@ -120,7 +120,7 @@ export const CONFIGURATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a speaker counts the faults of other racks',
     file: 'packages/core/src/config/bgp/read-bgp.ts',
-    find: 'node === undefined || fault.nodes === undefined',
+    find: 'own.length === 0 || fault.nodes === undefined',
     replace: 'true',
     tests: ['packages/core/src/config/bgp/fault-scope'],
   },

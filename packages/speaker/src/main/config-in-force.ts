@@ -30,7 +30,7 @@ interface ConfigContext {
 
 const LEFT_TO_CONTROLLER: readonly ConfigFault['fault'][] = ['PoolNotAdvertised', 'PoolOnlyBGPAdvertised']
 
-const fieldsOf = ({ message: error, ...place }: ConfigFault) => ({ ...place, error })
+const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
 
 interface ConfigVerdict {
   readonly faults: readonly ConfigFault[]
@@ -83,7 +83,7 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
 
   const take = (objects: ConfigObjects): ConfigVerdict => {
     judgedLabels = nodes.get(node)?.labels
-    const labelled = new Map(judgedLabels && [[node, { labels: judgedLabels }]])
+    const labelled = new Map(Array.from(nodes, ([name, { labels }]) => [name, { labels }]))
     const read = readConfig(bgp ? objects : { ...objects, bgp: undefined }, { nodes: labelled, node, before: config })
     bgpFaults = read.bgpFaults
     if ('faults' in read) return { faults: read.faults, warnings: [] }

@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals'
 import { statusesOf } from '../../cluster/statuses.ts'
 import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../../output/paint.ts'
+import { calicoFindings } from '../doctor/calico-findings.ts'
 import { sessionFindings } from '../doctor/session-findings.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { renderExplanation } from '../explain/render.ts'
@@ -138,6 +139,16 @@ test('peers, explain and the configuration of a router follow the reported gatew
   expect(renderPeers(peerReports(cluster, ['gw'], AT), PLAIN)).toMatch(/gw +n1 +Up .* gateway 192\.0\.2\.9\n/)
   expect(renderExplanation(await explainService('shop/web', cluster, OPTIONS), PLAIN)).toMatch(/n1 +gw \(192\.0\.2\.9\) .* Sent/)
   expect(findRouter(cluster, ['gw']).sessions).toMatchObject([{ nodes: [{ address: '192.0.2.11' }, { address: '10.0.0.1' }] }])
+})
+
+test('doctor finds a gateway that Calico names too, and asks for a passive router', async () => {
+  const cluster = await withSessions(GATEWAY)
+  const body = { items: [{ metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.9' } }] }
+  Object.assign(cluster, { client: { request: async () => ({ ok: true, body }) } })
+  Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, peer: 'gw', gateways: ['192.0.2.9'] }]]]) })
+  expect(JSON.stringify(await calicoFindings(cluster))).toMatch(
+    /BGPPeer gw and Calico's BGPPeer rack both name 192\.0\.2\.9.*passive/,
+  )
 })
 
 test('explain shows the routes of healthy nodes beside a node with a faulty peer', async () => {

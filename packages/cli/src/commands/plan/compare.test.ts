@@ -181,6 +181,15 @@ The addresses of these Services depend on the order of events: shop/new
       expect(await planned(LIVE + wrong, mended)).toMatchObject({ bgpFaults: [], warnings: [] })
     })
 
+    test('with a fault that spreads to more nodes are a problem of the folder', async () => {
+      const inRack = (name: string) => `---\n{apiVersion: v1, kind: Node, metadata: {name: ${name}, labels: {rack: b}}}\n`
+      const ofRack = peer('tor', 'myASN: 0, peerASN: 64512, peerAddress: 192.0.2.1, nodeSelectors: [{matchLabels: {rack: b}}]')
+      const live = LIVE + inRack('n3')
+      expect((await planned(live, ofRack)).bgpFaults).toEqual([expect.stringMatching(/\(this affects only n3\)$/)])
+      expect((await planned(live + ofRack, ofRack)).bgpFaults).toEqual([])
+      expect((await planned(live + ofRack, wrong)).bgpFaults).toEqual([sentence])
+    })
+
     test('are checked beside those of the cluster, and not at all if these may not be read', async () => {
       const other = peer('other', 'myASN: 64513, peerASN: 64512, peerAddress: 192.0.2.1')
       const same = peer('same', 'myASN: 64513, peerASN: 64512, peerAddress: 192.0.2.1')

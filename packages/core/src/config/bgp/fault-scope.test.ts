@@ -71,6 +71,11 @@ test('a fault counts if the node or the selector is unknown', () => {
   expect(read({ peers }, { node: 'n1' }).bgpFaults).toMatchObject([{ fault: 'SelectorInvalid' }])
 })
 
+test('the speaker of an unknown node sees no clash between peers of different racks', () => {
+  const peers = [TOR_A, peer('tor-b', { ...IN_B, peerAddress: TOR_A.spec.peerAddress })]
+  expect(read({ peers }, { node: 'n9' }).bgpFaults).toEqual([])
+})
+
 test('a speaker is warned only of its own objects', () => {
   const peers = [TOR_A, peer('tor-b', { ...IN_B, holdTime: '0s' })]
   expect(['n1', 'n2', undefined].map((node) => read({ peers }, { node }).warnings.length)).toEqual([0, 1, 1])

@@ -13,7 +13,7 @@ import { type Nodes, Placement } from './local-pref.ts'
 interface Surroundings {
   readonly written: readonly ConfigObject<IPAddressPoolSpec>[]
   readonly nodes: Nodes
-  /** Only the faults and warnings that count on this node are wanted. */
+  /** Only the faults and warnings that count on this node are wanted. While it is unknown, all are. */
   readonly node: string | undefined
   readonly before: BgpConfig | undefined
 }
@@ -24,7 +24,8 @@ export function readBgp(
   pools: readonly PoolView[],
   { written, nodes, node, before }: Surroundings,
 ): { readonly bgp: BgpConfig; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const placement = new Placement(node === undefined ? nodes : new Map([...nodes].filter(([name]) => name === node)))
+  const own = [...nodes].filter(([name]) => name === node)
+  const placement = new Placement(own.length > 0 ? new Map(own) : nodes)
   const { bfdProfiles, faults: profileFaults } = readBfdProfiles(objects.bfdProfiles)
   const { aliases, faults: communityFaults } = readCommunities(objects.communities)
   const { peers, ...saidOfPeers } = readBgpPeers(objects.peers, placement)
@@ -47,8 +48,8 @@ export function readBgp(
   const warnings = [...saidOfPeers.warnings, ...saidOfAdvertisements.warnings, ...findDoubts(bgp, placement)]
   const scope = new FaultScope(objects, bgp, faults, placement)
   const locate = (said: readonly ConfigFault[]) =>
-    said.map((fault) => scope.locate(fault)).filter((fault) => node === undefined || fault.nodes === undefined)
-  return { bgp: scope.configInForce(before), faults: locate(faults), warnings: node === undefined ? warnings : locate(warnings) }
+    said.map((fault) => scope.locate(fault)).filter((fault) => own.length === 0 || fault.nodes === undefined)
+  return { bgp: scope.configInForce(before), faults: locate(faults), warnings: own.length === 0 ? warnings : locate(warnings) }
 }
 
 /** A session with BFD must not run without it; the profile may come later. */
