@@ -274,7 +274,7 @@ For everything in the last column, the manual follows that project's documentati
 | topic | tested | not tested |
 | --- | --- | --- |
 | Kubernetes | a whole cluster of 1.36; the API server of 1.31 | K3s, kind, Talos, MicroK8s, OpenShift |
-| container networks | kube-proxy with iptables and nftables; flannel. Calico 3.31 with VXLAN and network policies was tried once with Clarion 0.4, and no test repeats that | Cilium, kube-router, Antrea |
+| container networks | kube-proxy with iptables and nftables; flannel. Calico 3.31 with VXLAN and network policies was tried once with Clarion 0.4, and no test repeats that | Cilium, kube-router, Antrea; the table for ping beside IPVS |
 | network cards | virtual ones, with active-backup and LACP bonds, VLANs, bridges, Open vSwitch, macvlans and VRFs | physical cards and switches, Wi-Fi, the filters of hypervisors |
 | routers | FRR, BIRD, GoBGP, OpenBGPD | hardware routers |
 | migration from MetalLB | the manifest and the Helm chart; with BGP, the manifest in the native and FRR modes | Helm with BGP, frr-k8s, kustomize, the MicroK8s add-on, kubespray, Bitnami's chart, the operator |
