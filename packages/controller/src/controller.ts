@@ -1,6 +1,6 @@
 /** The controller: the cluster's facts in, addresses out. Only wiring. */
 import { createHash, randomBytes } from 'node:crypto'
-import { type Configuration, type Effect, readConfig, readUnanswered } from '@clarion/core'
+import { type Configuration, type Effect, isLeftToOthers, readConfig, readUnanswered } from '@clarion/core'
 import { staleKinds } from '@clarion/kube'
 import { createLog, lastingLog, namespaceOr, openMetrics, serveHealth, systemClock, VERSION } from '@clarion/program'
 import { type Allocator, startAllocator } from './allocation/allocator.ts'
@@ -14,7 +14,7 @@ import { controllerMetrics } from './metrics.ts'
 import { type AnnouncedConditions, startAnnounced } from './status/announced.ts'
 import { createPoolStatus } from './status/pool-status.ts'
 import { RefusedWrites } from './status/refused-writes.ts'
-import { createReport } from './status/report.ts'
+import { createReport, type Report } from './status/report.ts'
 import { runWebhooks } from './webhook/run-webhooks.ts'
 
 /** All addresses, of both families if the machine has both: the kubelet probes from outside. */
@@ -64,8 +64,12 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
           log,
           record: (event) => void perform(event),
         })
+  let reportBlocked: Report['blockedNodes'] | undefined
+  const onBlocked = (nodes: readonly string[]) => reportBlocked?.(nodes)
   const marking =
-    client && marksPods ? startMarking({ flags, namespace, cluster, client: client.sibling(), log, metrics }) : undefined
+    client && marksPods
+      ? startMarking({ flags, namespace, cluster, client: client.sibling(), log, metrics, onBlocked })
+      : undefined
   const missing = () => [
     ...(stop.aborted ? ['Stopping'] : []),
     ...(synced ? [] : ['NotSynced']),
@@ -100,6 +104,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     await aborted
   } else if (synced) {
     const report = createReport({ log, lasting, metrics, poolStatus, perform: (effect) => void perform(effect) })
+    reportBlocked = report.blockedNodes
     report.leads(leader === undefined)
     refused.onChange((keys) => {
       report.refusedWrites(refused.reasons())
@@ -111,8 +116,10 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
       clock: systemClock,
       random: Math.random,
     }
+    const lacksSpeakers = () => client !== undefined && isLeftToOthers(cluster.facts, secret.name !== '')
     announced = startAnnounced({
       ...shares,
+      isLeftToOthers: lacksSpeakers,
       leads,
       atRest: () => allocator?.atRest() === true,
       decision: (key) => allocator?.decisions().get(key),
@@ -160,6 +167,10 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
       lead: leader,
       report: {
         ...report,
+        config(verdict) {
+          const warnings = verdict.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !lacksSpeakers())
+          report.config({ ...verdict, warnings })
+        },
         decided(key, decision) {
           report.decided(key, decision)
           announced?.decided(key)

@@ -307,6 +307,8 @@ export interface WriteConfigurationState {
   readonly unanswered?: ReadonlyMap<ServiceKey, string> | undefined
   /** The Services for which the cluster refuses a write of the controller, with the server's reason. */
   readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
+  /** The living nodes that a controller with early marking cannot reach. */
+  readonly blockedNodes?: readonly string[] | undefined
 }
 
 /** The Secret from which speakers take their gossip key. An existing one is never overwritten: AlreadyExists. */

@@ -147,6 +147,10 @@ export interface SpeakerPodView {
   readonly state: 'starting' | 'ready' | 'terminating'
   /** The kubelet says that the speaker's container does not run, as after a crash. */
   readonly isStopped?: true
+  /** The kubelet's reason why it does not run, such as ImagePullBackOff, or how it ended last, such as OOMKilled. */
+  readonly stoppedBy?: string
+  /** The time since which the pod is not ready, in milliseconds since the epoch. */
+  readonly unreadySince?: number
 }
 
 export interface PoolView {

@@ -41,6 +41,8 @@ export interface ClusterFacts {
   readonly sessions?: Sessions | undefined
   /** The server's reason for each Service whose writes the cluster refuses, as the controller reports it. */
   readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
+  /** The living nodes that a controller with early marking cannot reach, as it reports them. */
+  readonly blockedNodes?: readonly string[] | undefined
   /** The passwords of BGPPeers, by the name of their Secret; see `followPasswords`. A Secret that does not exist has no entry. */
   readonly passwords?: ReadonlyMap<string, PasswordRead> | undefined
   readonly config: ConfigObjects

@@ -117,6 +117,7 @@ const OF_CONTROLLER: Words = {
     'create or activate a BGPPeer, or create an L2Advertisement',
   ],
   NoSpeakerAnnounces: ['no speaker reports on the Service', 'check that the speakers run, and that they are Clarion’s'],
+  LeftToOthers: ['there is no speaker and no advertisement', 'nothing, if another program announces the IP'],
   NodeNotReady: ['the last owner is not ready, and no other node reports the IP', 'check the node: it may still announce the IP'],
 }
 

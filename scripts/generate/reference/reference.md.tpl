@@ -117,7 +117,7 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 | AddressClaim | One assigned IP, with its pool and its Services. |
 | ServiceL2Status | The node and the interfaces that announce a Service in layer 2 mode. |
 | ServiceBGPStatus | The peers of one Service on one node, whether their sessions are up or not. |
-| ConfigurationState | The configuration faults that one program sees. A speaker's also has a condition `bgp.clarion.dev/PEER` for each session, and `clarion.dev/GossipSecretMissing` while that Secret does not exist. The controller's has `clarion.dev/WritesRefused` while the cluster refuses its writes for a Service. |
+| ConfigurationState | The configuration faults that one program sees. A speaker's also has a condition `bgp.clarion.dev/PEER` for each session, and `clarion.dev/GossipSecretMissing` while that Secret does not exist. The controller's has `clarion.dev/WritesRefused` while the cluster refuses its writes for a Service, and `clarion.dev/NodesBlocked` while early marking cannot reach a node. |
 
 When another program undoes a write, Clarion repairs it four times at once, and then with pauses of up to a minute. One event names that program:
 `StatusOverwritten` at a Service, or `ObjectOverwritten` at the controller's ConfigurationState. An annotation of a Service is given up instead, with the

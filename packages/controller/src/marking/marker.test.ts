@@ -29,7 +29,7 @@ function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): Marking
   }))
   return {
     reports: new Map(Object.entries(reports)),
-    speakers: new Map(NODES.map((node) => [node, { node, ip: node as Ip }])),
+    speakers: new Map(NODES.map((node) => [node, { node, ip: node as Ip, state: 'ready' }])),
     nodes: new Map([['n3', { notReady }]]),
     services: new Map([['shop/web', WEB]]),
     slices: new Map([['web', { service: 'shop/web', ports: ['IPv4/'], backends }]]),
@@ -40,7 +40,7 @@ function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): Marking
 /** It begins with a calm moment, in which the nodes give these answers. */
 async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.answers = {}) {
   const clock = virtualClock()
-  const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0 }
+  const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0, blocked: [] as readonly string[] }
   let world = DEATH
   let notify = () => {}
   const note = (_: string, fields: Readonly<Record<string, unknown>> = {}) =>
@@ -52,6 +52,9 @@ async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.a
     clock,
     metrics,
     log: { debug: note, info: note, warn: note, error: note },
+    onBlocked(nodes) {
+      seen.blocked = nodes
+    },
     probe(host, _, withinMs) {
       const answer = world.answers[host] ?? 'accepted'
       seen.probes++
@@ -204,4 +207,19 @@ test('the marks are those of a plain count, for any reports and answers', async 
     { numRuns: 500 },
   )
   expect(marks).toBeGreaterThan(5)
+})
+
+test.each<[string, readonly string[], Partial<typeof DEATH>]>([
+  ['a firewall drops', ['n3'], { reports: {} }],
+  ['a firewall rejects', ['n3'], { reports: {}, answers: { n3: 'refused' } }],
+  ['one probe was lost', [], { reports: {}, answers: {} }],
+  ['a speaker misses the node', [], { reports: { n1: ['n3'] } }],
+  ['the node is not ready', [], { reports: {}, notReady: true }],
+])('probes in calm times: if %s, the blocked nodes are %j', async (_, blocked, change) => {
+  const { play, seen } = await begin([], { n3: 'silent' })
+  expect(seen.blocked).toEqual([])
+  await play(21_000, change)
+  expect(seen.blocked).toEqual(blocked)
+  await play(10_000, { answers: {} })
+  expect(seen.blocked).toEqual([])
 })

@@ -1,11 +1,13 @@
 /** Runs early marking (core, mark/losses.ts) on the clock. Every controller does so, because the leader may have been on the dead node. */
 import {
+  BlockedNodes,
   LOSS_VERDICTS,
   type Loss,
   Losses,
   type LossVerdict,
   type MarkingScope,
   type PodChoice,
+  type ProbeAnswer,
   type ProbeTry,
 } from '@clarion/core'
 import type { MarkingPort } from '@clarion/kube/marking'
@@ -31,11 +33,14 @@ export interface MarkerOptions extends MarkingScope {
   readonly clock: Clock
   readonly log: Log
   readonly metrics: Pick<ControllerMetrics, 'lostNodeVerdicts' | 'lostNodePods'>
+  /** It gets the living nodes that the controller cannot reach, after each round of probes in calm times. */
+  readonly onBlocked?: (nodes: readonly string[]) => void
 }
 
 export class Marker {
   readonly #options: MarkerOptions
   readonly #losses: Losses
+  readonly #blocked = new BlockedNodes()
   /** The nodes that were probed in this period. */
   readonly #probed = new Set<string>()
   #cancelPeriod: (() => void) | undefined
@@ -70,18 +75,25 @@ export class Marker {
 
   /** Probes each node once in a period, and a new node at once. */
   #probeNodes(): void {
-    const { port, probe, clock } = this.#options
+    const { port, probe, clock, onBlocked } = this.#options
     if (this.#isStopped) return
+    const round: Promise<void>[] = []
     for (const { node, ip, gossipPort = DEFAULT_GOSSIP_PORT } of port.facts().speakers.values()) {
       if (this.#probed.has(node)) continue
       this.#probed.add(node)
-      void probe(ip, gossipPort, ROUND_MS).then((answer) => this.#losses.noteProbe(node, answer))
+      round.push(probe(ip, gossipPort, ROUND_MS).then((answer) => this.#noteCalmProbe(node, answer)))
     }
+    if (round.length > 0) void Promise.all(round).then(() => this.#isStopped || onBlocked?.(this.#blocked.find(port.facts())))
     this.#cancelPeriod ??= clock.after(CALM_PROBE_EVERY_MS, () => {
       this.#cancelPeriod = undefined
       this.#probed.clear()
       this.#probeNodes()
     })
+  }
+
+  #noteCalmProbe(node: string, answer: ProbeAnswer): void {
+    this.#losses.noteProbe(node, answer)
+    this.#blocked.noteProbe(node, answer)
   }
 
   /** Probes while the loss stands: a node may die long after its speaker. Logs and metrics get only what differs from the last round. */

@@ -14,6 +14,7 @@ interface MarkingParts {
   readonly client: ApiClient
   readonly log: Log
   readonly metrics: ControllerMetrics
+  readonly onBlocked: (nodes: readonly string[]) => void
 }
 
 export interface Marking {
@@ -22,7 +23,7 @@ export interface Marking {
 }
 
 /** Joins the marker to the API server and to real sockets. */
-export function startMarking({ flags, log, metrics, ...server }: MarkingParts): Marking {
+export function startMarking({ flags, log, metrics, onBlocked, ...server }: MarkingParts): Marking {
   const port = new ApiMarkingPort({
     ...server,
     instance: flags['pod-name'] || 'controller',
@@ -32,6 +33,6 @@ export function startMarking({ flags, log, metrics, ...server }: MarkingParts): 
     onLog: ({ level, msg, ...fields }) => log[level](msg, { op: 'marking', ...fields }),
   })
   const scope = { lbClass: flags['lb-class'] || undefined, namespaces: flags['mark-pods-in'] }
-  const marker = new Marker({ ...scope, port, probe: probePort, clock: systemClock, log, metrics })
+  const marker = new Marker({ ...scope, port, probe: probePort, clock: systemClock, log, metrics, onBlocked })
   return { staleKinds: port.staleKinds, stop: () => marker.stop() }
 }

@@ -42,6 +42,8 @@ export interface AnnouncedOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly leads: () => boolean
+  /** Another program announces the addresses. */
+  readonly isLeftToOthers?: () => boolean
   /** No assignment is open. */
   readonly atRest: () => boolean
   /** The last decision about its addresses, if there is one. */
@@ -76,7 +78,7 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   /** Services that may need a write, and since when their state lasts. */
   const marked = new Map<ServiceKey, number>()
   const reaches = createReaches(cluster, lbClass)
-  const coverages = createCoverages(facts.services, lbClass, reaches.get)
+  const coverages = createCoverages(facts.services, lbClass, reaches.get, options.isLeftToOthers)
   const limiter = createLimiter(IN_FLIGHT)
   const singly = createBackoff<ServiceKey>(clock, random)
   const together = createBackoff<'server'>(clock, random)
@@ -121,7 +123,14 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   let crashed = stoppedSpeakers(facts.speakers)
   const reportsOf = (key: ServiceKey) => (facts.announced.get(key) ?? []).filter(({ node }) => !crashed.has(node))
 
+  let hadSpeakers = facts.speakers.size > 0
+
   const noteSpeakers = () => {
+    if (hadSpeakers !== facts.speakers.size > 0) {
+      hadSpeakers = !hadSpeakers
+      for (const key of facts.services.keys()) coverages.note(key)
+      markAll()
+    }
     const before = crashed
     crashed = stoppedSpeakers(facts.speakers)
     const changed = [...before, ...crashed].filter((name) => before.has(name) !== crashed.has(name))

@@ -27,6 +27,7 @@ export function createCoverages(
   services: ReadonlyMap<ServiceKey, ServiceView>,
   lbClass: string | undefined,
   reachOf: (key: ServiceKey) => Reach | undefined,
+  isLeftToOthers: () => boolean = () => false,
 ): Coverages {
   const known = new Map<ServiceKey, Coverage>()
   let config: Configuration | undefined
@@ -36,7 +37,8 @@ export function createCoverages(
     if (config === undefined || view === undefined || view.ips.length === 0) return undefined
     if (!view.isLoadBalancer || !isOurs(view, lbClass)) return undefined
     const pool = poolOfAll(view, config.pools)
-    return pool && coverage(view, pool.name, config)
+    const covered = pool && coverage(view, pool.name, config)
+    return covered?.by === 'None' && isLeftToOthers() ? { ...covered, by: 'Others' } : covered
   }
 
   /** Whether it changed. */
@@ -67,7 +69,7 @@ export function createCoverages(
     silent(isAnnounced) {
       let count = 0
       for (const [key, { by }] of known) {
-        if (by === 'None' || isAnnounced(key)) continue
+        if (by === 'None' || by === 'Others' || isAnnounced(key)) continue
         const reach = reachOf(key)
         const isDue = by === 'L2' || (reach !== undefined && !isUnpeered(reach))
         if (isDue && (reach === undefined || 'why' in reach)) count++

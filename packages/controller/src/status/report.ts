@@ -1,5 +1,7 @@
 /** Decisions, faults and failures as log lines, metrics and ConfigurationState, on change only. */
 import {
+  BLOCKED_NODE_MESSAGE,
+  BLOCKED_NODE_REMEDY,
   type BlockedRelease,
   blockedSentence,
   type ConfigFault,
@@ -33,6 +35,8 @@ export interface Report extends AllocatorReport {
   kept(now: KeptConfig): void
   /** The server's reason for each Service whose writes the cluster refuses. */
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
+  /** The living nodes whose gossip port the controller cannot reach. */
+  blockedNodes(now: readonly string[]): void
 }
 
 const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
@@ -44,6 +48,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
   let others: Others | undefined
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
+  let blockedNodes: readonly string[] = []
   const reportRefused = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -57,7 +62,8 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
     const result = errors.length > 0 ? 'Invalid' : 'Valid'
-    perform({ do: 'write-configuration-state', name: 'controller', result, errors, warnings: verdict.warnings, refusedWrites })
+    const { warnings } = verdict
+    perform({ do: 'write-configuration-state', name: 'controller', result, errors, warnings, refusedWrites, blockedNodes })
   }
 
   const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) => {
@@ -149,6 +155,13 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     },
     refusedWrites(now) {
       refusedWrites = now
+      publish()
+    },
+    blockedNodes(nodes) {
+      if (nodes.join() === blockedNodes.join()) return
+      blockedNodes = nodes
+      if (nodes.length === 0) log.info('nodes reached again', { op: 'marking' })
+      else log.warn('nodes not reached', { op: 'marking', nodes, error: BLOCKED_NODE_MESSAGE, remedy: BLOCKED_NODE_REMEDY })
       publish()
     },
     leads(now) {

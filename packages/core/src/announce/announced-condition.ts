@@ -50,12 +50,19 @@ export function announcedCondition(
   reach: Reach = { why: 'NoPeer' },
 ): ConditionView | undefined {
   if (ips.length === 0) return undefined
+  if (covered?.by === 'Others' && reports.length === 0) return LEFT_TO_OTHERS
   const byLayer2 = layer2Condition(ips, reports, covered, isDown)
   if ('sentTo' in reach) {
     const sent = SENT_BY_BGP + few(reach.sentTo, ', ')
     return { status: 'True', reason: 'Announced', message: byLayer2.status === 'True' ? `${byLayer2.message}; ${sent}` : sent }
   }
   return byLayer2.status === 'False' && covered?.by === 'OnlyBGP' ? unsentCondition(reach.why, covered) : byLayer2
+}
+
+const LEFT_TO_OTHERS: ConditionView = {
+  status: 'Unknown',
+  reason: 'LeftToOthers',
+  message: 'the installation has no speaker and no advertisement, so another program must announce the address',
 }
 
 function unsentCondition(why: string, covered: Coverage): ConditionView {

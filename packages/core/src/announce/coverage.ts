@@ -1,9 +1,11 @@
+import type { ConfigObjects } from '../config/objects.ts'
 import { matches } from '../config/selector.ts'
 import type { AdvertisementView, Configuration, ServiceView } from '../facts.ts'
 
 /** Whether any advertisement covers a Service's addresses, wherever its endpoints are. */
 export interface Coverage {
-  readonly by: 'L2' | 'OnlyBGP' | 'None'
+  /** `Others`: see `isLeftToOthers`. */
+  readonly by: 'L2' | 'OnlyBGP' | 'None' | 'Others'
   readonly pool: string
   /** The advertisements that cover the pool and select the Service: `L2Advertisement/x`. If there is any of L2, those of BGP are left out. */
   readonly advertisements: readonly string[]
@@ -25,6 +27,17 @@ export function coverage(
   const byBgp = select('BGPAdvertisement', bgp.advertisements, pool, labels)
   const others = [...l2.others, ...byBgp.others]
   return { by: byBgp.selecting.length > 0 ? 'OnlyBGP' : 'None', pool, advertisements: byBgp.selecting, others }
+}
+
+/**
+ * Whether another program announces the addresses, such as Calico by BGP. Such an installation has neither speakers nor advertisements.
+ * `makesGossipKey`: the controller was told to make the speakers' Secret, so speakers are meant to run.
+ */
+export function isLeftToOthers(
+  { speakers, config }: { readonly speakers: { readonly size: number }; readonly config: ConfigObjects },
+  makesGossipKey: boolean,
+): boolean {
+  return !makesGossipKey && speakers.size + config.l2Advertisements.length + (config.bgp?.advertisements.length ?? 0) === 0
 }
 
 function select(kind: string, advertisements: readonly Covering[], pool: string, labels: ServiceView['labels']) {

@@ -4,7 +4,7 @@ import type { NodeView, ServiceKey, ServiceView, SpeakerPodView } from '../facts
 export interface MarkingFacts {
   /** The nodes that each speaker reports as lost, by the speaker's node. */
   readonly reports: ReadonlyMap<string, readonly string[]>
-  readonly speakers: ReadonlyMap<string, Pick<SpeakerPodView, 'node' | 'ip' | 'gossipPort'>>
+  readonly speakers: ReadonlyMap<string, Pick<SpeakerPodView, 'node' | 'ip' | 'gossipPort'> & { readonly state?: string }>
   readonly nodes: ReadonlyMap<string, Pick<NodeView, 'notReady'>>
   readonly services: ReadonlyMap<ServiceKey, Pick<ServiceView, 'isLoadBalancer' | 'loadBalancerClass' | 'onlyLocalEndpoints'>>
   /** The EndpointSlices of all Services, whatever their type. */

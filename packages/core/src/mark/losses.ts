@@ -14,7 +14,7 @@ import type { MarkingFacts } from './facts.ts'
 
 const REPORTS_NEEDED = 2
 /** One unanswered probe may be the death itself, before its reports have come. */
-const UNREACHABLE_AFTER_PROBES = 2
+export const UNREACHABLE_AFTER_PROBES = 2
 const SPARE_AFTER_UNDO_MS = 600_000
 
 /** Every verdict but `Dead` spares all pods of the node. */

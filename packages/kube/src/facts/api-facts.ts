@@ -70,6 +70,7 @@ export class ApiFacts implements ClusterFacts {
   readonly nodesWithoutGossipSecret = new Set<string>()
   sessions: Sessions | undefined
   refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
+  blockedNodes: readonly string[] | undefined
   config: ConfigObjects = { pools: [], l2Advertisements: [], bgp: undefined }
   clusterUid: string | undefined
   gossipSecret: Uint8Array | undefined
@@ -274,8 +275,10 @@ export class ApiFacts implements ClusterFacts {
   #setReport(view: SpeakerReport | ControllerReport | undefined, before: SpeakerReport | ControllerReport | undefined): void {
     const report = view ?? before
     if (report === undefined) return
-    if ('refusedWrites' in report) this.refusedWrites = view && report.refusedWrites
-    else this.#setSpeakerReport(report.node, view && report, before && 'node' in before ? before : undefined)
+    if ('refusedWrites' in report) {
+      this.refusedWrites = view && report.refusedWrites
+      this.blockedNodes = view && report.blockedNodes
+    } else this.#setSpeakerReport(report.node, view && report, before && 'node' in before ? before : undefined)
   }
 
   #setSpeakerReport(node: string, view: SpeakerReport | undefined, before: SpeakerReport | undefined): void {

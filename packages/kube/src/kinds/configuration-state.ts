@@ -51,6 +51,7 @@ export function configurationStateObject(
     lacksGossipSecret = false,
     unanswered = new Map(),
     refusedWrites = new Map(),
+    blockedNodes = [],
   }: WriteConfigurationState,
   { namespace, since, hash, before }: { namespace: string; since: number; before?: unknown; hash: (text: string) => string },
 ): PlainObject {
@@ -79,8 +80,9 @@ export function configurationStateObject(
         ...sessions.map((one) =>
           one.since === undefined ? dated(sessionCondition(one, since)) : sessionCondition(one, one.since),
         ),
-        ...(lostNodes.length > 0 ? [dated(lostNodesCondition(lostNodes, since))] : []),
         ...(lacksGossipSecret ? [dated(secretMissingCondition(since))] : []),
+        ...(lostNodes.length > 0 ? [dated(nodesCondition(NODES_LOST, 'NotHeard', lostNodes, since))] : []),
+        ...(blockedNodes.length > 0 ? [dated(nodesCondition(NODES_BLOCKED, 'PortBlocked', blockedNodes, since))] : []),
         ...(unanswered.size > 0 ? [dated(servicesCondition(UNANSWERED, 'NoNodeAnswers', unanswered, since))] : []),
         ...(refusedWrites.size > 0 ? [dated(servicesCondition(WRITES_REFUSED, 'WriteRefused', refusedWrites, since))] : []),
       ],
@@ -154,12 +156,13 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
 /** The controller reports this in its ConfigurationState, beside the verdict. */
 export interface ControllerReport {
   readonly refusedWrites: ReadonlyMap<ServiceKey, string>
+  readonly blockedNodes: readonly string[] | undefined
 }
 
 export function viewControllerReport({ metadata, status }: ConfigurationStateObject): ControllerReport | undefined {
-  return metadata.name === 'controller'
-    ? { refusedWrites: readServicesCondition(WRITES_REFUSED, status?.conditions ?? []) }
-    : undefined
+  if (metadata.name !== 'controller') return undefined
+  const refusedWrites = readServicesCondition(WRITES_REFUSED, status?.conditions ?? [])
+  return { refusedWrites, blockedNodes: readNodesCondition(NODES_BLOCKED, { status }) }
 }
 
 function readSession({ type, status, reason, message, lastTransitionTime: since }: z.output<typeof condition>): SessionReport {
@@ -225,15 +228,18 @@ function secretMissingCondition(since: number): PlainObject {
 }
 
 const NODES_LOST = 'clarion.dev/NodesLost'
+const NODES_BLOCKED = 'clarion.dev/NodesBlocked'
 
 /** The condition exists only while it is True, so it never reaches errorSummary. Its message is the list of the nodes. */
-function lostNodesCondition(nodes: readonly string[], since: number): PlainObject {
-  return { type: NODES_LOST, status: 'True', reason: 'NotHeard', message: nodes.join(', '), lastTransitionTime: seconds(since) }
+function nodesCondition(type: string, reason: string, nodes: readonly string[], since: number): PlainObject {
+  return { type, status: 'True', reason, message: nodes.join(', '), lastTransitionTime: seconds(since) }
 }
 
 /** Returns undefined if the ConfigurationState reports no node. */
-export function readLostNodes(object: unknown): readonly string[] | undefined {
-  const message = conditionsOf(object).find(({ type, status }) => type === NODES_LOST && status === 'True')?.message
+export const readLostNodes = (object: unknown): readonly string[] | undefined => readNodesCondition(NODES_LOST, object)
+
+function readNodesCondition(wanted: string, object: unknown): readonly string[] | undefined {
+  const message = conditionsOf(object).find(({ type, status }) => type === wanted && status === 'True')?.message
   return typeof message === 'string' ? message.split(', ') : undefined
 }
 

@@ -17,7 +17,25 @@ const container = z.object({
   resources: z.object({ limits: z.object({ cpu: quantity, memory: quantity }).optional() }).catch({}),
 })
 
-const containerStatus = z.object({ name: z.string(), state: z.object({ running: z.unknown().optional() }) })
+const ended = z.object({ reason: z.string().optional(), exitCode: z.number().optional() }).optional()
+
+export const containerStatus = z.object({
+  name: z.string(),
+  state: z.object({
+    running: z.unknown().optional(),
+    waiting: z.object({ reason: z.string().optional() }).optional(),
+    terminated: ended,
+  }),
+  lastState: z.object({ terminated: ended }).optional(),
+})
+
+/** Returns undefined while the container runs or is being created. A crash loop has the same word in each of its phases. */
+export function whyStopped({ state, lastState }: z.output<typeof containerStatus>): string | undefined {
+  const waits = state.waiting?.reason
+  const end = waits === 'CrashLoopBackOff' ? lastState?.terminated : state.terminated
+  if (end !== undefined) return end.reason ?? (end.exitCode === 0 ? 'Completed' : 'Error')
+  return waits === 'ContainerCreating' || waits === 'PodInitializing' ? undefined : waits
+}
 
 /** core/v1 Pod: the fields by which speakers find each other. */
 export const podSchema = z.object({
@@ -35,7 +53,9 @@ export const podSchema = z.object({
       podIP: z.string().default(''),
       hostIP: z.string().default(''),
       hostIPs: z.array(z.object({ ip: z.string() })).default([]),
-      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
+      conditions: z
+        .array(z.object({ type: z.string(), status: z.string(), lastTransitionTime: timestamp.optional().catch(undefined) }))
+        .default([]),
       containerStatuses: z.array(containerStatus).optional().catch(undefined),
     })
     .default({ phase: '', podIP: '', hostIP: '', hostIPs: [], conditions: [] }),
@@ -52,11 +72,12 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
   if (first === undefined || spec.nodeName === '' || status.phase === 'Succeeded' || status.phase === 'Failed') return undefined
   const ofNode = spec.hostNetwork ? [status.hostIP, ...status.hostIPs.map(({ ip }) => ip)].map(parseIp) : []
   const ip = ofNode.find((address) => address !== undefined && familyOf(address) === familyOf(first)) ?? first
-  const isReady = !status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True')
-  const state = metadata.deletionTimestamp !== undefined ? 'terminating' : isReady ? 'ready' : 'starting'
+  const unready = status.conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')
+  const state = metadata.deletionTimestamp !== undefined ? 'terminating' : unready === undefined ? 'ready' : 'starting'
   const port = Number(spec.containers.map(findGossipPort).find((text) => text !== undefined))
   const { limits } = speakerAmong(spec.containers)?.resources ?? {}
   const lastSeen = speakerAmong(status.containerStatuses ?? [])
+  const stoppedBy = lastSeen && whyStopped(lastSeen)
   const [cpuLimitCores, memoryLimitBytes] = [parseQuantity(limits?.cpu), parseQuantity(limits?.memory)]
   return {
     name: metadata.name,
@@ -68,6 +89,8 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
     ...(memoryLimitBytes > 0 && { memoryLimitBytes }),
     state,
     ...(lastSeen !== undefined && lastSeen.state.running === undefined && { isStopped: true }),
+    ...(stoppedBy !== undefined && { stoppedBy }),
+    ...(unready?.lastTransitionTime !== undefined && { unreadySince: unready.lastTransitionTime }),
   }
 }
 
