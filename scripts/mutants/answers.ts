@@ -160,8 +160,8 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'filtered heartbeats are not reported',
-    file: 'packages/cli/src/commands/doctor/cluster-findings.ts',
-    find: 'heartbeatsFrom.items.length === 0',
+    file: 'packages/cli/src/troubles/gossip-troubles.ts',
+    find: 'heartbeatsFrom?.items.length === 0',
     replace: 'false',
     tests: ['packages/cli/src/commands/doctor/findings.test'],
   },

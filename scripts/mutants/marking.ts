@@ -50,4 +50,11 @@ export const MARKING_MUTANTS: readonly Mutant[] = [
     replace: '{ lost: [], known }',
     tests: ['packages/core/src/mark/report-lost'],
   },
+  {
+    name: 'a dead node is reported as blocked by a firewall',
+    file: 'packages/core/src/mark/blocked-nodes.ts',
+    find: 'return !isMissed && ',
+    replace: 'return ',
+    tests: ['packages/controller/src/marking/marker'],
+  },
 ]

@@ -39,7 +39,7 @@ export const PAGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the page advises an L2Advertisement for a Service of BGP',
-    file: 'packages/cli/src/commands/ui/view/troubles.ts',
+    file: 'packages/cli/src/troubles/service-troubles.ts',
     find: '? announcement.no : bgp?.no',
     replace: '? announcement.no : announcement.no',
     tests: ['packages/cli/src/commands/ui/view/build-view'],

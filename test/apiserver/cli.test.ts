@@ -121,7 +121,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     assert.deepEqual([code, complained], [0, ''], printed)
     assert.match(printed, new RegExp(`keeps ${ADDRESS} of pool web\\n`))
     assert.match(printed, /computed at .*: no speaker was asked/)
-    assert.match(printed, /n1 did not answer: .*forbidden/)
+    assert.match(printed, /n1, n2 did not answer: forbidden/)
   })
 
   test('with the controller’s rights, as in its pod: the reason for the address, and the names of the missing parts', async () => {
@@ -130,7 +130,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     assert.equal(code, 0, printed)
     assert.match(printed, new RegExp(`keeps ${ADDRESS} of pool web\\n`))
     assert.match(printed, /^Announcement, computed at .*: no speaker was asked$/m)
-    assert.match(printed, /n1 did not answer: .*metallb-system:controller" cannot get resource "pods\/portforward"/)
+    assert.match(printed, /n1, n2 did not answer: .*metallb-system:controller" cannot get resource "pods\/portforward"/)
   })
 
   test('with the right to reach speakers: their answers, through the API server', async () => {

@@ -92,7 +92,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       ['netlink', 'links can be listed and watched'],
     ])
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
-    assert.deepEqual([well.code, /No problem was found\.\n$/.test(well.output)], [0, true], well.output)
+    assert.deepEqual([well.code, /^No problem was found\..*\n$/m.test(well.output)], [0, true], well.output)
     run('ip', ['-n', lan.client.ns, 'address', 'add', `${ADDRESS}/32`, 'dev', 'eth0'])
     const ill = clarion(heir(), 'doctor', ADDRESS)
     const atHome = clarion(owner(), 'doctor', ADDRESS)

@@ -158,6 +158,9 @@ describe('speakers on unusual networks', { skip: whyNoLan() ?? false, timeout: 2
     await untilReachedAt(lan, lan.nodes)
     await speakerOf(node).log.waitFor(({ text }) => text.includes('HeartbeatsNotHeard'), { what: 'the report', ...PATIENCE })
     const { output } = judge(node, process.execPath, [join(DIST, 'clarion.mjs'), 'doctor', '--cluster', `folder:${folder}`])
-    assert.match(output, /PROBLEM +heartbeats +HeartbeatsNotHeard: n1 reaches n2 .* on eth0\n.*isolates the ports/)
+    assert.match(
+      output,
+      /PROBLEM +heartbeats +n1: no heartbeats \(HeartbeatsNotHeard\): .* of n2 on eth0.*\n.*isolates the ports/,
+    )
   })
 })

@@ -56,6 +56,7 @@ export const numberOf =
   }
 
 export const USUAL_NAMESPACE = 'metallb-system'
+export const DEFAULT_HEALTH_PORT = 17_472
 
 export function addCommonOptions(command: Command, formats: readonly string[] = FORMATS): Command {
   return addClusterOptions(
@@ -78,7 +79,11 @@ export function addClusterOptions(command: Command): Command {
     .option('--lb-class <name>', 'the --lb-class of the controller and the speakers')
     .option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb', false)
     .option('--speaker-labels <selector>', 'label selector of the speakers’ pods', 'app=metallb,component=speaker')
-    .addOption(new Option('--health-port <port>', 'the speakers’ --health-probe-port').default(17_472).argParser(parsed(port)))
+    .addOption(
+      new Option('--health-port <port>', 'the speakers’ --health-probe-port')
+        .default(DEFAULT_HEALTH_PORT)
+        .argParser(parsed(port)),
+    )
     .option('--speaker-sockets <folder>', 'with --cluster folder: Unix sockets NODE.sock that lead to the speakers’ health ports')
     .addHelpText('after', `\n${FROM_INSTALLATION}`)
     .hook('preAction', noteGivenOptions)

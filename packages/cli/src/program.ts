@@ -186,9 +186,9 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
       .description('check the cluster and this machine; exit code 1 if there is a problem')
       .argument('[address...]', 'addresses to test by ARP (IPv4) and by ping (default: those of the cluster)'),
     async (connection, options: CommonOptions, addresses) => {
-      const findings = await examine(connection, options, addresses)
-      const isWell = !findings.some(({ level }) => level === 'problem')
-      return { value: { findings }, text: (paint) => renderFindings(findings, paint), code: isWell ? 0 : 1 }
+      const examination = await examine(connection, options, addresses)
+      const isWell = !examination.findings.some(({ level }) => level === 'problem')
+      return { value: examination, text: (paint) => renderFindings(examination, paint), code: isWell ? 0 : 1 }
     },
     { ...WITH_BGP, mayBeForbidden: true },
   )

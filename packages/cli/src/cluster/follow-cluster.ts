@@ -81,6 +81,7 @@ async function followApiServer(options: CommonOptions, onChange: OnChange): Prom
       settings,
       unknownNames: [],
       client,
+      installation,
       get lease() {
         return leader.lease
       },

@@ -2,7 +2,8 @@
  * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
  * silent as one of a calm cluster.
  */
-import { leaseName } from '@clarion/core'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
 import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import type { Settings } from '../options.ts'
@@ -10,6 +11,9 @@ import { type ClusterConnection, whyUnread } from './connection.ts'
 
 const READ_EVERY_MS = 3_000
 const ANSWER_WITHIN_MS = 6_000
+const CONFIRM_EVERY_MS = 300
+
+const expiresAfterMs = ({ seconds }: LeaseView): number => 2_000 * Math.min(seconds, LEAD_TIMES.longest)
 
 export interface FollowedLease {
   /** A Lease that was not renewed for twice its duration has no holder here. */
@@ -55,7 +59,7 @@ export async function followLease(
   function expire(lease: FollowedLease['lease']): FollowedLease['lease'] {
     if (typeof lease !== 'object') return lease
     if (lease.version !== renewal.version) renewal = { version: lease.version, seenAt: clock.now() }
-    return clock.now() - renewal.seenAt > 2_000 * lease.seconds ? { ...lease, holder: '' } : lease
+    return clock.now() - renewal.seenAt > expiresAfterMs(lease) ? { ...lease, holder: '' } : lease
   }
 
   async function read(): Promise<void> {
@@ -69,6 +73,24 @@ export async function followLease(
 
   await read()
   return followed
+}
+
+/** Waits for one renewal, because the times in a Lease come from another clock. A Lease that expires meanwhile has no holder. */
+export async function confirmLease(
+  { client, lease, namespace }: ClusterConnection,
+  lbClass = '',
+): Promise<ClusterConnection['lease']> {
+  if (client === undefined || typeof lease !== 'object' || lease.holder === '') return lease
+  const requestLease = leasePort({ client, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+  const deadline = performance.now() + expiresAfterMs(lease)
+  while (true) {
+    const isLast = performance.now() > deadline
+    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
+    if (!('lease' in answer)) return undefined
+    if (answer.lease === 'absent' || answer.lease.version !== lease.version) return answer.lease
+    if (isLast) return { ...lease, holder: '' }
+    await sleep(CONFIRM_EVERY_MS)
+  }
 }
 
 const summarize = ({ lease, away }: FollowedLease): string => `${typeof lease === 'object' ? lease.holder : lease} ${away}`

@@ -1,5 +1,5 @@
 /** Finds the installed MetalLB or Clarion by its pods, so that users need not repeat its namespace and flags as options. */
-import type { ApiClient } from '@clarion/kube'
+import { type ApiClient, containerStatus, whyStopped } from '@clarion/kube'
 import * as z from 'zod'
 import { type CommonOptions, type Settings, USUAL_NAMESPACE } from '../options.ts'
 import { CommandRefused } from '../output/answer.ts'
@@ -7,6 +7,11 @@ import { CommandRefused } from '../output/answer.ts'
 /** A controller or a speaker. */
 export interface InstalledProgram {
   readonly role: 'controller' | 'speaker'
+  readonly pod: string
+  /** It is empty while the pod is not scheduled. */
+  readonly node: string
+  /** The kubelet's reason why its container does not run. */
+  readonly stoppedBy: string | undefined
   readonly isClarion: boolean
   readonly namespace: string
   readonly lbClass: string | undefined
@@ -26,15 +31,22 @@ export interface Installation {
 const COMPONENT_LABELS = ['component', 'app.kubernetes.io/component']
 const texts = z.array(z.string()).default([])
 const container = z.object({
+  name: z.string().default(''),
   image: z.string().default(''),
   command: texts,
   args: texts,
   env: z.array(z.object({ name: z.string(), value: z.string().optional() })).default([]),
 })
 const pod = z.object({
-  metadata: z.object({ namespace: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
-  spec: z.object({ containers: z.array(container) }),
-  status: z.object({ phase: z.string().optional() }).default({}),
+  metadata: z.object({
+    name: z.string().default(''),
+    namespace: z.string(),
+    labels: z.record(z.string(), z.string()).default({}),
+  }),
+  spec: z.object({ nodeName: z.string().default(''), containers: z.array(container) }),
+  status: z
+    .object({ phase: z.string().optional(), containerStatuses: z.array(containerStatus).optional().catch(undefined) })
+    .default({}),
 })
 const podList = z.object({ items: z.array(pod) })
 
@@ -105,8 +117,12 @@ function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: st
   const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))
   const expand = (word: string) => word.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all)
   const flags = parseGoFlags([...main.command, ...main.args].map(expand))
+  const seen = status.containerStatuses?.find(({ name }) => name === main.name)
   return {
     role: metadata.labels[label] === 'speaker' ? 'speaker' : 'controller',
+    pod: metadata.name,
+    node: spec.nodeName,
+    stoppedBy: seen && whyStopped(seen),
     isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'),
     namespace: metadata.namespace,
     lbClass: flags.get('lb-class') || undefined,

@@ -174,7 +174,8 @@ export interface SilentSpeaker {
 
 /** Speakers that did not answer, in one sentence per reason: if one cannot be reached, mostly none can. */
 export function silenceNotes(silent: readonly SilentSpeaker[]): readonly string[] {
-  return [...Map.groupBy(silent, ({ failure }) => failure)].map(([failure, some]) => {
+  const withoutPod = ({ failure }: SilentSpeaker) => failure.replace(/^pods "[^"]*" is forbidden/, 'forbidden')
+  return [...Map.groupBy(silent, withoutPod)].map(([failure, some]) => {
     return `${nameSome(some.map(({ from }) => from))} did not answer: ${failure}`
   })
 }

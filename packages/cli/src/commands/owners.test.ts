@@ -107,6 +107,15 @@ ADDRESS       SERVICE    NODE   INTERFACES   SINCE   WHY
 `)
   })
 
+  test('a speaker that names only its first addresses leaves the others to its statuses', async () => {
+    const said = new Map([['shop/web', [{ node: 'n1', interfaces: ['eth0'] }]]])
+    for (const [held, from] of [[[], 'status'] as const, [['192.0.2.128'], 'speaker'] as const]) {
+      const { addresses } = says('n1', held).answer.body
+      const connection = await testCluster(LAN + WEB, {}, [says('n1', held, { addresses: { ...addresses, more: 1 } })])
+      expect((await ownerReports(withStatuses(connection, said), undefined, AT)).owners).toMatchObject([{ node: 'n1', from }])
+    }
+  })
+
   test('after a power loss the status of the dead node does not count, although gossip still lists it', async () => {
     const said = new Map([['shop/web', ['n1', 'n2'].map((node) => ({ node, interfaces: ['eth0'] }))]])
     const connection = withStatuses(await testCluster(LAN + WEB, {}, [says('n2', ['192.0.2.128'])]), said)

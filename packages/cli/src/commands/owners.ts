@@ -69,7 +69,8 @@ export function reportOwners(
   states: readonly SpeakerState[],
   lbClass: string | undefined,
 ): readonly OwnerReport[] {
-  const asked = new Set(states.map(({ node }) => node))
+  // A speaker names only its first addresses, so its ServiceL2Status objects speak for the others.
+  const asked = new Set(states.filter(({ addresses }) => addresses.more === 0).map(({ node }) => node))
   const writers = new Set([...connection.facts.announced.values()].flat().map(({ node }) => node))
   const missed = findMissed(writers, states.map(summarizeState))
   return listOwners(connection, { holders: indexAnswering(states), heard: asked, missed }, lbClass)
@@ -106,8 +107,8 @@ function ownersOf(
     const { owner: node, interfaces, since, because, member, standsInFor = null } = held
     return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
   })
-  const written = statusesOf(key, connection.facts).filter(({ node }) =>
-    trustsStatus(node, holders.get(address) ?? [], heard, missed),
+  const written = statusesOf(key, connection.facts).filter(
+    ({ node }) => !said.some((one) => one.node === node) && trustsStatus(node, holders.get(address) ?? [], heard, missed),
   )
   const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []

@@ -47,6 +47,7 @@ export function reportSpeakers(
   return {
     owners: listOwners(connection, { holders, heard, missed }, lbClass),
     disagreements: listDisagreements(holders),
+    conflicts: listConflicts(holders),
     nodes,
     unsteady: findUnsteadyNodes(all.map(({ speaker }) => speaker.losses ?? [])),
     moves,
@@ -88,7 +89,10 @@ function isMoveToIsland(
   return missed.has(to) || (isHeardAfter(former, at) && heard.get(to)?.addresses.has(address) === false)
 }
 
-function listDisagreements(holders: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
+export const listConflicts = (holders: ReadonlyMap<string, readonly AddressState[]>): NonNullable<SpeakersReport['conflicts']> =>
+  [...holders].flatMap(([address, [first]]) => (first?.conflict === undefined ? [] : { address, machine: first.conflict }))
+
+export function listDisagreements(holders: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
   const shared = [...holders].filter(([, claims]) => claims.length > 1)
   return shared.map(([address, claims]) => ({ address, nodes: findRivals(claims) })).filter(({ nodes }) => nodes.length > 0)
 }

@@ -2,39 +2,56 @@
 
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
+import type { SpeakerState } from '@clarion/core'
 import { BITS, type Cidr, cidrContains, familyOf, type Ip, parseCidr, parseIp } from '@clarion/inet'
 import type { ClusterFacts } from '@clarion/kube'
 import { netlinkFault, packetSocketFault } from '@clarion/link/net'
 import { reachHere } from '../../cluster/ask-speakers.ts'
 import { type ClusterConnection, NEEDED, whyUnread } from '../../cluster/connection.ts'
-import { nameSome, readStates } from '../../cluster/speaker-answers.ts'
+import { nameSome, readStates, type SpeakerStates } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions } from '../../options.ts'
 import { CommandRefused } from '../../output/answer.ts'
+import { gatherEvidence, hasOtherAnnouncer } from '../../troubles/evidence.ts'
+import { findTroubles } from '../../troubles/find-troubles.ts'
+import type { Trouble, TroubleKind } from '../../troubles/trouble.ts'
 import { reportOwners } from '../owners.ts'
 import { askByRoute } from './ask-by-route.ts'
 import { announcingLinks, askArp, askEcho } from './ask-lan.ts'
 import { calicoFindings } from './calico-findings.ts'
 import { clusterFindings } from './cluster-findings.ts'
-import { leaderFindings } from './controller-findings.ts'
-import { type Finding, skipped } from './finding.ts'
+import { type Examination, type Finding, inOrder, skipped } from './finding.ts'
 import { gossipPortFindings } from './gossip-port.ts'
 import { arpFindings, echoFindings } from './lan-findings.ts'
-import { findBarringTaints, neighbourFindings } from './neighbour-findings.ts'
+import { limitFindings } from './limit-findings.ts'
+import { findWantedNodes, neighbourFindings } from './neighbour-findings.ts'
 import { netBoxFindings } from './netbox-findings.ts'
 import { kernelFindings, nodeFindings, type ReadText, runsIpvs } from './node-findings.ts'
 import { readNeighbours } from './read-neighbours.ts'
 import { listSelections, reversePathFindings } from './reverse-path-findings.ts'
 import { routeFindings } from './route-findings.ts'
+import { sessionFindings } from './session-findings.ts'
 
 const MOST_ASKED = 16 // addresses of a family, if none is named
 const MOST_BY_ROUTE = 64
 
+/** The kinds of trouble with which a Service is down. */
+const DOWN: readonly TroubleKind[] = ['waiting', 'other-class', 'unanswered', 'idle']
+
+/** The things that the checks of this machine need to know. */
+interface Surroundings {
+  readonly named: readonly Ip[]
+  /** The speaker of this machine. */
+  readonly here: SpeakerState | undefined
+  readonly states: readonly SpeakerState[]
+  readonly troubles: readonly Trouble[]
+}
+
 export async function examine(
   connection: ClusterConnection,
   options: CommonOptions,
-  named: readonly string[],
-): Promise<readonly Finding[]> {
-  const addresses = [...new Set(named.length > 0 ? named.map(addressOf) : shownBy(connection))]
+  words: readonly string[],
+): Promise<Examination> {
+  const named = words.map(addressOf)
   const [replies, local] = await Promise.all([
     connection.ask('/state'),
     process.platform === 'linux' ? reachHere(options.healthPort).ask('/state') : [],
@@ -44,31 +61,61 @@ export async function examine(
   const forbidden = NEEDED.map((kind) => connection.unread.get(kind)).find((one) => one?.why === 'Forbidden')
   if (forbidden !== undefined && here === undefined) throw new CommandRefused(whyUnread(forbidden))
   const answers = readStates(forbidden === undefined ? replies : local)
+  const refusal = `this account may not list ${forbidden?.unread} objects. Run clarion doctor with your own kubeconfig`
+  const { findings, troubles } =
+    forbidden === undefined
+      ? await examineCluster(connection, answers, options)
+      : { findings: [skipped('cluster', refusal)], troubles: [] }
+  const ofMachine = await examineMachine(connection, options, { named, here, states: answers.states, troubles })
+  return { findings: inOrder([...findings, ...ofMachine]), down: listDown(troubles) }
+}
+
+const listDown = (troubles: readonly Trouble[]): readonly string[] =>
+  troubles.filter(({ kind }) => DOWN.includes(kind)).map(({ name }) => name)
+
+async function examineCluster(
+  connection: ClusterConnection,
+  answers: SpeakerStates,
+  options: CommonOptions,
+): Promise<{ readonly findings: readonly Finding[]; readonly troubles: readonly Trouble[] }> {
+  const [gathered, neighbours] = await Promise.all([gatherEvidence(connection, answers, options), readNeighbours(connection)])
+  const evidence = { ...gathered, wantedNodes: neighbours && findWantedNodes(connection, neighbours, options) }
+  const troubles = findTroubles(evidence)
+  const findings = [
+    ...clusterFindings(evidence, troubles, answers.silent),
+    ...limitFindings(connection.facts),
+    ...sessionFindings(connection),
+    ...(await calicoFindings(connection)),
+    ...netBoxFindings(connection, Date.now()),
+    ...(neighbours === undefined ? [] : neighbourFindings(connection, neighbours, answers.states, options)),
+  ]
+  return { findings, troubles }
+}
+
+/** It leaves out the speakers and the Services that have a trouble already. */
+async function examineMachine(
+  connection: ClusterConnection,
+  options: CommonOptions,
+  { named, here, states, troubles }: Surroundings,
+): Promise<readonly Finding[]> {
+  const addresses = [...new Set(named.length > 0 ? named : shownBy(connection, new Set(listDown(troubles))))]
   const subnets = subnetsOf(networkInterfaces())
   const isElsewhere = here === undefined && isOutsideCluster(connection.facts, networkInterfaces())
   const excuse = (findings: readonly Finding[]) => (isElsewhere ? findings.map(excuseOutsideCluster) : findings)
-  const ofCluster = [
-    ...(forbidden === undefined
-      ? await examineCluster(connection, answers, options)
-      : [
-          skipped(
-            'cluster',
-            `this account may not list ${forbidden.unread} objects. Run clarion doctor with your own kubeconfig`,
-          ),
-        ]),
-    ...(isElsewhere
-      ? [skipped('gossip-port', `only nodes need to reach it, and this machine is none. ${ON_A_NODE}`)]
-      : await gossipPortFindings(connection.facts.speakers.values())),
-  ]
+  const unfit = new Set(troubles.filter(({ kind }) => ['gossip-key', 'speaker', 'lost'].includes(kind)).map(({ name }) => name))
+  const ofPorts = isElsewhere
+    ? [skipped('gossip-port', `only nodes need to reach it, and this machine is none. ${ON_A_NODE}`)]
+    : await gossipPortFindings(connection.facts.speakers.values().filter(({ node }) => !unfit.has(node)))
   if (process.platform !== 'linux')
-    return [...ofCluster, skipped('node', `the checks of a node, ARP and ping need Linux. ${ON_A_NODE}`)]
+    return [...ofPorts, skipped('node', `the checks of a node, ARP and ping need Linux. ${ON_A_NODE}`)]
 
   const selections = listSelections(connection, here?.node, options.lbClass)
   const counted = await announcingLinks(new Set(selections.flatMap(({ interfaces }) => (interfaces === 'all' ? [] : interfaces))))
   const links = counted?.counting
   const byRoute = askByRoute(addresses.slice(0, MOST_BY_ROUTE))
-  const routed = reportOwners(connection, answers.states, options.lbClass).filter(({ from }) => from === 'bgp')
-  const onLan = addresses.filter((ip) => isIpv4(ip) && !routed.some(({ address }) => address === ip))
+  const routed = reportOwners(connection, states, options.lbClass).filter(({ from }) => from === 'bgp')
+  const mayUseArp = named.length > 0 || !hasOtherAnnouncer(connection)
+  const onLan = addresses.filter((ip) => mayUseArp && isIpv4(ip) && !routed.some(({ address }) => address === ip))
   const isFar = (ip: Ip) => isElsewhere && named.length === 0 && !subnets.some((subnet) => cidrContains(subnet, ip))
   const [near, far] = [onLan.filter((ip) => !isFar(ip)), onLan.filter(isFar)]
   const found = links === undefined ? { failure: 'its links cannot be listed' } : await askArp(near, links)
@@ -78,31 +125,16 @@ export async function examine(
   const answered = 'failure' in echoes ? new Set<Ip>() : echoes.answered
   const ofRoutes = routeFindings(await byRoute, answered, subnets, addresses.length - MOST_BY_ROUTE)
   return [
-    ...ofCluster,
+    ...ofPorts,
     ...(here === undefined
       ? [skipped('node', 'no speaker runs on this machine: the findings below are about this machine alone')]
       : []),
     ...excuse(kernelFindings({ packet: packetSocketFault(), netlink: netlinkFault() }, readText, names, announced)),
     ...excuse([...nodeFindings(readText), ...reversePathFindings(readText, counted, selections)]),
     ...(far.length > 0 ? [skipped('arp', `no subnet of this machine has ${nameSome(far)}. ${ON_A_NODE}`)] : []),
-    ...(far.length > 0 && near.length === 0 ? [] : arpFindings(found, here, answers.states)),
+    ...(far.length > 0 && near.length === 0 ? [] : arpFindings(found, here, states)),
     ...echoFindings(echoes, runsIpvs(readText)),
     ...(named.length === 0 ? excuse(ofRoutes) : ofRoutes),
-  ]
-}
-
-async function examineCluster(
-  connection: ClusterConnection,
-  answers: ReturnType<typeof readStates>,
-  options: CommonOptions,
-): Promise<readonly Finding[]> {
-  const neighbours = await readNeighbours(connection)
-  return [
-    ...clusterFindings(connection, answers, options.lbClass, neighbours && findBarringTaints(connection, neighbours, options)),
-    ...(await leaderFindings(connection, options.healthPort)),
-    ...(await calicoFindings(connection)),
-    ...netBoxFindings(connection, Date.now()),
-    ...(neighbours === undefined ? [] : neighbourFindings(connection, neighbours, answers.states, options)),
   ]
 }
 
@@ -136,8 +168,8 @@ function subnetsOf(links: ReturnType<typeof networkInterfaces>): readonly Cidr[]
 
 const isIpv4 = (ip: Ip): boolean => familyOf(ip) === 'ipv4'
 
-function shownBy({ facts }: ClusterConnection): readonly Ip[] {
-  const all = [...facts.services.values()].flatMap(({ ips }) => ips)
+function shownBy({ facts }: ClusterConnection, down: ReadonlySet<string>): readonly Ip[] {
+  const all = [...facts.services.values()].flatMap(({ key, ips }) => (down.has(key) ? [] : ips))
   return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MOST_ASKED))
 }
 

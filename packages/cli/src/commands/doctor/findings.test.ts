@@ -1,10 +1,20 @@
 import { type Ip, type Mac, parseIp, parseMac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { readStates } from '../../cluster/speaker-answers.ts'
-import { AT, advertisementYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
+import {
+  AT,
+  advertisementYaml,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../../output/paint.ts'
+import { gatherEvidence } from '../../troubles/evidence.ts'
+import { findTroubles } from '../../troubles/find-troubles.ts'
 import { clusterFindings } from './cluster-findings.ts'
-import { type Finding, renderFindings } from './finding.ts'
+import { type Finding, inOrder, renderFindings } from './finding.ts'
 import { arpFindings, echoFindings } from './lan-findings.ts'
 import { kernelFindings, nodeFindings, type Sockets } from './node-findings.ts'
 
@@ -35,133 +45,103 @@ const state = (name: string, members: readonly string[], held: readonly string[]
 const answers = (...states: readonly object[]) =>
   readStates(states.map((body, i) => ({ from: `n${i + 1}`, answer: { status: 200, body } })))
 
+/** test/apiserver/doctor has the faults that real programs can show. */
 describe('findings about the cluster', () => {
   const LIVE =
     poolYaml('lan', '192.0.2.128/30') +
     advertisementYaml('all') +
     nodeYaml('n1') +
     nodeYaml('n2') +
-    serviceYaml('web', { ip: '192.0.2.128' })
+    serviceYaml('web', { ip: '192.0.2.128' }) +
+    endpointsYaml('web', 'n1')
 
-  test('finds no problem in a healthy cluster', async () => {
-    const both = answers(state('n1', ['n1', 'n2'], ['192.0.2.128']), state('n2', ['n1', 'n2'], []))
-    const findings = clusterFindings(await testCluster(LIVE), both, undefined)
-    expect(problems(findings)).toEqual([])
-    for (const check of ['configuration', 'speakers', 'ring', 'carrier', 'owners'])
-      expect([check, of(findings, check)]).toEqual([check, ['ok']])
+  /** n1 answers for the address. `more` changes the states of n1 and n2. */
+  async function examine(more: readonly object[] = [{}, {}], manifests = LIVE): Promise<readonly Finding[]> {
+    const said = answers(...more.map((one, i) => state(`n${i + 1}`, ['n1', 'n2'], i === 0 ? ['192.0.2.128'] : [], one)))
+    const evidence = await gatherEvidence(await testCluster(manifests), said, { ignoreExcludeLb: false })
+    return inOrder(clusterFindings(evidence, findTroubles(evidence), []))
+  }
+  const some = (...items: readonly unknown[]) => ({ items, more: 0 })
+  const { addresses: HELD } = state('n2', [], ['192.0.2.128'])
+  const link = (name: string, carrier: boolean) => ({ name, carrier, refused: null })
+  const holders = ['n2', 'n1'].map((node, i) => ({ interface: `eth${i}`, node }))
+  const deaf = { heartbeatsFrom: some() }
+
+  test.each<[string, readonly object[], readonly RegExp[]]>([
+    ['nothing in a healthy cluster', [{}, {}], []],
+    ['two owners', [{}, { addresses: HELD }], [/^192\.0\.2\.128: several owners: n1 and n2 answer/]],
+    ['nothing in two owners on different links', [{}, { addresses: some({ ...HELD.items[0], holders }) }], []],
+    [
+      'divided gossip, and not its consequences',
+      [
+        { members: some('n1'), ...deaf },
+        { addresses: HELD, ...deaf },
+      ],
+      [/^n1, n2: outside gossip/],
+    ],
+    ['a speaker that hears no heartbeats', [deaf, { heartbeatsFrom: some('n1') }], [/^n1: no heartbeats/]],
+    ['nothing if the other speaker sends none, as in 0.1', [deaf, {}], []],
+    [
+      'members that one speaker does not hear on a link',
+      [{ unheard: some({ node: 'n2', interface: 'eth1' }) }],
+      [/^n1: .* of n2 on eth1/],
+    ],
+    [
+      'a former gossip key once',
+      [{ onFormerKey: ['192.0.2.13'] }, { onFormerKey: ['192.0.2.13'] }],
+      [/^192\.0\.2\.13: former gossip key/],
+    ],
+    ['a link without a carrier', [{ links: some(link('eth0', true), link('eth1', false)) }, {}], [/^n1: link down: .* eth1$/]],
+    [
+      'a node that is lost again and again',
+      [{ losses: [{ node: 'n2', count: 3 }] }, {}],
+      [/^n2: lost again and again: .* 3 times/],
+    ],
+    ['an address that no speaker holds', [{ addresses: some() }, {}], [/^shop\/web: not announced/]],
+  ])('finds %s', async (_, more, expected) => {
+    expect(problems(await examine(more))).toEqual(expected.map((words) => expect.stringMatching(words)))
   })
 
-  test('finds divided gossip, two owners, a link without carrier, a speaker that is not ready', async () => {
-    const dark = { links: { items: [{ name: 'eth0', carrier: false, refused: null }], more: 0 }, missing: ['NotJoined'] }
-    const both = answers(state('n1', ['n1'], ['192.0.2.128'], dark), state('n2', ['n1', 'n2'], ['192.0.2.128']))
-    expect(problems(clusterFindings(await testCluster(LIVE), both, undefined))).toEqual([
-      'the speaker of n1 is not ready: NotJoined',
-      'n1 does not know n2 by gossip',
-      'n1 has no carrier on eth0',
-      '192.0.2.128 is held by n1 and n2',
-    ])
+  test('a check that cannot succeed is skipped, and names the check before it', async () => {
+    const findings = await examine([{ missing: ['OtherGossipKey: 192.0.2.13'] }, {}])
+    const skipped = { level: 'skipped', message: 'solve the problem of the check "speakers" first' }
+    expect(findings.filter(({ check }) => check === 'ring' || check === 'heartbeats')).toMatchObject([skipped, skipped])
   })
 
   test.each([
-    ['{cpu: 100m, memory: 100Mi}', ['CPU limit on n1, n2 is 100m', 'memory limit on n1, n2 is 100Mi']],
-    ['{cpu: 0.5, memory: 1Gi}', ['CPU limit on n1, n2 is 500m']],
-    ['{memory: 128M}', ['memory limit on n1, n2 is 122Mi']],
-    ['{memory: "1e8"}', ['memory limit on n1, n2 is 95Mi']],
-    ['{cpu: 1, memory: 128Mi}', []],
-    ['{cpu: 0, memory: much}', []],
-  ])('judges the limits %s of the speakers, and not those of a sidecar', async (limits, expected) => {
-    const containers = `[{name: sidecar, resources: {limits: {cpu: 10m}}}, {name: speaker, resources: {limits: ${limits}}}]`
-    const connection = await testCluster(LIVE.replaceAll('spec: {nodeName', `spec: {containers: ${containers}, nodeName`))
-    expect(problems(clusterFindings(connection, answers(), undefined))).toEqual(
-      expected.map((text) => expect.stringContaining(text)),
-    )
+    [10, []],
+    [60, ['n1, n2: speaker not ready: its pod is not ready']],
+  ])('pods that are not ready for %i s', async (seconds, expected) => {
+    const since = new Date(Date.now() - seconds * 1_000).toISOString()
+    const unready = `phase: Running, conditions: [{type: Ready, status: 'False', lastTransitionTime: '${since}'}]`
+    expect(problems(await examine([], LIVE.replaceAll('phase: Running', unready)))).toEqual(expected)
   })
 
-  test('finds members that are not heard on a link, also if only one speaker was asked', async () => {
-    const unheard = { items: ['n2', 'n3'].map((node) => ({ node, interface: 'eth1' })), more: 0 }
-    const one = answers(state('n1', ['n1', 'n2', 'n3'], ['192.0.2.128'], { unheard }))
-    expect(clusterFindings(await testCluster(LIVE), one, undefined).filter(({ level }) => level === 'problem')).toMatchObject([
-      {
-        message: expect.stringMatching(/^HeartbeatsNotHeard: n1 reaches n2, n3 .* on eth1$/),
-        remedy: expect.stringContaining('isolates'),
-      },
+  test('longer intervals of heartbeats are one note', async () => {
+    const slow = { slowInterfaces: [{ interface: 'bond0', intervalMs: 150, why: 'BondDelay' }] }
+    const note = { level: 'ok', message: expect.stringMatching(/^n1, n2: heartbeats only every 150 ms on bond0 \(BondDelay\)/) }
+    expect(await examine([slow, slow])).toContainEqual(expect.objectContaining(note))
+  })
+
+  test('a held release is one problem, with the command that confirms it', async () => {
+    const services = [1, 2, 3, 4, 5].map((n) => serviceYaml(`s${n}`, { ip: `192.0.2.${n}` }) + endpointsYaml(`s${n}`, 'n1'))
+    const findings = await examine([], poolYaml('lan', '198.51.100.0/24') + advertisementYaml('all') + services.join(''))
+    expect(findings.filter(({ level }) => level === 'problem')).toMatchObject([
+      { check: 'configuration', remedy: expect.stringContaining('confirm-release=') },
     ])
   })
 
-  test('names the namespace of this Clarion', async () => {
-    const lease = { holder: '' } as never
-    const connection = await testCluster(LIVE, { lease, client: {} as never, namespace: 'other' })
-    const [controller] = clusterFindings(connection, answers(), undefined)
-    expect(controller?.remedy).toBe('start one: kubectl -n other get pods')
-  })
-
-  test('finds a speaker that knows only the former gossip key, once', async () => {
-    const [n1, n2] = ['n1', 'n2'].map((name) =>
-      state(name, ['n1', 'n2'], name === 'n1' ? ['192.0.2.128'] : [], { onFormerKey: ['192.0.2.13'] }),
-    )
-    const both = answers(n1 ?? {}, n2 ?? {})
-    expect(problems(clusterFindings(await testCluster(LIVE), both, undefined))).toEqual([
-      'the speaker at 192.0.2.13 uses a former gossip key',
+  test('an installation without pools has a problem only if a Service waits', async () => {
+    expect(problems(await examine([], nodeYaml('n1')))).toEqual([])
+    expect(problems(await examine([], nodeYaml('n1') + serviceYaml('web')))).toEqual([
+      expect.stringMatching(/^Address pools: none/),
     ])
   })
 
-  test('finds a speaker that hears no heartbeats, although others send them', async () => {
-    const from = (...items: readonly string[]) => ({ heartbeatsFrom: { items, more: 0 } })
-    const find = async (...more: readonly object[]) => {
-      const states = more.map((one, i) => state(`n${i + 1}`, ['n1', 'n2'], i === 0 ? ['192.0.2.128'] : [], one))
-      return problems(clusterFindings(await testCluster(LIVE), answers(...states), undefined))
-    }
-    expect(await find(from(), from('n1'))).toEqual(['n1 hears no heartbeats of other nodes'])
-    expect(await find(from('n2'), from('n1'))).toEqual([])
-    expect(await find(from(), {})).toEqual([]) // the other one is of release 0.1
-  })
-
-  test('names a node that is lost again and again, and shows a longer interval', async () => {
-    const slowInterfaces = [{ interface: 'bond0', intervalMs: 150, why: 'BondDelay' }]
-    const n1 = state('n1', ['n1', 'n2'], ['192.0.2.128'], { losses: [{ node: 'n2', count: 3 }], slowInterfaces })
-    const n2 = state('n2', ['n1', 'n2'], [], { losses: [{ node: 'n1', count: 2 }] })
-    expect(
-      clusterFindings(await testCluster(LIVE), answers(n1, n2), undefined).filter(({ check }) => check === 'heartbeats'),
-    ).toMatchObject([
-      {
-        level: 'problem',
-        message: expect.stringMatching(/^n2 is lost again .* 3 times/),
-        remedy: expect.stringContaining('steady'),
-      },
-      { level: 'ok', message: expect.stringMatching(/^BondDelay: n1 sends only every 150 ms on bond0/) },
-    ])
-  })
-
-  test('finds no fault in two nodes that answer on different links', async () => {
-    const [one, other] = ['n1', 'n2'].map((name) => state(name, ['n1', 'n2'], ['192.0.2.128']))
-    const [held] = other?.addresses.items ?? []
-    const holders = [
-      { interface: 'eth0', node: 'n2' },
-      { interface: 'eth1', node: 'n1' },
-    ]
-    const both = answers(one ?? {}, { ...other, addresses: { items: [{ ...held, holders }], more: 0 } })
-    expect(problems(clusterFindings(await testCluster(LIVE), both, undefined))).toEqual([])
-  })
-
-  test('finds an address without a holder, only if every speaker answered', async () => {
-    const connection = await testCluster(LIVE)
-    const both = answers(state('n1', ['n1', 'n2'], []), state('n2', ['n1', 'n2'], []))
-    expect(problems(clusterFindings(connection, both, undefined))).toEqual(['no node answers for 192.0.2.128 of shop/web'])
-    const one = { ...both, silent: [{ from: 'n3', failure: 'gone' }] }
-    expect(problems(clusterFindings(connection, one, undefined))).toEqual([])
-  })
-
-  test('finds nodes without a speaker, faults, and a cluster without a leader', async () => {
-    const bare = '---\n{apiVersion: v1, kind: Node, metadata: {name: n3}}\n'
-    const peer =
-      '---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system}, spec: {myASN: 0, peerASN: 1, peerAddress: 192.0.2.1}}\n'
-    const connection = await testCluster(LIVE + bare + poolYaml('bad', 'x') + peer, { lease: 'absent', client: {} as never })
-    expect(problems(clusterFindings(connection, answers(), undefined))).toEqual([
-      'no controller has led here yet',
-      expect.stringContaining('IPAddressPool/bad'),
-      expect.stringContaining('BGPPeer/tor, spec.myASN'),
-      'no speaker runs on n3',
-    ])
+  test('a flood of reasons is cut', async () => {
+    const waiting = Array.from({ length: 30 }, (_, i) => serviceYaml(`s${i}`, { annotations: `metallb.io/address-pool: p${i}` }))
+    const findings = (await examine([{}, {}], LIVE + waiting.join(''))).filter(({ check }) => check === 'services')
+    expect([problems(findings).length, findings.at(-1)?.message]).toEqual([10, expect.stringMatching(/^20 more problems/)])
   })
 })
 
@@ -272,12 +252,12 @@ describe('findings about the LAN', () => {
 
   test('an impossible check is skipped, and the others come with their remedies', () => {
     const findings = [...arpFindings({ failure: 'no NET_RAW' }, undefined), ...arpFindings(asked(), undefined)]
-    expect(renderFindings(findings, PLAIN)).toBe(`\
+    expect(renderFindings({ findings, down: ['shop/web'] }, PLAIN)).toBe(`\
 skipped  arp           ARP requests cannot be sent from here: no NET_RAW
 PROBLEM  arp           no machine answers for 192.0.2.128 on eth0
-                       what helps: clarion owners shows which node should answer. Only the LAN of this machine is tested
+                       what helps: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch or hypervisor (docs/network.md)
 
-1 problem was found.
+1 Service is down: shop/web. 1 problem was found. Not checked, or only in part: arp.
 `)
   })
 })

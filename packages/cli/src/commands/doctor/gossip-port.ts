@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import type { SpeakerPodView } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
+import { nameSome } from '../../cluster/speaker-answers.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 
 const PORT = 7946 // memberlist's
@@ -19,7 +20,7 @@ export async function gossipPortFindings(
   { connects, refusesDatagrams } = BY_SOCKET,
 ): Promise<readonly Finding[]> {
   const asked = [...pods].slice(0, MOST_ASKED)
-  if (asked.length === 0) return [skipped('gossip-port', 'no pod of a speaker is known')]
+  if (asked.length === 0) return [skipped('gossip-port', 'no working speaker is known')]
   const found = await Promise.all(
     asked.map(async ({ node, ip, gossipPort: port = PORT }) => {
       const [tcp, udp] = await Promise.all([connects(ip, port), refusesDatagrams(ip, port)])
@@ -31,8 +32,12 @@ export async function gossipPortFindings(
   const wrong = found.filter((one) => one.wrong.length > 0)
   const remedy = `open port ${ports}, TCP and UDP, between the nodes`
   return [
-    ...wrong.map((one) =>
-      problem('gossip-port', `${one.ip}:${one.port} of ${one.node} cannot be reached from here: ${one.wrong.join(', ')}`, remedy),
+    ...Array.from(
+      Map.groupBy(wrong, (one) => one.wrong.join(', ')),
+      ([how, alike]) => {
+        const names = nameSome(alike.map(({ ip, port, node }) => `${ip}:${port} of ${node}`))
+        return problem('gossip-port', `${names} cannot be reached from here: ${how}`, remedy)
+      },
     ),
     // Speakers never answer a gossip message without the key, so silence proves nothing.
     ...(wrong.length < found.length

@@ -1,5 +1,6 @@
 import type { SpeakerState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
+import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { ArpAnswers, EchoAnswers } from './ask-lan.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 
@@ -12,16 +13,28 @@ export function arpFindings(
   if ('failure' in asked) return [skipped('arp', `ARP requests cannot be sent from here: ${asked.failure}`)]
   if (asked.answers.size === 0) return [skipped('arp', 'there is no IPv4 address to ask for')]
   if (asked.links.length === 0) return [skipped('arp', 'no link of this machine has a carrier and may announce')]
-  return [...asked.answers].map(([address, macs]) => arpFinding(address, [...macs], asked.links, here, speakers))
+  const findings = new Map(
+    Array.from(asked.answers, ([address, macs]) => [address, arpFinding(address, [...macs], asked.links, here, speakers)]),
+  )
+  const unanswered = [...findings].flatMap(([address, finding]) => (finding === undefined ? address : []))
+  const message = `no machine answers for ${nameSome(unanswered)} on ${asked.links.join(', ')}`
+  return [
+    ...[...findings.values()].flatMap((one) => one ?? []),
+    ...(unanswered.length > 0 ? [problem('arp', message, LET_ARP_PASS)] : []),
+  ]
 }
 
+const LET_ARP_PASS =
+  'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch or hypervisor (docs/network.md)'
+
+/** Returns undefined if no machine answers. */
 function arpFinding(
   address: Ip,
   macs: readonly string[],
   links: readonly string[],
   here: SpeakerState | undefined,
   speakers: readonly SpeakerState[],
-): Finding {
+): Finding | undefined {
   const where = `on ${links.join(', ')}`
   const [only, ...others] = macs
   const isOurs = here?.addresses.items.some((held) => held.address === address && held.owner === here.node) === true
@@ -39,12 +52,7 @@ function arpFinding(
     )
   }
   if (isOurs) return ok('arp', `${address} is answered by this node alone ${where}`)
-  if (only !== undefined) return ok('arp', `${address} is answered by ${only} ${where}`)
-  return problem(
-    'arp',
-    `no machine answers for ${address} ${where}`,
-    'clarion owners shows which node should answer. Only the LAN of this machine is tested',
-  )
+  return only === undefined ? undefined : ok('arp', `${address} is answered by ${only} ${where}`)
 }
 
 const linkWith = (mac: string, { links }: SpeakerState): string | undefined => links.items.find((link) => link.mac === mac)?.name

@@ -1,8 +1,9 @@
 import type { ApiClient } from '@clarion/kube'
 import { describe, expect, test } from '@jest/globals'
 import { advertisementYaml, nodeYaml, poolYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
-import { clusterFindings } from './cluster-findings.ts'
-import { findBarringTaints, neighbourFindings } from './neighbour-findings.ts'
+import { gatherEvidence } from '../../troubles/evidence.ts'
+import { findTroubles } from '../../troubles/find-troubles.ts'
+import { findWantedNodes, neighbourFindings } from './neighbour-findings.ts'
 import { readNeighbours } from './read-neighbours.ts'
 
 const SETTINGS = { lbClass: undefined, speakerLabels: 'app=metallb,component=speaker' }
@@ -98,7 +99,7 @@ describe('Cilium', () => {
   })
 })
 
-test('a taint explains a missing speaker, and is a problem if no second speaker is left', async () => {
+test('the DaemonSet wants a speaker on a node unless a taint keeps it away', async () => {
   const taints = [
     { key: 'CriticalAddonsOnly', value: 'true', effect: 'NoExecute' },
     { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' },
@@ -107,15 +108,11 @@ test('a taint explains a missing speaker, and is a problem if no second speaker 
   const judge = async (others: string, tolerations: object[] = []) => {
     const manifests = `${others}---\n{apiVersion: v1, kind: Node, metadata: {name: server}}\n`
     const { cluster, neighbours } = await open(manifests, { nodes, daemonsets: { items: [speakers({}, tolerations)] } })
-    const findings = clusterFindings(
-      cluster,
-      { states: [], silent: [] },
-      undefined,
-      findBarringTaints(cluster, neighbours, SETTINGS),
-    )
-    return findings.flatMap(({ check, level, message }) => (check === 'speakers' ? `${level}: ${message}` : [])).join()
+    const evidence = await gatherEvidence(cluster, { states: [], silent: [] }, { ignoreExcludeLb: false })
+    const troubles = findTroubles({ ...evidence, wantedNodes: findWantedNodes(cluster, neighbours, SETTINGS) })
+    return troubles.filter(({ state }) => state === 'no speaker').map(({ name }) => name)
   }
-  expect(await judge(LAN)).toMatch(/^ok: no speaker runs on server, .* CriticalAddonsOnly:NoExecute\./)
-  expect(await judge(nodeYaml('n1'))).toMatch(/^problem: .*CriticalAddonsOnly:NoExecute$/)
-  expect(await judge(LAN, [{ key: 'CriticalAddonsOnly', operator: 'Exists' }])).toBe('problem: no speaker runs on server')
+  expect(await judge(LAN)).toEqual([])
+  expect(await judge(nodeYaml('n1'))).toEqual(['server']) // No second speaker is left.
+  expect(await judge(LAN, [{ key: 'CriticalAddonsOnly', operator: 'Exists' }])).toEqual(['server'])
 })

@@ -35,19 +35,21 @@ export function neighbourFindings(
   return findings.length > 0 ? findings : [ok('neighbours', 'no setting of K3s, kube-router or Cilium is in the way')]
 }
 
-/** Returns the taints that keep the speaker off each node. Kubernetes lets every DaemonSet tolerate its own taints. */
-export function findBarringTaints(
+/** Returns the nodes on which the DaemonSet wants a speaker. Kubernetes lets every DaemonSet tolerate its own taints. */
+export function findWantedNodes(
   cluster: Cluster,
   { daemonSets, taints }: Neighbours,
   settings: Settings,
-): ReadonlyMap<string, readonly string[]> {
-  const speakers = typeof daemonSets === 'string' ? undefined : findSpeakers(cluster, daemonSets, settings)
-  if (speakers === undefined) return new Map()
+): ReadonlySet<string> | undefined {
+  const pod = typeof daemonSets === 'string' ? undefined : findSpeakers(cluster, daemonSets, settings)?.spec.template.spec
+  if (pod === undefined || pod.affinity?.nodeAffinity !== undefined) return undefined
+  const isSelected = (node: string): boolean =>
+    Object.entries(pod.nodeSelector).every(([key, value]) => cluster.facts.nodes.get(node)?.labels.get(key) === value)
   const bars = (taint: Taint): boolean =>
     taint.effect !== 'PreferNoSchedule' &&
     !taint.key.startsWith('node.kubernetes.io/') &&
-    !speakers.spec.template.spec.tolerations.some((toleration) => tolerates(toleration, taint))
-  return new Map(Array.from(taints, ([node, all]) => [node, all.filter(bars).map(({ key, effect }) => `${key}:${effect}`)]))
+    !pod.tolerations.some((toleration) => tolerates(toleration, taint))
+  return new Set([...taints].flatMap(([node, all]) => (isSelected(node) && !all.some(bars) ? node : [])))
 }
 
 function tolerates({ key, operator, value = '', effect }: Toleration, taint: Taint): boolean {

@@ -13,7 +13,12 @@ const container = z.object({
   env: z.array(z.object({ name: z.string(), value: z.string().optional() })).default([]),
 })
 const toleration = z.object({ key: z.string(), operator: z.string(), value: z.string(), effect: z.string() }).partial()
-const pod = z.object({ containers: z.array(container), tolerations: z.array(toleration).default([]) })
+const pod = z.object({
+  containers: z.array(container),
+  tolerations: z.array(toleration).default([]),
+  nodeSelector: dictionary,
+  affinity: z.object({ nodeAffinity: z.unknown().optional() }).optional(),
+})
 const daemonSet = z.object({ metadata, spec: z.object({ template: z.object({ metadata, spec: pod }) }) })
 const taint = z.object({ key: z.string(), value: z.string().optional(), effect: z.string() })
 const node = z.object({ metadata, spec: z.object({ taints: z.array(taint).default([]) }) })

@@ -27,6 +27,8 @@ function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLin
   const why = refused.get(address)
   if (why !== undefined && !families.has(familyOf(address)))
     return skipped('route', `${address} cannot be asked: this machine has no address of its family`)
+  if (why?.includes('not permitted'))
+    return skipped('route', `${address} cannot be asked: a firewall of this machine forbids the ping`)
   if (why !== undefined) {
     return problem(
       'route',

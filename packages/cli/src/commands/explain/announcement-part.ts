@@ -24,6 +24,7 @@ import {
   type SilentSpeaker,
   silenceNotes,
 } from '../../cluster/speaker-answers.ts'
+import { statusesOf } from '../../cluster/statuses.ts'
 import { trustsStatus } from '../../feed/weigh-testimonies.ts'
 import type { AnnouncementPart, CandidatePart, OwnerPart } from './explanation.ts'
 
@@ -104,12 +105,14 @@ const conflictNotes = (states: readonly ServiceState[]): readonly string[] =>
 const NODE_REMEDY =
   'remove the address from the pool if it is the node’s own, else from its interface; with kube-proxy in mode ipvs set strictARP'
 
-function conflictNote(address: string, owner: string, { mac, interface: link, node }: MachineState): string {
-  const [who, remedy] =
-    node === undefined
-      ? [`another machine (${mac})`, 'give that machine another address']
-      : [`node ${node} (${mac})`, NODE_REMEDY]
-  return `${who} answers for ${address} too, on ${link} of ${owner}: ${remedy}`
+export function describeConflict({ mac, node }: MachineState): { readonly who: string; readonly remedy: string } {
+  if (node !== undefined) return { who: `node ${node} (${mac})`, remedy: NODE_REMEDY }
+  return { who: `another machine (${mac})`, remedy: 'give that machine another address' }
+}
+
+function conflictNote(address: string, owner: string, machine: MachineState): string {
+  const { who, remedy } = describeConflict(machine)
+  return `${who} answers for ${address} too, on ${machine.interface} of ${owner}: ${remedy}`
 }
 
 /** One for each answering node: on other links it may be another one. Nodes without an answer come from their ServiceL2Status. */
@@ -217,9 +220,9 @@ export function computedPart(
 }
 
 /** From the speakers' ServiceL2Status objects. */
-function writtenOwners(key: ServiceKey, { services, announced }: ClusterFacts): readonly OwnerPart[] {
-  return (services.get(key)?.ips ?? []).flatMap((address) =>
-    (announced.get(key) ?? []).flatMap(({ node, interfaces }): readonly OwnerPart[] =>
+function writtenOwners(key: ServiceKey, facts: ClusterFacts): readonly OwnerPart[] {
+  return (facts.services.get(key)?.ips ?? []).flatMap((address) =>
+    statusesOf(key, facts).flatMap(({ node, interfaces }): readonly OwnerPart[] =>
       interfaces === undefined ? [] : [{ address, node, interfaces, since: null, because: null, member: null }],
     ),
   )

@@ -2,20 +2,26 @@ import { type ClaimView, type ServiceKey, type ServiceView, sentence, spanOf, wh
 import { type ClusterFacts, didYouMean, isBgpKind } from '@clarion/kube'
 import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
 import { type Decided, decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
-import { describeRefusedWrite, REFUSED_WRITE_REMEDY } from '../../cluster/refused-writes.ts'
+import { readStates } from '../../cluster/speaker-answers.ts'
 import { statusesOf } from '../../cluster/statuses.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { timeText } from '../../output/times.ts'
+import { gatherEvidence, hasOtherAnnouncer } from '../../troubles/evidence.ts'
+import { findTroubles } from '../../troubles/find-troubles.ts'
+import { whyNotYet } from '../../troubles/service-troubles.ts'
+import { joinTroubles, type Trouble } from '../../troubles/trouble.ts'
 import { type AnnounceOptions, computedPart, reportedPart } from './announcement-part.ts'
 import { bgpPart } from './bgp-part.ts'
 import { decisionPart } from './decision-part.ts'
 import type { AnnouncementPart, Explanation } from './explanation.ts'
 import { nodeOf, STOP_OTHER } from './foreign-addresses.ts'
 
+/** A caller that knows the troubles of the cluster passes them. */
 export async function explainService(
   key: ServiceKey,
   connection: ClusterConnection,
   options: AnnounceOptions,
+  troubles?: readonly Trouble[],
 ): Promise<Explanation> {
   const { facts } = connection
   const view = facts.services.get(key)
@@ -31,8 +37,12 @@ export async function explainService(
   const layer2 = withoutPool(await announcementOf(key, connection, decided, options), foreign.length > 0)
   const bgp = bgpPart(view, connection, decided, options)
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
-  const announcement = isLeftToBgp ? { ...layer2, no: null } : layer2
-  const refused = facts.refusedWrites?.get(key)
+  const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
+  const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
+  const isAnswered =
+    announcement.from !== 'computed' && announcement.no === null && announcement.owners.some(({ node }) => node !== null)
+  const isWell = (isAnswered || bgp?.no === null) && !facts.refusedWrites?.has(key)
+  const causes = isWell ? [] : listCauses(key, troubles ?? (await gatherTroubles(connection, options)))
   return {
     service: key,
     cluster: connection.name,
@@ -45,6 +55,8 @@ export async function explainService(
     announcement,
     bgp,
     notes: [
+      ...causes,
+      ...(isDelegated ? ['there is no speaker and no advertisement, so another program must announce it'] : []),
       ...(view.unknownAnnotations ?? []),
       ...(view.hints ?? []),
       ...foreign,
@@ -55,14 +67,28 @@ export async function explainService(
       ...(announcement.no?.why === 'NoMatchingAdvertisement' ? whyNotAdvertised(part.pool, announcement, decided) : []),
       ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
       ...connection.unknownNames,
-      ...(refused === undefined ? [] : [`${describeRefusedWrite(refused)}. What helps: ${REFUSED_WRITE_REMEDY}`]),
-      ...(part.decision === 'Granted' && refused === undefined ? [whyNotYet(connection)] : []),
+      ...(part.decision === 'Granted' && causes.length === 0 ? [whyNotYet(connection)] : []),
       ...[...connection.unread.values()]
         .filter(({ unread }) => !isBgpKind(unread) && unread !== 'ConfigurationState')
         .map(whyUnread),
       ...(unjudged === null ? [] : [unjudged]),
     ],
   }
+}
+
+async function gatherTroubles(connection: ClusterConnection, options: AnnounceOptions): Promise<readonly Trouble[]> {
+  const settings = { lbClass: options.lbClass, ignoreExcludeLb: options.ignoreExcludeLB }
+  return findTroubles(await gatherEvidence(connection, readStates(await connection.ask('/state')), settings))
+}
+
+/** The troubles of the controller and the speakers from which this Service suffers. Faults of the configuration have their own notes. */
+function listCauses(key: ServiceKey, troubles: readonly Trouble[]): readonly string[] {
+  const own = troubles.filter(({ name }) => name === key)
+  const isCause = ({ kind, is, name }: Trouble) =>
+    is === 'service'
+      ? kind === 'controller' && name === key
+      : kind !== 'configuration' && kind !== 'no-pools' && own.some(({ follows }) => follows === kind)
+  return joinTroubles(troubles.filter(isCause)).map(({ message, remedy }) => `${message}. What helps: ${remedy}`)
 }
 
 /** The Service may be there with a typing error. */
@@ -159,13 +185,4 @@ async function announcementOf(
   if (!('silent' in reported)) return reported
   const computed = computedPart(key, connection, decided, options)
   return { ...computed, notes: [...computed.notes, ...reported.silent] }
-}
-
-/** The rules give an address that the status does not show. */
-export function whyNotYet({ lease }: ClusterConnection): string {
-  const given = 'the rules assign an address that its status does not show'
-  if (lease === undefined) return `${given}: no controller has written it yet. Is one running?` // a folder, or an account with few rights
-  if (lease === 'absent') return `${given}: no controller has led here yet. Is one running?`
-  if (lease?.holder === '') return `${given}: no controller leads. Is one running?`
-  return `${given}: the controller has not written it yet`
 }

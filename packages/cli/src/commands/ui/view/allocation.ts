@@ -1,31 +1,16 @@
 /** The part of the view that the controller's rules give. It takes the most time, so it is kept until its own facts change. */
-import {
-  type AddressIndex,
-  few,
-  heldByReservation,
-  isOurs,
-  quotaStatus,
-  reservationStatusIn,
-  type ServiceView,
-} from '@clarion/core'
+import { type AddressIndex, few, heldByReservation, quotaStatus, reservationStatusIn } from '@clarion/core'
 import type { Change, ClusterFacts } from '@clarion/kube'
 import type { PoolRow, Table } from '@clarion/ui'
 import { listReservedFor } from '../../../cluster/address-words.ts'
-import { NEEDED } from '../../../cluster/connection.ts'
-import { type Decided, decideAll, judgeable } from '../../../cluster/decide.ts'
+import { decideAll, judgeable } from '../../../cluster/decide.ts'
 import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
 import { type PoolSurvey, surveyPools } from '../../../cluster/survey-pools.ts'
-import { decisionReason } from '../../explain/decision-part.ts'
-import type { Reason } from '../../explain/explanation.ts'
+import { type Assignments, listAssignments } from '../../../troubles/evidence.ts'
 import { countPool, FAMILY_NAMES } from './address-map.ts'
 import { bad, code, link, plain, soft, tabulate } from './cells.ts'
 
-export interface Allocation extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'blocked'> {
-  /** A kind that the rules need cannot be read, so their decisions would be wrong. */
-  readonly isBlind: boolean
-  /** The Services of Clarion's class. */
-  readonly services: readonly ServiceView[]
-  readonly refusals: ReadonlyMap<string, Reason>
+export interface Allocation extends Assignments {
   /** The pools are undefined if they cannot be counted. */
   readonly pools: (PoolSurvey & { readonly rows: readonly PoolRow[] }) | undefined
   readonly reservations: Table
@@ -38,25 +23,14 @@ const MOST_RESTRAINTS = 20
 export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
 
 export function surveyAllocation(connection: LiveConnection): Allocation {
-  const { facts, unread, namespace } = connection
+  const { facts, unread } = connection
   const { lbClass } = connection.settings
   const decided = decideAll(facts, lbClass, { written: judgeable(facts.config, unread) })
-  const { config, faults, bgpFaults, blocked, decisions, index } = decided
-  const isBlind = NEEDED.some((kind) => unread.has(kind))
-  const refusals = new Map<string, Reason>()
-  for (const [key, decision] of decisions) {
-    const reason = 'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes }) : null
-    if (reason !== null) refusals.set(key, reason)
-  }
-  const pools = config === undefined || isBlind ? undefined : surveyPools(connection, lbClass, [], decided)
+  const { config, index } = decided
+  const assignments = listAssignments(connection, decided, lbClass)
+  const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, lbClass, [], decided)
   return {
-    config,
-    faults,
-    bgpFaults,
-    blocked,
-    isBlind,
-    services: [...facts.services.values()].filter((view) => isOurs(view, lbClass)),
-    refusals,
+    ...assignments,
     pools: pools && { ...pools, rows: pools.plan.pools.flatMap(countPool) },
     reservations: tabulateReservations(index, facts),
     quotas: tabulateQuotas(index),

@@ -108,7 +108,7 @@ test('Services with one reason are one entry, and many reasons do not hide a los
   )
   const { needs, verdict } = await view(POOL + waiting.join(''), { nodes: [{ ...N1, lost: { since: AT } }] })
   expect(verdict.title).toBe('30 Services wait. Node n1 is lost.')
-  expect(needs.map(({ names, others }) => `${names.length}+${others}`)).toEqual(['3+3', '1+0', '1+0', '1+0', '3+18', '1+0'])
+  expect(needs.map(({ names, others }) => `${names.length}+${others}`)).toEqual(['1+0', '3+3', '1+0', '1+0', '1+0', '3+18'])
 })
 
 test('an address stands under its former node for ten minutes, and an unmeasured outage is not called 0', async () => {
@@ -269,4 +269,15 @@ test('the password of a BGPPeer stays in the command', async () => {
   ])
   expect(sent).toContain('BGPPeer')
   expect(sent).not.toContain('hunter2')
+})
+
+test('crashing speakers are one entry, which stands before their Services, and the verdict begins with these', async () => {
+  const crash = `containerStatuses: [{name: speaker, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {reason: OOMKilled}}}]`
+  const nodes = ['n1', 'n2'].map((name) => ({ ...N1, name, version: null }))
+  const { verdict, needs } = await view(SERVED.replaceAll('phase: Running', `phase: Running, ${crash}`), { nodes })
+  expect(verdict.title).toBe('1 Service is not announced. 2 speakers do not work.')
+  expect(needs.map(({ names, state }) => `${names.map(({ text }) => text)} ${state}`)).toEqual([
+    'n1,n2 speaker down',
+    'shop/web not announced',
+  ])
 })

@@ -13,6 +13,7 @@ import {
   type View,
 } from '@clarion/ui'
 import type { Move, NodeReport } from '../../../feed/report.ts'
+import { hasOtherAnnouncer } from '../../../troubles/evidence.ts'
 import { describeCause, type OwnerReport } from '../../owners.ts'
 import type { PeerSession } from '../../peers/peers.ts'
 import { code, compare, link, MOST_NAMED, nameNodes, soft, tabulate } from './cells.ts'
@@ -59,7 +60,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
 
 /** Green needs proof: every kind is read, and the speakers answer now. */
 function judgeCluster(
-  { allocation, speakers, services }: Survey,
+  { connection, allocation, speakers, services }: Survey,
   problems: readonly Problem[],
   doubts: readonly Trouble[],
 ): Verdict {
@@ -69,11 +70,14 @@ function judgeCluster(
   const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
   if (problems.length > 0) {
     const title = problems
+      .toSorted((a, b) => a.urgency - b.urgency)
       .slice(0, MOST_HEADLINES)
       .map(({ headline }) => `${headline}.`)
       .join(' ')
     return { level: 'bad', title, more: `${sum}.${idle}` }
   }
+  if (hasOtherAnnouncer(connection) && doubts.length === 0)
+    return { level: 'well', title: 'No Service waits for an address', more: `Another program announces the addresses.${idle}` }
   if (!speakers.isLive)
     return { level: 'unknown', title: sum, more: `No speaker can be asked, so this is their last report to the cluster.${idle}` }
   if (doubts.length > 0) return { level: 'unknown', title: sum, more: `A part of the cluster cannot be checked.${idle}` }

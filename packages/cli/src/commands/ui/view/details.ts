@@ -15,7 +15,7 @@ import { bad, code, link, plain, soft, tabulate, tabulatePage } from './cells.ts
 import { describeMove, describeOutage } from './moves.ts'
 import { describePorts } from './services.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findProblems, groupTroubles, isFaulty, type Trouble } from './troubles.ts'
+import { findProblems, groupTroubles, isFaulty, listTroubles, type Trouble } from './troubles.ts'
 
 interface Description {
   readonly title?: string
@@ -74,7 +74,8 @@ async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promis
 
 const quoteForShell = (word: string): string => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
 
-async function describeService(key: string, { connection, speakers }: Survey): Promise<Description> {
+async function describeService(key: string, survey: Survey): Promise<Description> {
+  const { connection, speakers } = survey
   const owners = new Set(speakers.owners.filter(({ service }) => service === key).map(({ node }) => node))
   const unheard = new Set([
     ...speakers.silent.map(({ from }) => from),
@@ -87,7 +88,7 @@ async function describeService(key: string, { connection, speakers }: Survey): P
     .slice(0, MOST_ASKED)
   const { lbClass, ignoreExcludeLb: ignoreExcludeLB } = connection.settings
   const options = { lbClass, ignoreExcludeLB, at: new Date().toISOString() }
-  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked) }, options)
+  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked) }, options, listTroubles(survey))
   const view = connection.facts.services.get(key)
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   return {

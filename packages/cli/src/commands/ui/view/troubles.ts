@@ -1,16 +1,14 @@
-/** Lists the troubles that need attention. Reasons and remedies are those of `explain` and `peers`. */
-import { describeLosses, readUnanswered, type ServiceView, standingRemedy, UNSTEADY_REMEDY } from '@clarion/core'
+/** Arranges the troubles for "Needs attention", and adds the things that the page cannot see. */
 import { isBgpKind, type Unread } from '@clarion/kube'
 import { type Cell, countOf, type Need } from '@clarion/ui'
-import { mayBeMeant } from '../../doctor/session-findings.ts'
-import { computedPart } from '../../explain/announcement-part.ts'
-import { bgpPart } from '../../explain/bgp-part.ts'
-import { whyNotYet } from '../../explain/explain-service.ts'
-import { usesLayer2 } from '../../explain/explanation.ts'
-import { remedyFor } from '../../explain/remedies.ts'
-import type { PeerSession } from '../../peers/peers.ts'
-import { code, link, MOST_NAMED, nameNodes, plain } from './cells.ts'
+import { hasOtherAnnouncer } from '../../../troubles/evidence.ts'
+import { findTroubles } from '../../../troubles/find-troubles.ts'
+import { isFaulty } from '../../../troubles/session-troubles.ts'
+import type { Trouble as Found, TroubleKind } from '../../../troubles/trouble.ts'
+import { code, link, MOST_NAMED, plain } from './cells.ts'
 import type { Survey } from './survey.ts'
+
+export { isFaulty }
 
 export interface Trouble {
   readonly name: Cell
@@ -24,189 +22,68 @@ export interface Trouble {
 /** The troubles of one kind, and their sentence in the verdict. */
 export interface Problem {
   readonly headline: string
+  /** The verdict begins with the lowest: a symptom is more urgent than its cause. */
+  readonly urgency: number
   readonly troubles: readonly Trouble[]
 }
 
-/** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
-const MOST_ELECTIONS = 100
-/** A Service in a folder without a creationTimestamp gets one in 1970. */
-const EARLIEST_CREATION = Date.UTC(2000)
-const UNREPORTED = { message: 'no speaker reports that it answers', remedy: 'open the Service to see the standing of each node' }
+type Headline = (troubles: readonly Found[], survey: Survey) => string
 
-const FINDERS = [
-  findHeldRelease,
-  findNoPools,
-  findWaiting,
-  findUnanswered,
-  findDoubled,
-  findLost,
-  findUnsteady,
-  findUnfit,
-  findRefused,
-  findFaults,
-  findNoLeader,
-  findSessionsDown,
-]
+const counted =
+  (one: string, many: string): Headline =>
+  ({ length }) =>
+    countOf(length, one, many)
 
-/** The most urgent comes first. */
-export const findProblems = (survey: Survey): readonly Problem[] =>
-  FINDERS.map((find) => find(survey)).filter(({ troubles }) => troubles.length > 0)
+/** The most urgent comes first. The other kinds are no faults of the load balancer, or need answers that the page does not have. */
+const HEADLINES = new Map<TroubleKind, Headline>([
+  ['held-release', ({ length }) => `The addresses of ${countOf(length, 'Service')} would be released`],
+  ['no-pools', () => 'There are no address pools'],
+  ['waiting', counted('Service waits', 'Services wait')],
+  ['unanswered', counted('Service is not announced', 'Services are not announced')],
+  ['doubled', counted('address has several owners', 'addresses have several owners')],
+  ['conflict', counted('address is used by another machine', 'addresses are used by other machines')],
+  ['lost', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
+  ['unsteady', counted('node is lost again and again', 'nodes are lost again and again')],
+  ['gossip-key', counted('speaker lacks the gossip key', 'speakers lack the gossip key')],
+  ['speaker', counted('speaker does not work', 'speakers do not work')],
+  ['link', counted('node has a fault', 'nodes have faults')],
+  ['refused', counted('request is refused', 'requests are refused')],
+  ['configuration', ({ length }) => `The configuration has ${countOf(length, 'fault')}`],
+  ['no-leader', () => 'No controller leads'],
+  ['controller', () => 'The cluster refuses writes of the controller'],
+  ['session', (_, survey) => sumUpSessions(survey)],
+  ['marking', () => 'Early marking is blocked'],
+])
 
-const counted = (troubles: readonly Trouble[], one: string, many: string): Problem => ({
-  headline: countOf(troubles.length, one, many),
-  troubles,
-})
+export const listTroubles = (survey: Survey): readonly Found[] =>
+  findTroubles({ ...survey, settings: survey.connection.settings })
 
-function findHeldRelease({ allocation: { pools, blocked } }: Survey): Problem {
-  const { message = '', remedy: whole = '' } = pools?.held ?? {}
-  const [remedy = '', command = ''] = whole.split(/ (?=kubectl )/)
-  const keys = pools === undefined ? [] : [...(blocked?.lost.keys() ?? [])]
-  return {
-    headline: `The addresses of ${countOf(keys.length, 'Service')} would be released`,
-    troubles: keys.map((key) => ({ name: link('service', key), state: 'release held', message, remedy, command })),
-  }
-}
-
-function findNoPools({ connection: { namespace }, allocation }: Survey): Problem {
-  const words = { message: 'no Service can get an address', remedy: remedyFor({ why: 'NoPools' }, namespace) }
-  const troubles = allocation.pools?.rows.length === 0 ? [{ name: plain('Address pools'), state: 'none', ...words }] : []
-  return { headline: 'There are no address pools', troubles }
-}
-
-function findWaiting({ connection, allocation, services }: Survey): Problem {
-  const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
-  const troubles = (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => ({
-    name: link('service', key),
-    ...(created > EARLIEST_CREATION
-      ? { state: 'no address, age', since: new Date(created).toISOString() }
-      : { state: 'no address' }),
-    ...(allocation.refusals.get(key) ?? unwritten),
-  }))
-  return counted(troubles, 'Service waits', 'Services wait')
-}
-
-/** Such a Service keeps its address for now. Without pools the rules refuse every Service, and that has an entry of its own. */
-function findRefused({ allocation: { services, refusals, pools } }: Survey): Problem {
-  const troubles = (pools === undefined ? [] : services).flatMap(({ key, ips }) => {
-    const reason = ips.length > 0 ? refusals.get(key) : undefined
-    if (reason === undefined || reason.why === 'MassReleaseHeld') return []
-    return { name: link('service', key), state: 'request refused', ...reason }
+/** Causes come before their consequences. */
+export function findProblems(survey: Survey): readonly Problem[] {
+  return [...Map.groupBy(listTroubles(survey), ({ kind }) => kind)].flatMap(([kind, alike]) => {
+    const headline = HEADLINES.get(kind)?.(alike, survey)
+    return headline === undefined
+      ? []
+      : { headline, urgency: [...HEADLINES.keys()].indexOf(kind), troubles: alike.map(showTrouble) }
   })
-  return counted(troubles, 'request is refused', 'requests are refused')
 }
 
-function findUnanswered({ connection, allocation, services, speakers }: Survey): Problem {
-  const { facts, unread, settings } = connection
-  const options = { lbClass: settings.lbClass, ignoreExcludeLB: settings.ignoreExcludeLb, at: '' }
-  const readReported = ({ key, announcedCondition }: ServiceView) =>
-    readUnanswered(
-      facts.announced.get(key)?.find(({ unanswered }) => unanswered)?.unanswered ?? announcedCondition?.message ?? '',
-    )
-  const computeReason = (view: ServiceView, i: number) => {
-    if (i >= MOST_ELECTIONS || allocation.isBlind) return null
-    const announcement = computedPart(view.key, connection, allocation, options)
-    const bgp = bgpPart(view, connection, allocation, options)
-    return usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no
-  }
-  const areOwnersKnown = speakers.isLive || !unread.has('ServiceL2Status')
-  const troubles = (areOwnersKnown ? services.unanswered : []).map((view, i) => ({
-    name: link('service', view.key),
-    state: 'not announced',
-    ...(readReported(view) ?? computeReason(view, i) ?? UNREPORTED),
-  }))
-  return counted(troubles, 'Service is not announced', 'Services are not announced')
-}
-
-function findDoubled({ speakers }: Survey): Problem {
-  const troubles = speakers.disagreements.map(({ address, nodes }) => ({
-    name: code(address),
-    state: 'several owners',
-    message: `${nameNodes(nodes)} answer at the same time`,
-    remedy: 'see why their speakers do not hear each other: clarion doctor',
-  }))
-  return counted(troubles, 'address has several owners', 'addresses have several owners')
-}
-
-function findLost({ speakers }: Survey): Problem {
-  const troubles = speakers.nodes.flatMap(({ name, lost, links }) => {
-    if (lost === null) return []
-    const isCut = links.some(({ carrier }) => carrier === false) && !links.some(({ carrier }) => carrier)
-    const words = isCut
-      ? { message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
-      : { message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
-    return { name: link('node', name), state: lost.since === null ? 'lost' : 'lost for', since: lost.since, ...words }
-  })
+function showTrouble({ kind, name, is, state, since = null, message, remedy: whole }: Found): Trouble {
+  const [remedy = '', command] = kind === 'held-release' ? whole.split(/ (?=kubectl )/) : [whole]
   return {
-    headline: troubles.length === 1 ? `Node ${troubles[0]?.name.text} is lost` : `${troubles.length} nodes are lost`,
-    troubles,
+    name: is === undefined ? plain(name) : is === 'address' ? code(name) : link(is, name),
+    state: since === null ? state : `${state}${kind === 'waiting' ? ', age' : ' for'}`,
+    since,
+    message,
+    remedy,
+    ...(command !== undefined && { command }),
   }
 }
 
-function findUnsteady({ speakers }: Survey): Problem {
-  const troubles = speakers.unsteady.map(({ node, count }) => ({
-    name: link('node', node),
-    state: 'lost again and again',
-    message: describeLosses(count),
-    remedy: UNSTEADY_REMEDY,
-  }))
-  return counted(troubles, 'node is lost again and again', 'nodes are lost again and again')
-}
-
-function findUnfit({ speakers }: Survey): Problem {
-  const troubles = speakers.nodes
-    .filter(({ lost }) => lost === null)
-    .flatMap(({ name: node, links, missing }) => {
-      const name = link('node', node)
-      const dark = links.filter(({ carrier }) => carrier === false).map((one) => one.name)
-      const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
-      if (dark.length > 0) return { name, state: 'link down', message: `there is no carrier on ${dark.join(', ')}`, remedy }
-      if (missing.length === 0) return []
-      return {
-        name,
-        state: 'speaker not ready',
-        message: missing.join(', '),
-        remedy: 'if this lasts, read the log of its speaker',
-      }
-    })
-  return counted(troubles, 'node has a fault', 'nodes have faults')
-}
-
-function findFaults({ connection, allocation: { faults, bgpFaults, isBlind } }: Survey): Problem {
-  const remedy = 'correct it: docs/reference.md#configuration-faults lists each fault with its remedy'
-  const refused = isBlind ? [] : [...faults, ...bgpFaults]
-  const troubles = [
-    ...refused.map(({ object, message }) => ({ name: plain(object), state: 'refused', message, remedy })),
-    ...connection.facts.faults.map(({ where, message }) => ({ name: plain(where), state: 'unreadable', message, remedy })),
-  ]
-  return { headline: `The configuration has ${countOf(troubles.length, 'fault')}`, troubles }
-}
-
-function findNoLeader({ connection: { lease, namespace } }: Survey): Problem {
-  const message = 'no controller renews the Lease, so new Services get no address'
-  const remedy = `see why its pod does not run: kubectl -n ${namespace} get pods`
-  const troubles =
-    lease === 'absent' || lease?.holder === '' ? [{ name: plain('Controller'), state: 'absent', message, remedy }] : []
-  return { headline: 'No controller leads', troubles }
-}
-
-export const isFaulty = ({ problem }: PeerSession): boolean => problem !== null && !mayBeMeant(problem.why)
-
-function findSessionsDown({ speakers }: Survey): Problem {
+function sumUpSessions({ speakers }: Survey): string {
   const faulty = speakers.sessions.filter(isFaulty)
-  const troubles = [...Map.groupBy(faulty, ({ peer, problem }) => `${peer} ${problem?.why}`).values()].flatMap((alike) => {
-    const [first] = alike
-    if (!first?.problem) return []
-    const state = `${first.state.toLowerCase()} on ${nameNodes(alike.map(({ node }) => node))}`
-    return {
-      name: link('peer', first.peer),
-      state: first.since === null ? state : `${state} for`,
-      since: first.since,
-      ...first.problem,
-      message: first.detail === '' ? first.problem.message : `${first.problem.message} (${first.detail})`,
-    }
-  })
   const how = faulty.every(({ state }) => state === 'Down') ? 'down' : 'not in order'
-  return { headline: `${countOf(faulty.length, 'BGP session is', 'BGP sessions are')} ${how}`, troubles }
+  return `${countOf(faulty.length, 'BGP session is', 'BGP sessions are')} ${how}`
 }
 
 const bindRole = (role: string): string => `bind the role ${role} to your account: docs/command-line.md#rights has the commands`
@@ -234,12 +111,13 @@ function describeUnread({ unread, why, message }: Unread): Trouble {
 function findUnasked({ connection, speakers: { isForbidden, isLive, silent, nodes } }: Survey): readonly Trouble[] {
   const { namespace, unread, client } = connection
   const all = { name: plain('Speakers'), state: 'not asked' }
-  if (unread.has('Pod')) return []
+  if (unread.has('Pod') || hasOtherAnnouncer(connection)) return []
   if (isForbidden)
     return [{ ...all, message: `you may not forward ports of pods in ${namespace}`, remedy: bindRole('clarion-ask-speakers') }]
   if (!isLive && nodes.length + silent.length === 0)
     return [{ ...all, message: 'no pod of a speaker was found', remedy: 'start the speakers, or check --speaker-labels' }]
   const excused = new Set(nodes.filter(({ lost, standIns }) => lost !== null || standIns.length > 0).map(({ name }) => name))
+  for (const { node, stoppedBy } of connection.facts.speakers.values()) if (stoppedBy !== undefined) excused.add(node)
   const remedy =
     client === undefined
       ? 'run clarion ui on a machine with a speaker'

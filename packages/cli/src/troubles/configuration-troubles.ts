@@ -1,0 +1,35 @@
+import type { ConfigFault } from '@clarion/core'
+import { describeHeldRelease } from '../cluster/address-words.ts'
+import { remedyFor } from '../commands/explain/remedies.ts'
+import { type Evidence, hasOtherAnnouncer } from './evidence.ts'
+import type { Trouble } from './trouble.ts'
+
+const CORRECT = 'correct it: docs/reference.md#configuration-faults lists each fault with its remedy'
+
+export function findConfigurationTroubles({ connection, allocation, services }: Evidence): readonly Trouble[] {
+  const { facts, namespace } = connection
+  const unreadable = facts.faults.map(
+    ({ where, message }): Trouble => ({ kind: 'configuration', name: where, state: 'unreadable', message, remedy: CORRECT }),
+  )
+  if (allocation.isBlind) return unreadable
+  const { config, faults, bgpFaults, warnings, blocked } = allocation
+  const held = blocked &&
+    config && { kind: 'held-release' as const, state: 'release held', ...describeHeldRelease(blocked, namespace) }
+  const noPools = { message: 'no Service can get an address', remedy: remedyFor({ why: 'NoPools' }, namespace) }
+  // The Services of a pool without an advertisement have the same trouble, and a more exact remedy.
+  const silentPools = new Set(services.unanswered.map(({ allocatedFromPool }) => `IPAddressPool/${allocatedFromPool}`))
+  const isMeant = ({ fault, object }: ConfigFault) =>
+    fault === 'PoolNotAdvertised' && (silentPools.has(object) || hasOtherAnnouncer(connection))
+  return [
+    ...(held ? Array.from(blocked.lost.keys(), (name): Trouble => ({ ...held, name, is: 'service' })) : []),
+    ...[...faults, ...bgpFaults].map((fault) => describeFault('configuration', 'refused', fault)),
+    ...unreadable,
+    ...(config?.pools.length === 0 ? [{ kind: 'no-pools', name: 'Address pools', state: 'none', ...noPools } as const] : []),
+    ...warnings.filter((one) => !isMeant(one)).map((fault) => describeFault('warning', 'doubtful', fault)),
+  ]
+}
+
+/** The message of a fault begins with its object, which is the name here. */
+function describeFault(kind: Trouble['kind'], state: string, { object, fault, message }: ConfigFault): Trouble {
+  return { kind, name: object, state, why: fault, message: message.replace(`${object}, `, ''), remedy: CORRECT }
+}

@@ -1,0 +1,62 @@
+import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteSentence } from '@clarion/core'
+import { type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
+import type { Evidence } from './evidence.ts'
+import { describeStop, describeUnready, REACH_API_SERVER } from './pod-words.ts'
+import type { Trouble } from './trouble.ts'
+
+const REFUSED_WRITE_REMEDY =
+  'exempt the controller’s account from the webhook or policy that the message names, or give it the roles of this release'
+
+/** Without a leader, the controller's reports in its ConfigurationState are old. */
+export function findControllerTroubles(evidence: Evidence): readonly Trouble[] {
+  const { lease, facts } = evidence.connection
+  if (lease === 'absent' || lease?.holder === '') return [describeNoLeader(evidence)]
+  const leader = evidence.controllers?.find(({ pod }) => pod === leaderOf(lease))
+  const unready = leader?.missing?.length ? [{ name: leader.pod, state: 'not ready', ...describeUnready(leader.missing) }] : []
+  // The reasons differ in the name of the Service, and would each become a line.
+  const describeRefusal = (key: string, reason: string) =>
+    refusedWriteSentence(reason.replaceAll(`"${key.split('/')[1]}"`, '"…"'))
+  const refusal = { state: 'not written', why: 'WriteRefused', remedy: REFUSED_WRITE_REMEDY }
+  const blocked = { state: 'not reached', message: BLOCKED_NODE_MESSAGE, remedy: BLOCKED_NODE_REMEDY }
+  return [
+    ...unready.map((words): Trouble => ({ kind: 'controller', ...words })),
+    ...Array.from(
+      facts.refusedWrites ?? [],
+      ([name, reason]): Trouble => ({
+        kind: 'controller',
+        name,
+        is: 'service',
+        ...refusal,
+        message: describeRefusal(name, reason),
+      }),
+    ),
+    ...(facts.blockedNodes ?? []).map((name): Trouble => ({ kind: 'marking', name, is: 'node', ...blocked })),
+  ]
+}
+
+function describeNoLeader({ connection: { lease, namespace, installation }, controllers }: Evidence): Trouble {
+  const symptom = `no controller ${lease === 'absent' ? 'has led here yet' : 'leads'}, so new Services get no address`
+  const about = { kind: 'no-leader', name: 'Controller', state: 'absent' } as const
+  const [first] = controllers ?? []
+  if (first !== undefined) {
+    const { message, remedy } = whyNotLeading(first, namespace)
+    return { ...about, message: `${symptom}. Pod ${first.pod}: ${message}`, remedy }
+  }
+  if (controllers === undefined || installation?.isKnown !== true)
+    return { ...about, message: symptom, remedy: `see why its pod does not run: kubectl -n ${namespace} get pods` }
+  const remedy = `install it, or see why its Deployment has no pod: kubectl -n ${namespace} describe deployments,replicasets`
+  return { ...about, message: `${symptom}. It has no pod`, remedy }
+}
+
+function whyNotLeading(
+  { pod, node, stoppedBy, missing, healthPort }: ControllerState,
+  namespace: string,
+): Pick<Trouble, 'message' | 'remedy'> {
+  if (stoppedBy !== undefined) return describeStop('controller', stoppedBy, { namespace, healthPort })
+  if (node === '') return { message: 'it is on no node', remedy: `read its events: kubectl -n ${namespace} describe pod ${pod}` }
+  if (missing?.length) return describeUnready(missing)
+  return {
+    message: 'it does not renew the Lease',
+    remedy: `read its log. If it does not reach the API server, ${REACH_API_SERVER}`,
+  }
+}

@@ -1,0 +1,144 @@
+/** Everything from which troubles are found. The page keeps it up to date, and the other commands gather it once. */
+import {
+  answers,
+  anybodyServes,
+  findUnsteadyNodes,
+  isLeftToOthers,
+  isOurs,
+  type ServiceView,
+  type SpeakerState,
+} from '@clarion/core'
+import { askControllers, type ControllerState } from '../cluster/ask-controllers.ts'
+import { type ClusterConnection, NEEDED } from '../cluster/connection.ts'
+import { type Decided, decideAll, judgeable } from '../cluster/decide.ts'
+import { confirmLease } from '../cluster/follow-lease.ts'
+import { indexAnswering, type SpeakerStates, summarizeState } from '../cluster/speaker-answers.ts'
+import { statusesOf } from '../cluster/statuses.ts'
+import { decisionReason } from '../commands/explain/decision-part.ts'
+import type { Reason } from '../commands/explain/explanation.ts'
+import { type OwnerReport, reportOwners } from '../commands/owners.ts'
+import { listSessions } from '../commands/peers/peers.ts'
+import type { NodeReport, SpeakersReport } from '../feed/report.ts'
+import { listConflicts, listDisagreements } from '../feed/report-speakers.ts'
+import { findMissed, isReplaced } from '../feed/weigh-testimonies.ts'
+import type { Settings } from '../options.ts'
+
+export type RuleSettings = Pick<Settings, 'lbClass' | 'ignoreExcludeLb'>
+
+export interface Evidence {
+  readonly connection: ClusterConnection
+  readonly settings: RuleSettings
+  readonly allocation: Assignments
+  readonly speakers: Pick<SpeakersReport, 'owners' | 'disagreements' | 'conflicts' | 'nodes' | 'unsteady' | 'sessions' | 'isLive'>
+  readonly services: ServiceGroups
+  /** The speakers' full answers. Their streams to the page lack the state of gossip and heartbeats. */
+  readonly states?: readonly SpeakerState[]
+  readonly controllers?: readonly ControllerState[]
+  /** The nodes on which the DaemonSet wants a speaker, if it can be read. */
+  readonly wantedNodes?: ReadonlySet<string> | undefined
+}
+
+/** The result of the controller's rules. */
+export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'warnings' | 'blocked'> {
+  /** A kind that the rules need cannot be read, so their decisions would be wrong. */
+  readonly isBlind: boolean
+  /** The Services of Clarion's class. */
+  readonly services: readonly ServiceView[]
+  readonly refusals: ReadonlyMap<string, Reason>
+}
+
+export function listAssignments(
+  { facts, unread, namespace }: ClusterConnection,
+  { config, faults, bgpFaults, warnings, blocked, decisions }: Decided,
+  lbClass: string | undefined,
+): Assignments {
+  const refusals = new Map<string, Reason>()
+  for (const [key, decision] of decisions) {
+    const reason = 'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes }) : null
+    if (reason !== null) refusals.set(key, reason)
+  }
+  const services = [...facts.services.values()].filter((view) => isOurs(view, lbClass))
+  return { config, faults, bgpFaults, warnings, blocked, isBlind: NEEDED.some((kind) => unread.has(kind)), services, refusals }
+}
+
+/** `waiting` has no address. `idle` has no ready pod, which is no fault of the load balancer. */
+export type ServiceGroups = Readonly<Record<'announced' | 'waiting' | 'idle' | 'unanswered', readonly ServiceView[]>>
+
+export function groupServices(
+  connection: ClusterConnection,
+  services: readonly ServiceView[],
+  owners: readonly OwnerReport[],
+): ServiceGroups {
+  const { facts, unread } = connection
+  // A node without power cannot delete its ServiceL2Status, and one whose kubelet has stopped still answers. The other speakers know which.
+  const isOutdated = ({ from, node, service }: OwnerReport) =>
+    from === 'status' &&
+    facts.nodes.get(node ?? '')?.notReady === true &&
+    statusesOf(service, facts).some((report) => report.node !== node && !answers(report))
+  const unowned = new Set(owners.filter((one) => one.from === 'nobody' || isOutdated(one)).map(({ service }) => service))
+  const isDelegated = hasOtherAnnouncer(connection)
+  const standingOf = ({ key, ips }: ServiceView): keyof ServiceGroups => {
+    if (ips.length === 0) return 'waiting'
+    if (!unowned.has(key)) return 'announced'
+    if (!unread.has('EndpointSlice') && !anybodyServes(facts.endpoints.get(key) ?? [])) return 'idle'
+    return isDelegated ? 'announced' : 'unanswered'
+  }
+  return { announced: [], waiting: [], idle: [], unanswered: [], ...Object.groupBy(services, standingOf) }
+}
+
+/** Whether the installation only assigns addresses. The controller decides it by the same rule. */
+export function hasOtherAnnouncer({ facts, unread, client, installation }: ClusterConnection): boolean {
+  if (client === undefined || ['Pod', 'L2Advertisement', 'BGPAdvertisement'].some((kind) => unread.has(kind))) return false
+  const expectsSpeakers = installation?.programs.some(
+    ({ role, flags, env }) => role === 'speaker' || Boolean(flags.get('ml-secret-name') ?? env.get('METALLB_ML_SECRET_NAME')),
+  )
+  return facts.config.pools.length > 0 && isLeftToOthers(facts, expectsSpeakers === true)
+}
+
+export async function gatherEvidence(
+  read: ClusterConnection,
+  { states }: SpeakerStates,
+  settings: RuleSettings,
+): Promise<Evidence> {
+  const [lease, controllers] = await Promise.all([confirmLease(read, settings.lbClass), askControllers(read)])
+  const connection = { ...read, lease }
+  const { facts, unread } = connection
+  const decided = decideAll(facts, settings.lbClass, { written: judgeable(facts.config, unread) })
+  const allocation = listAssignments(connection, decided, settings.lbClass)
+  const owners = reportOwners(connection, states, settings.lbClass)
+  const holders = indexAnswering(states)
+  const speakers = {
+    owners,
+    disagreements: listDisagreements(holders),
+    conflicts: listConflicts(holders),
+    nodes: listNodes(connection, states),
+    unsteady: findUnsteadyNodes(states.map(({ losses = [] }) => losses)),
+    sessions: listSessions(connection),
+    isLive: states.length > 0,
+  }
+  return {
+    connection,
+    settings,
+    allocation,
+    speakers,
+    services: groupServices(connection, allocation.services, owners),
+    states,
+    controllers,
+  }
+}
+
+/** A speaker that answers is not lost. If the others miss it, the check of gossip says so. */
+function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]): readonly NodeReport[] {
+  const heard = new Map(states.map((state) => [state.node, summarizeState(state)]))
+  // The pod of a removed Node stays for a minute.
+  const ofPods = Array.from(facts.speakers.values(), ({ node }) => node).filter(
+    (name) => facts.nodes.size === 0 || facts.nodes.has(name),
+  )
+  const names = [...new Set([...ofPods, ...heard.keys()])].sort()
+  const missed = findMissed(names, [...heard.values()])
+  return names.map((name) => {
+    const { version = null, links = [], missing = [] } = heard.get(name) ?? {}
+    const isLost = missed.has(name) && !heard.has(name) && !isReplaced(name, null, facts)
+    return { name, lost: isLost ? { since: null } : null, standIns: [], heardAt: null, version, links, missing }
+  })
+}

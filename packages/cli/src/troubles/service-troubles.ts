@@ -1,0 +1,135 @@
+/** Finds the symptoms: the Services that clients cannot reach, each with its own reason or with the trouble that it follows. */
+import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { statusesOf } from '../cluster/statuses.ts'
+import { computedPart, describeConflict } from '../commands/explain/announcement-part.ts'
+import { bgpPart } from '../commands/explain/bgp-part.ts'
+import { type Reason, usesLayer2 } from '../commands/explain/explanation.ts'
+import { nameNodes } from '../commands/ui/view/cells.ts'
+import type { Evidence } from './evidence.ts'
+import { findCause, type Trouble, type TroubleKind } from './trouble.ts'
+
+/** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
+const MOST_ELECTIONS = 100
+/** A Service in a folder without a creationTimestamp gets one in 1970. */
+const EARLIEST_CREATION = Date.UTC(2000)
+const UNREPORTED = {
+  why: 'NoSpeakerAnnounces',
+  message: 'no speaker reports that it answers',
+  remedy: 'see the standing of each node: clarion explain',
+}
+const OF_SPEAKERS: readonly TroubleKind[] = ['gossip-key', 'speaker', 'lost', 'link', 'gossip']
+
+/** The troubles that explain a reason. Every other reason is the Service's own. */
+const CAUSES: Readonly<Record<string, readonly TroubleKind[]>> = {
+  PoolsUnknown: ['configuration'],
+  FactsIncomplete: ['configuration'],
+  NoPools: ['no-pools'],
+  MassReleaseHeld: ['held-release'],
+  IPNotAllowed: ['held-release'],
+  NoSpeakerAnnounces: [...OF_SPEAKERS, 'configuration'],
+  NoSessionReported: OF_SPEAKERS,
+  NoSpeaker: OF_SPEAKERS,
+  LinksCut: ['lost', 'link'],
+  ConfigNotLoaded: ['configuration'],
+}
+
+const causeOf = (why: string, found: readonly Trouble[]): TroubleKind | undefined =>
+  Object.hasOwn(CAUSES, why) ? findCause(found, ...(CAUSES[why] ?? [])) : undefined
+
+export function findServiceTroubles(evidence: Evidence, found: readonly Trouble[]): readonly Trouble[] {
+  const unanswered = (areOwnersKnown(evidence) ? evidence.services.unanswered : []).map((view, i): Trouble => {
+    const reason = whyUnanswered(view, i < MOST_ELECTIONS, evidence)
+    return {
+      kind: 'unanswered',
+      name: view.key,
+      is: 'service',
+      state: 'not announced',
+      ...reason,
+      follows: causeOf(reason.why, found),
+    }
+  })
+  const words = { state: 'no ready pod', why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
+  const idle = evidence.services.idle.map(({ key }): Trouble => ({ kind: 'idle', name: key, is: 'service', ...words }))
+  return [
+    ...(evidence.allocation.isBlind ? [] : findUnassigned(evidence, found)),
+    ...findOtherClass(evidence),
+    ...unanswered,
+    ...idle,
+  ]
+}
+
+/** Without a report of any speaker, a folder shows only manifests. */
+export function areOwnersKnown({ connection: { unread, client, facts }, speakers }: Evidence): boolean {
+  return speakers.isLive || (client === undefined ? facts.announced.size > 0 : !unread.has('ServiceL2Status'))
+}
+
+function findUnassigned({ connection, allocation, services }: Evidence, found: readonly Trouble[]): readonly Trouble[] {
+  const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
+  const ofController = findCause(found, 'no-leader', 'controller')
+  const waiting = services.waiting.map(({ key, created }): Trouble => {
+    const reason = allocation.refusals.get(key)
+    const since = created > EARLIEST_CREATION ? new Date(created).toISOString() : null
+    const follows = reason === undefined ? ofController : causeOf(reason.why, found)
+    return { kind: 'waiting', name: key, is: 'service', state: 'no address', since, ...(reason ?? unwritten), follows }
+  })
+  // Such a Service keeps its address for now. With a refused configuration the rules refuse every Service.
+  const refused = (allocation.config === undefined ? [] : allocation.services).flatMap(({ key, ips }): readonly Trouble[] => {
+    const reason = ips.length > 0 ? allocation.refusals.get(key) : undefined
+    if (reason === undefined || reason.why === 'MassReleaseHeld') return []
+    return [
+      { kind: 'refused', name: key, is: 'service', state: 'request refused', ...reason, follows: causeOf(reason.why, found) },
+    ]
+  })
+  return [...waiting, ...refused]
+}
+
+/** The rules give an address that the status does not show. */
+export function whyNotYet({ lease }: ClusterConnection): string {
+  const given = 'the rules assign an address that its status does not show'
+  if (lease === undefined) return `${given}: no controller has written it yet. Is one running?` // a folder, or an account with few rights
+  if (lease === 'absent') return `${given}: no controller has led here yet. Is one running?`
+  if (lease?.holder === '') return `${given}: no controller leads. Is one running?`
+  return `${given}: the controller has not written it yet`
+}
+
+/** A pending Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */
+function findOtherClass({ connection: { facts, client }, settings: { lbClass } }: Evidence): readonly Trouble[] {
+  const isOrphan = (view: ServiceView) =>
+    view.isLoadBalancer && !isOurs(view, lbClass) && view.ips.length === 0 && view.assignedCondition === undefined
+  const wanted = lbClass === undefined ? 'without spec.loadBalancerClass' : `with spec.loadBalancerClass: ${lbClass}`
+  const words = {
+    state: 'no address',
+    why: 'OtherClass',
+    message: 'Clarion ignores it because of its class, and no other load balancer has given it an IP',
+    remedy: `recreate the Service ${wanted}, or start the load balancer of its class`,
+  }
+  const orphans = client === undefined ? [] : [...facts.services.values()].filter(isOrphan)
+  return orphans.map(({ key }) => ({ kind: 'other-class', name: key, is: 'service', ...words }))
+}
+
+/** A speaker's word comes first. The condition comes after the rules, because it is old while no controller leads. */
+function whyUnanswered(view: ServiceView, mayCompute: boolean, { connection, allocation, settings }: Evidence): Reason {
+  const reported = readUnanswered(statusesOf(view.key, connection.facts).find(({ unanswered }) => unanswered)?.unanswered ?? '')
+  if (reported !== undefined) return reported
+  if (!mayCompute || allocation.isBlind) return readUnanswered(view.announcedCondition?.message ?? '') ?? UNREPORTED
+  const options = { lbClass: settings.lbClass, ignoreExcludeLB: settings.ignoreExcludeLb, at: '' }
+  const announcement = computedPart(view.key, connection, allocation, options)
+  const bgp = bgpPart(view, connection, allocation, options)
+  return (usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no) ?? UNREPORTED
+}
+
+/** Finds the addresses for which more than one machine answers. */
+export function findAddressTroubles({ speakers }: Evidence, found: readonly Trouble[]): readonly Trouble[] {
+  const follows = findCause(found, 'gossip-key', 'gossip', 'heartbeats')
+  const doubled = speakers.disagreements.map(({ address, nodes }): Trouble => {
+    const message = `${nameNodes(nodes)} answer at the same time`
+    const remedy = 'it ends within seconds, unless their speakers do not hear each other: see docs/network.md'
+    return { kind: 'doubled', name: address, is: 'address', state: 'several owners', message, remedy, follows }
+  })
+  const conflicts = (speakers.conflicts ?? []).map(({ address, machine }): Trouble => {
+    const { who, remedy } = describeConflict(machine)
+    return { kind: 'conflict', name: address, is: 'address', state: 'conflict', message: `${who} answers for it too`, remedy }
+  })
+  return [...doubled, ...conflicts]
+}
