@@ -27,6 +27,8 @@ export interface Faults {
   inspectArp(from: Host): Mend
   /** Share of the frames sent by the host that is lost, in percent (whole numbers). */
   lose(from: Host, percent: number): Mend
+  /** Frames that match one of these rules of nftables are lost. */
+  drop(...rules: readonly string[]): Mend
   /** Clears neighbour tables: after a partition Linux keeps failed entries for up to a second. */
   forgetNeighbours(host: Host): void
   /** Ends every fault that goes through the switch's filter; cables stay as they are. */
@@ -84,6 +86,7 @@ export function faultsOf(lan: Lan): Faults {
     loseArp: (from) => drop(from === undefined ? 'ether type arp' : `iifname "${from.port}" ether type arp`),
     inspectArp: ({ port, mac }) => drop(`iifname "${port}" arp saddr ether != ${mac}`),
     lose: (from, percent) => drop(`iifname "${from.port}" numgen random mod 100 < ${percent}`),
+    drop,
     forgetNeighbours: (host) => void run('ip', ['-n', host.ns, 'neigh', 'flush', 'all']),
     mendAll: () => [...open].forEach((mend) => void mend()),
   }

@@ -1,0 +1,241 @@
+/** Faults of the controller, the speakers and the network. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseAllDocuments } from 'yaml'
+import { eventually } from '../../lab/eventually.ts'
+import { NAMESPACE } from '../../lab/manifests.ts'
+import { run } from '../../lab/run.ts'
+import type { Host } from '../../lab/topology.ts'
+import { MERGE, SERVICES_AT } from '../lane.ts'
+import { inManifest } from '../manifest.ts'
+import { addShop, type Heal, type Row } from './row.ts'
+import { NODES, type Site } from './site.ts'
+
+const HEARTBEATS = 0x88b5
+const MARKING_ROLES = join(import.meta.dirname, '../../../kustomize/components/mark-pods-of-lost-nodes/rbac.yaml')
+
+/** Drops the host's packets that match, as a NetworkPolicy does. */
+function deny({ ns }: Host, match: string): Heal {
+  const nft = (script: string) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script)
+  nft(`table ip deny {\n chain out {\n type filter hook output priority 0\n ${match} drop\n }\n}\n`)
+  return () => nft('delete table ip deny\n')
+}
+
+const crashAll = (reason: string, exitCode: number): Row['arrange'] =>
+  async function arrange(site) {
+    await Promise.all(NODES.map((node) => site.crash(node, 'CrashLoopBackOff', { reason, exitCode })))
+    return () => site.startSpeakers()
+  }
+
+/** Stops the controller in some way, and creates a Service. */
+const withoutController = (end: (site: Site) => Promise<void>): Row['arrange'] =>
+  async function arrange(site) {
+    await end(site)
+    await addShop(site)
+    return () => site.startController()
+  }
+
+export const INSTALLATION_ROWS: readonly Row[] = [
+  {
+    name: 'the controller is scaled to 0',
+    is: 'down',
+    service: 'shop',
+    says: /controller +Controller: absent: no controller leads.* It has no pod.*Deployment/s,
+    explains: /no controller leads.* It has no pod/,
+    arrange: withoutController((site) => site.deletePod('controller')),
+  },
+  {
+    name: 'the controller has died, its Lease stays, and its new image cannot be pulled',
+    is: 'down',
+    service: 'shop',
+    says: /controller +Controller: absent: .*image cannot be pulled.*imagePullSecrets/s,
+    arrange: withoutController((site) => site.crash('controller', 'ImagePullBackOff')),
+  },
+  {
+    name: 'a default-deny policy keeps the controller from the API server, so there is no gossip key',
+    is: 'down',
+    says: /controller +Controller: absent: .*does not reach the API server.*networkpolicies\.enabled=true/s,
+    async arrange(site) {
+      await Promise.all(['controller', ...NODES].map(site.deletePod))
+      await site.remove({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'memberlist', namespace: NAMESPACE } })
+      const allow = deny(site.podNetwork, `tcp dport ${site.stage.lane.server.port}`)
+      await Promise.all([site.startController(), site.startSpeakers(), addShop(site)])
+      const waits = async () => /n1, n2, n3: .*waits for the Secret/.test((await site.clarion('laptop', 'doctor')).printed)
+      await eventually('doctor names the missing key', waits, 60_000)
+      return allow
+    },
+  },
+  {
+    name: 'a policy refuses the controller’s writes',
+    is: 'down',
+    service: 'shop',
+    says: /controller +default\/shop: not written \(WriteRefused\).*ask the platform team.*exempt the controller’s account/s,
+    explains: /WriteRefused.*ask the platform team/,
+    async arrange(site) {
+      const about = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'frozen' } }
+      const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['services/status'] }]
+      const validations = [{ expression: 'false', message: 'ask the platform team' }]
+      const spec = { policyName: 'frozen', validationActions: ['Deny'] }
+      const binding = { ...about, kind: 'ValidatingAdmissionPolicyBinding', spec }
+      await site.apply({
+        ...about,
+        kind: 'ValidatingAdmissionPolicy',
+        spec: { matchConstraints: { resourceRules }, validations },
+      })
+      await site.apply(binding)
+      const tryWrite = () => site.stage.lane.ask('PATCH', `${SERVICES_AT}/web/status?dryRun=All`, { status: {} }, MERGE)
+      await eventually('the policy is in force', async () => (await tryWrite()).status !== 200)
+      await addShop(site)
+      return () => site.remove(binding)
+    },
+  },
+  {
+    name: 'a host firewall drops the kubelet’s probes, so it ends all speakers',
+    isQuick: true,
+    is: 'down',
+    says: /speakers +n1, n2, n3: speaker down: .*CrashLoopBackOff.*port 17472 of 127\.0\.0\.1/s,
+    explains: /n1, n2, n3: speaker down/,
+    arrange: crashAll('Completed', 0),
+  },
+  {
+    name: 'all speakers run out of memory, and leave their reports behind',
+    is: 'down',
+    says: /speakers +n1, n2, n3: speaker down: .*out of memory.*raise the memory limit/s,
+    arrange: crashAll('OOMKilled', 137),
+  },
+  {
+    name: 'PodSecurity refuses the pods of the speakers',
+    is: 'down',
+    says: /speakers +n1, n2, n3: no speaker.*PodSecurity/s,
+    async arrange(site) {
+      await Promise.all(NODES.map(site.deletePod))
+      return () => site.startSpeakers()
+    },
+  },
+  {
+    name: 'the speakers lack their role',
+    is: 'down',
+    says: /speakers +n1, n2, n3: speaker not ready: it may not list .*Service.*roles of this release/s,
+    onLaptop: /speakers +n1, n2, n3: speaker not ready: .*read its log/s,
+    async arrange(site) {
+      const binding = inManifest('ClusterRoleBinding', 'metallb-system:speaker')
+      await site.remove(binding)
+      await site.startSpeakers()
+      return () => site.restore(binding)
+    },
+  },
+  {
+    name: 'the node with the only pod of a Local Service has lost its cable',
+    is: 'down',
+    service: 'shop',
+    says: /carrier +n2: link down: there is no carrier on eth0.*check the cable/s,
+    onLaptop: /owners +default\/shop: not announced .*n2.*(cable|hear it)/s,
+    async arrange(site) {
+      await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n2'])
+      site.faults.pullCable(site.lan.node('n2'))
+      return () => site.faults.plugCable(site.lan.node('n2'))
+    },
+  },
+  {
+    name: 'the node with the only pod of a Local Service has lost power',
+    is: 'down',
+    service: 'shop',
+    says: /speakers +n3: lost: Kubernetes reports the node as not ready.*check the node/s,
+    async arrange(site) {
+      const setReady = (status: string) =>
+        site.stage.lane.admin('PATCH', '/api/v1/nodes/n3/status', { status: { conditions: [{ type: 'Ready', status }] } }, MERGE)
+      await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n3'])
+      await eventually('n3 answers', () => site.isReached('shop'))
+      await site.stop('n3', 'kill')
+      await setReady('Unknown')
+      return () => Promise.all([setReady('True'), site.startSpeakers(['n3'])])
+    },
+  },
+  {
+    name: 'the switch filters the ARP replies of the nodes',
+    is: 'down',
+    says: /arp +no machine answers for 192\.0\.2\.128.*let ARP pass/s,
+    onLaptop: 'arp',
+    async arrange({ faults, lan }) {
+      for (const { port } of lan.nodes) faults.drop(`iifname "${port}" arp saddr ip 192.0.2.128`)
+      return faults.mendAll
+    },
+  },
+  {
+    name: 'another machine has the IP',
+    is: 'down',
+    says: /192\.0\.2\.128.*02:00:00:00:00:07.*machine/s,
+    onLaptop: 'arp',
+    async arrange({ stranger }) {
+      const setAddress = (how: string) => run('ip', ['-n', stranger.ns, 'address', how, '192.0.2.128/32', 'dev', 'eth0'])
+      setAddress('add')
+      return () => setAddress('del')
+    },
+  },
+  {
+    name: 'a firewall closes the gossip port of one node',
+    is: 'at risk',
+    says: /ring +n3: outside gossip.*open port 7946, TCP and UDP/s,
+    onLaptop: 'ring',
+    async arrange(site) {
+      await site.deletePod('n3')
+      const { port } = site.lan.node('n3')
+      site.faults.drop(...['iifname', 'oifname'].map((way) => `${way} "${port}" meta l4proto { tcp, udp } th dport 7946`))
+      await site.startSpeakers(['n3'])
+      return site.faults.mendAll
+    },
+  },
+  {
+    name: 'the switch filters heartbeats',
+    is: 'at risk',
+    says: /heartbeats +n1, n2, n3: no heartbeats.*let EtherType 0x88B5 pass/s,
+    onLaptop: 'heartbeats',
+    async arrange(site) {
+      await Promise.all(NODES.map(site.deletePod))
+      const mend = site.faults.filter(HEARTBEATS)
+      await site.startSpeakers()
+      return mend
+    },
+  },
+  {
+    name: 'one speaker has another gossip key',
+    is: 'at risk',
+    says: /speakers +n3: other gossip key.*restart its speaker/s,
+    onLaptop: /speakers +.*n3: speaker not ready.*read its log/s,
+    async arrange(site) {
+      const metadata = { name: 'former', namespace: NAMESPACE }
+      const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata }
+      const subjects = [{ kind: 'ServiceAccount', name: 'speaker', namespace: NAMESPACE }]
+      await site.apply({ apiVersion: 'v1', kind: 'Secret', metadata, stringData: { secretkey: 'a key of last year' } })
+      await site.apply({
+        ...rbac,
+        kind: 'Role',
+        rules: [{ apiGroups: [''], resources: ['secrets'], verbs: ['get', 'list', 'watch'] }],
+      })
+      await site.apply({ ...rbac, kind: 'RoleBinding', roleRef: { kind: 'Role', name: 'former' }, subjects })
+      await site.startSpeakers(['n3'], ['--ml-secret-name=former'])
+      return () => site.startSpeakers(['n3'])
+    },
+  },
+  {
+    name: 'a policy keeps a controller with early marking from the nodes',
+    is: 'at risk',
+    says: /marking +n1, n2, n3: not reached.*TCP 7946/s,
+    async arrange(site) {
+      for (const document of parseAllDocuments(readFileSync(MARKING_ROLES, 'utf8'))) await site.apply(document.toJS())
+      const allow = deny(site.podNetwork, 'tcp dport 7946')
+      await site.startController(['--ml-secret-name=memberlist', '--mark-pods-of-lost-nodes'])
+      site.afterRow(() => site.startController())
+      return allow
+    },
+  },
+  {
+    name: 'a speaker has the limits that were chosen for MetalLB',
+    is: 'at risk',
+    says: /limits +the speaker’s CPU limit on n1 is 100m.*remove the CPU limit/s,
+    async arrange(site) {
+      await site.startSpeakers(['n1'], [], { limits: { cpu: '100m', memory: '100Mi' } })
+      return () => site.startSpeakers(['n1'], [], { limits: { memory: '128Mi' } })
+    },
+  },
+]

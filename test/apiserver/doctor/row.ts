@@ -1,0 +1,66 @@
+/** The form of a row, and the objects that rows apply. */
+import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
+import { HTTP_PORT, NAMESPACE } from '../../lab/manifests.ts'
+import { NODES, type Site } from './site.ts'
+
+/** It does what the remedy says. For a healthy row it brings the usual installation back. */
+export type Heal = () => unknown
+
+export interface Row {
+  readonly name: string
+  /** It also runs without `--slow`. */
+  readonly isQuick?: true
+  /** The Service to which the client connects. The default is `web`. */
+  readonly service?: string
+  /** `down`: the client fails. `at risk`: it works, but something else does not, such as a fast failover. */
+  readonly is: 'down' | 'at risk' | 'healthy'
+  /** It matches the first problem with its remedy. In a healthy row it matches the output. */
+  readonly says: RegExp
+  /** The words on a laptop, if they differ. A string is the check that a laptop cannot make, and that its last line must name. */
+  readonly onLaptop?: RegExp | string
+  /** `clarion explain` must match it, on the laptop. */
+  readonly explains?: RegExp
+  arrange(site: Site): Promise<Heal | undefined>
+}
+
+const metallb = (kind: string, name: string, spec: PlainObject): PlainObject => ({
+  apiVersion: 'metallb.io/v1beta1',
+  kind,
+  metadata: { name, namespace: NAMESPACE },
+  spec,
+})
+
+export const advertisement = (name: string, spec: PlainObject): PlainObject => metallb('L2Advertisement', name, spec)
+export const pool = (name: string, spec: PlainObject): PlainObject => metallb('IPAddressPool', name, spec)
+
+export const service = (name: string, spec: PlainObject = {}, annotations: PlainObject = {}): PlainObject => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name, namespace: 'default', annotations },
+  spec: { type: 'LoadBalancer', ports: [{ port: HTTP_PORT }], ...spec },
+})
+
+export const endpoints = (name: string, nodes: readonly string[] = NODES, ready = true): PlainObject => ({
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
+  addressType: 'IPv4',
+  endpoints: nodes.map((nodeName, i) => ({ addresses: [`10.244.${i}.2`], nodeName, conditions: { ready } })),
+})
+
+/** Creates the Service `shop` with a ready pod on each of the nodes. */
+export async function addShop(
+  site: Site,
+  spec?: PlainObject,
+  annotations?: PlainObject,
+  nodes?: readonly string[],
+): Promise<void> {
+  await site.apply(endpoints('shop', nodes))
+  await site.apply(service('shop', spec, annotations))
+}
+
+export const labelNodes = (site: Site, nodes: readonly string[], labels: PlainObject): Promise<unknown> =>
+  Promise.all(nodes.map((name) => site.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name, labels } })))
+
+export const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
+export const TAINTED = { taints: [{ key: 'example.com/storage', effect: 'NoSchedule' }] }

@@ -1,0 +1,150 @@
+/** Mistakes in Services, pools and advertisements. */
+import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
+import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, pool, type Row, service, TAINTED } from './row.ts'
+import { NODES, type Site } from './site.ts'
+
+const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
+const EXTRA = pool('extra', { addresses: ['192.0.2.160/29'], autoAssign: false })
+const FOR_EXTRA = { ipAddressPools: ['extra'] }
+
+/** The Service has an IP of a second pool, whose advertisement has this field wrong. */
+const misadvertised = (field: string, wrong: PlainObject[string], right: PlainObject[string]): Row['arrange'] =>
+  async function arrange(site) {
+    await site.apply(EXTRA)
+    await site.apply(advertisement('extra', { ...FOR_EXTRA, [field]: wrong }))
+    await addShop(site, {}, IN_EXTRA)
+    return () => site.apply(advertisement('extra', { [field]: right }))
+  }
+
+const setWebPool = (site: Site, spec: PlainObject) => site.apply(pool('web', spec))
+
+const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
+  {
+    name: 'the pool has no advertisement',
+    isQuick: true,
+    says: /owners +default\/shop: not announced \(NoMatchingAdvertisement\).*create an L2Advertisement/s,
+    async arrange(site) {
+      await site.apply(EXTRA)
+      await addShop(site, {}, IN_EXTRA)
+      return () => site.apply(advertisement('extra', FOR_EXTRA))
+    },
+  },
+  {
+    name: 'the advertisement misspells the pool',
+    says: /configuration +L2Advertisement\/extra: .*spec\.ipAddressPools.*exrta/,
+    arrange: misadvertised('ipAddressPools', ['exrta'], ['extra']),
+  },
+  {
+    name: 'the advertisement selects no node',
+    says: /L2Advertisement.*spec\.nodeSelectors/s,
+    arrange: misadvertised('nodeSelectors', [{ matchLabels: { rack: 'none' } }], null),
+  },
+  {
+    name: 'the advertisement names an interface that no node has',
+    says: /owners +default\/shop: not announced \(InterfaceMissing\).*ens18.*correct spec\.interfaces/s,
+    arrange: misadvertised('interfaces', ['ens18'], ['eth0']),
+  },
+  {
+    name: 'all nodes have the label that excludes them',
+    says: /owners +default\/shop, default\/web: not announced \(NodeLabeledExcludeBalancers\).*remove the label/s,
+    async arrange(site) {
+      await labelNodes(site, NODES, { [EXCLUDED]: '' })
+      await addShop(site)
+      return () => labelNodes(site, NODES, { [EXCLUDED]: null })
+    },
+  },
+  {
+    name: 'no pod of the Service is ready',
+    says: /owners +default\/shop: no ready pod.*readiness of its pods/s,
+    async arrange(site) {
+      await site.apply(endpoints('shop', NODES, false))
+      await site.apply(service('shop'))
+      return () => site.apply(endpoints('shop'))
+    },
+  },
+  {
+    name: 'the policy is Local, and the only pod is on a node without a speaker',
+    says: /owners +default\/shop: not announced \(NoSpeaker\).*n4.*start the speaker of the node/s,
+    async arrange(site) {
+      await site.apply(site.nodeObject('n4', '192.0.2.14', TAINTED))
+      await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n4'])
+      // The LAN has no fourth node, so the pod moves to a speaker.
+      return () => site.apply(endpoints('shop', ['n1']))
+    },
+  },
+  {
+    name: 'the pool is full',
+    says: /services +default\/shop: no address \(PoolsExhausted\).*add IPv4 addresses to a pool/s,
+    async arrange(site) {
+      await setWebPool(site, { addresses: [`${site.stage.address('web')}/32`] })
+      await addShop(site)
+      return () => setWebPool(site, { addresses: ['192.0.2.128/30'] })
+    },
+  },
+  {
+    name: 'there is no pool, as with only a ConfigMap of old MetalLB',
+    says: /configuration +Address pools: none.*create an IPAddressPool in the namespace metallb-system/s,
+    async arrange(site) {
+      const removed = [service('web'), pool('web', { addresses: ['192.0.2.128/30'] })]
+      for (const object of removed) await site.remove(object)
+      await addShop(site, { loadBalancerIP: '192.0.2.131' })
+      return () => Promise.all(removed.map(site.restore))
+    },
+  },
+  {
+    name: 'no pool assigns automatically',
+    says: /services +default\/shop: no address \(PoolsExhausted\).*spec\.autoAssign/s,
+    async arrange(site) {
+      await setWebPool(site, { autoAssign: false })
+      await addShop(site)
+      return () => setWebPool(site, { autoAssign: true })
+    },
+  },
+  {
+    name: 'the Service requests a pool that does not exist',
+    says: /services +default\/shop: no address \(UnknownPool\).*change the annotation metallb\.io\/address-pool/s,
+    async arrange(site) {
+      await addShop(site, {}, { 'metallb.io/address-pool': 'default' })
+      return () => site.apply(service('shop', {}, { 'metallb.io/address-pool': 'web' }))
+    },
+  },
+  {
+    name: 'the Service requests an IP outside every pool',
+    says: /services +default\/shop: no address \(OutsideEveryPool\).*request an address that is in one/s,
+    async arrange(site) {
+      await addShop(site, { loadBalancerIP: '192.0.2.200' })
+      return () => site.apply(service('shop', { loadBalancerIP: '192.0.2.131' }))
+    },
+  },
+  {
+    name: 'the Service requests the IP of another one',
+    says: /services +default\/shop: no address \(\w+\).*default\/web.*request another address/s,
+    async arrange(site) {
+      await addShop(site, { loadBalancerIP: site.stage.address('web') ?? '' })
+      return () => site.apply(service('shop', { loadBalancerIP: '192.0.2.131' }))
+    },
+  },
+  {
+    name: 'the Service has a class that no load balancer serves',
+    says: /services +default\/shop: no address \(OtherClass\).*recreate the Service without spec\.loadBalancerClass/s,
+    async arrange(site) {
+      await addShop(site, { loadBalancerClass: 'example.com/metallb' })
+      return async () => {
+        await site.remove(service('shop'))
+        await site.apply(service('shop'))
+      }
+    },
+  },
+  {
+    name: 'the new pool of the Service overlaps another',
+    says: /configuration +IPAddressPool\/\w+: refused .*overlaps/,
+    async arrange(site) {
+      await site.apply(pool('extra', { addresses: ['192.0.2.128/25'] }))
+      await site.apply(advertisement('extra', FOR_EXTRA))
+      await addShop(site, {}, IN_EXTRA)
+      return () => site.apply(EXTRA)
+    },
+  },
+]
+
+export const SERVICE_ROWS: readonly Row[] = ROWS.map((row) => ({ ...row, is: 'down', service: 'shop' }))

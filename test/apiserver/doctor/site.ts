@@ -1,0 +1,219 @@
+/**
+ * An installation that rows can break: an API server, a controller, three speakers and the Service `web`, on a LAN with a client. The
+ * programs reach the API server by a network of their own. The test plays the kubelets, and reports what the programs' /readyz says.
+ */
+import { get } from 'node:http'
+import { join } from 'node:path'
+import { type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { type Faults, faultsOf } from '../../lab/faults.ts'
+import { serve } from '../../lab/instruments.ts'
+import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
+import { nodeProgram, type Program, start } from '../../lab/processes.ts'
+import { buildLan, type Host, type Lan } from '../../lab/topology.ts'
+import { CLARION } from '../clarion.ts'
+import { MERGE, METALLB_AT } from '../lane.ts'
+import { collectionAt, inManifest } from '../manifest.ts'
+import { startPortCarrier } from '../port-carrier.ts'
+import { makeReachable } from '../reach.ts'
+import { listOf, openStage, type Stage } from '../stage.ts'
+
+const HEALTH_PORT = 17_472
+const RELAY = join(import.meta.dirname, '..', '..', 'lab', 'relay.ts')
+const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
+const WITH_GOSSIP = ['--ml-secret-name=memberlist']
+export const NODES = ['n1', 'n2', 'n3']
+
+/** `lan` has all rights and a cable to the LAN. `laptop` has only the role clarion-view, so it can ask no speaker. */
+export type Place = 'lan' | 'laptop'
+
+export interface Said {
+  readonly code: number
+  readonly printed: string
+}
+
+export type Site = Awaited<ReturnType<typeof openSite>>
+
+export async function openSite() {
+  const stage: Stage = await openStage(['192.0.2.128/30'])
+  const { lane, lifetime } = stage
+  const { admin, server } = lane
+  const lan: Lan = buildLan({ prefix: 'clarion-doc', nodes: 3, others: ['controller', 'stranger'], lifetime })
+  const [podNetwork = lan.client, stranger = lan.client] = lan.others
+  const faults: Faults = faultsOf(lan)
+  const socketOf = (name: string) => join(server.folder, `${name}.sock`)
+  const carrier = await startPortCarrier(server, (pod) => socketOf(pod.replace(/^.*\/(speaker-)?/, '')), lifetime)
+  const running = new Map<string, Program>()
+  const reported = new Map<string, boolean>()
+  let undos: (() => Promise<unknown>)[] = []
+
+  const startRelay = (host: Host) =>
+    start({ name: 'relay', host, ...nodeProgram(RELAY, [socketOf(host.name), `${HEALTH_PORT}`]) }, lifetime).log.message(
+      'relaying',
+      {
+        within: 30_000,
+      },
+    )
+
+  async function writeStatus(pod: string, ip: string, isReady: boolean, container: PlainObject): Promise<void> {
+    const containerStatuses = [{ name: 'main', image: 'clarion', imageID: '', ready: isReady, restartCount: 0, ...container }]
+    const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }]
+    const status = { phase: 'Running', podIP: ip, podIPs: [{ ip }], conditions, containerStatuses }
+    await admin('PATCH', `${PODS_AT}/${pod}/status`, { status }, MERGE)
+  }
+
+  const hostOf = (name: string) => (name === 'controller' ? podNetwork : lan.node(name))
+  const podOf = (name: string) => (name === 'controller' ? name : `speaker-${name}`)
+
+  /** Returns whether all programs that run are ready. */
+  async function probePods(): Promise<boolean> {
+    for (const name of running.keys()) {
+      const isReady = await isReadyAt(socketOf(name))
+      if (reported.get(name) !== isReady) await writeStatus(podOf(name), hostOf(name).ip, isReady, { state: { running: {} } })
+      reported.set(name, isReady)
+    }
+    return running.keys().every((name) => reported.get(name))
+  }
+
+  /** Ends the program of a node, or the controller. */
+  async function stop(name: string, how: 'stop' | 'kill' = 'stop'): Promise<void> {
+    const program = running.get(name)
+    running.delete(name)
+    reported.delete(name)
+    await program?.[how]()
+  }
+
+  /** The garbage collector deletes a speaker's reports with its pod. */
+  async function deletePod(name: string): Promise<void> {
+    await stop(name)
+    await lane.ask('DELETE', `${PODS_AT}/${podOf(name)}?gracePeriodSeconds=0`)
+    const statuses = listOf(await admin('GET', `${METALLB_AT}/servicel2statuses`))
+    for (const one of statuses.filter((status) => textAt(status, 'status', 'node') === name))
+      await lane.ask('DELETE', `${METALLB_AT}/servicel2statuses/${textAt(one, 'metadata', 'name')}`)
+  }
+
+  async function replacePod(name: string, args: readonly string[], resources: PlainObject): Promise<void> {
+    await deletePod(name)
+    const isController = name === 'controller'
+    const metadata = { name: podOf(name), labels: { app: 'metallb', component: isController ? name : 'speaker' } }
+    const env = [{ name: 'METALLB_ML_LABELS', value: 'app=metallb,component=speaker' }]
+    const containers = [{ name: 'main', image: 'clarion', args: [...args], env, resources }]
+    await admin('POST', PODS_AT, { metadata, spec: { nodeName: isController ? 'n1' : name, containers } })
+    await writeStatus(podOf(name), hostOf(name).ip, false, { state: { running: {} } })
+  }
+
+  async function startController(args: readonly string[] = WITH_GOSSIP): Promise<void> {
+    await replacePod('controller', args, {})
+    const own = [
+      `--kubeconfig=${server.kubeconfig('controller')}`,
+      '--port=0',
+      '--webhook-mode=disabled',
+      '--pod-name=controller',
+    ]
+    const program = nodeProgram(join(CLARION, '..', 'controller.mjs'), [...own, ...args])
+    running.set(
+      'controller',
+      start({ name: 'controller', host: podNetwork, ...program, env: { METALLB_NAMESPACE: NAMESPACE } }, lifetime),
+    )
+  }
+
+  /** By default the folder of the Secret is empty, so the speakers take the key from the API server. */
+  async function startSpeakers(nodes = NODES, args: readonly string[] = [], resources: PlainObject = {}): Promise<void> {
+    await Promise.all(nodes.map((node) => replacePod(node, [], resources)))
+    const own = ['--port=0', '--failover-profile=steady', `--ml-secret-key-path=${server.folder}`]
+    for (const node of nodes)
+      running.set(node, stage.programs.speaker(lan.node(node), server.kubeconfig('speaker'), [...own, ...args]))
+  }
+
+  function nodeObject(name: string, ip: string, spec: PlainObject = {}): PlainObject {
+    const addresses = [
+      { type: 'Hostname', address: 'localhost' },
+      { type: 'InternalIP', address: ip },
+    ]
+    const status = { addresses, daemonEndpoints: { kubeletEndpoint: { Port: carrier.port } } }
+    return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { 'kubernetes.io/os': 'linux' } }, spec, status }
+  }
+
+  /** Creates the object, or changes it. It is deleted at the end of the row. */
+  async function apply(object: PlainObject): Promise<void> {
+    const path = `${collectionAt(object)}/${textAt(object, 'metadata', 'name')}`
+    if ((await lane.ask('GET', path)).status === 200) return void (await admin('PATCH', path, object, MERGE))
+    await admin('POST', collectionAt(object), object)
+    undos.unshift(() => lane.ask('DELETE', path))
+  }
+
+  const remove = (object: PlainObject) => admin('DELETE', `${collectionAt(object)}/${textAt(object, 'metadata', 'name')}`)
+
+  async function runIn(host: Host | undefined, command: string, args: readonly string[]): Promise<Said> {
+    const program = start({ name: command, ...(host && { host }), command: 'timeout', args: ['60', command, ...args] }, lifetime)
+    const code = Number(/\d+/.exec(await program.ended)?.[0])
+    return { code, printed: [...program.log.lines, ...program.complaints.lines].map(({ text }) => text).join('\n') }
+  }
+
+  const reaching = [...lan.nodes, podNetwork, lan.watcher]
+  await Promise.all([
+    makeReachable(server.port, reaching, join(server.folder, 'reach'), lifetime),
+    ...[...lan.nodes, podNetwork].map(startRelay),
+    ...lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)),
+  ])
+  const subjects = [{ kind: 'User', name: 'viewer' }]
+  for (const [kind, inside] of [['ClusterRole', {}] as const, ['Role', { namespace: NAMESPACE }] as const]) {
+    const binding = { metadata: { name: 'viewer', ...inside }, roleRef: { kind, name: 'clarion-view' }, subjects }
+    await apply({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: `${kind}Binding`, ...binding })
+  }
+  for (const { name, ip } of lan.nodes) await apply(nodeObject(name, ip))
+  await apply(inManifest('DaemonSet', 'speaker'))
+
+  return {
+    stage,
+    lan,
+    faults,
+    podNetwork,
+    stranger,
+    apply,
+    remove,
+    /** Creates an object again that stays for all rows. */
+    restore: (object: PlainObject) => admin('POST', collectionAt(object), object),
+    nodeObject,
+    stop,
+    deletePod,
+    startController,
+    startSpeakers,
+    probePods,
+    awaitReady: () => eventually('all programs are ready', probePods, 60_000),
+    /** The kubelet reports that the container waits for this reason, and how it ended last. */
+    async crash(name: string, reason: string, terminated?: PlainObject): Promise<void> {
+      await stop(name, terminated?.exitCode === 0 ? 'stop' : 'kill')
+      const container = { state: { waiting: { reason } }, ...(terminated && { lastState: { terminated } }) }
+      await writeStatus(podOf(name), hostOf(name).ip, false, container)
+    },
+    /** The objects that exist now stay for all rows. */
+    keepObjects(): void {
+      undos = []
+    },
+    afterRow: (undo: () => Promise<unknown>) => void undos.unshift(undo),
+    async endRow(): Promise<void> {
+      for (const undo of undos.splice(0)) await undo()
+    },
+    /** Whether a client that knows no MAC can open a connection to the Service. */
+    async isReached(service: string): Promise<boolean> {
+      const ip = stage.address(service)
+      if (ip === undefined) return false
+      faults.forgetNeighbours(lan.client)
+      return (await runIn(lan.client, 'timeout', ['4', 'bash', '-c', `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}`])).code === 0
+    },
+    clarion(place: Place, ...words: readonly string[]): Promise<Said> {
+      const kubeconfig = server.kubeconfig(place === 'lan' ? 'admin' : 'viewer')
+      return runIn(place === 'lan' ? lan.watcher : undefined, process.execPath, [CLARION, ...words, `--kubeconfig=${kubeconfig}`])
+    },
+  }
+}
+
+const isReadyAt = (socketPath: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const signal = AbortSignal.timeout(5_000)
+    get({ socketPath, path: '/readyz', agent: false, signal }, (answer) => resolve(answer.resume().statusCode === 200)).on(
+      'error',
+      () => resolve(false),
+    )
+  })
