@@ -2,6 +2,7 @@
  * An installation that rows can break: an API server, a controller, three speakers and the Service `web`, on a LAN with a client. The
  * programs reach the API server by a network of their own. The test plays the kubelets, and reports what the programs' /readyz says.
  */
+import assert from 'node:assert/strict'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
@@ -19,6 +20,7 @@ import { makeReachable } from '../reach.ts'
 import { listOf, openStage, type Stage } from '../stage.ts'
 
 const HEALTH_PORT = 17_472
+const READY_WITHIN_MS = 60_000
 const RELAY = join(import.meta.dirname, '..', '..', 'lab', 'relay.ts')
 const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
 const WITH_GOSSIP = ['--ml-secret-name=memberlist']
@@ -180,7 +182,13 @@ export async function openSite() {
     startController,
     startSpeakers,
     probePods,
-    awaitReady: () => eventually('all programs are ready', probePods, 60_000),
+    async awaitReady(): Promise<void> {
+      await eventually('all programs are ready', probePods, READY_WITHIN_MS).catch(() => {
+        const late = [...running].filter(([name]) => !reported.get(name))
+        const logs = late.map(([name, { log }]) => [`${name} is not ready:`, ...log.lines.slice(-5).map(({ text }) => text)])
+        assert.fail(logs.flat().join('\n'))
+      })
+    },
     /** The kubelet reports that the container waits for this reason, and how it ended last. */
     async crash(name: string, reason: string, terminated?: PlainObject): Promise<void> {
       await stop(name, terminated?.exitCode === 0 ? 'stop' : 'kill')

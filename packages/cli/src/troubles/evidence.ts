@@ -92,7 +92,7 @@ export function hasOtherAnnouncer({ facts, unread, client, installation }: Clust
   const expectsSpeakers = installation?.programs.some(
     ({ role, flags, env }) => role === 'speaker' || Boolean(flags.get('ml-secret-name') ?? env.get('METALLB_ML_SECRET_NAME')),
   )
-  return facts.config.pools.length > 0 && isLeftToOthers(facts, expectsSpeakers === true)
+  return isLeftToOthers(facts, expectsSpeakers === true)
 }
 
 export async function gatherEvidence(

@@ -38,7 +38,8 @@ const causeOf = (why: string, found: readonly Trouble[]): TroubleKind | undefine
   Object.hasOwn(CAUSES, why) ? findCause(found, ...(CAUSES[why] ?? [])) : undefined
 
 export function findServiceTroubles(evidence: Evidence, found: readonly Trouble[]): readonly Trouble[] {
-  const unanswered = (areOwnersKnown(evidence) ? evidence.services.unanswered : []).map((view, i): Trouble => {
+  const isKnown = ({ announcedCondition }: ServiceView) => areOwnersKnown(evidence) || announcedCondition?.status === 'False'
+  const unanswered = evidence.services.unanswered.filter(isKnown).map((view, i): Trouble => {
     const reason = whyUnanswered(view, i < MOST_ELECTIONS, evidence)
     return {
       kind: 'unanswered',

@@ -117,6 +117,13 @@ describe('findings about the cluster', () => {
     expect(problems(await examine([], LIVE.replaceAll('phase: Running', unready)))).toEqual(expected)
   })
 
+  test('without any report of a speaker, the condition says whether a Service is announced', async () => {
+    const condition = `conditions: [{type: clarion.dev/Announced, status: 'False', reason: NoSpeakerAnnounces, message: none}]`
+    const unannounced = LIVE.replace('status: {loadBalancer', `status: {${condition}, loadBalancer`)
+    expect(problems(await examine([], unannounced))).toEqual([expect.stringMatching(/^shop\/web: not announced/)])
+    expect(of(await examine([]), 'owners')).toEqual(['skipped'])
+  })
+
   test('longer intervals of heartbeats are one note', async () => {
     const slow = { slowInterfaces: [{ interface: 'bond0', intervalMs: 150, why: 'BondDelay' }] }
     const note = { level: 'ok', message: expect.stringMatching(/^n1, n2: heartbeats only every 150 ms on bond0 \(BondDelay\)/) }
