@@ -118,9 +118,11 @@ describe('findings about the cluster', () => {
   })
 
   test('without any report of a speaker, the condition says whether a Service is announced', async () => {
-    const condition = `conditions: [{type: clarion.dev/Announced, status: 'False', reason: NoSpeakerAnnounces, message: none}]`
-    const unannounced = LIVE.replace('status: {loadBalancer', `status: {${condition}, loadBalancer`)
-    expect(problems(await examine([], unannounced))).toEqual([expect.stringMatching(/^shop\/web: not announced/)])
+    const connection = await testCluster(LIVE)
+    const announcedCondition = { status: 'False', reason: 'NoSpeakerAnnounces', message: '' } as const
+    Object.assign(connection.facts.services.get('shop/web') ?? {}, { announcedCondition })
+    const evidence = await gatherEvidence(connection, answers(), { ignoreExcludeLb: false })
+    expect(findTroubles(evidence)).toMatchObject([{ name: 'shop/web', state: 'not announced' }])
     expect(of(await examine([]), 'owners')).toEqual(['skipped'])
   })
 
