@@ -77,11 +77,7 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       const { stage, lan } = site
       await Promise.all(['controller', ...NODES].map(site.deletePod))
       await site.remove(ADVERTISEMENT)
-      await site.remove({
-        apiVersion: 'v1',
-        kind: 'ConfigMap',
-        metadata: { name: 'clarion-kept-configuration', namespace: NAMESPACE },
-      })
+      await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
       await stage.lane.admin('DELETE', '/api/v1/namespaces/default/events')
       const setRoute = (how: string) => run('ip', ['-n', lan.client.ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip])
       setRoute('add')
