@@ -100,7 +100,7 @@ function findOtherKeys({ speakers, states = [], connection }: Evidence): readonl
   ]
 }
 
-/** An operator keeps speakers off a node on purpose. That does harm only if no second speaker is left for a failover. */
+/** An operator keeps speakers off a node on purpose. This does harm only if no second speaker is left for a failover. */
 function findMissingPods({ connection, wantedNodes }: Evidence): readonly Trouble[] {
   const { facts, namespace } = connection
   const events = `kubectl -n ${namespace} describe daemonsets`
