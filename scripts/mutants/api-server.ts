@@ -191,4 +191,11 @@ export const API_SERVER_MUTANTS: readonly Mutant[] = [
     replace: "config['execAuth']['formerExecFn'] =",
     tests: ['kubeconfig/authenticate'],
   },
+  {
+    name: 'a connection that is left is closed in order, and delivers its writes later',
+    file: 'packages/kube/src/client/http2.ts',
+    find: 'tcp.resetAndDestroy()',
+    replace: 'tcp.destroy()',
+    tests: ['packages/kube/src/client/transport.test'],
+  },
 ]

@@ -3,7 +3,7 @@
  * While no handshake ends, further ones begin, and the first to end wins (as in RFC 8305). So a dead server costs a quarter of a second,
  * and a slow one still gets ten seconds.
  */
-import { isIP } from 'node:net'
+import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { connect, createSecureContext, type TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
 import { codeOf } from '../error-of.ts'
@@ -21,28 +21,33 @@ const REFUSALS: ReadonlySet<string | undefined> = new Set(['ECONNREFUSED', 'EHOS
 const FIRST_ADDRESS_WITHIN_MS = 250
 const MOST_REFUSALS = 8
 
+export interface Dialled {
+  readonly socket: TLSSocket
+  /** The connection below TLS, which alone can be reset. */
+  readonly tcp: Socket
+}
+
 /** Never rejects. */
-export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): Promise<TLSSocket | ApiFailure> {
-  const host = hostOf(server)
-  const { promise, resolve } = Promise.withResolvers<TLSSocket | ApiFailure>()
-  const open = new Set<TLSSocket>()
+export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): Promise<Dialled | ApiFailure> {
+  const [host, port] = [hostOf(server), Number(server.port || 443)]
+  const { promise, resolve } = Promise.withResolvers<Dialled | ApiFailure>()
+  const open = new Set<Socket>()
   let tries = 0
   let refusals = 0
   let cancelNext = (): void => {}
   const options = {
     host,
-    port: Number(server.port || 443),
     ...(isIP(host) === 0 && { servername: host }),
     ...tls,
     secureContext: createSecureContext(tls),
     ALPNProtocols: ['h2', 'http/1.1'],
   }
 
-  const end = (result: TLSSocket | ApiFailure): void => {
+  const end = (result: Dialled | ApiFailure): void => {
     cancelNext()
     cancelLimit()
     signal.removeEventListener('abort', abort)
-    for (const socket of open) if (socket !== result) socket.destroy()
+    for (const tcp of open) if ('ok' in result || tcp !== result.tcp) tcp.destroy()
     open.clear()
     resolve(result)
   }
@@ -51,14 +56,16 @@ export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): 
     cancelNext()
     const autoSelectFamilyAttemptTimeout = Math.min(FIRST_ADDRESS_WITHIN_MS * 2 ** tries, CONNECT_WITHIN_MS)
     cancelNext = clock.after(STAGGER_MS[tries++] ?? STAGGER_MS.at(-1) ?? 0, begin)
-    const ofThisTry = { ...options, autoSelectFamilyAttemptTimeout } // Node's types lack the option for TLS.
-    const socket = connect(ofThisTry, () => end(socket)).setNoDelay()
-    open.add(socket)
-    socket.on('error', (error) => {
-      if (!open.delete(socket)) return
+    const onError = (error: Error): void => {
+      if (!open.delete(tcp)) return
+      tcp.destroy()
       if (REFUSALS.has(codeOf(error)) && ++refusals < MOST_REFUSALS) begin()
       else if (open.size === 0) end(noAnswer('Unreachable', connectionFault(error)))
+    }
+    const tcp = connectTcp({ host, port, autoSelectFamilyAttemptTimeout, noDelay: true }, () => {
+      const socket = connect({ ...options, socket: tcp }, () => end({ socket, tcp })).on('error', onError)
     })
+    open.add(tcp.on('error', onError))
   }
 
   const cancelLimit = clock.after(CONNECT_WITHIN_MS, () => end(noAnswer('TimedOut', SILENT)))

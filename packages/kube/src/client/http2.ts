@@ -1,7 +1,7 @@
 /** One HTTP/2 connection for all watches and requests of a program. Pings show whether its server lives (RFC 9113 §6.7). */
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2'
-import type { TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
+import type { Dialled } from './dial.ts'
 import { type ApiFailure, noAnswer } from './failure.ts'
 import type { Credentials } from './kubeconfig/connection.ts'
 import { type HttpAnswer, type HttpRequest, type Link, NOT_PROCESSED, pathAt, SILENT } from './link.ts'
@@ -28,7 +28,7 @@ export interface Http2Events {
 
 export class Http2Link implements Link {
   readonly #server: URL
-  readonly #socket: TLSSocket
+  readonly #dialled: Dialled
   readonly #session: ClientHttp2Session
   readonly #clock: Clock
   readonly #events: Http2Events
@@ -44,14 +44,14 @@ export class Http2Link implements Link {
   #pinging: AbortController | undefined
   #cancelTimer: (() => void) | undefined
 
-  constructor(server: URL, socket: TLSSocket, clock: Clock, events: Http2Events, sendsPings: boolean) {
+  constructor(server: URL, dialled: Dialled, clock: Clock, events: Http2Events, sendsPings: boolean) {
     this.#sendsPings = sendsPings
     this.#server = server
-    this.#socket = socket
+    this.#dialled = dialled
     this.#clock = clock
     this.#events = events
     const settings = { enablePush: false, initialWindowSize: WINDOW_BYTES }
-    this.#session = connect(server.origin, { createConnection: () => socket, settings })
+    this.#session = connect(server.origin, { createConnection: () => dialled.socket, settings })
     this.#session.once('connect', (session: ClientHttp2Session) => session.destroyed || session.setLocalWindowSize(WINDOW_BYTES))
     this.#session.on('error', (error: Error) => {
       this.#fault ??= error
@@ -115,10 +115,11 @@ export class Http2Link implements Link {
     const mayPing = this.#sendsPings && !this.#isRetired && !this.#session.destroyed && !this.#session.connecting
     if (this.#pinging !== undefined || !mayPing) return
     const pinging = new AbortController()
-    const bytesRead = this.#socket.bytesRead
+    const bytesRead = this.#dialled.socket.bytesRead
     this.#pinging = pinging
     // Any byte counts as an answer, because the answer to the ping may stand behind a long list.
-    const unlessHeard = (then: () => void) => (): void => (this.#socket.bytesRead === bytesRead ? then() : this.#heard(pinging))
+    const unlessHeard = (then: () => void) => (): void =>
+      this.#dialled.socket.bytesRead === bytesRead ? then() : this.#heard(pinging)
     const answered = (error: Error | null, ms = this.#roundTripMs): void => {
       if (error !== null) return
       this.#roundTripMs = ms
@@ -141,10 +142,19 @@ export class Http2Link implements Link {
     if (this.#streams === 0) this.destroy()
   }
 
+  /** Retires it without waiting for its requests. */
+  abandon(): void {
+    this.#isRetired = true
+    this.destroy()
+  }
+
   destroy(): void {
+    const { socket, tcp } = this.#dialled
     this.#stopPinging()
+    // After an orderly close the kernel goes on sending. A write that was given up would reach the server when it is back, up to minutes later.
+    if (this.#isRetired && !tcp.destroyed && socket.writable) tcp.resetAndDestroy()
     this.#session.destroy(new Error(SILENT), constants.NGHTTP2_CANCEL)
-    this.#socket.destroy() // The session would wait for a server that reads no more.
+    socket.destroy() // The session would wait for a server that reads no more.
   }
 
   #heard(pinging: AbortController): void {

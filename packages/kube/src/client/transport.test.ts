@@ -110,6 +110,16 @@ test('a frozen server loses its watches and open reads to a living one', async (
   expect(await read).toMatchObject({ ok: true })
 })
 
+test('a connection that is left is reset, so that its kernel delivers no write later', async () => {
+  const stage = await openStage()
+  const accepted = once(stage.relay, 'connection')
+  await stage.watch()
+  const [socket] = await accepted
+  const ended = once(socket, 'end')
+  await stage.get('/broken')
+  await expect(ended).rejects.toThrow('ECONNRESET')
+})
+
 test('a lost node causes a ping at once', async () => {
   const stage = await openStage()
   const { end } = await stage.watch()

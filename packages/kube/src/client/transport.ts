@@ -9,11 +9,10 @@
  * A GOAWAY is no failure: the watches stay on their connection, and later requests get a new one. Nor is the 5xx for a foreign webhook.
  */
 import type { Agent } from 'node:http'
-import type { TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '../error-of.ts'
 import { pause, retryAfter } from './backoff.ts'
-import { dial } from './dial.ts'
+import { type Dialled, dial } from './dial.ts'
 import { type ApiFailure, answered, isFromAdmission, noAnswer } from './failure.ts'
 import { Http1Link } from './http1.ts'
 import { type Http2Events, Http2Link } from './http2.ts'
@@ -222,27 +221,27 @@ export class ApiTransport {
   async #open({ tls, proxy }: Credentials): Promise<Link | ApiFailure> {
     const { server } = this.#connection
     const isDirect = proxy === undefined && server.protocol === 'https:'
-    const socket = isDirect ? await dial(server, tls, this.#clock, this.#closing.signal) : undefined
-    return socket !== undefined && 'ok' in socket ? socket : this.#use(socket, tls)
+    const dialled = isDirect ? await dial(server, tls, this.#clock, this.#closing.signal) : undefined
+    return dialled !== undefined && 'ok' in dialled ? dialled : this.#use(dialled, tls)
   }
 
-  #use(socket: TLSSocket | undefined, tls: Tls): Link {
+  #use(dialled: Dialled | undefined, tls: Tls): Link {
     this.#tls = tls
-    if (socket?.alpnProtocol === 'h2') this.#link = this.#http2On(socket, tls)
+    if (dialled?.socket.alpnProtocol === 'h2') this.#link = this.#http2On(dialled, tls)
     else {
-      socket?.destroy()
+      dialled?.socket.destroy()
       this.#link = new Http1Link(this.#connection.server, tls)
     }
     return this.#link
   }
 
-  #http2On(socket: TLSSocket, tls: Tls): Link {
+  #http2On(dialled: Dialled, tls: Tls): Link {
     const { server } = this.#connection
     /** Returns whether it was the link for new requests. */
     const abandon = (why: ApiFailure): boolean => {
       const isCurrent = link === this.#link
       if (isCurrent || this.#link === undefined) this.#leave(why)
-      link.destroy()
+      link.abandon()
       return isCurrent
     }
     const events: Http2Events = {
@@ -251,7 +250,7 @@ export class ApiTransport {
         const rival = await dial(server, tls, this.#clock, heard)
         if ('ok' in rival) return
         if (!heard.aborted && abandon(MOVED)) this.#use(rival, tls)
-        else rival.destroy()
+        else rival.socket.destroy()
       },
       silent: () => void abandon(NO_PING),
       draining: () => {
@@ -263,7 +262,7 @@ export class ApiTransport {
         if (link === this.#link) this.#leave(MOVED)
       },
     }
-    const link: Http2Link = new Http2Link(server, socket, this.#clock, events, this.#options.isPatient !== true)
+    const link: Http2Link = new Http2Link(server, dialled, this.#clock, events, this.#options.isPatient !== true)
     return link
   }
 }
