@@ -4,7 +4,7 @@ import { type Spacing, waitAfter } from '../client/backoff.ts'
 import { MOST, Slots } from '../client/window.ts'
 import { refuse } from '../cluster.ts'
 
-const AGAIN: Spacing = { first: 1_000, longest: 30_000 } // ms
+const AGAIN: Spacing = { first: 1_000, longest: 10_000 } // ms: reports catch up as soon as the watches do
 const PAUSE_AFTER_FAILURE_MS = 1_000
 
 type Attempt = () => Promise<Outcome>
