@@ -8,6 +8,7 @@ import { statusAddresses, upheavals } from '../assignments.ts'
 import { readAudit } from '../audit.ts'
 import { nameOf } from '../backup.ts'
 import { ALL_SERVICES, type Stage } from '../stage.ts'
+import type { Write } from '../witness.ts'
 
 export const ASK_EVERY_MS = 200
 /** Four times the goal for fresh facts after a server has frozen. */
@@ -21,6 +22,9 @@ const WRITING = ['create', 'update', 'patch', 'delete', 'deletecollection']
 
 /** The addresses that each Service may have, by its name. */
 export type Wanted = ReadonlyMap<string, (address: string) => boolean>
+
+/** The API server checks cluster IPs every few minutes, and writes events about those that it repairs. */
+const isOfApiServer = ({ object }: Write): boolean => object.reportingComponent === 'ipallocator-repair-controller'
 
 export class Judge {
   readonly #stage: Stage
@@ -94,7 +98,10 @@ export class Judge {
         ...requests()
           .slice(asked)
           .map(({ user, verb, path }) => `NotQuiet: ${user}: ${verb} ${path}`),
-        ...witness.writes.slice(stored).map(({ type, path, key }) => `NotQuiet: ${type} ${path} ${key}`),
+        ...witness.writes
+          .slice(stored)
+          .filter((write) => !isOfApiServer(write))
+          .map(({ type, path, key }) => `NotQuiet: ${type} ${path} ${key}`),
       ]
       await sleep(LATELY_MS) // The LAN shows a move a moment after its writes.
       if (this.#lastMove() <= changed) return assert.deepEqual(writes, [])
