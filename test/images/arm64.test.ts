@@ -62,7 +62,7 @@ describe('the image for arm64', { skip: whyNoEmulator() ?? false, timeout: 600_0
 
   test('has a bill of materials', () => {
     const { components } = JSON.parse(image.sbom)
-    const urls: readonly string[] = components.map(({ purl }: { readonly purl: string }) => purl)
+    const urls: readonly string[] = components.flatMap(({ purl }: { readonly purl?: string }) => purl ?? [])
     for (const start of ['pkg:generic/node@', 'pkg:npm/zod@', 'pkg:deb/debian/libc6']) {
       assert.ok(
         urls.some((url) => url.startsWith(start)),
