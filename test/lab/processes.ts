@@ -18,7 +18,7 @@ export interface Start {
   readonly command: string
   readonly args: readonly string[]
   readonly env?: NodeJS.ProcessEnv
-  /** For meters, never for measured programs: real-time priority, if it is allowed (`chrt -f 50`). */
+  /** For meters, never for measured programs: real-time priority, if it is allowed. */
   readonly urgent?: boolean
 }
 
@@ -40,13 +40,21 @@ export interface Program {
 }
 
 let mayBeUrgent: boolean | undefined
-const urgency = (): readonly string[] => {
-  mayBeUrgent ??= succeeds('chrt', ['-f', '50', 'true'])
-  return mayBeUrgent ? ['chrt', '-f', '50'] : []
-}
 
 /** Whether meters get real-time priority here; stands beside their figures. */
-export const metersAreUrgent = (): boolean => urgency().length > 0
+export function metersAreUrgent(): boolean {
+  mayBeUrgent ??= succeeds('chrt', ['--rr', '50', 'true'])
+  return mayBeUrgent
+}
+
+/**
+ * V8's main thread spins while it waits for the threads that collect garbage. With real-time priority it keeps them from running, and one
+ * such program on each core stops the whole machine. So Node collects on its main thread, and threads of equal priority take turns.
+ */
+function urgently(command: string): readonly string[] {
+  if (!metersAreUrgent()) return [command]
+  return ['chrt', '--rr', '50', command, ...(command === process.execPath ? ['--single-threaded-gc'] : [])]
+}
 
 /**
  * Starts a program. setpriv, ip and chrt each replace themselves with the next command, so the pid is the program's own; the kernel kills
@@ -57,7 +65,7 @@ export function start(
   lifetime: Lifetime,
 ): Program {
   const inside = host === undefined ? [] : ['ip', 'netns', 'exec', host.ns]
-  const words = ['--pdeathsig', 'KILL', '--', ...inside, ...more, ...(urgent ? urgency() : []), command, ...args]
+  const words = ['--pdeathsig', 'KILL', '--', ...inside, ...more, ...(urgent ? urgently(command) : [command]), ...args]
   const child = spawn('setpriv', words, { stdio: ['pipe', 'pipe', 'pipe'], env: { ...SYSTEM_ENV, ...WITHOUT_PROXY, ...env } })
   const { pid } = child
   if (pid === undefined) throw new Error(`${name} could not be started: is setpriv (util-linux) there?`)
