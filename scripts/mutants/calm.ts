@@ -110,4 +110,11 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     replace: '',
     tests: ['test/chaos/calm.slow'],
   },
+  {
+    name: 'a card without IPv6 silences its rivals',
+    file: `${RULES}/lan/rivals.ts`,
+    find: " && this.#onlyWithIpv6(address, other) !== 'we'",
+    replace: '',
+    tests: ['test/chaos/calm'],
+  },
 ]

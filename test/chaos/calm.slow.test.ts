@@ -263,3 +263,11 @@ test('with --move-on-cordon=false an address stays through the cordon and an upd
   expect([await play(3_000, `replace ${FIRST}`), await play(3_000, `end replace ${FIRST}`)]).toEqual([[], []])
   expect(await play(1_000, `stop ${FIRST}`)).toEqual([THIRD])
 })
+
+test('behind a filter of heartbeats, a node without IPv6 leaves an IPv6 address to one that has it', async () => {
+  const [first = '', second = '', third = ''] = orderOf('2001:db8:1::166', 'n1', 'n2', 'n3')
+  const setting = [...nodes(first, second, third), 'service s36 ipv6', 'gateway ipv4', 'filter heartbeats all <> all']
+  const play = await begin(...setting, `without-ipv6 ${first}`)
+  expect(play.holder()).toBe(second)
+  expect(await play(20_000)).toEqual([])
+})

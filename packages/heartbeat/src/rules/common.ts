@@ -21,6 +21,8 @@ export interface GossipMembers {
   /** Where the way to the pods carries no heartbeats, these two show whether it works: its device is down, or gossip reaches nobody. */
   isCutOff?(): boolean
   isAlone?(): boolean
+  /** The node is gone without a leave. */
+  isLost?(node: NodeId): boolean
   /** Gossip reaches no other node than this one. */
   isAloneWith?(node: NodeId): boolean
 }

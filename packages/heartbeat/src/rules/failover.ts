@@ -33,6 +33,7 @@ export class Failover {
   readonly probes = new Probes()
   readonly standIns = new StandIns({
     wayTo: (node) => this.#wayLink && { link: this.#wayLink.index, members: this.#wayLink.members.of(node) },
+    lacksIp: (node) => this.#members.isLost?.(node) === true && this.#members.isAloneWith?.(node) === false,
     onEnd: (link, addresses) => this.#links.get(link)?.touchSoon(addresses),
   })
   readonly #table = new Map<Ip, AddressCandidates>()

@@ -9,7 +9,7 @@ import { aliveAt, type LinkMember } from './member.ts'
 import { REPEATED_WITHIN_MS, STAND_IN_MS, UNDECLARED_STAND_IN_MS } from './timing.ts'
 
 export type StandInEnd =
-  | 'HolderLost' // The absent node answers no probes.
+  | 'HolderLost' // The absent node answers no probes, or its leave has reached us by heartbeats only.
   | 'StandInTimeUp'
   | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
   | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
@@ -39,6 +39,8 @@ interface Absence {
 export interface StandInParts {
   /** The link of the gossip address, and the node's members there. */
   readonly wayTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
+  /** Gossip works here, and has lost the node without its leave. */
+  readonly lacksIp: (node: NodeId) => boolean
   /** `endOf` has a result for these addresses now. */
   readonly onEnd: (link: number, addresses: Iterable<Ip>) => void
 }
@@ -103,7 +105,8 @@ export class StandIns {
       const way = this.#parts.wayTo(node)
       if (way !== undefined) for (const member of way.members) watchCard(absence, way.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
-      const isGone = ({ member }: Card): boolean => member.kernel.state === 'gone' && member.verdict === 'Lost'
+      const isGone = ({ member }: Card): boolean =>
+        member.verdict === 'Lost' && (member.kernel.state === 'gone' || (member.beat.leaving && this.#parts.lacksIp(node)))
       if (absence.cards.values().some(isGone)) this.#end(absence, 'HolderLost')
     }
   }

@@ -56,13 +56,20 @@ export class LanStage {
       isAlive: (name: string) => members.has(name),
       isLeaving: (name: string) => this.leaving.has(name),
       sendsHeartbeats: (name: string) => members.get(name),
+      cardsOf: () => [],
       others: () => this.pods,
     }
     this.lan = new Lan(
       {
         ...{ node, speakers, table: this.#table, sendsHeartbeats: true, random: () => 0.5 },
         ids: { idOf: (name) => name, nameOf: (id) => id },
-        links: { at: () => ({ mac: OWN }), isOurs: (mac) => mac === OWN, isInSubnet: () => true, rank: () => 0 },
+        links: {
+          at: () => ({ mac: OWN }),
+          isOurs: (mac) => mac === OWN,
+          lacksIpv6: () => false,
+          isInSubnet: () => true,
+          rank: () => 0,
+        },
         knowsSpeakers: () => this.knowsSpeakers,
         hasStrangers: () => this.hasStrangers,
         election: {

@@ -51,3 +51,6 @@ const contains = ({ ip, prefixLength }: LinkAddress, address: Ip): boolean =>
 export const hasAddress = ({ addresses }: Link): boolean => addresses.some(({ ip }) => !ip.startsWith('fe80:'))
 
 export const hasIpv4 = ({ addresses }: Link): boolean => addresses.some(({ ip }) => familyOf(ip) === 'ipv4')
+
+/** A card with IPv6 has at least a link-local address. */
+export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')

@@ -26,6 +26,7 @@ export interface KnownSpeakers {
   isLeaving(node: string): boolean
   /** undefined: the node is no gossip member. */
   sendsHeartbeats(node: string): boolean | undefined
+  cardsOf(node: string): readonly { readonly mac: Mac; readonly lacksIpv6: boolean }[]
   /** The nodes by their addresses. The address stands for a node whose name is not known. */
   others(): ReadonlyMap<string, string>
 }
@@ -33,6 +34,7 @@ export interface KnownSpeakers {
 export interface OwnLinks {
   at(link: number): { readonly mac: Mac } | undefined
   isOurs(mac: Mac): boolean
+  lacksIpv6(link: number): boolean
   isInSubnet(link: number, address: Ip): boolean
   /** Among links on one LAN the lowest value answers. */
   rank(link: number, address: Ip): number

@@ -110,6 +110,16 @@ export class Lan {
     for (const { rivals } of this.#links.values()) rivals.applyMembers(now)
   }
 
+  /** The speaker of this node is gone. Behind isolated ports it has answered beside this one, and no probe could show that. */
+  correctClientsOf(node: string): void {
+    const { table, election, ids, repeats } = this.#parts
+    for (const link of this.#links.keys()) {
+      if (election.livesOn(link, ids.idOf(node))) continue
+      for (const address of election.heldOn(link))
+        if (table.get(address)?.candidates.includes(node)) repeats.correct(address, link, 'one')
+    }
+  }
+
   /** A leaving speaker sends no more probes. Its silences still expire. */
   leave(): void {
     this.#isLeaving = true

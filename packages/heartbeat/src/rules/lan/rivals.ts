@@ -7,7 +7,7 @@
  *                                          ▲      │ a rival answers                                          │ a rival answers
  *                                no answer └── OtherSpeakerAnswers ◀───────────── after our patience ────────┘
  */
-import type { Ip, Mac } from '@clarion/inet'
+import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import { NEVER } from '../common.ts'
 import { CHECK_MS, LINK_CONCLUSION_LASTS_MS, PATIENCE_STEP_MS, SAMPLE_EVERY_MS, SILENCE_SLACK_MS } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
@@ -155,9 +155,17 @@ export class RivalPolicy {
     })
   }
 
-  #isRival(address: Ip, { kind, mac }: Answerer): boolean {
-    if (kind !== 'Own') return kind === 'Rival'
-    return this.#betterLinks(address).some((link) => this.#parts.links.at(link)?.mac === mac)
+  #isRival(address: Ip, other: Answerer): boolean {
+    if (other.kind !== 'Own') return other.kind === 'Rival' && this.#onlyWithIpv6(address, other) !== 'we'
+    return this.#betterLinks(address).some((link) => this.#parts.links.at(link)?.mac === other.mac)
+  }
+
+  /** Names the only one of the two that can serve an IPv6 address. Gossip's metadata has that of the rival's card. */
+  #onlyWithIpv6(address: Ip, { node, mac }: Answerer): 'we' | 'rival' | undefined {
+    const { speakers, links } = this.#parts
+    const card = node === undefined ? undefined : speakers.cardsOf(node).find((one) => one.mac === mac)
+    if (familyOf(address) !== 'ipv6' || card === undefined || card.lacksIpv6 === links.lacksIpv6(this.#link)) return undefined
+    return card.lacksIpv6 ? 'we' : 'rival'
   }
 
   /** Counts living members that come before this node and may be rivals. One that was heard here a moment ago has more likely failed. */
@@ -174,6 +182,7 @@ export class RivalPolicy {
     const { kind, mac, node } = rival
     if (kind === 'Own') return 0
     if (node !== undefined && table.get(address)?.candidates.includes(node) !== true) return Number.POSITIVE_INFINITY
+    if (this.#onlyWithIpv6(address, rival) === 'rival') return 0
     if (this.#silences.has(address) && !this.#mayServeBetter(address, rival)) return 0
     const isBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))

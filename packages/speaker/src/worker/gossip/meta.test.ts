@@ -3,26 +3,29 @@ import { ip, mac } from '../../../../inet/src/testing/addresses.ts'
 import { aLink } from '../../../../link/src/testing/links.ts'
 import { cardsOf, decodeMeta, encodeMeta, subnetOf } from './meta.ts'
 
-const CARD = { mac: mac('02:00:00:00:00:11'), subnet: 0xf1020304 }
+const CARD = { mac: mac('02:00:00:00:00:11'), subnet: 0xf1020304, lacksIpv6: false }
 const withAddress = (text: string) => aLink({ mac: CARD.mac, addresses: [{ ip: ip(text), prefixLength: 24 }] })
 
 test.each([
   ['MetalLB and release 0.1', '', false, []],
   ['release 0.2', '01', true, []],
   ['release 0.2 behind a filter', '00', false, []],
-  ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [CARD]],
+  ['release 0.4', '0301020000000011f1020304', true, [CARD]],
+  ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [{ ...CARD, lacksIpv6: true }]],
   ['a count without its cards', '01ff020000000011f102', true, []],
 ])('reads the metadata of %s', (_, hex, sendsHeartbeats, cards) => {
   expect(decodeMeta(Buffer.from(hex, 'hex'))).toEqual({ sendsHeartbeats, knowsPreferences: cards.length > 0, cards })
 })
 
 test('writes the lowest bit as release 0.2 reads it', () => {
-  expect(Buffer.from(encodeMeta({ sendsHeartbeats: true, cards: [CARD] })).toString('hex')).toBe('0301020000000011f1020304')
+  const cards = [CARD, { ...CARD, lacksIpv6: true }]
+  const hex = Buffer.from(encodeMeta({ sendsHeartbeats: true, cards })).toString('hex')
+  expect(hex).toBe('0302020000000011f1020304020000000011f10203040002')
 })
 
 test('a hundred devices of pods neither hide the card of the LAN nor exceed the 512 bytes of gossip', () => {
   const cards = cardsOf([...Array.from({ length: 100 }, () => aLink({ addresses: [] })), withAddress('192.0.2.11')])
-  expect(cards[0]).toEqual({ mac: CARD.mac, subnet: subnetOf(withAddress('192.0.2.12')) })
+  expect(cards[0]).toEqual({ mac: CARD.mac, subnet: subnetOf(withAddress('192.0.2.12')), lacksIpv6: true })
   expect(cards[0]?.subnet).not.toBe(subnetOf(withAddress('198.51.100.12')))
   expect(encodeMeta({ sendsHeartbeats: true, cards }).length).toBeLessThan(512)
 })

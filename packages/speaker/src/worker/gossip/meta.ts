@@ -1,19 +1,20 @@
 /**
  * A speaker's metadata in gossip. MetalLB's speakers and release 0.1 have none, and release 0.2 has the first byte. Readers skip bytes
- * after the cards. Go members process all Services when it changes, so it leaves out what changes often, such as carriers.
+ * after the cards and their bits. Go members process all Services when it changes, so it leaves out what changes often, such as carriers.
  *
  *     0       1       2        8           12
- *     | flags | cards | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | …
+ *     | flags | cards | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | … | a bit for each card without IPv6, 2 |
  */
 import { createHash } from 'node:crypto'
-import { cidrOf, familyOf, ipToInt, MAC_LENGTH, type Mac, macAt, macBytes, putU32, u32 } from '@clarion/inet'
-import type { Link } from '@clarion/link/rules'
+import { cidrOf, familyOf, ipToInt, MAC_LENGTH, type Mac, macAt, macBytes, putU16, putU32, u16, u32 } from '@clarion/inet'
+import { type Link, lacksIpv6 } from '@clarion/link/rules'
 
 const SENDS_HEARTBEATS = 1
 const KNOWS_PREFERENCES = 2
 const HEADER = 2
 const CARD = MAC_LENGTH + 4
-const MOST_CARDS = 16
+const BITS = 2
+const MOST_CARDS = 8 * BITS
 export const NO_SUBNET = 0
 
 export interface SpeakerMeta {
@@ -28,29 +29,37 @@ export interface Card {
   readonly mac: Mac
   /** A hash of the network of its first address. */
   readonly subnet: number
+  /** Releases before 0.5 do not say it. */
+  readonly lacksIpv6: boolean
 }
 
 export function encodeMeta({ sendsHeartbeats, cards }: Omit<SpeakerMeta, 'knowsPreferences'>): Uint8Array {
-  const b = new Uint8Array(HEADER + cards.length * CARD)
+  const b = new Uint8Array(HEADER + cards.length * CARD + BITS)
   b.set([KNOWS_PREFERENCES | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), cards.length])
   for (const [i, { mac, subnet }] of cards.entries()) {
     b.set(macBytes(mac), HEADER + i * CARD)
     putU32(b, HEADER + i * CARD + MAC_LENGTH, subnet)
   }
+  putU16(
+    b,
+    b.length - BITS,
+    cards.reduce((bits, card, i) => bits | (Number(card.lacksIpv6) << i), 0),
+  )
   return b
 }
 
 export function decodeMeta(b: Uint8Array): SpeakerMeta {
   const [flags = 0, count = 0] = b
   const cards: Card[] = []
+  const bits = u16(b, HEADER + count * CARD)
   for (let at = HEADER; cards.length < count && at + CARD <= b.length; at += CARD)
-    cards.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH) })
+    cards.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH), lacksIpv6: ((bits >> cards.length) & 1) === 1 })
   return { sendsHeartbeats: (flags & SENDS_HEARTBEATS) !== 0, knowsPreferences: (flags & KNOWS_PREFERENCES) !== 0, cards }
 }
 
 /** Links with an address come first: the others may be devices of pods, which come and go. */
 export function cardsOf(links: readonly Link[]): readonly Card[] {
-  const cards = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link) }))
+  const cards = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
   return cards.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MOST_CARDS)
 }
 

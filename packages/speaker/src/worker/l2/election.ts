@@ -60,7 +60,7 @@ export interface ElectionParts extends LanEffectParts {
   readonly random: () => number
   readonly links: Links
   readonly speakers: Speakers
-  readonly lifecycle: Pick<Lifecycle, 'isServing' | 'isHeartbeatsOnly' | 'isAloneWith' | 'rejoin'>
+  readonly lifecycle: Pick<Lifecycle, 'isServing' | 'isHeartbeatsOnly' | 'isLost' | 'isAloneWith' | 'rejoin'>
   readonly heartbeats: Pick<Heartbeats, 'timing' | 'perform' | 'drain'> | undefined
   /** This node has taken the address on a link, or has stopped. */
   readonly onStep: (address: Ip, cause: Cause) => void
@@ -151,9 +151,12 @@ export class Election {
     }
     const byGossip = {
       isAlone: () => links.way !== undefined && speakers.isAlone,
+      isLost: (id: NodeId) => lifecycle.isLost(nameOf(id)),
       isAloneWith: (id: NodeId) => lifecycle.isAloneWith(nameOf(id)),
       sendsHeartbeats: (id: NodeId) => speakers.sendsHeartbeats(nameOf(id)) === true,
     }
+    if (cause.member !== undefined && !speakers.isAlive(cause.member) && lifecycle.isHeartbeatsOnly)
+      this.#lan.correctClientsOf(cause.member)
     this.#followPreferences(speakers.allKnowPreferences)
     this.#apply(this.#rules.gossip(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
     this.#apply(this.#rules.speaker({ ready: isServing }), cause)

@@ -436,7 +436,7 @@ test('a stand-in tells the checks of speakers from the requests of clients', asy
   const { fast, gossip, member, serving } = stage()
   const [speaker, client] = [mac('02:00:00:00:00:02'), mac('02:00:00:00:00:99')]
   await serving()
-  gossip.meta = encodeMeta({ sendsHeartbeats: true, cards: [{ mac: speaker, subnet: 0 }] })
+  gossip.meta = encodeMeta({ sendsHeartbeats: true, cards: [{ mac: speaker, subnet: 0, lacksIpv6: false }] })
   member('update', 'b', 'alive', 'a', 'b')
   expect([speaker, OUR_MAC, client].map((from) => fast.hearStandInRequest(VIP, 'eth0', from))).toEqual([false, false, true])
 })

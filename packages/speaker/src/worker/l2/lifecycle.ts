@@ -17,6 +17,11 @@ const MOST_LOST = 1_000
 
 type Phase = 'waiting' | 'joining' | 'serving' | 'leaving' | 'closed'
 
+interface Wait {
+  isSilent: boolean
+  readonly wasCut: boolean
+}
+
 export interface LifecycleOptions {
   readonly node: string
   readonly clock: Clock
@@ -41,7 +46,7 @@ export class Lifecycle {
   readonly #options: LifecycleOptions
   #memberlist: Memberlist | undefined
   /** Links whose carrier came back, by index. Gossip's view is old then, and others may have taken this node's addresses. */
-  readonly #returned = new Map<number, { readonly isSilent: boolean; readonly wasCut: boolean }>()
+  readonly #returned = new Map<number, Wait>()
   /** Members that were lost without a leave. */
   readonly #lost = new Set<string>()
   #missedUntil = 0
@@ -64,8 +69,9 @@ export class Lifecycle {
     return this.#memberlist?.members().find(({ name }) => name === this.#options.node)?.address
   }
 
-  /** Whether the link waits for a meeting with the members. A meeting ends after REJOIN_MS at the latest. */
+  /** Whether the link waits for a meeting with the members. The wait ends after REJOIN_MS at the latest. */
   isRejoining = (link: number): boolean => this.#returned.get(link)?.isSilent === true
+  isLost = (node: string): boolean => this.#lost.has(node)
 
   /** `onBound`: gossip has its address. */
   async becomeJoining(secretKey: Uint8Array | undefined, onBound: () => void): Promise<void> {
@@ -105,7 +111,11 @@ export class Lifecycle {
     if (!this.#isMember) return
     if (isPortBack) this.rejoin.soon()
     const isMeeting = this.#returned.size > 0
-    for (const link of returned) this.#returned.set(link, { isSilent: !this.isHeartbeatsOnly, wasCut })
+    for (const link of returned) {
+      const wait = { isSilent: !this.isHeartbeatsOnly, wasCut }
+      this.#returned.set(link, wait)
+      if (isMeeting) this.#options.clock.after(REJOIN_MS, () => this.#endSilence(link, wait))
+    }
     if (!isMeeting) void this.#meetMembers()
   }
 
@@ -121,11 +131,16 @@ export class Lifecycle {
       if (!this.#isMember) return
       if (this.isServing && waiting.some(([, { wasCut }]) => wasCut)) this.#becomeServing(contacted, 'LinksBack')
       for (const [link, wait] of waiting) {
-        if (this.#returned.get(link) !== wait) continue
-        this.#returned.delete(link)
-        if (wait.isSilent) this.#options.onRejoined(link)
+        this.#endSilence(link, wait)
+        if (this.#returned.get(link) === wait) this.#returned.delete(link)
       }
     }
+  }
+
+  #endSilence(link: number, wait: Wait): void {
+    if (this.#returned.get(link) !== wait || !wait.isSilent || !this.#isMember) return
+    wait.isSilent = false
+    this.#options.onRejoined(link)
   }
 
   /**

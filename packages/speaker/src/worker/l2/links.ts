@@ -2,7 +2,7 @@
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
-import { findRoute, hasAddress, isInSubnet, type Link, rankLink } from '@clarion/link/rules'
+import { findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
 
 /** Names come from advertisements. With more of them, all links count as selected. */
 const MOST_SELECTED = 1_000
@@ -140,6 +140,11 @@ export class Links {
     return this.#routes.get(address)
   }
 
+  lacksIpv6(index: number): boolean {
+    const link = this.at(index)
+    return link !== undefined && lacksIpv6(link)
+  }
+
   isInSubnet(index: number, address: Ip): boolean {
     const link = this.at(index)
     return link !== undefined && isInSubnet(link, address)
@@ -161,9 +166,6 @@ export class Links {
     return links.length > 0 ? [...new Set([...links, ...toRouters])] : this.announcing
   }
 }
-
-/** A card with IPv6 has at least a link-local address. */
-const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')
 
 /** Tunnels such as WireGuard, loopback and InfiniBand carry no heartbeats. */
 const isEthernet = ({ up, broadcast, noArp, mac }: Link): boolean => up && broadcast && !noArp && mac !== '00:00:00:00:00:00'
