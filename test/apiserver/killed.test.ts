@@ -1,5 +1,5 @@
 /**
- * The controller killed with SIGKILL again and again while it gives 500 Services their addresses: no address is lost or given twice. While
+ * The controller killed with SIGKILL again and again while it gives Services their addresses: no address is lost or given twice. While
  * it is dead some Services are deleted, and others request their addresses: an address that was half given or half taken back gets another
  * owner.
  */
@@ -13,14 +13,14 @@ import { addressOfClaim, faults, holdsClaim, statusAddresses, unfinished, upheav
 import { CLAIMS_AT, MERGE } from './lane.ts'
 import { ALL_SERVICES, LEASE_AT, listOf, numberedNames, openStage, type Stage } from './stage.ts'
 
-const SERVICES = 500
-const KILLS = 20
+const KILLS = process.env.CLARION_LONG === undefined ? 6 : 20
+const SERVICES = 25 * KILLS
 const SEED = 4
 /** Addresses whose holders change while it is dead, each time. */
 const CHANGED = 3
 const WITHIN = 60_000 // ms
 
-/** The numbers of assignments after which it is killed: the same number in each twentieth, at random places. */
+/** The numbers of assignments after which it is killed: one in each equal part, at a random place. */
 const points = (): readonly number[] => {
   const chance = dice(SEED)
   return Array.from({ length: KILLS }, (_, i) => Math.floor((SERVICES * 0.9 * (i + chance())) / KILLS) + 1)
