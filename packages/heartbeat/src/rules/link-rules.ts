@@ -251,6 +251,8 @@ export class LinkRules implements LinkView {
     if (this.members.size > 0) this.#common.emit({ do: 'state', link: this.index, node: undefined, state: `${hearing} ${reach}` })
     for (const address of reach === 'Away' && before?.reach !== 'Away' ? this.holds.addresses() : [])
       this.#apply('LinkAway', address)
+    // A switch that has lost its uplink still sends frames of its own. Only the gateway shows that the clients are back.
+    if (reach === 'Recovering' && before?.reach === 'Away') this.announcements.announceAll(this.#now)
   }
 
   /** The only writer of terms. */
