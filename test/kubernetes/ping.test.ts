@@ -138,14 +138,14 @@ for (const mode of ['iptables', 'nftables'] as const)
 
     test('without them Services work, no ping is answered, and a packet for a closed port circles', async () => {
       const { client, watcher } = cluster.lan
+      // This comes first, because a node limits its ICMP errors to a client, and circling packets use them up. In mode iptables none arrives.
+      if (mode === 'nftables') assert.match(await askIdlePort(), /curl: \(7\)/)
       assert.deepEqual(await listFailures(), [])
       assert.deepEqual(
         ADDRESSES.filter((address) => answersPing(client, address)),
         [],
       )
       for (const address of SERVICES.routed) assert.ok(countCrossings(client, watcher, address) > 30)
-      // In mode iptables no refusal reaches this client, even without the table.
-      if (mode === 'nftables') assert.match(await askIdlePort(), /curl: \(7\)/)
     })
 
     test('loaded twice, they answer every ping and end the loop', async () => {
