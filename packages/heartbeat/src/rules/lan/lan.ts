@@ -110,7 +110,7 @@ export class Lan {
     for (const { rivals } of this.#links.values()) rivals.applyMembers(now)
   }
 
-  /** The speaker of this node is gone. Behind isolated ports it has answered beside this one, and no probe could show that. */
+  /** The speaker of this node is gone. Behind isolated ports it may have answered beside this one, which no probe can show. */
   correctClientsOf(node: string): void {
     const { table, election, ids, repeats } = this.#parts
     for (const link of this.#links.keys()) {

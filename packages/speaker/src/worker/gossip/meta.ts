@@ -1,6 +1,6 @@
 /**
  * A speaker's metadata in gossip. MetalLB's speakers and release 0.1 have none, and release 0.2 has the first byte. Readers skip bytes
- * after the cards and their bits. Go members process all Services when it changes, so it leaves out what changes often, such as carriers.
+ * that they do not know. Go members process all Services when it changes, so it leaves out what changes often, such as carriers.
  *
  *     0       1       2        8           12
  *     | flags | cards | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | … | a bit for each card without IPv6, 2 |
@@ -40,11 +40,8 @@ export function encodeMeta({ sendsHeartbeats, cards }: Omit<SpeakerMeta, 'knowsP
     b.set(macBytes(mac), HEADER + i * CARD)
     putU32(b, HEADER + i * CARD + MAC_LENGTH, subnet)
   }
-  putU16(
-    b,
-    b.length - BITS,
-    cards.reduce((bits, card, i) => bits | (Number(card.lacksIpv6) << i), 0),
-  )
+  const bits = cards.reduce((sum, card, i) => sum | (Number(card.lacksIpv6) << i), 0)
+  putU16(b, b.length - BITS, bits)
   return b
 }
 
