@@ -79,6 +79,7 @@ export class LanStage {
           livesOn: (_, name) => this.heard.has(name),
           wasHeardOn: (_, name) => this.heard.has(name),
           mayAnswer: () => this.counted,
+          mayRepeat: () => true,
           betterCandidates: () => this.candidates.slice(0, this.candidates.indexOf(node)),
           isCordoned: (_, name) => this.cordoned.has(name),
           targetsOf: (address) => [this.#targets.get(address) ?? []].flat().map((name) => [LINK, name] as const),

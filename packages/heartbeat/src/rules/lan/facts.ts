@@ -41,7 +41,16 @@ export interface OwnLinks {
 }
 
 type Elected =
-  'holdsOn' | 'heldOn' | 'heardOn' | 'livesOn' | 'wasHeardOn' | 'mayAnswer' | 'betterCandidates' | 'isCordoned' | 'targetsOf'
+  | 'holdsOn'
+  | 'heldOn'
+  | 'heardOn'
+  | 'livesOn'
+  | 'wasHeardOn'
+  | 'mayAnswer'
+  | 'mayRepeat'
+  | 'betterCandidates'
+  | 'isCordoned'
+  | 'targetsOf'
 
 export interface LanFacts {
   readonly node: string

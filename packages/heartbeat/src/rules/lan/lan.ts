@@ -111,10 +111,10 @@ export class Lan {
   }
 
   /** The speaker of this node is gone. Behind isolated ports it may have answered beside this one, which no probe can show. */
-  correctClientsOf(node: string): void {
+  correctClientsOf(node: string, now: number): void {
     const { table, election, ids, repeats } = this.#parts
     for (const link of this.#links.keys()) {
-      if (election.livesOn(link, ids.idOf(node))) continue
+      if (election.livesOn(link, ids.idOf(node)) || !election.mayRepeat(link, now)) continue // A deaf node loses all members.
       for (const address of election.heldOn(link))
         if (table.get(address)?.candidates.includes(node)) repeats.correct(address, link, 'one')
     }

@@ -156,7 +156,7 @@ export class Election {
       sendsHeartbeats: (id: NodeId) => speakers.sendsHeartbeats(nameOf(id)) === true,
     }
     if (cause.member !== undefined && !speakers.isAlive(cause.member) && lifecycle.isHeartbeatsOnly)
-      this.#lan.correctClientsOf(cause.member)
+      this.#lan.correctClientsOf(cause.member, this.#now())
     this.#followPreferences(speakers.allKnowPreferences)
     this.#apply(this.#rules.gossip(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
     this.#apply(this.#rules.speaker({ ready: isServing }), cause)
