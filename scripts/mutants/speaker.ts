@@ -145,7 +145,7 @@ export const SPEAKER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a returned link is used before the members were met again',
     file: 'packages/speaker/src/worker/l2/lifecycle.ts',
-    find: 'this.#returned.get(link) !== wait || ',
+    find: 'if (this.#returned.get(link) === wait) ',
     replace: '',
     tests: ['packages/speaker/src/worker/l2/fast-path.test'],
   },
