@@ -5,7 +5,7 @@ import type { Heartbeat } from '../wire/heartbeat.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { Failover } from './failover.ts'
 
-const [IPV4, IPV6] = ['192.0.2.40' as Ip, '2001:db8::40' as Ip]
+const [IPV4, IPV6, NEW] = ['192.0.2.40' as Ip, '2001:db8::40' as Ip, '192.0.2.41' as Ip]
 const [MAC, LINK, STEP] = ['02:00:00:00:00:02' as Mac, 1, 50]
 
 /** Node a answers for both addresses; b is another candidate, and is heard while `hears` says so. */
@@ -39,7 +39,7 @@ function stage() {
     }
     return effects.flatMap((effect) => (effect.do === 'announce' ? [effect.address] : []))
   }
-  return { rules, world, pass: Object.assign(pass, { now: () => now }) }
+  return { rules, world, entry, pass: Object.assign(pass, { now: () => now }) }
 }
 
 test('after a partition: clients of the other side may have that node’s entry', () => {
@@ -79,14 +79,13 @@ test('on a quiet LAN without other speakers, not after every silence', () => {
 })
 
 test('what was taken while no frame arrived, however short before others were announced after a silence', () => {
-  const { rules, pass } = stage()
+  const { rules, entry, pass } = stage()
   pass(3_000, 'frames')
   pass(5_000, 'nothing')
   expect(pass(1_000, 'frames').toSorted()).toEqual([IPV4, IPV6])
-  const carrier = (is: boolean) => rules.links([{ index: LINK, carrier: is }], undefined, pass.now())
-  carrier(false)
-  carrier(true)
-  pass(5_000, 'nothing')
-  expect(rules.holdsOn(IPV4)).toEqual([LINK])
-  expect(pass(1_000, 'frames').toSorted()).toEqual([IPV4, IPV6])
+  pass(1_200, 'nothing')
+  rules.table([{ do: 'set', entry: entry(NEW) }], pass.now())
+  pass(500, 'nothing')
+  expect(rules.holdsOn(NEW)).toEqual([LINK])
+  expect(pass(1_000, 'frames')).toContain(NEW)
 })
