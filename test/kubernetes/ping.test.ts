@@ -79,6 +79,8 @@ async function routeByWatcher(cluster: KubeCluster): Promise<void> {
   for (const name of ['ipv4/ip_forward', 'ipv6/conf/all/forwarding']) setSysctl(watcher.ns, name, 1)
   for (const link of ['all', 'eth0']) setSysctl(watcher.ns, `ipv4/conf/${link}/send_redirects`, 0)
   loadRules(watcher, 'table ip6 calm { chain out { type filter hook output priority 0; icmpv6 type nd-redirect drop; }; }')
+  // A node's redirects and circling packets would use up the ICMP errors that it may send to the client.
+  for (const { ns } of nodes) setSysctl(ns, 'ipv4/icmp_ratelimit', 0)
   for (const { ns } of [client, ...nodes])
     ipBatch(ns, [`route replace default via ${watcher.ip}`, `route add ::/0 via ${watcher.ip6}`])
   await startRouter('bird', watcher, await openShell(cluster)('clarion peers --router-config bird'), cluster.lifetime)
@@ -138,8 +140,7 @@ for (const mode of ['iptables', 'nftables'] as const)
 
     test('without them Services work, no ping is answered, and a packet for a closed port circles', async () => {
       const { client, watcher } = cluster.lan
-      // This comes first, because a node limits its ICMP errors to a client, and circling packets use them up. In mode iptables none arrives.
-      if (mode === 'nftables') assert.match(await askIdlePort(), /curl: \(7\)/)
+      assert.match(await askIdlePort(), /curl: \(7\)/)
       assert.deepEqual(await listFailures(), [])
       assert.deepEqual(
         ADDRESSES.filter((address) => answersPing(client, address)),

@@ -25,8 +25,8 @@ const PREFIX = 'clarion-image'
 const READY_MS = 20_000
 /** Gossip alone notices a death after 4 to 7 s. */
 const GOSSIP_NOTICES_MS = 9_000
-/** The time for a speaker's pod to end. */
-const GRACE_MS = 2_000
+/** `terminationGracePeriodSeconds` of a speaker's pod. */
+const GRACE_MS = 5_000
 const NET_RAW = 1n << 13n // CAP_NET_RAW, capability.h
 const CLUSTER = '/cluster'
 
