@@ -75,8 +75,8 @@ export function lossesOf(services: Iterable<ServiceView>, index: AddressIndex, l
     const has = index.assignedTo(view)
     if (has.length > 0) assigned++
     const ips = takenByPools(view, has, index)
-    const claims = claimsOf(view, index).filter(({ address }) => ips.includes(address))
     if (ips.length === 0) continue
+    const claims = claimsOf(view, index).filter(({ address }) => ips.includes(address))
     const isHomeless =
       claims.some(({ address }) => index.poolAt(address) === undefined) ||
       poolsBefore(view, claims).some((name) => index.pools?.get(name) === undefined)

@@ -95,6 +95,16 @@ test('a low-priority task begins while fewer than half of the places are busy', 
   expect(begun).toEqual(['e1', 'e2', 'a', 'b', 'e3'])
 })
 
+test('a low-priority task waits while conditions are written, although most places are free', async () => {
+  const { begin, end, begun } = stage(24)
+  for (const name of ['a', 'b', 'c', 'd']) await begin(name)
+  await begin('event', true)
+  await end('a')
+  expect(begun).not.toContain('event')
+  await end('b')
+  expect(begun).toContain('event')
+})
+
 test('between two writes in a row no low-priority task begins', async () => {
   const { begin, end, begun } = stage(4)
   for (const name of ['a', 'b', 'c', 'd']) await begin(name)

@@ -19,6 +19,8 @@ export interface Answered {
 
 const FEWEST = 2
 export const MOST = 24
+/** Fewer than the conditions that are written at a time, so that events do not take half of a busy server from them. */
+const FEW = 3
 
 export const FIRST_WINDOW: Window = { size: MOST, heard: 0 }
 
@@ -30,7 +32,7 @@ export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: A
 
 /**
  * Runs so many tasks at a time; the limit is read whenever a task may begin. The others wait in the order of arrival. An `unhurried` task
- * begins only while fewer than half of the places are busy and no other task waits. An `urgent` task is the next to begin.
+ * begins only while fewer than three tasks run, half of the places are free and no other task waits. An `urgent` task is the next to begin.
  */
 export class Slots {
   readonly #count: () => number
@@ -72,6 +74,6 @@ export class Slots {
   #next(): (() => void) | undefined {
     const count = this.#count()
     if (this.#waiting.length > 0) return this.#busy < count ? this.#waiting.shift() : undefined
-    return this.#busy < count / 2 ? this.#unhurried.shift() : undefined
+    return this.#busy < Math.min(FEW, count / 2) ? this.#unhurried.shift() : undefined
   }
 }
