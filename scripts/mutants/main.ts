@@ -2,8 +2,8 @@
  * `npm run test:mutants -- [--recent] [--seconds N] [PART…]` plants bugs one by one, and shows that the tests notice each. A bug that
  * survives is a failure, and so is one whose code has changed.
  *
- * PART is a part of a bug's name, or of the path of its file. `--recent` chooses the bugs in files that changed of late. After `--seconds` no
- * further bug is planted, and the rest is named.
+ * PART is a part of a bug's name, or of the path of its file. `--recent` chooses the bugs in files that changed of late. After `--seconds` the
+ * tests are stopped, and the rest is named.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -43,7 +43,11 @@ async function plantWaitingBugs(): Promise<void> {
     const mutant = waiting.shift()
     if (mutant === undefined) break
     const started = performance.now()
-    const verdict = await plantBug(folder, mutant)
+    const verdict = await plantBug(folder, mutant, budgetMs - started)
+    if (performance.now() >= budgetMs) {
+      waiting.push(mutant)
+      break
+    }
     const title = `${mutant.name} (${((performance.now() - started) / 1_000).toFixed(1)} s)`
     if (typeof verdict === 'string') {
       failures.push(`${mutant.name}: ${verdict}`)

@@ -41,6 +41,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
     'a release': () => packed('clarion'),
   }
   for (const [source, make] of Object.entries(sources)) {
+    if (source === 'git' && process.env.CLARION_LONG === undefined) continue // It builds everything again.
     test(`from ${source}: the command line, its page, the demo, a controller and a speaker on a folder`, async (t) => {
       const folder = user.emptyFolder(source.replace(' ', '-'))
       user.run(folder, 'npm', 'install', '--no-audit', '--no-fund', make())

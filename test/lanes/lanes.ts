@@ -37,6 +37,8 @@ export const LANES: Readonly<Record<string, Lane>> = {
   kubernetes: { about: 'a whole Kubernetes with three kubelets', run: runKubernetes },
 }
 
+/** Programs in Go collect their garbage less often. An API server then starts with less CPU time. */
+const LAZY_GO = { GOGC: '400' }
 const MOST_JOBS = 8
 const countJobs = (perCore: number): number =>
   Number(process.env.CLARION_JOBS) || Math.min(MOST_JOBS, Math.floor(perCore * availableParallelism()))
@@ -61,7 +63,8 @@ async function runApiServer(selection: Selection): Promise<Tally> {
   await downloadFor(selection.files)
   await bundle()
   const { words, env } = inOwnNamespaces(findPrivileges())
-  return runSelection(selection, countJobs(1.5), { words, env: { ...env, KUBEBUILDER_ASSETS: process.env.KUBEBUILDER_ASSETS } })
+  const { KUBEBUILDER_ASSETS } = process.env
+  return runSelection(selection, countJobs(1.5), { words, env: { ...env, ...LAZY_GO, KUBEBUILDER_ASSETS } })
 }
 
 /** Returns a sentence if its programs are not available. */

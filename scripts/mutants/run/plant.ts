@@ -63,13 +63,14 @@ async function runJest(folder: string, args: readonly string[], timeoutMs: numbe
 
 export type Verdict = { readonly noticedBy: string } | 'survived' | 'could not be planted'
 
-export async function plantBug(folder: string, { file, find, replace, tests }: Mutant): Promise<Verdict> {
+export async function plantBug(folder: string, { file, find, replace, tests }: Mutant, withinMs: number): Promise<Verdict> {
   const path = join(folder, file)
   const parts = existsSync(path) ? readFileSync(path, 'utf8').split(find) : []
   if (parts.length !== 2) return 'could not be planted'
   writeFileSync(path, parts.join(replace))
   try {
-    const [noticedBy] = await runJest(folder, [...UNTIL_FIRST_FAILURE, '--', ...tests], LONGEST_RUN_MS)
+    const timeoutMs = Math.ceil(Math.min(withinMs, LONGEST_RUN_MS))
+    const [noticedBy] = await runJest(folder, [...UNTIL_FIRST_FAILURE, '--', ...tests], timeoutMs)
     return noticedBy === undefined ? 'survived' : { noticedBy }
   } finally {
     writeFileSync(path, parts.join(find))

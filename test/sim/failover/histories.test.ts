@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals'
 import { playHistory, TRIALS } from './histories.ts'
 
 /** The number of histories of each kind. FAILOVER_HISTORIES=500 takes some minutes. */
-const HISTORIES = Number(process.env.FAILOVER_HISTORIES ?? (process.env.CLARION_QUICK === undefined ? 10 : 2))
+const HISTORIES = Number(process.env.FAILOVER_HISTORIES ?? (process.env.CLARION_LONG ? 10 : 2))
 const FIRST = Number(process.env.FAILOVER_SEED ?? 1)
 
 describe('one second after a change one node answers on each side of the LAN', () => {

@@ -8,8 +8,9 @@ import { actsOf } from './commands.ts'
 import type { Profile } from './profiles.ts'
 import { ModelWorld, type Planted } from './world.ts'
 
-const IS_QUICK = process.env.CLARION_QUICK !== undefined
-const SHORT_SHARE = 0.05
+const { MODEL_SEED, MODEL_RUNS, CLARION_QUICK, CLARION_LONG } = process.env
+const IS_WHOLE = (CLARION_LONG ?? MODEL_RUNS) !== undefined
+const [SHORT_SHARE, NORMAL_SHARE] = [0.05, 0.3]
 
 export interface Suite {
   readonly profiles: readonly Profile[]
@@ -18,19 +19,18 @@ export interface Suite {
   readonly runs: number
 }
 
-/** Each seed has its share of the histories. `npm test` plays a few, and only the slow suite plays all of a new seed. */
+/** Each seed has its share of the histories. `npm test` plays a few, and only the slow suite plays all. */
 function chooseSeeds(): readonly (readonly [seed: number, share: number])[] {
-  const { MODEL_SEED, MODEL_RUNS, CLARION_LONG } = process.env
   if (MODEL_SEED !== undefined) return [[Number(MODEL_SEED), 1]]
-  if (IS_QUICK) return [[1, SHORT_SHARE]]
+  if (CLARION_QUICK !== undefined) return [[1, SHORT_SHARE]]
   return [
-    [1, 1],
-    [randomInt(2 ** 31), (CLARION_LONG ?? MODEL_RUNS) === undefined ? SHORT_SHARE : 1],
+    [1, IS_WHOLE ? 1 : NORMAL_SHARE],
+    [randomInt(2 ** 31), IS_WHOLE ? 1 : SHORT_SHARE],
   ]
 }
 
 export function modelSuite({ profiles, bugs, runs }: Suite): void {
-  const allRuns = Number(process.env.MODEL_RUNS ?? runs)
+  const allRuns = Number(MODEL_RUNS ?? runs)
   const mostMs = 60_000 + allRuns * 20
   describe.each(chooseSeeds())('seed %i', (seed, share) => {
     const numRuns = Math.ceil(allRuns * share)
@@ -55,7 +55,7 @@ export function modelSuite({ profiles, bugs, runs }: Suite): void {
     )
   })
 
-  if (IS_QUICK) return
+  if (!IS_WHOLE) return
   describe('a planted bug is found', () => {
     test.each(bugs)(
       '$name',
