@@ -189,7 +189,13 @@ describe('step by step', () => {
     const { due } = state
     while (state.due < due + 55_000) state = renewed(state, 10)
     expect(state.seconds).toBe(12) // It may stall again.
-    for (let i = 0; i < 50; i++) state = renewed(state, 10)
+    let lastEnd = state.ends
+    for (let i = 0; i < 50; i++) {
+      const sent = state.due
+      state = renewed(state, 10)
+      expect(sent + state.seconds * 1_000).toBeGreaterThan(lastEnd) // No other controller begins before.
+      lastEnd = Math.max(lastEnd, state.ends)
+    }
     expect(state.seconds).toBe(3)
     expect(state.due - due).toBeGreaterThan(75_000)
   })
