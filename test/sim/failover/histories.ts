@@ -162,7 +162,7 @@ export interface Trial {
   readonly restMs?: number
   /** How long a client may send to a node that does not answer, although another does. */
   readonly misledMs?: number
-  /** It takes so many times as long as others: fewer are played. */
+  /** One history counts as so many. A long kind is played less often, and a kind whose faults show rarely more often. */
   readonly weight?: number
   readonly mostMoves?: number
   readonly options?: Partial<WorldOptions>
@@ -193,6 +193,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   'two members deaf to each other': {
     changes: ['deafPair', 'restart', 'facts'],
     options: { nodes: 4, missing: 0, isCompared: false },
+    weight: 0.25,
   },
   'different intervals': { changes: ['cable', 'crash', 'split'], options: { intervalOf: intervals, graceMs: 1_700 } },
   '10,000 addresses': {

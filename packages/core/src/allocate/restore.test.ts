@@ -104,7 +104,7 @@ describe('a restored claim', () => {
   })
 
   test('stays while its Service has no pool', () => {
-    expect(planAt(AT, [service({ name: 'a' })], claims, []).a).toMatchObject({ gets: 'NoPools', frees: false })
+    expect(planAt(AT, [service({ name: 'a' })], claims, []).a).toMatchObject({ gets: 'NoPools', frees: false, rests: undefined })
   })
 
   test('counts more than the annotation of its Service, which an earlier release does not update', () => {
