@@ -164,10 +164,10 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
     tests: ['packages/cli/src/commands/convert/convert'],
   },
   {
-    name: 'an archive for others repeats the annotation of kubectl apply',
+    name: 'an archive for others repeats the annotations of other tools',
     file: 'packages/cli/src/commands/diagnose/redact.ts',
-    find: "'managedFields', 'kubectl.kubernetes.io/last-applied-configuration'",
-    replace: "'managedFields'",
+    find: 'isKnownAnnotation(name) ? redact(value) : REDACTED',
+    replace: 'redact(value)',
     tests: ['packages/cli/src/commands/diagnose/redact'],
   },
   {
