@@ -117,7 +117,8 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 300_000 }, () =>
       const values = { configurationHook, l2Advertisements: { new: {} } }
       const { code, out, said } = await helm.run('install', 'clarion', values, ['--dry-run=server'])
       assert.equal(code, 0, said)
-      assert.deepEqual(new Set(out.match(/(?<=failurePolicy: '?)\w+/g)), new Set(['Ignore']))
+      const webhooks = out.split('\n---\n').find((text) => /^kind: ValidatingWebhookConfiguration$/m.test(text))
+      assert.deepEqual(new Set(webhooks?.match(/(?<=failurePolicy: '?)\w+/g)), new Set(['Ignore']))
       assert.equal(out.includes('helm.sh/hook:'), configurationHook === 'auto')
     }
   })
