@@ -129,6 +129,13 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
     tests: ['test/plan/prediction'],
   },
   {
+    name: 'a plan sees the externalIPs of all edits from its start',
+    file: 'packages/cli/src/commands/plan/predict/rehearsal.ts',
+    find: '{ ...this.#scene.after, services }',
+    replace: 'this.#scene.after',
+    tests: ['test/plan/prediction'],
+  },
+  {
     name: 'a prediction tries one order',
     file: 'packages/cli/src/commands/plan/predict/predict.ts',
     find: 'edits.length === 0 ?',

@@ -45,6 +45,13 @@ test('the manifest of a Service leaves the labels of its namespace alone', async
   expect((await plan([namespace('shop', {}, { labels }), selective, service('a')], [service('a')])).changes).toEqual([])
 })
 
+test('an address that leaves the externalIPs of a Service is not free yet for a Service that arrives first', async () => {
+  const cluster = [LAN, service('a', { externalIPs: ['192.0.2.2'] })]
+  const { changes, dependsOnOrder } = await plan(cluster, [service('a'), service('new')])
+  expect(changes).toMatchObject([{ service: 'shop/new', to: ['192.0.2.2'] }])
+  expect(dependsOnOrder).toMatchObject([{ service: 'shop/new', otherwise: [['192.0.2.3']] }])
+})
+
 const EDITS = process.env.CLARION_LONG ? 1_000 : process.env.CLARION_QUICK ? 10 : 50
 
 test(`the controller ends as predicted after each of ${EDITS} random edits`, async () => {

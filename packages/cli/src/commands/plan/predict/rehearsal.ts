@@ -93,6 +93,9 @@ export class Rehearsal {
 
   /** The controller sees these edits together. `created` replaces the age of new objects. */
   applyEdits(edits: readonly Edit[], created?: number): void {
+    const hasExternalIps = (key: ServiceKey) =>
+      [this.#objects, this.#edited].some(({ services }) => services.get(key)?.externalIps?.length)
+    const changesConfig = edits.some(({ kind, name }) => kind !== 'services' || hasExternalIps(name))
     for (const { kind, name } of edits) {
       const objects: Map<string, object> = this.#objects[kind]
       const edited = this.#edited[kind].get(name)
@@ -101,7 +104,7 @@ export class Rehearsal {
       else if (kind === 'services') this.#editService(name, age)
       else objects.set(name, kind === 'reservations' ? { ...edited, ...age } : edited)
     }
-    if (edits.some(({ kind }) => kind !== 'services')) this.#configure()
+    if (changesConfig) this.#configure()
   }
 
   planMarked(): void {
@@ -184,10 +187,11 @@ export class Rehearsal {
     this.#noteService(key)
   }
 
-  /** While the pools have a fault, the last valid ones stay in force. */
+  /** While the pools have a fault, the last valid ones stay in force. They skip the `externalIPs` of the present Services. */
   #configure(): void {
-    const { pools, namespaces, quotas, reservations } = this.#objects
-    const read = readConfig({ pools: [...pools.values()], l2Advertisements: [], bgp: undefined }, this.#scene.after)
+    const { pools, namespaces, quotas, reservations, services } = this.#objects
+    const networks = { ...this.#scene.after, services }
+    const read = readConfig({ pools: [...pools.values()], l2Advertisements: [], bgp: undefined }, networks)
     for (const [name, labels] of namespaces) this.#index.noteNamespace(name, labels)
     this.#index.useQuotas(quotas.values())
     this.#index.useReservations(reservations.values())
