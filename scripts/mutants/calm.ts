@@ -92,8 +92,29 @@ export const CALM_MUTANTS: readonly Mutant[] = [
   {
     name: 'a node without IP takes the addresses of the nodes that its gossip has lost',
     file: 'packages/speaker/src/worker/l2/lifecycle.ts',
-    find: 'this.#memberlist.health() > 0 || ',
+    find: "this.#options.gossip?.contact() !== 'InTouch' || ",
     replace: '',
+    tests,
+  },
+  {
+    name: 'a node without IP waits for the verdicts of gossip',
+    file: 'packages/memberlist-ts/src/net/node.ts',
+    find: "effect.what === 'ProbeFailed'",
+    replace: 'false',
+    tests,
+  },
+  {
+    name: 'one failed probe isolates a node',
+    file: 'packages/speaker/src/worker/gossip/contact.ts',
+    find: 'DOUBT_INTERVALS = 1.5',
+    replace: 'DOUBT_INTERVALS = 0',
+    tests,
+  },
+  {
+    name: 'the answer of a member ends no doubt',
+    file: 'packages/speaker/src/worker/gossip/contact.ts',
+    find: 'hasAnswered && this.#endDoubt()',
+    replace: 'hasAnswered',
     tests,
   },
   {

@@ -172,10 +172,21 @@ describe('a node without IP', () => {
   test.each([
     ['three', THREE],
     ['five', FIVE],
-  ])('loses its address with the verdict of gossip, and does not take it back: %s nodes', async (_, setting) => {
+  ])('loses its address within 4 s, and does not take it back: %s nodes', async (_, setting) => {
     const play = await begin(...setting, 'gateway ipv4')
-    expect(await play(9_000, `without-ip ${FIRST}`)).toHaveLength(1)
+    expect(await play(4_000, `without-ip ${FIRST}`)).toHaveLength(1)
     expect(await play(120_000)).not.toContain(FIRST)
+  })
+
+  test('loses its address as fast when another node dies with it', async () => {
+    const play = await begin(...FIVE, 'gateway ipv4')
+    expect(await play(4_000, `without-ip ${FIRST}`, `power-off ${THIRD}`)).toEqual([SECOND])
+  })
+
+  test('is not assumed when gossip is lost for 2 s', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    const lost = `filter gossip ${FIRST} <> all`
+    for (let i = 0; i < 10; i++) expect([await play(2_000, lost), await play(8_100, `end ${lost}`)]).toEqual([[], []])
   })
 
   test('takes no address from the nodes that its own gossip has lost', async () => {

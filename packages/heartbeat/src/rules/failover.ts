@@ -10,7 +10,7 @@ import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import { type ByGossip, type Common, type FailoverLink, type GossipMembers, NEVER } from './common.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { chooseIntervals, type LinkLoad, type SlowLink } from './intervals.ts'
-import { hasWayBeside, isIsolated, isLeftAlone, listHeard, type Surroundings } from './isolation.ts'
+import { hasWayBeside, isIsolated, listHeard, type Surroundings } from './isolation.ts'
 import { Probes } from './lan/probes.ts'
 import { LinkRules } from './link-rules.ts'
 import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './settle.ts'
@@ -129,7 +129,7 @@ export class Failover {
       else this.#leaving.delete(beat.node)
       this.#followGossipInAll(now)
     }
-    this.#links.get(link)?.heartbeat(isLeftAlone(this.#around, beat, now) ? { ...beat, isolated: true } : beat, from, at, now)
+    this.#links.get(link)?.heartbeat(beat, from, at, now)
     if (!this.#heard.has(beat.node)) {
       this.#heard.add(beat.node)
       if (this.#members.sendsHeartbeats === undefined) this.#followGossipInAll(now)

@@ -1,9 +1,9 @@
 /**
  * A node is isolated if packets for the pods of other nodes would end at it. Heartbeats on the link of the gossip address show that
  * first. But heartbeats and ARP also pass where no IP packet does, for example when a VPN takes the routes of a node. So a node is isolated too
- * if gossip leaves it alone while two others gossip. The others know that seconds before the node itself, and need not wait for its word.
+ * if gossip leaves it alone while two others gossip.
  */
-import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
+import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'
 import type { LinkRules } from './link-rules.ts'
 import { isHeard, type LinkMember } from './member.ts'
@@ -25,14 +25,6 @@ export function isIsolated(around: Surroundings, now: number): boolean {
   if (isCutOff) return listHeard(around, now).length > 0
   if (gossip.isAlone?.() !== true) return false
   return listHeard(around, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
-}
-
-/** Whether gossip has lost the sender and no other node that is heard. The two sides of a partition must not both think so of each other. */
-export function isLeftAlone(around: Surroundings, { node, leaving }: Heartbeat, now: number): boolean {
-  const { self, gossip } = around
-  if (leaving || node === self || gossip.isAlive(node) || gossip.isAloneWith?.(node) !== false) return false
-  const lost = listHeard(around, now).filter((member) => !gossip.isAlive(member.node) && !member.beat.leaving)
-  return lost.every((member) => member.node === node) && lost.some((member) => isKnownForLong(member, now))
 }
 
 /** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */

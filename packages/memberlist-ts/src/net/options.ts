@@ -22,6 +22,8 @@ export interface Hooks {
   isFormerSelf?(there: Member): boolean
   ackPayload?(): Uint8Array
   pingComplete?(member: Member, roundTripMs: number, payload: Uint8Array | null): void
+  /** The member has answered a probe of this node neither directly nor through others. */
+  probeFailed?(name: string): void
 }
 
 export interface DelegateVersions {

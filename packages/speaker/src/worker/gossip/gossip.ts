@@ -9,6 +9,7 @@ import type { LinkAddress } from '@clarion/link/wire'
 import type { Clock } from '@clarion/program'
 import { createMemberlist, type Member, type Memberlist, type MemberlistOptions } from 'memberlist-ts'
 import type { FromWorker, GossipOptions } from '../../protocol.ts'
+import { Contact, type ContactState } from './contact.ts'
 
 const BIND_RETRY_MS = 500
 /**
@@ -57,6 +58,7 @@ export interface Gossip {
   stop(): void
   members(): readonly Member[]
   health(): number
+  contact(): ContactState
 }
 
 export function createGossip({ bindAddress, bindPort, config }: GossipOptions, ground: GossipGround): Gossip {
@@ -97,8 +99,11 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
     return met ?? false
   }
 
+  const others = (): readonly Member[] => (isStopped ? [] : (list?.members() ?? [])).filter(({ name }) => name !== node)
+  const contact = new Contact({ clock, probeIntervalMs: config.probeInterval, others, dial: exchange })
+
   const exchangeWithMembers = async () => {
-    const left = (list?.members() ?? []).filter(({ name }) => name !== node).map(({ address }) => address)
+    const left = others().map(({ address }) => address)
     const exchangeInTurn = async () => {
       for (let address = left.shift(); address !== undefined; address = left.shift()) {
         for (let i = 0; i < EXCHANGE_TRIES && !isStopped && !(await exchange(address)); i++) await pause(EXCHANGE_AGAIN_MS)
@@ -178,7 +183,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
             secretKeys: secretKey === undefined ? [] : [secretKey],
             config,
             clock,
-            hooks: { isFormerSelf },
+            hooks: { isFormerSelf, probeFailed: () => contact.noteFailedProbe() },
           })
           if (isStopped) {
             await opened.shutdown()
@@ -215,6 +220,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
     },
     members: () => list?.members() ?? [],
     health: () => list?.health() ?? 0,
+    contact: () => contact.state,
   }
 }
 

@@ -61,7 +61,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       })
     this.#setMeta([])
     this.#responder = this.#openResponder(refreshMs)
-    const sockets = { responder: this.#responder, openGossip: this.#gossip?.open, heartbeats: this.#heartbeats }
+    const sockets = { responder: this.#responder, gossip: this.#gossip, heartbeats: this.#heartbeats }
     this.#fast = new FastPath({ node, clock, random, report, onIsolated, onNamed: this.#countNamedLinks, ...sockets })
     clock.after(0, this.#reportCounters)
   }

@@ -60,7 +60,7 @@ export interface ElectionParts extends LanEffectParts {
   readonly random: () => number
   readonly links: Links
   readonly speakers: Speakers
-  readonly lifecycle: Pick<Lifecycle, 'isServing' | 'isHeartbeatsOnly' | 'isLost' | 'isAloneWith' | 'rejoin'>
+  readonly lifecycle: Pick<Lifecycle, 'isServing' | 'isHeartbeatsOnly' | 'isLost' | 'isAlone' | 'isAloneWith' | 'rejoin'>
   readonly heartbeats: Pick<Heartbeats, 'timing' | 'perform' | 'drain'> | undefined
   /** This node has taken the address on a link, or has stopped. */
   readonly onStep: (address: Ip, cause: Cause) => void
@@ -150,7 +150,7 @@ export class Election {
       isCutOff: () => !links.isReachable || links.way?.carrier === false,
     }
     const byGossip = {
-      isAlone: () => links.way !== undefined && speakers.isAlone,
+      isAlone: () => links.way !== undefined && lifecycle.isAlone,
       isLost: (id: NodeId) => lifecycle.isLost(nameOf(id)),
       isAloneWith: (id: NodeId) => lifecycle.isAloneWith(nameOf(id)),
       sendsHeartbeats: (id: NodeId) => speakers.sendsHeartbeats(nameOf(id)) === true,

@@ -108,7 +108,7 @@ function stage(heartbeats?: Heartbeats) {
     clock,
     random: () => 0.5,
     responder,
-    openGossip: async () => memberlist,
+    gossip: { open: async () => memberlist, contact: () => 'InTouch' },
     report: (message) => void reports.push(message),
     heartbeats,
   })

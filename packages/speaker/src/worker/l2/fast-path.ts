@@ -12,14 +12,13 @@ import type { TableDelta } from '@clarion/core'
 import type { Ip, Mac } from '@clarion/inet'
 import type { Foreign, Responder } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
-import type { Memberlist } from 'memberlist-ts'
 import type { Counters, FromWorker } from '../../protocol.ts'
 import { Speakers } from '../gossip/speakers.ts'
 import type { Layer2Message } from './announcer.ts'
 import { Answers } from './answers.ts'
 import { Election } from './election.ts'
 import type { Heartbeats } from './heartbeats.ts'
-import { Lifecycle } from './lifecycle.ts'
+import { Lifecycle, type LifecycleOptions } from './lifecycle.ts'
 import { type HostLinks, Links } from './links.ts'
 import { Outages } from './outages.ts'
 import { Owners } from './owners.ts'
@@ -32,7 +31,7 @@ export interface FastPathOptions {
   readonly random: () => number
   readonly responder: Responder
   /** undefined: no gossip, every candidate counts as alive. */
-  readonly openGossip: ((secretKey: Uint8Array | undefined) => Promise<Memberlist>) | undefined
+  readonly gossip: LifecycleOptions['gossip']
   /** undefined: no heartbeats; MetalLB's rule decides everything. */
   readonly heartbeats: Heartbeats | undefined
   readonly report: (message: FromWorker) => void
@@ -56,7 +55,7 @@ export class FastPath {
   constructor(options: FastPathOptions) {
     this.#options = options
     this.#outages = new Outages(options.clock, options.report)
-    this.#speakers = new Speakers(options.node, options.openGossip !== undefined, options.clock)
+    this.#speakers = new Speakers(options.node, options.gossip !== undefined, options.clock)
     this.#signatures = new Signatures(options.clock)
     const facts = { ...options, links: this.#links, speakers: this.#speakers }
     this.#lifecycle = new Lifecycle({

@@ -6,6 +6,7 @@
 import type { Clock } from '@clarion/program'
 import type { Member, MemberEvent, Memberlist } from 'memberlist-ts'
 import type { FromWorker } from '../../protocol.ts'
+import type { Gossip } from '../gossip/gossip.ts'
 import { createRejoin, type Rejoin } from '../gossip/rejoin.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import type { Cause } from './election.ts'
@@ -29,7 +30,7 @@ export interface LifecycleOptions {
   readonly links: Pick<Links, 'hasCarrier'>
   readonly speakers: Speakers
   readonly sendsHeartbeats: boolean
-  readonly openGossip: ((secretKey: Uint8Array | undefined) => Promise<Memberlist>) | undefined
+  readonly gossip: Pick<Gossip, 'open' | 'contact'> | undefined
   readonly report: (message: FromWorker) => void
   readonly onMembers: (cause: Cause) => void
   /** The link is not rejoining any more. */
@@ -76,7 +77,7 @@ export class Lifecycle {
   /** `onBound`: gossip has its address. */
   async becomeJoining(secretKey: Uint8Array | undefined, onBound: () => void): Promise<void> {
     this.phase = 'joining'
-    this.#memberlist = await this.#options.openGossip?.(secretKey)
+    this.#memberlist = await this.#options.gossip?.open(secretKey)
     this.#memberlist?.on((event) => this.#hearMember(event))
     onBound()
     this.rejoin.start()
@@ -143,13 +144,21 @@ export class Lifecycle {
     this.#options.onRejoined(link)
   }
 
+  /** Gossip reaches no other node. */
+  get isAlone(): boolean {
+    return this.#options.speakers.isAlone || this.#options.gossip?.contact() === 'OutOfTouch'
+  }
+
   /**
    * Gossip is not known to reach another node than this one. Each node gives its verdicts at another time, so suspected members do not count,
-   * and none counts while the probes of this node fail.
+   * and none counts while this node doubts its contact.
    */
   isAloneWith(other: string): boolean {
     const isThird = ({ name, state }: Member): boolean => state === 'alive' && name !== other && name !== this.#options.node
-    return this.#memberlist !== undefined && (this.#memberlist.health() > 0 || !this.#memberlist.members().some(isThird))
+    return (
+      this.#memberlist !== undefined &&
+      (this.#options.gossip?.contact() !== 'InTouch' || !this.#memberlist.members().some(isThird))
+    )
   }
 
   #memberNames = (): readonly string[] => this.#memberlist?.members().map(({ name }) => name) ?? []

@@ -1,0 +1,69 @@
+/**
+ * Finds out whether this node still reaches any member. A failed probe leaves open which of two nodes has the fault, and gossip's verdicts
+ * about all members take many seconds. So the members are dialled in turn until one answers.
+ *
+ *     InTouch ── a probe fails ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch         An answer leads back to InTouch.
+ */
+import type { Clock } from '@clarion/program'
+import type { Member } from 'memberlist-ts'
+
+export type ContactState = 'InTouch' | 'InDoubt' | 'OutOfTouch'
+
+/** The probes of all nodes fail within one interval. So after a fault of all, each is in doubt before the first is out of touch. */
+const DOUBT_INTERVALS = 1.5
+/** A node in doubt dials each member at most twice a second, and at most ten members. */
+const DIAL_AGAIN_MS = 500
+const DIAL_NEXT_MS = 100
+const DIAL_OUT_OF_TOUCH_MS = 1_000
+
+export interface ContactOptions {
+  readonly clock: Clock
+  readonly probeIntervalMs: number
+  readonly others: () => readonly Member[]
+  /** Whether the member at this address has answered. */
+  readonly dial: (address: string) => Promise<boolean>
+}
+
+export class Contact {
+  readonly #options: ContactOptions
+  #doubtsSince: number | undefined
+  #cancelDial = (): void => {}
+
+  constructor(options: ContactOptions) {
+    this.#options = options
+  }
+
+  get state(): ContactState {
+    const { clock, probeIntervalMs } = this.#options
+    if (this.#doubtsSince === undefined) return 'InTouch'
+    return clock.now() - this.#doubtsSince < DOUBT_INTERVALS * probeIntervalMs ? 'InDoubt' : 'OutOfTouch'
+  }
+
+  noteFailedProbe(): void {
+    if (this.#doubtsSince !== undefined) return
+    this.#doubtsSince = this.#options.clock.now()
+    this.#dialAfter(0, 0) // The probed member is a suspect by then.
+  }
+
+  #endDoubt(): void {
+    this.#doubtsSince = undefined
+    this.#cancelDial()
+  }
+
+  #dialAfter(ms: number, turn: number): void {
+    this.#cancelDial = this.#options.clock.after(ms, () => this.#dial(turn))
+  }
+
+  /** Suspects come last. Without any member, the list of members says all. */
+  #dial(turn: number): void {
+    const { others, dial } = this.#options
+    const members = others().toSorted((a, b) => Number(a.state !== 'alive') - Number(b.state !== 'alive'))
+    const member = members[turn % members.length]
+    if (member === undefined) this.#endDoubt()
+    else {
+      void dial(member.address).then((hasAnswered) => hasAnswered && this.#endDoubt())
+      const inDoubtMs = Math.max(DIAL_NEXT_MS, DIAL_AGAIN_MS / members.length)
+      this.#dialAfter(this.state === 'InDoubt' ? inDoubtMs : DIAL_OUT_OF_TOUCH_MS, turn + 1)
+    }
+  }
+}
