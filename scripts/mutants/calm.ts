@@ -90,7 +90,7 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     tests: ['test/sim/explore'],
   },
   {
-    name: 'a node without IP takes the addresses of the nodes that its gossip has lost',
+    name: 'a firewall that stops all gossip isolates the node that notices it first',
     file: 'packages/speaker/src/worker/l2/lifecycle.ts',
     find: "this.#options.gossip?.contact() !== 'InTouch' || ",
     replace: '',
@@ -123,13 +123,6 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     find: ' + NETWORK_RESTART_MS',
     replace: '',
     tests,
-  },
-  {
-    name: 'a member that gossip has wrongly lost is not dialled at once',
-    file: 'packages/speaker/src/worker/l2/lifecycle.ts',
-    find: "      if (change === 'lost') this.rejoin.soon()\n",
-    replace: '',
-    tests: ['test/chaos/calm.slow'],
   },
   {
     name: 'a card without IPv6 silences its rivals',

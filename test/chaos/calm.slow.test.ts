@@ -199,6 +199,11 @@ describe('a node without IP', () => {
     expect([await play(40_000, 'filter gossip all <> all'), await play(5_000, `replace ${FIRST}`)]).toEqual([[], []])
   })
 
+  test.each([1, 2, 3, 4, 5, 6])('is not assumed by the node that notices such a firewall first: seed %i', async (seed) => {
+    const play = await begin(...THREE, 'gateway ipv4', `seed ${seed}`)
+    expect(await play(6_000, 'filter gossip all <> all')).toEqual([])
+  })
+
   test('is not assumed by either side of a partition of gossip', async () => {
     const play = await begin(...FIVE, 'gateway ipv4')
     expect(await play(40_000, `filter gossip ${FIRST},${SECOND} <> ${THIRD},${FOURTH},${FIFTH}`)).toEqual([])

@@ -183,8 +183,6 @@ export class Lifecycle {
       const change = event.type === 'leave' && state !== 'left' ? 'lost' : event.type
       if (change === 'leave') speakers.noteLeave(name)
       if (change === 'lost' && this.#lost.size < MOST_LOST) this.#lost.add(name)
-      // A speaker that was deaf has missed the refutations of its suspicions. A living member answers before its addresses move.
-      if (change === 'lost') this.rejoin.soon()
       if (change === 'join' && this.#lost.delete(name)) this.#noteMissed()
       this.#applyMembers({ because: BECAUSE[change], member: name })
       report({ type: 'member', change, name, members: this.#memberNames() })
