@@ -113,9 +113,16 @@ export const CALM_MUTANTS: readonly Mutant[] = [
   {
     name: 'the answer of a member ends no doubt',
     file: 'packages/speaker/src/worker/gossip/contact.ts',
-    find: 'hasAnswered && this.#endDoubt()',
+    find: 'hasAnswered && this.endDoubt()',
     replace: 'hasAnswered',
-    tests,
+    tests: ['packages/speaker/src/worker/gossip/gossip'],
+  },
+  {
+    name: 'a node that reaches the members only by UDP stays out of touch',
+    file: 'packages/speaker/src/worker/gossip/gossip.ts',
+    find: ', pingComplete: () => contact.endDoubt()',
+    replace: '',
+    tests: ['packages/speaker/src/worker/gossip/gossip'],
   },
   {
     name: 'the condition NetworkUnavailable moves an address at once',

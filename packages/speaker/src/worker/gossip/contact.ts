@@ -2,7 +2,7 @@
  * Finds out whether this node still reaches any member. A failed probe leaves open which of two nodes has the fault, and gossip's verdicts
  * about all members take many seconds. So the members are dialled in turn until one answers.
  *
- *     InTouch ── a probe fails ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch         An answer leads back to InTouch.
+ *     InTouch ── a probe fails ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch         Any answer leads back, also to a probe.
  */
 import type { Clock } from '@clarion/program'
 import type { Member } from 'memberlist-ts'
@@ -45,7 +45,7 @@ export class Contact {
     this.#dialAfter(0, 0) // The probed member is a suspect by then.
   }
 
-  #endDoubt(): void {
+  endDoubt(): void {
     this.#doubtsSince = undefined
     this.#cancelDial()
   }
@@ -59,9 +59,9 @@ export class Contact {
     const { others, dial } = this.#options
     const members = others().toSorted((a, b) => Number(a.state !== 'alive') - Number(b.state !== 'alive'))
     const member = members[turn % members.length]
-    if (member === undefined) this.#endDoubt()
+    if (member === undefined) this.endDoubt()
     else {
-      void dial(member.address).then((hasAnswered) => hasAnswered && this.#endDoubt())
+      void dial(member.address).then((hasAnswered) => hasAnswered && this.endDoubt())
       const inDoubtMs = Math.max(DIAL_NEXT_MS, DIAL_AGAIN_MS / members.length)
       this.#dialAfter(this.state === 'InDoubt' ? inDoubtMs : DIAL_OUT_OF_TOUCH_MS, turn + 1)
     }

@@ -41,6 +41,7 @@ function stage(address = '10.0.0.1') {
   }
   return {
     gossip,
+    network,
     /** The addresses of this host, from now on. */
     has,
     reports,
@@ -61,6 +62,44 @@ function stage(address = '10.0.0.1') {
 
 const placeOf = (list: { members(): readonly { name: string; address: string }[] }, name: string) =>
   list.members().find((member) => member.name === name)?.address
+
+describe('the contact with the members', () => {
+  async function begin(lost?: 'packet' | 'stream') {
+    const { gossip, joined, network, other, pass } = stage()
+    await Promise.all([other('b', '10.0.0.2'), other('c', '10.0.0.3')])
+    await joined('10.0.0.2', '10.0.0.3')
+    const { carry } = network.lan
+    network.lan.carry = (kind, ...rest) => (kind === lost ? undefined : carry(kind, ...rest))
+    const watch = async (ms: number) => {
+      const states = new Set<string>()
+      for (let at = 0; at < ms; at += 50) states.add(await pass(50).then(gossip.contact))
+      return [...states]
+    }
+    return { network, watch }
+  }
+
+  test('ends within 3.5 s after a cut, and is back a second after it', async () => {
+    const { network, watch } = await begin()
+    for (const member of ['10.0.0.2', '10.0.0.3']) network.cut('10.0.0.1', member)
+    expect(await watch(3_500)).toEqual(['InTouch', 'InDoubt', 'OutOfTouch'])
+    for (const member of ['10.0.0.2', '10.0.0.3']) network.heal('10.0.0.1', member)
+    await watch(1_100)
+    expect(await watch(1_000)).toEqual(['InTouch'])
+  })
+
+  test('outlasts the loss of one member, although no UDP passes', async () => {
+    const { network, watch } = await begin('packet')
+    for (const member of ['10.0.0.1', '10.0.0.2']) network.cut(member, '10.0.0.3')
+    expect(await watch(10_000)).toEqual(['InTouch', 'InDoubt'])
+  })
+
+  test('is back after the loss of one member, although no TCP passes', async () => {
+    const { network, watch } = await begin('stream')
+    for (const member of ['10.0.0.1', '10.0.0.2']) network.cut(member, '10.0.0.3')
+    expect(await watch(10_000)).toContain('InDoubt')
+    expect(await watch(1_000)).toEqual(['InTouch'])
+  })
+})
 
 describe('the address of this host changes', () => {
   test('every member has our new address within a second, and no address was given up', async () => {

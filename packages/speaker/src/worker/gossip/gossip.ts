@@ -183,7 +183,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
             secretKeys: secretKey === undefined ? [] : [secretKey],
             config,
             clock,
-            hooks: { isFormerSelf, probeFailed: () => contact.noteFailedProbe() },
+            hooks: { isFormerSelf, probeFailed: () => contact.noteFailedProbe(), pingComplete: () => contact.endDoubt() },
           })
           if (isStopped) {
             await opened.shutdown()
