@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core'
-import { serve, startMeter } from '../../lab/instruments.ts'
+import { listenToHeartbeats, serve, startMeter } from '../../lab/instruments.ts'
 import { HTTP_PORT, UDP_PORT } from '../../lab/manifests.ts'
 import { partOf, timeOfText } from './reading.ts'
 import type { SmallCluster } from './small-cluster.ts'
@@ -11,6 +11,8 @@ export interface Takeover {
   readonly delayMs: number
   readonly shownOutageMs: number
   readonly meteredOutageMs: number
+  /** The time from the node's last heartbeat to its last answer: up to an interval, and more if its speaker got no CPU time. */
+  readonly silentBeforeMs: number
 }
 
 /** Pulls the cable of the node for which the page shows the most addresses, while a client sends to one of them. */
@@ -22,6 +24,7 @@ export async function watchTakeover(page: Page, { lan, faults, lifetime }: Small
   const cards = await Promise.all(lan.nodes.map(({ name }) => readCard(name)))
   const { node, addresses } = cards.reduce((a, b) => (a.addresses.length >= b.addresses.length ? a : b))
   await Promise.all(lan.nodes.map((host) => serve(host, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
+  const readSilences = await listenToHeartbeats(lan.client, lifetime)
   const meter = await startMeter(lan.client, { address: addresses[0] ?? '', port: UDP_PORT, rate: 200 }, lifetime)
   await meter.answeredBy(node, 10_000)
   await meter.lap()
@@ -29,6 +32,7 @@ export async function watchTakeover(page: Page, { lan, faults, lifetime }: Small
   faults.pullCable(lan.node(node))
   const shownAt = await shown
   const { longestGap } = await meter.stop()
+  const lastHeartbeatAt = (await readSilences()).gaps.get(lan.node(node).mac)?.from ?? Number.NaN
   const outage = await partOf(page, 'Moves')
     .getByRole('link', { name: `${node} was lost` })
     .getByText(/ s outage/)
@@ -40,5 +44,6 @@ export async function watchTakeover(page: Page, { lan, faults, lifetime }: Small
     delayMs: Math.round(shownAt - longestGap.from - longestGap.ms),
     shownOutageMs: Math.round(1_000 * Number.parseFloat(outage)),
     meteredOutageMs: Math.round(longestGap.ms),
+    silentBeforeMs: Math.round(longestGap.from - lastHeartbeatAt),
   }
 }

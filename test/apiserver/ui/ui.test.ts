@@ -22,8 +22,8 @@ import {
 } from './small-cluster.ts'
 import { watchTakeover } from './takeover.ts'
 
-/** The shown outage begins at the last heartbeat, up to 100 ms before the cut. It is also rounded, and is that of the slowest address. */
-const OUTAGE_TOLERANCE_MS = 150
+/** The shown outage is rounded, and is that of the slowest address. The client's ends with an answer, not with the announcement. */
+const OUTAGE_TOLERANCE_MS = 100
 
 /** The page's name for each right. ServiceCIDRs are missing here: many clusters have none, and no verdict depends on them. */
 const RIGHTS = {
@@ -187,7 +187,8 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
       [],
     )
     assert.ok(takeover.delayMs < 4_000, 'four times the goal')
-    assert.ok(Math.abs(takeover.shownOutageMs - takeover.meteredOutageMs) <= OUTAGE_TOLERANCE_MS, JSON.stringify(takeover))
+    const sinceHeartbeatMs = takeover.silentBeforeMs + takeover.meteredOutageMs
+    assert.ok(Math.abs(takeover.shownOutageMs - sinceHeartbeatMs) <= OUTAGE_TOLERANCE_MS, JSON.stringify(takeover))
   })
 
   test('shows markup in an annotation as text, and requests nothing for it', async () => {
