@@ -42,4 +42,5 @@ async function measureCreation(cluster: KubeCluster, subject: string): Promise<v
   const { p50, max } = summarize(answered)
   const figures = `median ${p50.toFixed(0)} ms, best ${Math.min(...answered).toFixed(0)} ms, worst ${max.toFixed(0)} ms`
   console.log(`${subject}: ${figures} in ${RUNS} runs; kubectl itself takes ${summarize(created).p50.toFixed(0)} ms of it`)
+  console.log(`  each run: ${answered.map((ms) => ms.toFixed(0)).join(' ')}`)
 }
