@@ -59,8 +59,8 @@ describe('a single speaker announces again', { skip: whyNoLan() ?? false, timeou
     assert.ok(node !== undefined)
     cluster.faults.pullCable(node)
     await pause(1_000)
-    cluster.faults.plugCable(node)
     mislead(cluster.lan, ...both())
+    cluster.faults.plugCable(node)
     await areTold(node.mac, ROUNDS_MS)
   })
   test('when its card has another MAC', async () => {
