@@ -111,6 +111,13 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     tests,
   },
   {
+    name: 'a node that is out of touch dials once a second',
+    file: 'packages/speaker/src/worker/gossip/contact.ts',
+    find: 'this.#dialAfter(Math.max(',
+    replace: "this.#dialAfter(Math.max(this.state === 'OutOfTouch' ? 1_000 : 0, ",
+    tests,
+  },
+  {
     name: 'the answer of a member ends no doubt',
     file: 'packages/speaker/src/worker/gossip/contact.ts',
     find: 'hasAnswered && this.endDoubt()',

@@ -204,6 +204,13 @@ describe('a node without IP', () => {
     expect(await play(6_000, 'filter gossip all <> all')).toEqual([])
   })
 
+  test('is not assumed by the node that notices the end of such a firewall first', async () => {
+    const play = await begin(...THREE, 'gateway ipv4')
+    const firewall = 'filter gossip all <> all'
+    for (let ms = 3_000; ms < 7_000; ms += 270)
+      expect([await play(ms, firewall), await play(8_000, `end ${firewall}`)]).toEqual([[], []])
+  })
+
   test('is not assumed by either side of a partition of gossip', async () => {
     const play = await begin(...FIVE, 'gateway ipv4')
     expect(await play(40_000, `filter gossip ${FIRST},${SECOND} <> ${THIRD},${FOURTH},${FIFTH}`)).toEqual([])

@@ -11,10 +11,12 @@ export type ContactState = 'InTouch' | 'InDoubt' | 'OutOfTouch'
 
 /** The probes of all nodes fail within one interval. So after a fault of all, each is in doubt before the first is out of touch. */
 const DOUBT_INTERVALS = 1.5
-/** A node in doubt dials each member at most twice a second, and at most ten members. */
+/**
+ * A node dials each member at most twice a second, and at most ten members. It does not slow down when it is out of touch: after a fault of
+ * all, a node that is back later than the others would lose its addresses.
+ */
 const DIAL_AGAIN_MS = 500
 const DIAL_NEXT_MS = 100
-const DIAL_OUT_OF_TOUCH_MS = 1_000
 
 export interface ContactOptions {
   readonly clock: Clock
@@ -62,8 +64,7 @@ export class Contact {
     if (member === undefined) this.endDoubt()
     else {
       void dial(member.address).then((hasAnswered) => hasAnswered && this.endDoubt())
-      const inDoubtMs = Math.max(DIAL_NEXT_MS, DIAL_AGAIN_MS / members.length)
-      this.#dialAfter(this.state === 'InDoubt' ? inDoubtMs : DIAL_OUT_OF_TOUCH_MS, turn + 1)
+      this.#dialAfter(Math.max(DIAL_NEXT_MS, DIAL_AGAIN_MS / members.length), turn + 1)
     }
   }
 }
