@@ -104,6 +104,13 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     tests,
   },
   {
+    name: 'a spare card gives the address to another node, although it hears the card with the route',
+    file: 'packages/heartbeat/src/rules/settle.ts',
+    find: ' && !link.heardOf(me.node).some(hasRoute)',
+    replace: '',
+    tests,
+  },
+  {
     name: 'one failed probe isolates a node',
     file: 'packages/speaker/src/worker/gossip/contact.ts',
     find: 'DOUBT_INTERVALS = 1.5',

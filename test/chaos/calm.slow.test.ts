@@ -168,6 +168,12 @@ test('a node that was unplugged for long lets the later holder go first when the
   expect(await play(10_000, ...end(each([FIRST, SECOND], 'cable-out', 'lan')))).toEqual([])
 })
 
+test('the address stays on a node whose spare card has taken it during a loss of multicast', async () => {
+  const play = await begin(...TWO, `spare-card ${FIRST}`)
+  const lost = 'filter multicast all <> all'
+  expect([await play(600, lost), await play(10_000, `end ${lost}`)]).toEqual([[], []])
+})
+
 describe('a node without IP', () => {
   test.each([
     ['three', THREE],

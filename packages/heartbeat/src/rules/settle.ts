@@ -213,10 +213,15 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
   return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
 }
 
-/** Whether this holder asks others to take the address: it is no candidate, its replies get lost, or it hears one that the operator prefers. */
+/**
+ * Whether this holder asks others to take the address: it is no candidate, its replies get lost, or it hears one that the operator prefers.
+ * If it hears the card with the route, that card takes the address, which so stays on this node.
+ */
 export function declines(contest: Contest): boolean {
-  const { me, entry, link } = contest
-  if (!entry.candidates.includes(me.node) || lacksRoute(contest)) return true
+  const { me, entry, link, options } = contest
+  if (!entry.candidates.includes(me.node)) return true
+  const hasRoute = ({ linkIndex }: LinkMember) => linkIndex === options.routeTo?.(entry.address)
+  if (lacksRoute(contest) && !link.heardOf(me.node).some(hasRoute)) return true
   if (entry.uncordoned.includes(me.node) || mayStay(contest, me.node)) return false
   const isBetter = ({ beat }: LinkMember) => isServing(beat) && tierOf(contest, beat) < tierOf(contest, me)
   const isPreferred = (node: NodeId) => dislikeOf(contest, node) < dislikeOf(contest, me.node)
