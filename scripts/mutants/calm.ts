@@ -111,6 +111,13 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     tests,
   },
   {
+    name: 'a speaker that was paused ignores the holds of an unknown one',
+    file: 'packages/heartbeat/src/rules/link-rules.ts',
+    find: 'if (now - at < GRACE_MS) return',
+    replace: 'if (now >= at) return',
+    tests,
+  },
+  {
     name: 'one failed probe isolates a node',
     file: 'packages/speaker/src/worker/gossip/contact.ts',
     find: 'DOUBT_INTERVALS = 1.5',

@@ -174,6 +174,14 @@ test('the address stays on a node whose spare card has taken it during a loss of
   expect([await play(600, lost), await play(10_000, `end ${lost}`)]).toEqual([[], []])
 })
 
+test('a speaker answers no waiting request after a pause in which an unknown one has announced the address', async () => {
+  const cut = `uplink-cut ${SECOND} lan`
+  const play = await begin(...TWO, cut)
+  await play(10_000, `pause ${SECOND}`, `end ${cut}`)
+  await play.stage.ask(['192.0.2.131'])
+  expect(await play(10_000, `end pause ${SECOND}`)).toEqual([])
+})
+
 describe('a node without IP', () => {
   test.each([
     ['three', THREE],

@@ -47,7 +47,7 @@ export function heartbeatPorts({
 function openPort(
   { open, clock, nonce }: Required<HeartbeatDependencies>,
   link: Parameters<OpenHeartbeatPort>[0],
-  { clusters, keys, onHeartbeat, onRead, onDrop, onClosed }: HeartbeatPortOptions,
+  { clusters, keys, onHeartbeat, onUnproven, onRead, onDrop, onClosed }: HeartbeatPortOptions,
   nextSequence: () => number,
 ): HeartbeatPort {
   const lives = new Lives(nonce)
@@ -87,8 +87,10 @@ function openPort(
     const isAnswerDue = heartbeat.kind === 'ask' && (drop !== 'heartbeat-replayed' || challenge !== undefined)
     if (isAnswerDue && heartbeat.nonce !== undefined) prove('echo', heartbeat.nonce, heartbeat, from)
     if (challenge !== undefined) prove('ask', challenge, heartbeat, from)
+    const at = now - ageMicros / 1_000
+    if (drop === 'heartbeat-unproven') onUnproven?.(heartbeat, at)
     if (drop !== undefined) onDrop(drop, 1)
-    else if (heartbeat.nonce === undefined) onHeartbeat(heartbeat, from, now - ageMicros / 1_000)
+    else if (heartbeat.nonce === undefined) onHeartbeat(heartbeat, from, at)
   }
 
   const socket = open(link, {

@@ -27,6 +27,8 @@ export interface HeartbeatPortOptions {
   readonly keys: () => readonly KeyObject[]
   /** Authentic, of this cluster, not replayed. `at`: the kernel's time of arrival, on the clock's scale. */
   readonly onHeartbeat: (heartbeat: Heartbeat, from: Mac, at: number) => void
+  /** Authentic and of this cluster, but its boot id has not returned a nonce yet, so it may be a recording. */
+  readonly onUnproven?: ((heartbeat: Heartbeat, at: number) => void) | undefined
   /** After the heartbeats that were read together. */
   readonly onRead?: (() => void) | undefined
   readonly onDrop: (why: HeartbeatDrop, count: number) => void

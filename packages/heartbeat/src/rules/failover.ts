@@ -137,6 +137,11 @@ export class Failover {
     return this.#done()
   }
 
+  unproven(link: number, beat: Heartbeat, at: number, now: number): readonly HeartbeatEffect[] {
+    this.#links.get(link)?.unproven(beat, at, now)
+    return this.#done()
+  }
+
   /** The link's counter shows a frame of any kind. */
   arrived(link: number, at: number, now = at): void {
     this.#links.get(link)?.reception.arrived(at, now)

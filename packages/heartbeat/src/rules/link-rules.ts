@@ -152,6 +152,17 @@ export class LinkRules implements LinkView {
     if (this.hasCarrier && this.#common.electsByHeartbeat) this.#outbox.beatIfLate(now)
   }
 
+  /**
+   * An unknown speaker has claimed addresses during a long pause of this one. Its proof would come after our answers to waiting requests, so
+   * we believe it. If the frame was a recording, the addresses are vacant when the link is open again.
+   */
+  unproven({ node, holds }: Heartbeat, at: number, now: number): void {
+    if (now - at < GRACE_MS) return
+    this.#noticePause(now)
+    for (const { address, stopped, standsInFor } of holds)
+      if (!stopped && standsInFor === undefined && this.holds.has(address)) this.#stop(address, 'AnotherHolds', node)
+  }
+
   /** Another MAC claims the address. */
   announced(address: Ip, by: Mac, at: number, now: number): void {
     if (!this.#common.table.has(address)) return

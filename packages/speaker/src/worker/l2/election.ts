@@ -222,6 +222,7 @@ export class Election {
       this.#lan.hearHeartbeat(link, heartbeat, this.#now())
       this.#perform(effects, HEARD)
     },
+    onUnproven: (link, heartbeat, at) => this.#perform(this.#rules.unproven(link, heartbeat, at, this.#now()), HEARD),
     onRead: () => this.#scheduleTick(),
     onArrival: (link, at, isGateway) => {
       if (isGateway) this.#rules.gatewayAnswered(link, at, this.#now())

@@ -37,6 +37,7 @@ export interface HeartbeatsOptions {
 /** Links are given by index, and `at` is the kernel's time of arrival. */
 export interface FrameListener {
   onHeartbeat(link: number, heartbeat: Heartbeat, from: Mac, at: number): void
+  onUnproven(link: number, heartbeat: Heartbeat, at: number): void
   /** After the heartbeats that were read together. */
   onRead(): void
   /** Any frame came in on the link, or its gateway has answered. */
@@ -170,6 +171,7 @@ export class Heartbeats {
         clusters: () => this.#clusters,
         keys: () => this.#keys,
         onHeartbeat: (heartbeat, from, at) => this.#listener?.onHeartbeat(link.index, heartbeat, from, at),
+        onUnproven: (heartbeat, at) => this.#listener?.onUnproven(link.index, heartbeat, at),
         onRead: () => this.#listener?.onRead(),
         onDrop,
         onClosed: failed,
