@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict'
 import { bundle } from '../scripts/build.ts'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
-import { openStage, POOLS_AT } from '../test/apiserver/stage.ts'
-import { asking, CONFIGURATION_AT, CONFIGURATIONS_AT, openWebhooks } from '../test/apiserver/webhook-stage.ts'
+import { openStage, POOLS_AT } from '../test/apiserver/support/stage.ts'
+import { asking, CONFIGURATION_AT, CONFIGURATIONS_AT, openWebhooks } from '../test/apiserver/webhooks/webhook-stage.ts'
 import { continueIsolated } from '../test/lab/isolation.ts'
 import { table } from './cluster/table.ts'
 

@@ -1,9 +1,9 @@
 /** The rows in which Clarion's speaker on n1 and MetalLB's on n2 watch the same API server. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { MERGE } from '../../test/apiserver/lane.ts'
 import { type BgpStage, openBgpStage, SLICES_AT } from '../../test/apiserver/metallb/bgp-stage.ts'
 import { frrExporter } from '../../test/apiserver/metallb/module.ts'
+import { MERGE } from '../../test/apiserver/support/lane.ts'
 import type { BgpCluster } from '../../test/lab/bgp/bgp-cluster.ts'
 import { bgpAdvertisement, bgpPeer, metallbObject, peerWithBfd, serviceObjects } from '../../test/lab/bgp/objects.ts'
 import { startScriptedPeer } from '../../test/lab/bgp/suite.ts'

@@ -8,7 +8,7 @@ import { claimObject } from '../../packages/kube/src/kinds/address-claim.ts'
 import { BACKUP } from '../../packages/kube/src/kinds/backup.ts'
 import { mergePatch } from '../../packages/kube/src/kinds/plain.ts'
 import { assignedPatch, RELEASED_AT, statusPatch } from '../../packages/kube/src/kinds/service.ts'
-import { bareClient } from '../../test/apiserver/bare-client.ts'
+import { bareClient } from '../../test/apiserver/support/bare-client.ts'
 import { follow } from './follow.ts'
 import { inside } from './inside.ts'
 import {

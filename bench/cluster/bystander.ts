@@ -3,7 +3,7 @@
  * milliseconds of each on a line. Arguments: server, certificate, token, path of the ConfigMap.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { bareClient } from '../../test/apiserver/bare-client.ts'
+import { bareClient } from '../../test/apiserver/support/bare-client.ts'
 import { MERGE, well } from './services.ts'
 
 const EVERY = 100 // ms

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ApiServer, ApiUser } from '../../test/apiserver/apiserver.ts'
+import type { ApiServer, ApiUser } from '../../test/apiserver/support/apiserver.ts'
 import { inside } from './inside.ts'
 
 /** The requests of a user, counted from the audit log since the last call: `patch services/status`. */

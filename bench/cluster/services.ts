@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { MOST } from '../../packages/kube/src/client/window.ts'
 import type { PlainObject } from '../../packages/kube/src/kinds/plain.ts'
-import type { BareClient } from '../../test/apiserver/bare-client.ts'
+import type { BareClient } from '../../test/apiserver/support/bare-client.ts'
 import { inside } from './inside.ts'
 
 export const BENCH_NAMESPACE = 'bench'

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { CLARION } from '../apiserver/clarion.ts'
+import { CLARION } from '../apiserver/support/clarion.ts'
 import { NAMESPACE } from '../lab/manifests.ts'
 import type { Host } from '../lab/topology.ts'
 import type { KubeCluster } from './cluster.ts'

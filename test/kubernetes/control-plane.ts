@@ -1,7 +1,7 @@
 /** The control plane: etcd, API server, controllers and scheduler, on a host of the LAN that is no node. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { kubeconfigText, lastWords, makeKey } from '../apiserver/apiserver.ts'
+import { kubeconfigText, lastWords, makeKey } from '../apiserver/support/apiserver.ts'
 import type { Lifetime } from '../lab/lifetime.ts'
 import { type Program, start } from '../lab/processes.ts'
 import type { Host } from '../lab/topology.ts'

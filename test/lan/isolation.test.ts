@@ -13,7 +13,7 @@ import { buildLan, type Host } from '../lab/topology.ts'
 const START_API_SERVER = [
   ...['env', 'KUBEBUILDER_ASSETS=/nonexistent', process.execPath, '--eval'],
   'import(process.argv[1]).then((module) => module.startApiServer())',
-  join(import.meta.dirname, '..', 'apiserver', 'apiserver.ts'),
+  join(import.meta.dirname, '..', 'apiserver', 'support', 'apiserver.ts'),
 ]
 const PASSED_THE_GUARD = /KUBEBUILDER_ASSETS=\/nonexistent lacks/
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals'
 import { parse, parseAllDocuments } from 'yaml'
 import { crdFiles } from '../../packages/kube/src/crd/crd-object.ts'
 import { at, textAt } from '../../packages/kube/src/kinds/plain.ts'
-import { inManifest } from '../apiserver/manifest.ts'
+import { inManifest } from '../apiserver/support/manifest.ts'
 
 const COMPONENTS = join(import.meta.dirname, '..', '..', 'kustomize', 'components')
 const objects = (file: string): readonly unknown[] =>

@@ -9,7 +9,7 @@ import { at, textAt } from '../../packages/kube/src/kinds/plain.ts'
 import { speakerFlags } from '../../packages/speaker/src/flags.ts'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { NOBODY } from '../../scripts/image/contents.ts'
-import { envOf, inManifest, MANIFEST, podOf } from '../apiserver/manifest.ts'
+import { envOf, inManifest, MANIFEST, podOf } from '../apiserver/support/manifest.ts'
 
 const NAMESPACE = 'metallb-system'
 const CRD = 'CustomResourceDefinition'

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { HTTP_PORT, NAMESPACE } from '../../lab/manifests.ts'
 import { run } from '../../lab/run.ts'
-import { listOf } from '../stage.ts'
+import { listOf } from '../support/stage.ts'
 import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED } from './row.ts'
 import { NODES } from './site.ts'
 

@@ -12,12 +12,12 @@ import { serve } from '../../lab/instruments.ts'
 import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
 import { nodeProgram, type Program, start } from '../../lab/processes.ts'
 import { buildLan, type Host, type Lan } from '../../lab/topology.ts'
-import { CLARION } from '../clarion.ts'
-import { MERGE, METALLB_AT } from '../lane.ts'
-import { collectionAt, inManifest } from '../manifest.ts'
-import { startPortCarrier } from '../port-carrier.ts'
-import { makeReachable } from '../reach.ts'
-import { listOf, openStage, type Stage } from '../stage.ts'
+import { CLARION } from '../support/clarion.ts'
+import { MERGE, METALLB_AT } from '../support/lane.ts'
+import { collectionAt, inManifest } from '../support/manifest.ts'
+import { startPortCarrier } from '../support/port-carrier.ts'
+import { makeReachable } from '../support/reach.ts'
+import { listOf, openStage, type Stage } from '../support/stage.ts'
 
 const HEALTH_PORT = 17_472
 const READY_WITHIN_MS = 60_000

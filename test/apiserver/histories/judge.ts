@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { epoch } from '../../lab/epoch.ts'
 import { neverUnansweredLongerThan } from '../../lab/history.ts'
 import type { ArpWatch } from '../../lab/instruments.ts'
-import { statusAddresses, upheavals } from '../assignments.ts'
-import { readAudit } from '../audit.ts'
-import { nameOf } from '../backup.ts'
-import { ALL_SERVICES, type Stage } from '../stage.ts'
-import type { Write } from '../witness.ts'
+import { statusAddresses, upheavals } from '../allocation/assignments.ts'
+import { nameOf } from '../allocation/backup.ts'
+import { readAudit } from '../install/audit.ts'
+import { ALL_SERVICES, type Stage } from '../support/stage.ts'
+import type { Write } from '../support/witness.ts'
 
 export const ASK_EVERY_MS = 200
 /** Four times the goal for fresh facts after a server has frozen. */

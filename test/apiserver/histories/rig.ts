@@ -12,9 +12,9 @@ import { NAMESPACE } from '../../lab/manifests.ts'
 import { nodeProgram, type Program, start } from '../../lab/processes.ts'
 import { ipBatch, run } from '../../lab/run.ts'
 import { buildLan, type Host, type Lan } from '../../lab/topology.ts'
-import { METALLB_AT } from '../lane.ts'
-import { makeNode } from '../nodes.ts'
-import { openStage, type Stage } from '../stage.ts'
+import { METALLB_AT } from '../support/lane.ts'
+import { makeNode } from '../support/nodes.ts'
+import { openStage, type Stage } from '../support/stage.ts'
 
 export const SERVERS = ['192.0.2.1', '192.0.2.2'] as const
 export const LAN_POOL = '192.0.2.128/28'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import type { ApiServer } from '../apiserver.ts'
+import type { ApiServer } from '../support/apiserver.ts'
 import { toolPath } from './kubectl.ts'
 
 const ROOT = join(import.meta.dirname, '..', '..', '..')

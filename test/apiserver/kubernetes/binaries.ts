@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cacheFolder } from '../../../scripts/cache-folder.ts'
-import { buildGo } from '../build-go.ts'
+import { buildGo } from '../support/build-go.ts'
 
 const MODULE = dirname(fileURLToPath(import.meta.url))
 

@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { cacheFolder } from '../../../scripts/cache-folder.ts'
-import { buildGo, downloadGoModule } from '../build-go.ts'
+import { buildGo, downloadGoModule } from '../support/build-go.ts'
 
 export const METALLB_VERSION = 'v0.16.1'
 const SUM = 'h1:iVtjCslcUFMOEvuNeAyW2ygZxyW+6YjnNcEuCTOZezc='

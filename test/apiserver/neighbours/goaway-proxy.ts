@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect, TLSSocket } from 'node:tls'
-import type { Stage } from '../stage.ts'
+import type { Stage } from '../support/stage.ts'
 
 const PREFACE_BYTES = 24 // RFC 9113 §3.4
 const HEAD_BYTES = 9 // §4.1

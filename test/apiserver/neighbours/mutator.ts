@@ -5,8 +5,8 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { at, textAt } from '../../../packages/kube/src/kinds/plain.ts'
-import { CLAIMS_AT, eventually, objectOf } from '../lane.ts'
-import type { Stage } from '../stage.ts'
+import { CLAIMS_AT, eventually, objectOf } from '../support/lane.ts'
+import type { Stage } from '../support/stage.ts'
 
 export const ADDED = 'example.com/owner'
 

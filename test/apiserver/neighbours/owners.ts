@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { at, type PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import { MERGE, objectOf, SERVICES_AT, serviceObject } from '../lane.ts'
-import type { Stage } from '../stage.ts'
+import { MERGE, objectOf, SERVICES_AT, serviceObject } from '../support/lane.ts'
+import type { Stage } from '../support/stage.ts'
 
 const APPLY = 'application/apply-patch+yaml'
 const APPLY_EVERY_MS = 500

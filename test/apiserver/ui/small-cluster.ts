@@ -6,12 +6,12 @@ import { relayHealthPort } from '../../lab/instruments.ts'
 import { NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
 import type { Program } from '../../lab/processes.ts'
 import { buildLan, type Lan } from '../../lab/topology.ts'
-import { MERGE, METALLB_AT, serviceObject } from '../lane.ts'
-import { makeNode } from '../nodes.ts'
-import { startPortCarrier } from '../port-carrier.ts'
-import { makeReachable } from '../reach.ts'
-import { ROLES } from '../roles.ts'
-import { openStage, POOLS_AT, type Stage } from '../stage.ts'
+import { MERGE, METALLB_AT, serviceObject } from '../support/lane.ts'
+import { makeNode } from '../support/nodes.ts'
+import { startPortCarrier } from '../support/port-carrier.ts'
+import { makeReachable } from '../support/reach.ts'
+import { ROLES } from '../support/roles.ts'
+import { openStage, POOLS_AT, type Stage } from '../support/stage.ts'
 
 export interface SmallCluster extends Stage {
   readonly lan: Lan

@@ -1,6 +1,6 @@
 /**
  * What an API server refuses although it fits our schemas: Kubernetes' rules for metadata and Services, the CEL rules of the CRDs, and
- * changes of immutable fields. A folder that is the cluster has none of these rules. test/apiserver/plan.test.ts compares them with a server.
+ * changes of immutable fields. A folder that is the cluster has none of these rules. test/apiserver/commands/plan.test.ts compares them with a server.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { parseDuration, type ServiceView } from '@clarion/core'

@@ -1,0 +1,91 @@
+/** The controllers of this release and of 0.4 take turns on the same objects, and no address changes. */
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { BACKUP } from '../../../packages/kube/src/kinds/backup.ts'
+import { type PlainObject, seconds, textAt } from '../../../packages/kube/src/kinds/plain.ts'
+import { NAMESPACE } from '../../lab/manifests.ts'
+import { nodeProgram, start } from '../../lab/processes.ts'
+import { earlierRelease, whyNoRelease } from '../../lab/release.ts'
+import { upheavals } from '../allocation/assignments.ts'
+import { asRestored, loseEverything, nameOf, RESERVATIONS_AT, saveBackup } from '../allocation/backup.ts'
+import { CLAIMS_AT, MERGE, SERVICES_AT } from '../support/lane.ts'
+import { ALL_SERVICES, openStage, POOLS_AT } from '../support/stage.ts'
+
+/** The only release that wrote the uid of a Service into its annotation for backups. */
+const WITH_UID = 'a29b015'
+const OURS = 'clarion.dev/v1alpha1'
+const SHARED = { 'metallb.io/allow-shared-ip': 'key' }
+
+test('0.4 and this release run on each other’s objects, and a backup of 0.4 restores', {
+  skip: whyNoRelease(WITH_UID) ?? false,
+  timeout: 300_000,
+}, async (t) => {
+  const { dist } = earlierRelease(console.log, WITH_UID)
+  const stage = await openStage(['192.0.2.128/28'])
+  t.after(() => stage.end())
+  const { lane } = stage
+  const startOld = () => {
+    const args = [
+      '--kubeconfig',
+      lane.server.kubeconfig('controller'),
+      '--port=0',
+      '--health-probe-port=0',
+      '--webhook-mode=disabled',
+    ]
+    return start(
+      { name: 'controller 0.4', ...nodeProgram(join(dist, 'controller.mjs'), args), env: { METALLB_NAMESPACE: NAMESPACE } },
+      stage.lifetime,
+    )
+  }
+  const serve = (...how: Parameters<typeof stage.makeService>) => stage.makeService(...how).then(() => stage.assigned(how[0]))
+  const hasUid = (one: PlainObject) => textAt(one, 'metadata', 'annotations', BACKUP)?.includes('"uid"')
+  const awaitAnnotations = (withUid: boolean) =>
+    stage.witness.until('the annotations', () => stage.services().every((one) => hasUid(one) === withUid))
+  const addresses = () => Object.fromEntries(stage.services().map((one) => [nameOf(one), stage.address(nameOf(one))]))
+
+  await lane.admin('PATCH', `${POOLS_AT}/web`, { metadata: { annotations: { 'clarion.dev/rest-released': '1h' } } }, MERGE)
+  const spec = { mode: 'Static', fromPool: { pool: 'web', ipv4: 1 }, allow: [{ namespaces: ['default'] }] }
+  await lane.admin('POST', RESERVATIONS_AT, { apiVersion: OURS, kind: 'AddressReservation', metadata: { name: 'vip' }, spec })
+  const until = seconds(Date.now() + 3_600_000)
+  const status = {
+    phase: 'Resting',
+    since: seconds(Date.now()),
+    restsUntil: until,
+    restingFor: { namespace: 'default', name: 'late' },
+    restored: true,
+  }
+  const claim = { metadata: { name: 'v4-192-0-2-140' }, spec: { address: '192.0.2.140', pool: 'web' }, status }
+  await lane.admin('POST', CLAIMS_AT, { apiVersion: OURS, kind: 'AddressClaim', ...claim })
+
+  let rested: string | undefined
+  for (const [turn, isOld] of [false, true, false, true].entries()) {
+    const controller = isOld ? startOld() : await stage.programs.controller()
+    await serve(`shared-${turn}`, { ports: [{ port: 80 + turn }] }, SHARED)
+    if (turn === 0) await serve('reserved', {}, { 'clarion.dev/reservation': 'vip' })
+    if (turn === 1) assert.equal(await serve('late'), '192.0.2.140')
+    if (rested !== undefined) assert.equal(await serve(`gone-${turn - 1}`), rested)
+    rested = await serve(`gone-${turn}`)
+    await stage.remove(`gone-${turn}`)
+    await stage.witness.until('an address to rest', () =>
+      stage.claims().some((one) => textAt(one, 'status', 'restingFor', 'name') === `gone-${turn}`),
+    )
+    await awaitAnnotations(isOld)
+    await controller.stop()
+  }
+  const isOfSharers = (text: string) => /belongs to default\/shared-\d and default\/shared-\d$/.test(text)
+  const changes = upheavals(stage.witness.writes.filter(({ path }) => path === ALL_SERVICES))
+  assert.deepEqual(
+    changes.filter((text) => !isOfSharers(text)),
+    [],
+  )
+
+  const [former, backup] = [addresses(), await saveBackup(lane)]
+  await loseEverything(lane)
+  await stage.witness.until('the Services to be gone', () => stage.services().length === 0)
+  await stage.programs.controller()
+  for (const path of [POOLS_AT, RESERVATIONS_AT, SERVICES_AT])
+    for (const one of backup.get(path)?.toReversed() ?? []) await lane.admin('POST', path, asRestored(one))
+  for (const name of Object.keys(former)) await stage.assigned(name)
+  assert.deepEqual(addresses(), former)
+})

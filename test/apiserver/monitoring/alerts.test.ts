@@ -1,0 +1,147 @@
+/** Each alert fires when it should, with its labels and a sentence, and ends: by promtool, on the rules as they are shipped. */
+
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { isDeepStrictEqual } from 'node:util'
+import { stringify } from 'yaml'
+import { at } from '../../../packages/kube/src/kinds/plain.ts'
+import { alertRules } from '../../../scripts/generate/chart/alerts.ts'
+import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
+import { type AlertCase, CASES } from '../../unit/alert-cases.ts'
+import { openHelm } from '../kubernetes/helm.ts'
+import { whyNoKubectl } from '../kubernetes/kubectl.ts'
+import { findInPrometheus, NO_PROMETHEUS } from '../kubernetes/prometheus.ts'
+
+/** The alert, the series that ends with the pods, what the pods of the other program report, and the summary. */
+const WITHOUT_PODS = [
+  ['ClarionNoLeader', 'clarion_leader', 'clarion_gossip_members', 'no controller leads in metallb-system'],
+  [
+    'ClarionServiceNotAnnounced',
+    'clarion_gossip_members',
+    'metallb_allocator_services_allocated_total',
+    'Services with an address and no node that answers: 7',
+  ],
+] as const
+const promtool = findInPrometheus('promtool')
+
+describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false }, () => {
+  let folder: string
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'clarion-alerts-'))
+    writeFileSync(join(folder, 'rules.yaml'), stringify({ groups: [{ name: 'metallb.rules', rules: alertRules() }] }))
+  })
+  after(() => rmSync(folder, { recursive: true }))
+  const check = (...args: readonly string[]) => {
+    const { status, stdout, stderr } = spawnSync(promtool ?? '', args, { cwd: folder, encoding: 'utf8' })
+    assert.equal(status, 0, stdout + stderr)
+  }
+
+  test('each has its case', () => {
+    assert.deepEqual(
+      CASES.map(({ alert }) => alert),
+      alertRules().map(({ alert }) => alert),
+    )
+  })
+  test('are rules', () => check('check', 'rules', '--lint-fatal', 'rules.yaml'))
+  for (const one of CASES) {
+    test(`${one.alert} fires and ends`, () => {
+      writeFileSync(join(folder, `${one.alert}.yaml`), stringify(promtoolTest(one)))
+      check('test', 'rules', `${one.alert}.yaml`)
+    })
+  }
+  for (const [alert, gone, beside, summary] of WITHOUT_PODS) {
+    test(`${alert} fires also when no pod reports ${gone}`, () => {
+      const rule = alertRules().find((one) => one.alert === alert)
+      const labels = { namespace: 'metallb-system', job: 'clarion' }
+      const fires = {
+        exp_labels: { ...labels, severity: at(rule, 'labels', 'severity') },
+        exp_annotations: annotationsOf(rule, summary),
+      }
+      const series = (name: string, values: string) => ({
+        series: `${name}{namespace="metallb-system",job="clarion",pod="a"}`,
+        values,
+      })
+      const tests = [
+        {
+          interval: '1m',
+          input_series: [
+            series(gone, `${alert === 'ClarionNoLeader' ? 1 : 3}x5 stale`),
+            series(beside, '7x60'),
+            series('clarion_services_not_advertised', '0x60'),
+          ],
+          alert_rule_test: [
+            { eval_time: '5m', alertname: alert, exp_alerts: [] },
+            { eval_time: '14m', alertname: alert, exp_alerts: [fires] },
+          ],
+        },
+      ]
+      writeFileSync(join(folder, 'gone.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '1m', tests }))
+      check('test', 'rules', 'gone.yaml')
+    })
+  }
+  test('ClarionServiceNotAnnounced is quiet where another program announces all Services', () => {
+    const series = (name: string, labels = '') => ({
+      series: `${name}{namespace="metallb-system",job="clarion",pod="a"${labels}}`,
+      values: '7x60',
+    })
+    const input_series = [
+      series('metallb_allocator_services_allocated_total'),
+      series('clarion_services_not_advertised', ',reason="NotAdvertised"'),
+    ]
+    const alert_rule_test = [{ eval_time: '14m', alertname: 'ClarionServiceNotAnnounced', exp_alerts: [] }]
+    const tests = [{ interval: '1m', input_series, alert_rule_test }]
+    writeFileSync(join(folder, 'other.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '1m', tests }))
+    check('test', 'rules', 'other.yaml')
+  })
+})
+
+test('the chart has the same alerts', { skip: whyNoKubectl() ?? false }, async () => {
+  const lifetime: Lifetime = openLifetime()
+  const values = { prometheus: { prometheusRule: { enabled: true } } }
+  const objects = await openHelm('metallb-system', lifetime).template('metallb', values, ['--show-only', 'templates/alerts.yaml'])
+  lifetime.end()
+  const groups = at(objects[0], 'spec', 'groups')
+  const rules: readonly unknown[] = Array.isArray(groups) ? groups[0].rules : []
+  const missing = alertRules().filter((rule) => !rules.some((one) => isDeepStrictEqual(one, rule)))
+  assert.deepEqual([rules.length, missing], [alertRules().length, []])
+})
+
+const annotationsOf = (rule: unknown, summary: string) => ({
+  summary,
+  description: at(rule, 'annotations', 'description'),
+  runbook_url: at(rule, 'annotations', 'runbook_url'),
+})
+
+/** Quiet for five minutes, then ten in which it fires at the end, then thirty in which it is quiet at the end. */
+function promtoolTest({ alert, beside = [], series, while: bad, after: good, counts, labels, severity, summary }: AlertCase) {
+  const rule = alertRules().find((one) => one.alert === alert)
+  const values = counts ? `0+${good}x5 ${good}+${bad}x10 ${bad * 11}+${good}x30` : `${good}x5 ${bad}x10 ${good}x30`
+  const none = { alertname: alert, exp_alerts: [] }
+  const description = String(at(rule, 'annotations', 'description'))
+    .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '')
+    .replace('{{ $value | printf "%.0f" }}', String(bad))
+  const annotations = { summary, description, runbook_url: at(rule, 'annotations', 'runbook_url') }
+  return {
+    rule_files: ['rules.yaml'],
+    evaluation_interval: '1m',
+    tests: [
+      {
+        interval: '1m',
+        input_series: [{ series, values }, ...beside.map(([name, value]) => ({ series: name, values: `${value}x60` }))],
+        alert_rule_test: [
+          { eval_time: '5m', ...none },
+          {
+            eval_time: '14m',
+            alertname: alert,
+            exp_alerts: [{ exp_labels: { ...labels, severity }, exp_annotations: annotations }],
+          },
+          { eval_time: '40m', ...none },
+        ],
+      },
+    ],
+  }
+}
