@@ -7,7 +7,7 @@ import { bundle } from '../scripts/build.ts'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { openStage, POOLS_AT } from '../test/apiserver/support/stage.ts'
 import { asking, CONFIGURATION_AT, CONFIGURATIONS_AT, openWebhooks } from '../test/apiserver/webhooks/webhook-stage.ts'
-import { continueIsolated } from '../test/lab/isolation.ts'
+import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { table } from './cluster/table.ts'
 
 const POOLS = 100

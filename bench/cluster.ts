@@ -7,7 +7,7 @@
  */
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { metallbModule } from '../test/apiserver/metallb/module.ts'
-import { continueIsolated } from '../test/lab/isolation.ts'
+import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { readOptions } from './cluster/options.ts'
 
 await continueIsolated(async () => {

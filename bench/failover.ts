@@ -5,11 +5,7 @@
  */
 import { parseArgs } from 'node:util'
 import { bundle } from '../scripts/build.ts'
-import { continueIsolated } from '../test/lab/isolation.ts'
-import type { LanCluster } from '../test/lab/lan-cluster.ts'
-import { whyNoLan } from '../test/lab/lane.ts'
-import { type Lifetime, openLifetime } from '../test/lab/lifetime.ts'
-import { metersAreUrgent } from '../test/lab/processes.ts'
+import type { LanCluster } from '../test/lab/cluster/lan-cluster.ts'
 import {
   type Contender,
   FAULTS,
@@ -17,7 +13,11 @@ import {
   type Result,
   type TakeoverFault,
   type TakeoverSeries,
-} from '../test/lab/takeover.ts'
+} from '../test/lab/judges/takeover.ts'
+import { type Lifetime, openLifetime } from '../test/lab/machine/lifetime.ts'
+import { metersAreUrgent } from '../test/lab/machine/processes.ts'
+import { continueIsolated } from '../test/lab/network/isolation.ts'
+import { whyNoLan } from '../test/lab/network/lane.ts'
 import { measureCalm, switchAway } from './failover/calm.ts'
 import {
   clarionFiltered,

@@ -7,9 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { POOL_MANIFEST } from '../test/kubernetes/clarion.ts'
 import type { KubeCluster } from '../test/kubernetes/cluster.ts'
 import { renderService, waitForPods } from '../test/kubernetes/connections/site.ts'
-import { epoch } from '../test/lab/epoch.ts'
-import { summarize } from '../test/lab/measure.ts'
-import { nodeProgram, start } from '../test/lab/processes.ts'
+import { epoch } from '../test/lab/instruments/epoch.ts'
+import { summarize } from '../test/lab/judges/measure.ts'
+import { nodeProgram, start } from '../test/lab/machine/processes.ts'
 import { measureSubjects, SUBJECTS } from './connections/subjects.ts'
 
 const RUNS = 20

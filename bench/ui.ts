@@ -7,9 +7,9 @@ import { measureRest, openLargeCluster, type Usage } from '../test/apiserver/ui/
 import { awaitVerdict, timeOfText } from '../test/apiserver/ui/reading.ts'
 import { openSmallCluster } from '../test/apiserver/ui/small-cluster.ts'
 import { watchTakeover } from '../test/apiserver/ui/takeover.ts'
-import { openBrowser, startUi } from '../test/lab/browser.ts'
-import { continueIsolated } from '../test/lab/isolation.ts'
-import { openLifetime } from '../test/lab/lifetime.ts'
+import { openBrowser, startUi } from '../test/lab/machine/browser.ts'
+import { openLifetime } from '../test/lab/machine/lifetime.ts'
+import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { downloadFor } from '../test/lanes/downloads.ts'
 import { residentMegabytes } from './lab/usage.ts'
 

@@ -88,7 +88,7 @@ const DEMO = {
   ...Object.fromEntries(
     ['arp-latency', 'arp-watch', 'ask-http', 'backend', 'connections', 'meter', 'relay'].map((name) => [
       `demo/${name}`,
-      `test/lab/${name}.ts`,
+      `test/lab/instruments/${name}.ts`,
     ]),
   ),
 }

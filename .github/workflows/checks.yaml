@@ -28,6 +28,6 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/clarion
-          key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'test/lab/release.ts') }}
+          key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'test/lab/cluster/release.ts') }}
       - run: chown -R root . # Git refuses a repository of another user.
       - run: .ci/run

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import type { AnswerTimes } from '../../test/lab/instruments.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { nodeProgram, start } from '../../test/lab/processes.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import type { AnswerTimes } from '../../test/lab/instruments/instruments.ts'
+import { nodeProgram, start } from '../../test/lab/machine/processes.ts'
 
 const PATIENCE = { within: 10_000 }
 

@@ -10,10 +10,10 @@ import { ndpProbe } from '@clarion/l2/rules'
 import { encodeNdpFrame } from '@clarion/l2/wire'
 import { openPacketSocket } from '@clarion/link/net'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
-import { question } from '../../test/lab/arp-frame.ts'
-import { linkNamed } from '../../test/lab/arp-port.ts'
-import { epoch } from '../../test/lab/epoch.ts'
-import { summarize } from '../../test/lab/measure.ts'
+import { question } from '../../test/lab/instruments/arp-frame.ts'
+import { linkNamed } from '../../test/lab/instruments/arp-port.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { summarize } from '../../test/lab/judges/measure.ts'
 
 /** A client asks again after this time (neigh/default/retrans_time_ms): a later answer is none. */
 const PATIENCE_MS = 1_000

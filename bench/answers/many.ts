@@ -1,11 +1,12 @@
 /** Thousands of Services that have their addresses already, all with an endpoint on n1. */
-import { epoch } from '../../test/lab/epoch.ts'
-import { eventually } from '../../test/lab/eventually.ts'
-import type { Claim } from '../../test/lab/history.ts'
-import { type ArpWatch, watchArp } from '../../test/lab/instruments.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { NAMESPACE } from '../../test/lab/manifests.ts'
-import { judge } from '../../test/lab/processes.ts'
+
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { NAMESPACE } from '../../test/lab/cluster/manifests.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { type ArpWatch, watchArp } from '../../test/lab/instruments/instruments.ts'
+import type { Claim } from '../../test/lab/judges/history.ts'
+import { eventually } from '../../test/lab/machine/eventually.ts'
+import { judge } from '../../test/lab/machine/processes.ts'
 import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '../lab/many-services.ts'
 
 const MOST_READING_MS = 300_000

@@ -1,6 +1,7 @@
 /** Whether a speaker answers every request while its main thread reads thousands of new Services and other programs keep all cores busy. */
-import { epoch } from '../../test/lab/epoch.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
+
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
 import { occupyCores } from '../lab/busy-cores.ts'
 import { askFromMany, type FamilyTimes, type Requests } from './ask-from-many.ts'
 import { addServices, watchAnnouncements } from './many.ts'

@@ -1,5 +1,5 @@
 import { duration } from '../../test/lab/demo/table.ts'
-import { percentile } from '../../test/lab/measure.ts'
+import { percentile } from '../../test/lab/judges/measure.ts'
 
 export interface Measured {
   readonly figures: string

@@ -12,11 +12,11 @@ import { openRig, type Rig, SERVERS } from '../../test/apiserver/histories/rig.t
 import { collectionAt } from '../../test/apiserver/support/manifest.ts'
 import { makeServed } from '../../test/apiserver/support/nodes.ts'
 import type { Stage } from '../../test/apiserver/support/stage.ts'
-import { epoch } from '../../test/lab/epoch.ts'
-import { eventually } from '../../test/lab/eventually.ts'
-import { watchArp } from '../../test/lab/instruments.ts'
-import { type Summary, summarize } from '../../test/lab/measure.ts'
-import { freeze } from '../../test/lab/processes.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { watchArp } from '../../test/lab/instruments/instruments.ts'
+import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
+import { eventually } from '../../test/lab/machine/eventually.ts'
+import { freeze } from '../../test/lab/machine/processes.ts'
 
 const RUNS = 5
 const SETTLE_MS = 8_000

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Summary, summarize } from '../../test/lab/measure.ts'
-import type { Program } from '../../test/lab/processes.ts'
+import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
+import type { Program } from '../../test/lab/machine/processes.ts'
 import { inside } from './inside.ts'
 import { listed } from './services.ts'
 import { type Setting, SYSTEM } from './setting.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Summary, summarize } from '../../test/lab/measure.ts'
-import type { Program } from '../../test/lab/processes.ts'
+import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
+import type { Program } from '../../test/lab/machine/processes.ts'
 import { cpuSeconds } from '../lab/usage.ts'
 import type { Setting } from './setting.ts'
 

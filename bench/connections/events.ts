@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
 import { findOwner, updateSpeakers, waitForPods } from '../../test/kubernetes/connections/site.ts'
 import type { Harm, Traffic } from '../../test/kubernetes/connections/traffic.ts'
-import { faultsOf } from '../../test/lab/faults.ts'
-import type { Host } from '../../test/lab/topology.ts'
+import { faultsOf } from '../../test/lab/network/faults.ts'
+import type { Host } from '../../test/lab/network/topology.ts'
 
 const WATCHED_MS = 60_000
 /** By default Clarion returns an address after 90 s, which breaks its connections again. */

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
-import { epoch } from '../../test/lab/epoch.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
 
 const ECHO_PORT = 7
 const EVERY_MS = 10

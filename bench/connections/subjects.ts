@@ -7,7 +7,7 @@ import { openClusterHelm } from '../../test/kubernetes/helm.ts'
 import { buildImages } from '../../test/kubernetes/images.ts'
 import { installMetalLBsChart } from '../../test/kubernetes/metallb.ts'
 import { whyNoKubelets } from '../../test/kubernetes/why-no-kubelets.ts'
-import { NAMESPACE } from '../../test/lab/manifests.ts'
+import { NAMESPACE } from '../../test/lab/cluster/manifests.ts'
 
 export const SUBJECTS = {
   on: (cluster: KubeCluster): Promise<void> => installChart(cluster, OPTIONS_ON),

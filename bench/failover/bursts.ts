@@ -5,7 +5,7 @@
 import { openPacketSocket } from '@clarion/link/net'
 import { encodeEthernet } from '@clarion/link/wire'
 import { mac } from '../../packages/inet/src/testing/addresses.ts'
-import { linkNamed } from '../../test/lab/arp-port.ts'
+import { linkNamed } from '../../test/lab/instruments/arp-port.ts'
 
 const EXPERIMENTAL = 0x88b6 // IEEE 802: the second local experimental EtherType; no program reads it
 const BYTES = 1_500

@@ -1,11 +1,11 @@
 /** Disturbances that must not move an address. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../test/lab/epoch.ts'
-import { type History, historyInWords, historyOf } from '../../test/lab/history.ts'
-import { type HeartbeatGap, listenToHeartbeats, watchArp } from '../../test/lab/instruments.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/takeover.ts'
-import type { Lan } from '../../test/lab/topology.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { type HeartbeatGap, listenToHeartbeats, watchArp } from '../../test/lab/instruments/instruments.ts'
+import { type History, historyInWords, historyOf } from '../../test/lab/judges/history.ts'
+import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/judges/takeover.ts'
+import type { Lan } from '../../test/lab/network/topology.ts'
 import { trace } from './trace.ts'
 
 const ASK_EVERY = 20 // ms

@@ -1,13 +1,13 @@
 /** A cluster of thousands of Services: how long until others announce all addresses of a node that was cut off. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../test/lab/epoch.ts'
-import type { Claim } from '../../test/lab/history.ts'
-import { startMeter, watchArp } from '../../test/lab/instruments.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { UDP_PORT } from '../../test/lab/manifests.ts'
-import { percentile } from '../../test/lab/measure.ts'
-import { ownerAlone, RATE, type Result, type TakeoverSeries, timeOfFault } from '../../test/lab/takeover.ts'
-import type { Host } from '../../test/lab/topology.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { UDP_PORT } from '../../test/lab/cluster/manifests.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { startMeter, watchArp } from '../../test/lab/instruments/instruments.ts'
+import type { Claim } from '../../test/lab/judges/history.ts'
+import { percentile } from '../../test/lab/judges/measure.ts'
+import { ownerAlone, RATE, type Result, type TakeoverSeries, timeOfFault } from '../../test/lab/judges/takeover.ts'
+import type { Host } from '../../test/lab/network/topology.ts'
 import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '../lab/many-services.ts'
 
 const ASK_EVERY = 20 // ms

@@ -1,10 +1,10 @@
 /** A LAN in two parts. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../test/lab/epoch.ts'
-import { conflicts, historyOf } from '../../test/lab/history.ts'
-import { watchArp } from '../../test/lab/instruments.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/takeover.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { watchArp } from '../../test/lab/instruments/instruments.ts'
+import { conflicts, historyOf } from '../../test/lab/judges/history.ts'
+import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/judges/takeover.ts'
 import { trace } from './trace.ts'
 
 const ASK_EVERY = 20 // ms

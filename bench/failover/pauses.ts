@@ -1,10 +1,10 @@
 /** The owner's program stands still, as on a node without CPU time. Its kernel goes on forwarding, so the address need not move. */
 import { globSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../test/lab/epoch.ts'
-import { historyOf } from '../../test/lab/history.ts'
-import { watchArp } from '../../test/lab/instruments.ts'
-import { type Contender, ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/takeover.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { watchArp } from '../../test/lab/instruments/instruments.ts'
+import { historyOf } from '../../test/lab/judges/history.ts'
+import { type Contender, ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/judges/takeover.ts'
 import { movesIn } from './calm.ts'
 
 const ASK_EVERY_MS = 20

@@ -1,11 +1,11 @@
 /** Planned actions on nodes and speakers, under 1,000 datagrams and 100 connections a second: nothing may be lost. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../test/lab/epoch.ts'
-import type { Claim } from '../../test/lab/history.ts'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { type Cost, openStream } from '../../test/lab/stream.ts'
-import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/takeover.ts'
-import type { Host } from '../../test/lab/topology.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { epoch } from '../../test/lab/instruments/epoch.ts'
+import type { Claim } from '../../test/lab/judges/history.ts'
+import { type Cost, openStream } from '../../test/lab/judges/stream.ts'
+import { ownerAlone, type Result, type TakeoverSeries } from '../../test/lab/judges/takeover.ts'
+import type { Host } from '../../test/lab/network/topology.ts'
 import { trace } from './trace.ts'
 
 export interface Move {

@@ -1,10 +1,10 @@
 /** What a speaker costs while nothing happens: CPU time of its process and of its fast thread, and what its node sends. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
-import { percentile } from '../../test/lab/measure.ts'
-import { run } from '../../test/lab/run.ts'
-import type { Result } from '../../test/lab/takeover.ts'
-import type { Host } from '../../test/lab/topology.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
+import { percentile } from '../../test/lab/judges/measure.ts'
+import type { Result } from '../../test/lab/judges/takeover.ts'
+import { run } from '../../test/lab/machine/run.ts'
+import type { Host } from '../../test/lab/network/topology.ts'
 import { cpuSeconds, fastThread } from '../lab/usage.ts'
 
 const CALM_AFTER = 30_000 // ms: compilation of the programs, and repeated announcements

@@ -1,5 +1,5 @@
 /** The speakers' log lines since then: printed if a run misses its goal. */
-import type { LanCluster } from '../../test/lab/lan-cluster.ts'
+import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
 
 /** Fields that are the same in each line. */
 const HEAD = /^.*?"caller":"speaker",/

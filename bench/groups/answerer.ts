@@ -8,7 +8,7 @@ import { parseIp } from '@clarion/inet'
 import { createResponder } from '@clarion/l2'
 import { openPacketSocket } from '@clarion/link/net'
 import { systemClock as clock } from '@clarion/program'
-import { linkNamed } from '../../test/lab/arp-port.ts'
+import { linkNamed } from '../../test/lab/instruments/arp-port.ts'
 import { addressOf } from './addresses.ts'
 
 const LAST = 100

@@ -4,8 +4,8 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { kubectlFolder } from '../apiserver/kubernetes/kubectl.ts'
-import type { Lifetime } from '../lab/lifetime.ts'
-import { SYSTEM_ENV } from '../lab/run.ts'
+import type { Lifetime } from '../lab/machine/lifetime.ts'
+import { SYSTEM_ENV } from '../lab/machine/run.ts'
 
 const ROOT = join(import.meta.dirname, '..', '..')
 /** Folders that a page may use as if it ran in the root of the repository. */

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { bundle } from '../../scripts/build.ts'
 import { type BuiltImage, buildImage } from '../../scripts/image/build-image.ts'
-import { unpackImage } from '../lab/unpack-image.ts'
+import { unpackImage } from '../lab/containers/unpack-image.ts'
 
 const QEMU = 'qemu-aarch64-static'
 const WITHIN = 120_000 // ms; a start takes some 5 s under emulation

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { packImage } from '../../scripts/image/oci.ts'
 import { pushImages } from '../../scripts/image/push.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { run } from '../lab/run.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { run } from '../lab/machine/run.ts'
 import { startRegistry, whyNoRegistry } from './registry.ts'
 
 /** The password is `secret`. */

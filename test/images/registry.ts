@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Lifetime } from '../lab/lifetime.ts'
-import { start } from '../lab/processes.ts'
-import { ensure, type Requirement } from '../lab/requirements.ts'
-import { run } from '../lab/run.ts'
-import type { Host } from '../lab/topology.ts'
+import type { Lifetime } from '../lab/machine/lifetime.ts'
+import { start } from '../lab/machine/processes.ts'
+import { ensure, type Requirement } from '../lab/machine/requirements.ts'
+import { run } from '../lab/machine/run.ts'
+import type { Host } from '../lab/network/topology.ts'
 
 const NEEDS: readonly Requirement[] = ['docker-registry', 'skopeo', 'openssl'].map((name) => ({ command: name, apt: name }))
 const LISTENING = /listening on ([\d.]+:\d+)/

@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { kubeconfigText, lastWords, makeKey } from '../apiserver/support/apiserver.ts'
-import type { Lifetime } from '../lab/lifetime.ts'
-import { type Program, start } from '../lab/processes.ts'
-import type { Host } from '../lab/topology.ts'
+import type { Lifetime } from '../lab/machine/lifetime.ts'
+import { type Program, start } from '../lab/machine/processes.ts'
+import type { Host } from '../lab/network/topology.ts'
 import { type Kubectl, openKubectl } from './kubectl.ts'
 import { outputOf } from './output-of.ts'
 

@@ -8,7 +8,7 @@ import { buildImage } from '../../scripts/image/build-image.ts'
 import { layersOf } from '../../scripts/image/contents.ts'
 import { type ImageSpec, packImage } from '../../scripts/image/oci.ts'
 import { partsFor } from '../../scripts/image/parts.ts'
-import { run } from '../lab/run.ts'
+import { run } from '../lab/machine/run.ts'
 import { PAUSE_IMAGE } from './containerd.ts'
 
 export const WEB_IMAGE = 'localhost/web:1'

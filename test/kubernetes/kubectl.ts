@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toolPath } from '../apiserver/kubernetes/kubectl.ts'
-import type { Host } from '../lab/topology.ts'
+import type { Host } from '../lab/network/topology.ts'
 import { outputOf } from './output-of.ts'
 
 const PAUSE = 200 // ms between two tries

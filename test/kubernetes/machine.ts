@@ -4,9 +4,9 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Lifetime } from '../lab/lifetime.ts'
-import { type Program, type Start, start } from '../lab/processes.ts'
-import { type Host, setSysctl } from '../lab/topology.ts'
+import type { Lifetime } from '../lab/machine/lifetime.ts'
+import { type Program, type Start, start } from '../lab/machine/processes.ts'
+import { type Host, setSysctl } from '../lab/network/topology.ts'
 import type { Cgroup } from './cgroups.ts'
 import { outputOf } from './output-of.ts'
 

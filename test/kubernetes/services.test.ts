@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../lab/eventually.ts'
-import { NAMESPACE } from '../lab/manifests.ts'
+import { NAMESPACE } from '../lab/cluster/manifests.ts'
+import { eventually } from '../lab/machine/eventually.ts'
 import { answerers, curl, echo, installClarion, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { Kubectl } from './kubectl.ts'

@@ -6,7 +6,7 @@ import { createSocket } from 'node:dgram'
 import { createServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { hostname } from 'node:os'
-import { unreadDatagrams } from '../lab/unread-datagrams.ts'
+import { unreadDatagrams } from '../lab/judges/unread-datagrams.ts'
 
 const name = hostname()
 const plain = (address = '') => address.replace(/^::ffff:/, '')

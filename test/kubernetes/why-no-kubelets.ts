@@ -1,7 +1,7 @@
 import { whyNoKubectl } from '../apiserver/kubernetes/kubectl.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { findPrivileges } from '../lab/privileges.ts'
-import { ensure, type Requirement } from '../lab/requirements.ts'
+import { ensure, type Requirement } from '../lab/machine/requirements.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { findPrivileges } from '../lab/network/privileges.ts'
 import { whyNoCgroups } from './cgroups.ts'
 
 const NEEDS: readonly Requirement[] = [

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type LanCluster, openLanCluster } from '../lab/lan-cluster.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { type Lifetime, openLifetime } from '../lab/lifetime.ts'
-import { IPV6_MANIFESTS } from '../lab/manifests.ts'
-import { run } from '../lab/run.ts'
-import type { Host } from '../lab/topology.ts'
+import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
+import { IPV6_MANIFESTS } from '../lab/cluster/manifests.ts'
+import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
+import { run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import type { Host } from '../lab/network/topology.ts'
 
 const SIX = '2001:db8:1:0:8000::'
 const READY_MS = 20_000

@@ -18,9 +18,9 @@ import {
 import { becomes, ROUTED_POOLS } from '../lab/bgp/routed-lan.ts'
 import { settleBfd } from '../lab/bgp/routers.ts'
 import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/epoch.ts'
-import { ipBatch, run } from '../lab/run.ts'
-import { setSysctl } from '../lab/topology.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { ipBatch, run } from '../lab/machine/run.ts'
+import { setSysctl } from '../lab/network/topology.ts'
 import { dice } from '../sim/dice.ts'
 
 clusterTest('a temporary or deprecated address is a next hop only if there is no other', 'bird', 1, async (cluster) => {

@@ -4,7 +4,7 @@ import { cutNode, drainNode, flowsDuring, restartSpeaker } from '../lab/bgp/even
 import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
 import { becomes } from '../lab/bgp/routed-lan.ts'
 import { clusterTest } from '../lab/bgp/suite.ts'
-import { run } from '../lab/run.ts'
+import { run } from '../lab/machine/run.ts'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const BFD_MS = 300

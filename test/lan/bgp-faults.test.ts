@@ -6,9 +6,9 @@ import { bgpPeer, manyServices, metallbObject, peerWithBfd, serviceObjects, WEB_
 import { becomes } from '../lab/bgp/routed-lan.ts'
 import { birdAnnouncer, startRouter } from '../lab/bgp/routers.ts'
 import { clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { watchArp } from '../lab/instruments.ts'
-import type { LogLines } from '../lab/log-lines.ts'
-import { ipBatch, run } from '../lab/run.ts'
+import { watchArp } from '../lab/instruments/instruments.ts'
+import type { LogLines } from '../lab/machine/log-lines.ts'
+import { ipBatch, run } from '../lab/machine/run.ts'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const PATIENCE = { within: 600_000 }

@@ -5,9 +5,9 @@ import { addressIn, gatewayOf, Racks } from '../lab/bgp/racks.ts'
 import { becomes } from '../lab/bgp/routed-lan.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { clusterTest } from '../lab/bgp/suite.ts'
-import { eventually } from '../lab/eventually.ts'
-import { earlierRelease, RELEASE_WITHOUT_GATEWAYS, whyNoRelease } from '../lab/release.ts'
-import { ipBatch, run } from '../lab/run.ts'
+import { earlierRelease, RELEASE_WITHOUT_GATEWAYS, whyNoRelease } from '../lab/cluster/release.ts'
+import { eventually } from '../lab/machine/eventually.ts'
+import { ipBatch, run } from '../lab/machine/run.ts'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 

@@ -2,7 +2,7 @@
 import { bgpPeer, metallbObject, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
 import { addUplink, becomes, linkLocalOn, portOf, UPLINKS } from '../lab/bgp/routed-lan.ts'
 import { clusterTest } from '../lab/bgp/suite.ts'
-import { ipBatch } from '../lab/run.ts'
+import { ipBatch } from '../lab/machine/run.ts'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const SOON = { connectTime: '1s' }

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, WEB_ROUTE, WEB_ROUTE6 } from '../lab/bgp/objects.ts'
 import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
 import { assertTime, clusterTest } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/epoch.ts'
-import { ipBatch } from '../lab/run.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { ipBatch } from '../lab/machine/run.ts'
 
 clusterTest('reported situations', 'bird', 1, async (cluster, t) => {
   const { lan } = cluster

@@ -8,9 +8,9 @@ import { bgpPeer, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/
 import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
 import { settleBfd } from '../lab/bgp/routers.ts'
 import { assertTime, clusterTest } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/epoch.ts'
-import { percentile } from '../lab/measure.ts'
-import { freeze } from '../lab/processes.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { percentile } from '../lab/judges/measure.ts'
+import { freeze } from '../lab/machine/processes.ts'
 
 const RUNS = 20
 /** FRR refuses connections for four seconds after it has read a configuration. */
@@ -84,7 +84,9 @@ clusterTest('BFD at 50 ms × 3 survives a blocked main thread, and two busy loop
   const n1 = cluster.lan.node('n1')
   cluster.write('peers', peerWithBfd(50))
   const router = await cluster.startRouter('frr')
-  const speaker = cluster.startSpeaker(n1, { nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'block-main.mjs')] })
+  const speaker = cluster.startSpeaker(n1, {
+    nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')],
+  })
   await cluster.startEchoes()
   await settleBfd(router)
   const log = cluster.watchLog(n1)

@@ -7,10 +7,10 @@ import { bgpPeer, manyServices, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE }
 import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
 import { settleBfd } from '../lab/bgp/routers.ts'
 import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/epoch.ts'
-import { freeze } from '../lab/processes.ts'
-import { ipBatch } from '../lab/run.ts'
-import { setSysctl } from '../lab/topology.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { freeze } from '../lab/machine/processes.ts'
+import { ipBatch } from '../lab/machine/run.ts'
+import { setSysctl } from '../lab/network/topology.ts'
 
 const SECOND_ADDRESS = '192.0.2.111'
 const MISTAKES: Readonly<Record<string, object>> = {
@@ -153,7 +153,7 @@ clusterTest(
     cluster.write('listener', [bgpPeer({ peerAddress: lan.client.ip, peerASN: 64_502 }, 'listener')])
     cluster.write('many', manyServices(999, [n1]))
     const speaker = cluster.startSpeaker(n1, {
-      nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'block-main.mjs')],
+      nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')],
     })
     const log = cluster.watchLog(n1)
     await listener.log.message('update', { within: 60_000 }, ({ announced }) => String(announced) === '')

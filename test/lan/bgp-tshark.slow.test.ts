@@ -8,8 +8,8 @@ import { shutdownNotification } from '../../packages/bgp/src/wire/notification.t
 import { announcement, endOfRib, type Path, packUpdate, withdrawal } from '../../packages/bgp/src/wire/update.ts'
 import { BITS, cidrOf, cidrText, type Family, ipToInt } from '../../packages/inet/src/index.ts'
 import { ip } from '../../packages/inet/src/testing/addresses.ts'
-import { ensure, TSHARK } from '../lab/requirements.ts'
-import { run } from '../lab/run.ts'
+import { ensure, TSHARK } from '../lab/machine/requirements.ts'
+import { run } from '../lab/machine/run.ts'
 import { dice } from '../sim/dice.ts'
 
 /** A message, and the values of tshark's fields in it. */

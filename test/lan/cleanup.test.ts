@@ -3,12 +3,12 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { whyNoLan } from '../lab/lane.ts'
-import { removeLeftovers } from '../lab/leftovers.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { nodeProgram, start } from '../lab/processes.ts'
-import { run } from '../lab/run.ts'
-import { buildLan } from '../lab/topology.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { nodeProgram, start } from '../lab/machine/processes.ts'
+import { run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { removeLeftovers } from '../lab/network/leftovers.ts'
+import { buildLan } from '../lab/network/topology.ts'
 
 /** Another run of this file must not see or remove the namespaces of this one. */
 const ours = (name: string) => `clarion-${name}${process.pid}`

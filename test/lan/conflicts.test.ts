@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type LanCluster, openLanCluster } from '../lab/lan-cluster.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { NAMESPACE } from '../lab/manifests.ts'
-import { judge, start } from '../lab/processes.ts'
-import { run } from '../lab/run.ts'
-import type { Host } from '../lab/topology.ts'
+import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
+import { NAMESPACE } from '../lab/cluster/manifests.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { judge, start } from '../lab/machine/processes.ts'
+import { run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import type { Host } from '../lab/network/topology.ts'
 
 const READY_MS = 20_000
 /** Between two checks of a conflict, with some reserve. */

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../lab/epoch.ts'
-import { historyOf } from '../lab/history.ts'
-import { watchArp } from '../lab/instruments.ts'
-import { openLanCluster } from '../lab/lan-cluster.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { percentile } from '../lab/measure.ts'
-import { FAULTS, takeovers } from '../lab/takeover.ts'
+import { openLanCluster } from '../lab/cluster/lan-cluster.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { watchArp } from '../lab/instruments/instruments.ts'
+import { historyOf } from '../lab/judges/history.ts'
+import { percentile } from '../lab/judges/measure.ts'
+import { FAULTS, takeovers } from '../lab/judges/takeover.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
 
 const [MIDDLE, WORST] = [4 * 320, 4 * 450] // ms
 const RUNS = 10

@@ -1,7 +1,7 @@
 /** `hold-lan.ts PREFIX`: builds a LAN with a backend in it and keeps it until this program is ended, in any way. */
-import { serve } from '../lab/instruments.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { buildLan } from '../lab/topology.ts'
+import { serve } from '../lab/instruments/instruments.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { buildLan } from '../lab/network/topology.ts'
 
 const [prefix = 'clarion-held'] = process.argv.slice(2)
 const lifetime = openLifetime()

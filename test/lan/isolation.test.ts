@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { findPrivileges, inOwnNamespaces } from '../lab/privileges.ts'
-import { judge } from '../lab/processes.ts'
-import { ipBatch } from '../lab/run.ts'
-import { buildLan, type Host } from '../lab/topology.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { judge } from '../lab/machine/processes.ts'
+import { ipBatch } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { findPrivileges, inOwnNamespaces } from '../lab/network/privileges.ts'
+import { buildLan, type Host } from '../lab/network/topology.ts'
 
 /** With an empty folder of programs, a start that passes the guard fails at its next step. */
 const START_API_SERVER = [

@@ -1,14 +1,14 @@
 /** An IPv6 address on a LAN: kernels as clients, a switch that forwards only to members of a group, and an owner that dies. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { startMeter } from '../lab/instruments.ts'
-import { type LanCluster, openLanCluster } from '../lab/lan-cluster.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { IPV6_MANIFESTS, UDP_PORT } from '../lab/manifests.ts'
-import { judge } from '../lab/processes.ts'
-import { run } from '../lab/run.ts'
-import { type Host, setSysctl } from '../lab/topology.ts'
+import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
+import { IPV6_MANIFESTS, UDP_PORT } from '../lab/cluster/manifests.ts'
+import { startMeter } from '../lab/instruments/instruments.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { judge } from '../lab/machine/processes.ts'
+import { run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { type Host, setSysctl } from '../lab/network/topology.ts'
 
 const VIP = '2001:db8:1:0:8000::'
 const READY_MS = 20_000

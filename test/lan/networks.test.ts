@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import { eventually } from '../lab/eventually.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { clusterManifests } from '../lab/manifests.ts'
-import { judge, type Program } from '../lab/processes.ts'
-import { DIST, openPrograms } from '../lab/programs.ts'
-import { ipBatch, run } from '../lab/run.ts'
-import { addClusterNetwork, buildLan, DOCUMENTATION, type Host, type Lan, setSysctl } from '../lab/topology.ts'
+import { clusterManifests } from '../lab/cluster/manifests.ts'
+import { DIST, openPrograms } from '../lab/cluster/programs.ts'
+import { eventually } from '../lab/machine/eventually.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { judge, type Program } from '../lab/machine/processes.ts'
+import { ipBatch, run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { addClusterNetwork, buildLan, DOCUMENTATION, type Host, type Lan, setSysctl } from '../lab/network/topology.ts'
 
 const ADDRESSES = ['192.0.2.128', '2001:db8:1:0:8000::']
 const PATIENCE = { within: 40_000 }

@@ -6,8 +6,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
-import { clusterManifests } from '../lab/manifests.ts'
-import { DIST } from '../lab/programs.ts'
+import { clusterManifests } from '../lab/cluster/manifests.ts'
+import { DIST } from '../lab/cluster/programs.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'clarion-systems-'))
 after(() => rmSync(home, { recursive: true }))

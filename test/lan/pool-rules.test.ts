@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { clarion } from '../apiserver/support/clarion.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { NAMESPACE } from '../lab/manifests.ts'
-import { ipBatch } from '../lab/run.ts'
-import { answersPing, countCrossings, loadRules, reachesKernel, runNft } from '../lab/strays.ts'
-import { buildLan, DOCUMENTATION, type Host, setSysctl } from '../lab/topology.ts'
+import { NAMESPACE } from '../lab/cluster/manifests.ts'
+import { answersPing, countCrossings, loadRules, reachesKernel, runNft } from '../lab/judges/strays.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { ipBatch } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { buildLan, DOCUMENTATION, type Host, setSysctl } from '../lab/network/topology.ts'
 
 const ROUTED = ['203.0.113.16/28', '2001:db8:5::/120']
 const ADDRESSES = ['203.0.113.17', '2001:db8:5::17']

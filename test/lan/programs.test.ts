@@ -6,18 +6,18 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { inElectionOrder, rankBy } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
-import { epoch } from '../lab/epoch.ts'
-import { type Faults, faultsOf } from '../lab/faults.ts'
-import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '../lab/history.ts'
-import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '../lab/instruments.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { type Lifetime, openLifetime } from '../lab/lifetime.ts'
-import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from '../lab/manifests.ts'
-import { judge, type Program } from '../lab/processes.ts'
-import { openPrograms, type Programs } from '../lab/programs.ts'
-import { buildLan, type Host, type Lan } from '../lab/topology.ts'
+import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from '../lab/cluster/manifests.ts'
+import { openPrograms, type Programs } from '../lab/cluster/programs.ts'
+import { epoch } from '../lab/instruments/epoch.ts'
+import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '../lab/instruments/instruments.ts'
+import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '../lab/judges/history.ts'
+import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
+import { judge, type Program } from '../lab/machine/processes.ts'
+import { type Faults, faultsOf } from '../lab/network/faults.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { buildLan, type Host, type Lan } from '../lab/network/topology.ts'
 
-const BLOCK_MAIN = join(import.meta.dirname, '..', 'lab', 'block-main.mjs')
+const BLOCK_MAIN = join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')
 /** Heartbeats notice a death after 0.35 s, gossip after 4 to 7 s. */
 const NOTICED_MS = 2_000
 const GRACE_MS = 2_000

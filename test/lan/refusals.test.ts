@@ -8,13 +8,13 @@ import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inElectionOrder, rankBy } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
-import { getHttp } from '../lab/instruments.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { type Lifetime, openLifetime } from '../lab/lifetime.ts'
-import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '../lab/manifests.ts'
-import { judge, nodeProgram, type Program, refusal, start } from '../lab/processes.ts'
-import { openPrograms, type Programs } from '../lab/programs.ts'
-import { buildLan, type Host, type Lan } from '../lab/topology.ts'
+import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '../lab/cluster/manifests.ts'
+import { openPrograms, type Programs } from '../lab/cluster/programs.ts'
+import { getHttp } from '../lab/instruments/instruments.ts'
+import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
+import { judge, nodeProgram, type Program, refusal, start } from '../lab/machine/processes.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import { buildLan, type Host, type Lan } from '../lab/network/topology.ts'
 
 const READY_MS = 15_000
 const SECRET = 'two-and-twenty-letters'
@@ -195,7 +195,7 @@ describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: 240_0
       {
         name: 'noise',
         host: lan.client,
-        ...nodeProgram(join(import.meta.dirname, '..', 'lab', 'throw-noise.ts'), [
+        ...nodeProgram(join(import.meta.dirname, '..', 'lab', 'instruments', 'throw-noise.ts'), [
           'eth0',
           has.ip,
           '192.0.2.128',

@@ -1,13 +1,13 @@
 /** The stand-in between real kernels: the client accepts its answers, and the absent node answers its probes. */
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
-import { eventually } from '../lab/eventually.ts'
-import { openLanCluster } from '../lab/lan-cluster.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { openLifetime } from '../lab/lifetime.ts'
-import { judge } from '../lab/processes.ts'
-import { ipBatch, run } from '../lab/run.ts'
-import type { Host } from '../lab/topology.ts'
+import { openLanCluster } from '../lab/cluster/lan-cluster.ts'
+import { eventually } from '../lab/machine/eventually.ts'
+import { openLifetime } from '../lab/machine/lifetime.ts'
+import { judge } from '../lab/machine/processes.ts'
+import { ipBatch, run } from '../lab/machine/run.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
+import type { Host } from '../lab/network/topology.ts'
 
 const PATIENCE = { within: 30_000 }
 

@@ -19,7 +19,7 @@ import * as ourConfig from '../../packages/kube/src/kinds/kept-configuration.ts'
 import { textAt } from '../../packages/kube/src/kinds/plain.ts'
 import { packBgp, unpackBgp } from '../../packages/speaker/src/main/bgp/kept-bgp.ts'
 import * as ourFacts from '../../packages/speaker/src/main/kept-facts.ts'
-import { earlierRelease, RELEASE_WITHOUT_BGP, RELEASE_WITHOUT_GATEWAYS, RELEASED, whyNoRelease } from '../lab/release.ts'
+import { earlierRelease, RELEASE_WITHOUT_BGP, RELEASE_WITHOUT_GATEWAYS, RELEASED, whyNoRelease } from '../lab/cluster/release.ts'
 
 const skip = whyNoRelease(RELEASE_WITHOUT_BGP) ?? false
 const importEarlier = (path: string, release = RELEASE_WITHOUT_BGP) =>

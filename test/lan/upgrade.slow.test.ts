@@ -1,5 +1,5 @@
-import { FIRST_RELEASE, FIRST_RELEASE_WITH_BGP, RELEASE_WITHOUT_BGP } from '../lab/release.ts'
-import { upgradeSuite } from '../lab/upgrade-suite.ts'
+import { FIRST_RELEASE, FIRST_RELEASE_WITH_BGP, RELEASE_WITHOUT_BGP } from '../lab/cluster/release.ts'
+import { upgradeSuite } from '../lab/cluster/upgrade-suite.ts'
 
 upgradeSuite(FIRST_RELEASE_WITH_BGP)
 upgradeSuite(RELEASE_WITHOUT_BGP)

@@ -1,4 +1,4 @@
-import { RELEASED } from '../lab/release.ts'
-import { upgradeSuite } from '../lab/upgrade-suite.ts'
+import { RELEASED } from '../lab/cluster/release.ts'
+import { upgradeSuite } from '../lab/cluster/upgrade-suite.ts'
 
 upgradeSuite(RELEASED)

@@ -9,10 +9,16 @@ import { whyNoFrrMode } from '../apiserver/metallb/bgp-stage.ts'
 import { metallbModule, whyNoMetalLB } from '../apiserver/metallb/module.ts'
 import { buildFlannel, whyNoFlannel } from '../kubernetes/flannel.ts'
 import { whyNoRouter } from '../lab/bgp/routers.ts'
-import { whyNoBrowser } from '../lab/browser.ts'
-import { whyNoLan } from '../lab/lane.ts'
-import { earlierRelease, FIRST_RELEASE, FIRST_RELEASE_WITH_BGP, RELEASE_WITHOUT_BGP, whyNoRelease } from '../lab/release.ts'
-import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '../lab/requirements.ts'
+import {
+  earlierRelease,
+  FIRST_RELEASE,
+  FIRST_RELEASE_WITH_BGP,
+  RELEASE_WITHOUT_BGP,
+  whyNoRelease,
+} from '../lab/cluster/release.ts'
+import { whyNoBrowser } from '../lab/machine/browser.ts'
+import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '../lab/machine/requirements.ts'
+import { whyNoLan } from '../lab/network/lane.ts'
 
 const progress = (line: string): void => console.log(`  ${line}`)
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
-import type { Surroundings } from '../lab/privileges.ts'
+import type { Surroundings } from '../lab/network/privileges.ts'
 import { addTallies, collectTally, type Tally } from './tally.ts'
 
 export interface RunOptions extends Surroundings {

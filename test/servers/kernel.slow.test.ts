@@ -4,11 +4,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startRouter } from '../lab/bgp/routers.ts'
-import { eventually } from '../lab/eventually.ts'
-import type { Lifetime } from '../lab/lifetime.ts'
-import { start } from '../lab/processes.ts'
-import { ipBatch, succeeds } from '../lab/run.ts'
-import { addClusterNetwork, type Host, type Lan, setSysctl } from '../lab/topology.ts'
+import { eventually } from '../lab/machine/eventually.ts'
+import type { Lifetime } from '../lab/machine/lifetime.ts'
+import { start } from '../lab/machine/processes.ts'
+import { ipBatch, succeeds } from '../lab/machine/run.ts'
+import { addClusterNetwork, type Host, type Lan, setSysctl } from '../lab/network/topology.ts'
 import {
   ADDRESS,
   askLan,

@@ -18,7 +18,7 @@ import { performInFolder } from '../../packages/kube/src/folder/state/perform.ts
 import { counts, serviceFile, viewState } from '../../packages/kube/src/folder/state/state-files.ts'
 import type { Edit } from '../../packages/kube/src/folder/state/state-store.ts'
 import type { PlainObject } from '../../packages/kube/src/kinds/plain.ts'
-import { NAMESPACE } from '../lab/manifests.ts'
+import { NAMESPACE } from '../lab/cluster/manifests.ts'
 export const SPEAKERS = 'app=metallb,component=speaker'
 
 const hash = (text: string) => createHash('sha256').update(text).digest('hex')

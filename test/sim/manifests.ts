@@ -1,7 +1,7 @@
 /** The shortest useful manifests, as YAML texts. */
 
 import { stringify } from 'yaml'
-import { NAMESPACE } from '../lab/manifests.ts'
+import { NAMESPACE } from '../lab/cluster/manifests.ts'
 
 type Plain = Readonly<Record<string, unknown>>
 

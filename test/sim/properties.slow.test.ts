@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { conflicts } from '../lab/history.ts'
+import { conflicts } from '../lab/judges/history.ts'
 import * as manifests from './manifests.ts'
 import { type Simulation, simulate } from './simulate.ts'
 

@@ -9,7 +9,7 @@ import { connectApi } from '@clarion/kube'
 import { systemClock } from '@clarion/program/clock'
 import { ApiClient } from '../../../packages/kube/src/client/client.ts'
 import { inCluster } from '../../../packages/kube/src/client/kubeconfig/in-cluster.ts'
-import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
+import { type Lifetime, openLifetime } from '../../lab/machine/lifetime.ts'
 import { type ApiServer, startApiServer } from '../support/apiserver.ts'
 
 describe('a connection', { timeout: 120_000 }, () => {

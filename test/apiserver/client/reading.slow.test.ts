@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { CONTROLLER_KINDS, SPEAKER_KINDS } from '@clarion/kube'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import {
   type ApiServerLane,
   CLAIMS_AT,

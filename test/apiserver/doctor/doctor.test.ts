@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
-import { whyNoLan } from '../../lab/lane.ts'
+import { eventually } from '../../lab/machine/eventually.ts'
+import { whyNoLan } from '../../lab/network/lane.ts'
 import { ADVERTISEMENT, HEALTHY_ROWS } from './healthy-rows.ts'
 import { INSTALLATION_ROWS } from './installation-rows.ts'
 import { endpoints, type Row, service } from './row.ts'

@@ -1,8 +1,8 @@
 /** Installations that look odd, and work. */
 import assert from 'node:assert/strict'
 import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
-import { HTTP_PORT, NAMESPACE } from '../../lab/manifests.ts'
-import { run } from '../../lab/run.ts'
+import { HTTP_PORT, NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { run } from '../../lab/machine/run.ts'
 import { listOf } from '../support/stage.ts'
 import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED } from './row.ts'
 import { NODES } from './site.ts'

@@ -1,6 +1,6 @@
 /** The form of a row, and the objects that rows apply. */
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import { HTTP_PORT, NAMESPACE } from '../../lab/manifests.ts'
+import { HTTP_PORT, NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { NODES, type Site } from './site.ts'
 
 /** It does what the remedy says. For a healthy row it brings the usual installation back. */

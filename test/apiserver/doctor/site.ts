@@ -6,12 +6,12 @@ import assert from 'node:assert/strict'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
-import { eventually } from '../../lab/eventually.ts'
-import { type Faults, faultsOf } from '../../lab/faults.ts'
-import { serve } from '../../lab/instruments.ts'
-import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/manifests.ts'
-import { nodeProgram, type Program, start } from '../../lab/processes.ts'
-import { buildLan, type Host, type Lan } from '../../lab/topology.ts'
+import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/cluster/manifests.ts'
+import { serve } from '../../lab/instruments/instruments.ts'
+import { eventually } from '../../lab/machine/eventually.ts'
+import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
+import { type Faults, faultsOf } from '../../lab/network/faults.ts'
+import { buildLan, type Host, type Lan } from '../../lab/network/topology.ts'
 import { CLARION } from '../support/clarion.ts'
 import { MERGE, METALLB_AT } from '../support/lane.ts'
 import { collectionAt, inManifest } from '../support/manifest.ts'
@@ -21,7 +21,7 @@ import { listOf, openStage, type Stage } from '../support/stage.ts'
 
 const HEALTH_PORT = 17_472
 const READY_WITHIN_MS = 60_000
-const RELAY = join(import.meta.dirname, '..', '..', 'lab', 'relay.ts')
+const RELAY = join(import.meta.dirname, '..', '..', 'lab', 'instruments', 'relay.ts')
 const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
 const WITH_GOSSIP = ['--ml-secret-name=memberlist']
 export const NODES = ['n1', 'n2', 'n3']

@@ -3,10 +3,10 @@
  * meanwhile. The cluster must do its work while the faults last, because one server, one controller and two speakers are left.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../lab/epoch.ts'
-import { watchArp } from '../../lab/instruments.ts'
-import { freeze } from '../../lab/processes.ts'
-import type { Host } from '../../lab/topology.ts'
+import { epoch } from '../../lab/instruments/epoch.ts'
+import { watchArp } from '../../lab/instruments/instruments.ts'
+import { freeze } from '../../lab/machine/processes.ts'
+import type { Host } from '../../lab/network/topology.ts'
 import { type Dice, diceOf } from './dice.ts'
 import { ASK_EVERY_MS, Judge } from './judge.ts'
 import { ALL_ADDRESSES, Operator } from './operator.ts'

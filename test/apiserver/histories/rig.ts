@@ -7,11 +7,11 @@
  *    ─┴─────────────────────┴─────────────────────┴──────────┴─  the LAN
  */
 import { join } from 'node:path'
-import { type Faults, faultsOf } from '../../lab/faults.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
-import { nodeProgram, type Program, start } from '../../lab/processes.ts'
-import { ipBatch, run } from '../../lab/run.ts'
-import { buildLan, type Host, type Lan } from '../../lab/topology.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
+import { ipBatch, run } from '../../lab/machine/run.ts'
+import { type Faults, faultsOf } from '../../lab/network/faults.ts'
+import { buildLan, type Host, type Lan } from '../../lab/network/topology.ts'
 import { METALLB_AT } from '../support/lane.ts'
 import { makeNode } from '../support/nodes.ts'
 import { openStage, type Stage } from '../support/stage.ts'

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Document, parseAllDocuments, stringify } from 'yaml'
 import { isPlainObject, type PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import type { Lifetime } from '../../lab/lifetime.ts'
-import { SYSTEM_ENV } from '../../lab/run.ts'
+import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import { SYSTEM_ENV } from '../../lab/machine/run.ts'
 import { toolPath } from './kubectl.ts'
 
 const CHART = join(import.meta.dirname, '..', '..', '..', 'charts', 'clarion')

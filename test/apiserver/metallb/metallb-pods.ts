@@ -1,5 +1,5 @@
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 
 const MEMBERLIST = ['TCP', 'UDP'].map((protocol) => ({
   name: `memberlist-${protocol.toLowerCase()}`,

@@ -3,7 +3,7 @@
 import { parse, stringify } from 'yaml'
 import { crdFiles } from '../../../packages/kube/src/crd/crd-object.ts'
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { openTwin } from '../install/crd-objects.ts'
 import type { RunKubectl } from '../kubernetes/ask-kubectl.ts'
 import { type ApiServerLane, METALLB_AT, objectOf, SERVICES_AT, serviceObject } from '../support/lane.ts'

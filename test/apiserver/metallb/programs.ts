@@ -1,11 +1,11 @@
 /** MetalLB's programs at an API server, as its manifest starts them: native mode, without its webhooks. */
 
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import type { Lifetime } from '../../lab/lifetime.ts'
-import { NAMESPACE, SPEAKER_LABELS } from '../../lab/manifests.ts'
-import { type Program, start } from '../../lab/processes.ts'
-import { OWN_SHARE } from '../../lab/programs.ts'
-import type { Host } from '../../lab/topology.ts'
+import { NAMESPACE, SPEAKER_LABELS } from '../../lab/cluster/manifests.ts'
+import { OWN_SHARE } from '../../lab/cluster/programs.ts'
+import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import { type Program, start } from '../../lab/machine/processes.ts'
+import type { Host } from '../../lab/network/topology.ts'
 import type { MetalLBModule } from './module.ts'
 
 const POD = 'controller-0'

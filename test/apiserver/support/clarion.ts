@@ -1,7 +1,7 @@
 /** The command line as a process. */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { SYSTEM_ENV } from '../../lab/run.ts'
+import { SYSTEM_ENV } from '../../lab/machine/run.ts'
 
 export const CLARION = join(import.meta.dirname, '..', '..', '..', 'dist', 'clarion.mjs')
 

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { connect } from 'node:net'
 import { WebSocketServer } from 'ws'
-import type { Lifetime } from '../../lab/lifetime.ts'
+import type { Lifetime } from '../../lab/machine/lifetime.ts'
 import type { ApiServer } from './apiserver.ts'
 
 export interface PortCarrier {

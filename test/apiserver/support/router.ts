@@ -2,9 +2,9 @@
 
 import { bgpAdvertisement, peerWithBfd } from '../../lab/bgp/objects.ts'
 import { startRouter } from '../../lab/bgp/routers.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
-import type { Program } from '../../lab/processes.ts'
-import type { Host } from '../../lab/topology.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
+import type { Program } from '../../lab/machine/processes.ts'
+import type { Host } from '../../lab/network/topology.ts'
 import type { Stage } from './stage.ts'
 
 const BFD_MS = 1_000

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
-import { type Lifetime, openLifetime } from '../../lab/lifetime.ts'
-import { NAMESPACE } from '../../lab/manifests.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { type Lifetime, openLifetime } from '../../lab/machine/lifetime.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
 import { type ApiServerLane, CLAIMS_AT, MERGE, METALLB_AT, openLane, SERVICES_AT, serviceObject } from './lane.ts'
 import { type ApiPrograms, openApiPrograms } from './programs.ts'

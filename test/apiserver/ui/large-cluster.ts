@@ -9,9 +9,9 @@ import { type AddressState, OWNERS_PING_MS, type OwnersLine, STATE_VERSION } fro
 import type { Browser, Page } from 'playwright-core'
 import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '../../../bench/lab/many-services.ts'
 import { cpuSeconds, privateMegabytes } from '../../../bench/lab/usage.ts'
-import { type RunningUi, startUi } from '../../lab/browser.ts'
-import type { Lifetime } from '../../lab/lifetime.ts'
-import { clusterManifests } from '../../lab/manifests.ts'
+import { clusterManifests } from '../../lab/cluster/manifests.ts'
+import { type RunningUi, startUi } from '../../lab/machine/browser.ts'
+import type { Lifetime } from '../../lab/machine/lifetime.ts'
 import { timeOfText } from './reading.ts'
 
 const SERVICES = 10_000

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
-import { listenToHeartbeats, serve, startMeter } from '../../lab/instruments.ts'
-import { HTTP_PORT, UDP_PORT } from '../../lab/manifests.ts'
+import { HTTP_PORT, UDP_PORT } from '../../lab/cluster/manifests.ts'
+import { listenToHeartbeats, serve, startMeter } from '../../lab/instruments/instruments.ts'
 import { partOf, timeOfText } from './reading.ts'
 import type { SmallCluster } from './small-cluster.ts'
 

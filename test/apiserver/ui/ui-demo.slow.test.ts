@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { awaitPageAddress, openBrowser, whyNoBrowser } from '../../lab/browser.ts'
-import { whyNoLan } from '../../lab/lane.ts'
-import { openLifetime } from '../../lab/lifetime.ts'
-import { nodeProgram, start } from '../../lab/processes.ts'
+import { awaitPageAddress, openBrowser, whyNoBrowser } from '../../lab/machine/browser.ts'
+import { openLifetime } from '../../lab/machine/lifetime.ts'
+import { nodeProgram, start } from '../../lab/machine/processes.ts'
+import { whyNoLan } from '../../lab/network/lane.ts'
 
 const DEMO = join(import.meta.dirname, '..', '..', 'lab', 'demo', 'packaged.ts')
 const skip = whyNoLan() ?? whyNoBrowser() ?? false

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { Browser, Page } from 'playwright-core'
-import { openBrowser, whyNoBrowser } from '../../lab/browser.ts'
-import { openLifetime } from '../../lab/lifetime.ts'
+import { openBrowser, whyNoBrowser } from '../../lab/machine/browser.ts'
+import { openLifetime } from '../../lab/machine/lifetime.ts'
 import { type LargeCluster, measureRest, openLargeCluster } from './large-cluster.ts'
 import { awaitVerdict, findBarriers, partOf } from './reading.ts'
 

@@ -6,7 +6,7 @@ import type { OpenPacketSocket, PacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import type { Clock } from '@clarion/program'
-import { question } from '../../lab/arp-frame.ts'
+import { question } from '../../lab/instruments/arp-frame.ts'
 
 /** A frame that tells a client where an address is. */
 export interface Claim {

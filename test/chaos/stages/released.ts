@@ -1,6 +1,6 @@
 /** The speaker of an earlier release. The simulated one is loaded from that release's own source. Its reports are not read. */
 import { join } from 'node:path'
-import { earlierRelease, RELEASED, type Release } from '../../lab/release.ts'
+import { earlierRelease, RELEASED, type Release } from '../../lab/cluster/release.ts'
 import type { SimSpeaker, SpeakerOptions } from '../../sim/speaker.ts'
 import type { Facts } from '../history.ts'
 

@@ -6,7 +6,7 @@
 import { connect, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../lab/epoch.ts'
+import { epoch } from '../../lab/instruments/epoch.ts'
 
 const ECHO_PORT = 7
 const NEW_DEADLINE_MS = 1_000

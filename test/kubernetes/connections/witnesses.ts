@@ -2,11 +2,11 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { toolPath } from '../../apiserver/kubernetes/kubectl.ts'
-import { eventually } from '../../lab/eventually.ts'
-import type { Lifetime } from '../../lab/lifetime.ts'
-import { start } from '../../lab/processes.ts'
-import { ipBatch } from '../../lab/run.ts'
-import type { Host } from '../../lab/topology.ts'
+import { eventually } from '../../lab/machine/eventually.ts'
+import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import { start } from '../../lab/machine/processes.ts'
+import { ipBatch } from '../../lab/machine/run.ts'
+import type { Host } from '../../lab/network/topology.ts'
 import type { KubeCluster } from '../cluster.ts'
 
 const WITHIN_MS = 30_000

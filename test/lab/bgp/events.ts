@@ -1,9 +1,9 @@
 /** Nodes fail and leave, while a client behind the router counts its losses. Tests, benchmark and demo share these. */
 import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { UDP_PORT } from '../manifests.ts'
-import { nodeProgram, start } from '../processes.ts'
-import type { Host } from '../topology.ts'
+import { UDP_PORT } from '../cluster/manifests.ts'
+import { nodeProgram, start } from '../machine/processes.ts'
+import type { Host } from '../network/topology.ts'
 import type { BgpCluster } from './bgp-cluster.ts'
 import type { Flows } from './flows.ts'
 import { nodeObjects, WEB_IP, WEB_ROUTE } from './objects.ts'

@@ -1,6 +1,6 @@
 /** The objects of a cluster that announces by BGP. Its Services have their addresses already, so it needs no controller. */
-import { NAMESPACE, SPEAKER_LABELS, UDP_PORT } from '../manifests.ts'
-import type { Host } from '../topology.ts'
+import { NAMESPACE, SPEAKER_LABELS, UDP_PORT } from '../cluster/manifests.ts'
+import type { Host } from '../network/topology.ts'
 import { ROUTER } from './routed-lan.ts'
 
 export const [WEB_IP, WEB_IP6] = ['203.0.113.100', '2001:db8:f::100']

@@ -6,8 +6,8 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ipBatch, run } from '../run.ts'
-import type { Host } from '../topology.ts'
+import { ipBatch, run } from '../machine/run.ts'
+import type { Host } from '../network/topology.ts'
 import type { BgpCluster } from './bgp-cluster.ts'
 import { nodeObjects } from './objects.ts'
 import { becomes, ROUTER } from './routed-lan.ts'

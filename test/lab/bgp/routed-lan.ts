@@ -7,9 +7,9 @@
  */
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import { eventually } from '../eventually.ts'
-import { ipBatch, run } from '../run.ts'
-import { buildLan, DOCUMENTATION, type Host, type Lan, type LanOptions, setSysctl } from '../topology.ts'
+import { eventually } from '../machine/eventually.ts'
+import { ipBatch, run } from '../machine/run.ts'
+import { buildLan, DOCUMENTATION, type Host, type Lan, type LanOptions, setSysctl } from '../network/topology.ts'
 
 export const ROUTED_POOLS = ['203.0.113.0/24', '198.18.0.0/16', '2001:db8:f::/64']
 /** The router's addresses on the LAN, and on its other link. */

@@ -9,7 +9,7 @@ import { readUpdate } from '../../../packages/bgp/src/testing/read-update.ts'
 import { FAULTY_VECTORS, VECTORS } from '../../../packages/bgp/src/testing/vectors.ts'
 import { decodeMessage, encodeMessage, type Message, MessageReader } from '../../../packages/bgp/src/wire/message.ts'
 import { dice } from '../../sim/dice.ts'
-import { epoch } from '../epoch.ts'
+import { epoch } from '../instruments/epoch.ts'
 
 const [script = '', count] = process.argv.slice(2)
 const KEEPALIVE = encodeMessage({ type: 'keepalive' })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { Claim } from '../history.ts'
+import type { Claim } from '../judges/history.ts'
 import { longestConflict, oneAtATime, settledOwner } from './judge.ts'
 import type { StageWatch } from './stage.ts'
 

@@ -1,5 +1,5 @@
 /** The promises of the story, checked with the records of the watcher. */
-import { type ArpRecord, conflicts, SILENCE_MS } from '../history.ts'
+import { type ArpRecord, conflicts, SILENCE_MS } from '../judges/history.ts'
 import type { StageWatch } from './stage.ts'
 
 /** How long two machines may answer for a moving address. Longer is a fault. */

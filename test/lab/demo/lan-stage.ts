@@ -1,12 +1,13 @@
 /** The stage of namespaces: real kernels, real sockets, the bundled programs as processes. */
-import { epoch } from '../epoch.ts'
-import { faultsOf } from '../faults.ts'
-import { compareAnswerTimes, getHttp, relayHealthPort, serve, startMeter, watchArp } from '../instruments.ts'
-import type { Lifetime } from '../lifetime.ts'
-import { HTTP_PORT, UDP_PORT } from '../manifests.ts'
-import type { Privileges } from '../privileges.ts'
-import { openPrograms } from '../programs.ts'
-import { buildLan, type Host } from '../topology.ts'
+
+import { HTTP_PORT, UDP_PORT } from '../cluster/manifests.ts'
+import { openPrograms } from '../cluster/programs.ts'
+import { epoch } from '../instruments/epoch.ts'
+import { compareAnswerTimes, getHttp, relayHealthPort, serve, startMeter, watchArp } from '../instruments/instruments.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import { faultsOf } from '../network/faults.ts'
+import type { Privileges } from '../network/privileges.ts'
+import { buildLan, type Host } from '../network/topology.ts'
 import { type DemoStage, RETURN_AFTER } from './stage.ts'
 import { TEAMS } from './teams.ts'
 

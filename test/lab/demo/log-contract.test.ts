@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { LogLines } from '../log-lines.ts'
+import { LogLines } from '../machine/log-lines.ts'
 import { allocatedAddress, announced, knows, missed, poolsLoaded } from './log-contract.ts'
 
 const IP = '192.0.2.128'

@@ -1,5 +1,5 @@
 /** The log lines that the story waits for, and their values. */
-import type { LogLine } from '../log-lines.ts'
+import type { LogLine } from '../machine/log-lines.ts'
 import type { Voice } from './stage.ts'
 
 type Wanted = (line: LogLine) => boolean

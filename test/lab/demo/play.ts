@@ -1,6 +1,6 @@
 /** The whole story on a stage, with its closing table. */
 
-import type { AnswerTimes } from '../instruments.ts'
+import type { AnswerTimes } from '../instruments/instruments.ts'
 import {
   aClientAsks,
   addressesAreGiven,

@@ -5,12 +5,12 @@
  */
 import type { SimLine } from '../../sim/log.ts'
 import { type Simulation, simulate } from '../../sim/simulate.ts'
-import type { Claim } from '../history.ts'
-import type { AnswerTimes } from '../instruments.ts'
-import type { Lifetime } from '../lifetime.ts'
-import { type LogLine, LogLines } from '../log-lines.ts'
-import { summarize } from '../measure.ts'
-import { MeterCount } from '../meter-count.ts'
+import type { AnswerTimes } from '../instruments/instruments.ts'
+import { MeterCount } from '../instruments/meter-count.ts'
+import type { Claim } from '../judges/history.ts'
+import { summarize } from '../judges/measure.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import { type LogLine, LogLines } from '../machine/log-lines.ts'
 import { type DemoStage, type LanMachine, RETURN_AFTER, type StageMeter } from './stage.ts'
 
 const STEP_MS = 5

@@ -1,8 +1,9 @@
 /** The interface between the acts and their stage. Acts know no namespaces and no processes, so another stage can replace them. */
-import type { Claim } from '../history.ts'
-import type { AnswerTimes, HttpAnswer } from '../instruments.ts'
-import type { LogLine, Wait } from '../log-lines.ts'
-import type { MeterResult } from '../meter-count.ts'
+
+import type { AnswerTimes, HttpAnswer } from '../instruments/instruments.ts'
+import type { MeterResult } from '../instruments/meter-count.ts'
+import type { Claim } from '../judges/history.ts'
+import type { LogLine, Wait } from '../machine/log-lines.ts'
 
 /** In seconds; the default is 90, and a story is shorter: a node must be heard for so long before it takes its addresses back. */
 export const RETURN_AFTER = 3

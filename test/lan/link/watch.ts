@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
 import { loadNative, openLinkCounters, watchLinks } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
-import { succeeds } from '../../lab/run.ts'
+import { succeeds } from '../../lab/machine/run.ts'
 import { rawSender, runIp } from './cable.ts'
 
 const PATIENCE_MS = 5_000

@@ -1,6 +1,6 @@
 /** The state of a simulation, as lines. */
 import { familyOf, type Ip } from '@clarion/inet'
-import { conflicts, gaps } from '../../lab/history.ts'
+import { conflicts, gaps } from '../../lab/judges/history.ts'
 import type { Simulation } from '../simulate.ts'
 import type { ScenarioStage } from './stage.ts'
 import { milliseconds } from './words.ts'

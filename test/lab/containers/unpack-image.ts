@@ -1,7 +1,7 @@
 /** An OCI archive as a folder, with its configuration. Unpacked by the system's tar, which is independent of our writer. */
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from './run.ts'
+import { run } from '../machine/run.ts'
 
 export interface UnpackedImage {
   readonly rootfs: string

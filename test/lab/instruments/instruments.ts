@@ -1,14 +1,14 @@
 /** The lab's programs, with their output as values. */
 import { extname, join } from 'node:path'
+import { OWN_SHARE } from '../cluster/programs.ts'
+import type { Claim } from '../judges/history.ts'
+import type { Summary } from '../judges/measure.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import type { LogLine } from '../machine/log-lines.ts'
+import { nodeProgram, type Program, start } from '../machine/processes.ts'
+import type { Host } from '../network/topology.ts'
 import type { ConnectionsResult } from './connections.ts'
-import type { Claim } from './history.ts'
-import type { Lifetime } from './lifetime.ts'
-import type { LogLine } from './log-lines.ts'
-import type { Summary } from './measure.ts'
 import type { MeterResult } from './meter-count.ts'
-import { nodeProgram, type Program, start } from './processes.ts'
-import { OWN_SHARE } from './programs.ts'
-import type { Host } from './topology.ts'
 
 const PATIENCE = { within: 10_000 }
 /** Bundled with the npm package they are .mjs files, as this one is. */

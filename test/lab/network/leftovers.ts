@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { run, SYSTEM_ENV, succeeds } from './run.ts'
+import { run, SYSTEM_ENV, succeeds } from '../machine/run.ts'
 
 /** Namespaces of a lab have the name PREFIX-PID-NAME; the pid is that of the run that made them. */
 export const namespaceName = (prefix: string, name: string): string => `${prefix}-${process.pid}-${name}`

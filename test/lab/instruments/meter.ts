@@ -8,9 +8,9 @@ import { createSocket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { unreadDatagrams } from '../judges/unread-datagrams.ts'
 import { epoch } from './epoch.ts'
 import { MeterCount } from './meter-count.ts'
-import { unreadDatagrams } from './unread-datagrams.ts'
 
 const LATE_MS = 1_000
 const [address = '', port, rate] = process.argv.slice(2)

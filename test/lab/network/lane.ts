@@ -1,5 +1,5 @@
+import { ensure, JUDGES, LAB_NEEDS } from '../machine/requirements.ts'
 import { canMakeNamespaces, findPrivileges } from './privileges.ts'
-import { ensure, JUDGES, LAB_NEEDS } from './requirements.ts'
 
 /**
  * Why tests with namespaces cannot run in this process, in one sentence; undefined if they can. Without root the lane's runner starts

@@ -2,13 +2,13 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Lifetime } from './lifetime.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import { nodeProgram, type Program, start } from '../machine/processes.ts'
+import type { Host } from '../network/topology.ts'
 import { NAMESPACE, SPEAKER_LABELS } from './manifests.ts'
-import { nodeProgram, type Program, start } from './processes.ts'
-import type { Host } from './topology.ts'
 
-/** The bundles of this working tree. */
-export const DIST = join(import.meta.dirname, '..', '..', 'dist')
+/** The bundles of this working tree. In the packaged demo this file is itself a part of dist/demo. */
+export const DIST = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../../../dist' : '..')
 
 /** A node has CPUs of its own. Here it has a fixed share of this machine's (sched(7), autogroup), if that is allowed. */
 export const OWN_SHARE = ['setsid', 'sh', '-c', '{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"', 'sh']

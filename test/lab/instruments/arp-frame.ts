@@ -4,7 +4,7 @@
  *     0             6        12          14      16      18   19   20   22           28          32           38          42
  *     | destination | source | ethertype | htype | ptype | hl | pl | op | sender mac | sender ip | target mac | target ip |
  */
-import type { ArpRecord } from './history.ts'
+import type { ArpRecord } from '../judges/history.ts'
 
 export const ARP_ETHERTYPE = 0x0806
 const LENGTH = 42

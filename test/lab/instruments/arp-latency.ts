@@ -5,8 +5,8 @@
  */
 import { isIPv4, isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { summarize } from '../judges/measure.ts'
 import { openArpPort } from './arp-port.ts'
-import { summarize } from './measure.ts'
 import { openNdpPort } from './ndp-port.ts'
 
 const PATIENCE_MS = 200

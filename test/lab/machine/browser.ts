@@ -1,13 +1,13 @@
 /** The machine's Chromium, driven by Playwright, and `clarion ui` as a process. */
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { assertIsolated } from './isolation.ts'
+import { assertIsolated } from '../network/isolation.ts'
 import type { Lifetime } from './lifetime.ts'
 import { nodeProgram, type Program, start } from './processes.ts'
 import { ensure } from './requirements.ts'
 import { run } from './run.ts'
 
-const CLARION = join(import.meta.dirname, '..', '..', 'dist', 'clarion.mjs')
+const CLARION = join(import.meta.dirname, '..', '..', '..', 'dist', 'clarion.mjs')
 
 /** Installs Chromium if it can, or says in one sentence that it is missing. */
 export const whyNoBrowser = (): string | undefined => ensure([{ command: 'chromium', apt: 'chromium' }], console.error)

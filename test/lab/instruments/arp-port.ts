@@ -3,10 +3,10 @@ import { networkInterfaces } from 'node:os'
 import { parseMac } from '@clarion/inet'
 import { openPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
-import { aLink } from '../../packages/link/src/testing/links.ts'
+import { aLink } from '../../../packages/link/src/testing/links.ts'
+import type { ArpRecord } from '../judges/history.ts'
 import { ARP_ETHERTYPE, claimIn, question } from './arp-frame.ts'
 import { epoch } from './epoch.ts'
-import type { ArpRecord } from './history.ts'
 
 /** Receives and sends ARP on one interface. */
 export interface ArpPort {

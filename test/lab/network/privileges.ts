@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
-import { SYSTEM_ENV } from './run.ts'
+import { SYSTEM_ENV } from '../machine/run.ts'
 
 /** The way to namespaces on this machine, and its reason in one sentence. */
 export interface Privileges {

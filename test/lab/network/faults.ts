@@ -1,5 +1,5 @@
 /** Faults of a LAN, made on purpose. Everything lives in the LAN's namespaces and ends with them. */
-import { ipBatch, run } from './run.ts'
+import { ipBatch, run } from '../machine/run.ts'
 import type { Host, Lan } from './topology.ts'
 
 /** Ends the fault and returns the number of lost frames. Later calls return the same. */

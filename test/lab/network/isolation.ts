@@ -2,9 +2,10 @@
  * Network namespaces without a way out. An API server calls the addresses that its objects name: webhooks, kubelets, Services. On the
  * machine's own network these calls would follow the default route.
  */
+
+import { ensure, LAB_NEEDS } from '../machine/requirements.ts'
+import { run } from '../machine/run.ts'
 import { findPrivileges, inOwnNamespaces, runAgain } from './privileges.ts'
-import { ensure, LAB_NEEDS } from './requirements.ts'
-import { run } from './run.ts'
 
 /** An entry of `ip -details -json link`. */
 interface Link {

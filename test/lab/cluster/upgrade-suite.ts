@@ -3,12 +3,12 @@
  * first, and comes back between the two.
  */
 import { after, before, describe, test } from 'node:test'
+import { assertMovedAlone, openStream, type TrafficStream, timed } from '../judges/stream.ts'
+import { openLifetime } from '../machine/lifetime.ts'
+import { whyNoLan } from '../network/lane.ts'
 import { type LanCluster, openLanCluster } from './lan-cluster.ts'
-import { whyNoLan } from './lane.ts'
-import { openLifetime } from './lifetime.ts'
 import { DIST } from './programs.ts'
 import { earlierRelease, whyNoRelease } from './release.ts'
-import { assertMovedAlone, openStream, type TrafficStream, timed } from './stream.ts'
 
 export function upgradeSuite(release: string): void {
   const skip = whyNoLan() ?? whyNoRelease(release) ?? false

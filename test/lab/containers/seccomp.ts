@@ -1,6 +1,6 @@
 /** The system calls of a container by default: the profile that podman, buildah and CRI-O share. */
 import { existsSync, readFileSync } from 'node:fs'
-import { ensure } from './requirements.ts'
+import { ensure } from '../machine/requirements.ts'
 
 const PROFILE = '/usr/share/containers/seccomp.json'
 

@@ -6,9 +6,10 @@
  *      │p-n1     │p-n2     │p-n3     │p-c      │p-w    the switch's ports
  *     ─┴─────────┴─────────┴─────────┴─────────┴─  br0
  */
+
+import type { Lifetime } from '../machine/lifetime.ts'
+import { ipBatch, run, succeeds } from '../machine/run.ts'
 import { namespaceName, removeLeftovers } from './leftovers.ts'
-import type { Lifetime } from './lifetime.ts'
-import { ipBatch, run, succeeds } from './run.ts'
 
 export interface LanOptions {
   /** The prefix of its namespaces' names: one for each program that builds LANs. */

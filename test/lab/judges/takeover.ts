@@ -1,15 +1,15 @@
 /** A fault, and the time until another node answers: the same for all programs on the nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from './epoch.ts'
-import type { Faults } from './faults.ts'
+import { UDP_PORT } from '../cluster/manifests.ts'
+import { epoch } from '../instruments/epoch.ts'
+import { type ArpWatch, startMeter, watchArp } from '../instruments/instruments.ts'
+import type { Outage } from '../instruments/meter-count.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import type { Program } from '../machine/processes.ts'
+import type { Faults } from '../network/faults.ts'
+import type { Host, Lan } from '../network/topology.ts'
 import { type Claim, historyOf } from './history.ts'
-import { type ArpWatch, startMeter, watchArp } from './instruments.ts'
-import type { Lifetime } from './lifetime.ts'
-import { UDP_PORT } from './manifests.ts'
 import { percentile } from './measure.ts'
-import type { Outage } from './meter-count.ts'
-import type { Program } from './processes.ts'
-import type { Host, Lan } from './topology.ts'
 
 /** Datagrams a second. */
 export const RATE = 1_000

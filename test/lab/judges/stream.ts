@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ConnectionsResult } from './connections.ts'
-import { epoch } from './epoch.ts'
+import type { ConnectionsResult } from '../instruments/connections.ts'
+import { epoch } from '../instruments/epoch.ts'
+import { type ArpWatch, type Metered, startConnections, startMeter, watchArp } from '../instruments/instruments.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import type { Host, Lan } from '../network/topology.ts'
 import { type History, historyInWords, historyOf } from './history.ts'
-import { type ArpWatch, type Metered, startConnections, startMeter, watchArp } from './instruments.ts'
-import type { Lifetime } from './lifetime.ts'
-import type { Host, Lan } from './topology.ts'
 
 const UDP_RATE = 1_000
 const TCP_RATE = 100

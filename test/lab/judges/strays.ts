@@ -1,7 +1,7 @@
 /** Pings, and packets for a closed port, as a client and a router see them. */
 import { spawnSync } from 'node:child_process'
-import { run, SYSTEM_ENV } from './run.ts'
-import type { Host } from './topology.ts'
+import { run, SYSTEM_ENV } from '../machine/run.ts'
+import type { Host } from '../network/topology.ts'
 
 type Place = Pick<Host, 'ns'>
 

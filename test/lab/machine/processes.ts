@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process'
-import { epoch } from './epoch.ts'
+import { epoch } from '../instruments/epoch.ts'
+import type { Host } from '../network/topology.ts'
 import type { Lifetime } from './lifetime.ts'
 import { LogLines } from './log-lines.ts'
 import { SYSTEM_ENV, succeeds } from './run.ts'
-import type { Host } from './topology.ts'
 
 /** These nodes have no kube-proxy, and a test must not depend on how long ago this machine has booted. */
 const WITHOUT_PROXY = { CLARION_WAIT_FOR_PROXY: 'false' }

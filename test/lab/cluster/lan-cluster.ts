@@ -1,15 +1,15 @@
 /** A cluster on a LAN of namespaces: a folder of manifests, a controller, an echo and a speaker on each node. */
 import { randomBytes } from 'node:crypto'
-import { type Faults, faultsOf } from './faults.ts'
-import { serve } from './instruments.ts'
-import type { Lifetime } from './lifetime.ts'
-import type { LogLine } from './log-lines.ts'
+import { serve } from '../instruments/instruments.ts'
+import { unreadDatagrams } from '../judges/unread-datagrams.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import type { LogLine } from '../machine/log-lines.ts'
+import type { Program } from '../machine/processes.ts'
+import { run } from '../machine/run.ts'
+import { type Faults, faultsOf } from '../network/faults.ts'
+import { addClusterNetwork, buildLan, type Host, type Lan } from '../network/topology.ts'
 import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from './manifests.ts'
-import type { Program } from './processes.ts'
 import { DIST, openPrograms, type Programs } from './programs.ts'
-import { run } from './run.ts'
-import { addClusterNetwork, buildLan, type Host, type Lan } from './topology.ts'
-import { unreadDatagrams } from './unread-datagrams.ts'
 
 const READY_WITHIN = 30_000 // ms
 const POOL = '192.0.2.128/25'
