@@ -20,7 +20,7 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'followed speakers: the last report of a dead speaker counts against its successor',
-    file: 'packages/cli/src/feed/weigh-testimonies.ts',
+    file: 'packages/cli/src/cluster/weigh-testimonies.ts',
     find: 'other.since > claim.since',
     replace: 'false',
     tests: ['test/unit/feed/follow-speakers.test'],
@@ -48,7 +48,7 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explain uses the speaker that answered first',
-    file: 'packages/cli/src/commands/explain/announcement-part.ts',
+    file: 'packages/cli/src/reports/announcement-part.ts',
     find: 'Number(holds(b)) - Number(holds(a))',
     replace: '0',
     tests: ['packages/cli/src/commands/explain/explain-service.test'],
@@ -146,14 +146,14 @@ export const ANSWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a node that no speaker hears any more is reported as answering',
-    file: 'packages/cli/src/feed/weigh-testimonies.ts',
+    file: 'packages/cli/src/cluster/weigh-testimonies.ts',
     find: ' || missed.has(node)) return false',
     replace: ') return false',
     tests: ['packages/cli/src/commands/owners.test'],
   },
   {
     name: 'the status of a node without power names a second owner',
-    file: 'packages/cli/src/feed/weigh-testimonies.ts',
+    file: 'packages/cli/src/cluster/weigh-testimonies.ts',
     find: 'holders.length === 0 || holders.some((holder) => namesOwner(holder, node))',
     replace: 'true',
     tests: ['packages/cli/src/commands/owners.test'],

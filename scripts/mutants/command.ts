@@ -25,7 +25,7 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the addresses that ServiceLB of K3s writes are advised into a pool',
-    file: 'packages/cli/src/commands/explain/decision-part.ts',
+    file: 'packages/cli/src/reports/decision-part.ts',
     find: 'areForeign(decision.lost, around.nodes)',
     replace: 'false',
     tests: ['packages/cli/src/commands/explain/explain-service', 'packages/cli/src/commands/plan/compare'],
@@ -39,7 +39,7 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'manifests without the pods of speakers silence every address',
-    file: 'packages/cli/src/commands/explain/announcement-part.ts',
+    file: 'packages/cli/src/reports/announcement-part.ts',
     find: 'running.length === 0 && client === undefined',
     replace: 'false',
     tests: ['packages/cli/src/commands/explain/explain-service'],
@@ -144,7 +144,7 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a remedy names an address in a form that no pool accepts',
-    file: 'packages/cli/src/commands/explain/remedies.ts',
+    file: 'packages/cli/src/reports/remedies.ts',
     find: 'const entries = ips.map(',
     replace: 'const entries = ips.filter(',
     tests: ['test/plan/remedies'],

@@ -1,7 +1,7 @@
 /** Log, metrics, `clarion explain` and the condition of a Service say what the wire shows. */
 import type { ServiceState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { reportedPart } from '../../packages/cli/src/commands/explain/announcement-part.ts'
+import { reportedPart } from '../../packages/cli/src/reports/announcement-part.ts'
 import { announcedCondition } from '../../packages/core/src/announce/announced-condition.ts'
 import { type L2StatusView, serviceL2StatusSchema, viewL2Status } from '../../packages/kube/src/kinds/service-l2-status.ts'
 import { type Service, servicesOf } from './cluster.ts'

@@ -7,6 +7,7 @@ import { describe, expect, test } from '@jest/globals'
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..')
 
 const PURE = 'decisions and codecs run on a virtual clock and a fake network, and compile without Node'
+const FLOORS = 'the command line reads the cluster, reports on it, and only then judges it'
 const WIRING = 'programs are wiring: no package imports them'
 
 /** Files of `from` import nothing that matches `ban`. */
@@ -61,7 +62,11 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
   ['packages/!(cli)/src/**/*.ts', /^@clarion\/cli/, WIRING],
   ['packages/ui/src/**/*.{ts,tsx}', /^(node:|@clarion\/|memberlist-ts)/, 'the command line decides, and the page only lays out'],
   ['packages/cli/src/**/*.ts', /^memberlist-ts/, 'the command line is no gossip member'],
-  ['packages/*/src/**/*.ts', /\.\.\/\.\.\/[a-z-]+\/src\//, 'packages meet at their exports'],
+  ['packages/cli/src/!(commands)/**/*.ts', /\/commands\//, 'shared code never imports a command'],
+  ['packages/cli/src/{feed,reports,cluster,output}/**/*.ts', /\/troubles\//, FLOORS],
+  ['packages/cli/src/{reports,cluster,output}/**/*.ts', /\/feed\//, FLOORS],
+  ['packages/cli/src/{cluster,output}/**/*.ts', /\/reports\//, FLOORS],
+  ['packages/*/src/**/*.ts', /\.\.\/\.\.\/[a-z0-9-]+\/src\//, 'packages meet at their exports'],
 ]
 
 const IMPORT =
@@ -98,6 +103,8 @@ describe('arrows', () => {
       ['packages/l2/src/**/*.ts', '@clarion/core'],
       ['packages/program/src/**/*.ts', '@clarion/inet'],
       ['packages/*/src/**/*.ts', '../../inet/src/ip.ts'],
+      ['packages/*/src/**/*.ts', '../../l2/src/index.ts'],
+      ['packages/cli/src/!(commands)/**/*.ts', '../commands/owners.ts'],
     ]
     for (const [from, name = ''] of offences) expect(BANS.some(([f, ban]) => f === from && ban.test(name))).toBe(true)
   })

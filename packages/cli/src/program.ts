@@ -4,7 +4,6 @@ import { BGP_KINDS, objectsOf } from '@clarion/kube'
 import { VERSION } from '@clarion/program'
 import { Argument, Command, Option } from 'commander'
 import { type ClusterConnection, connectCluster, type KindsToRead, readFiles } from './cluster/connection.ts'
-import { surveyPools } from './cluster/survey-pools.ts'
 import {
   type AddressFilter,
   listAddresses,
@@ -26,10 +25,10 @@ import { findSubject } from './commands/explain/find-subject.ts'
 import { renderExplanation } from './commands/explain/render.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
 import { type NetBoxOptions, parseClusterId, renderPass, runNetBox } from './commands/netbox/netbox.ts'
-import { ownerReports, renderOwners } from './commands/owners.ts'
+import { renderOwners } from './commands/owners.ts'
 import { watchOwners } from './commands/owners-watch.ts'
 import { findRouter } from './commands/peers/find-router.ts'
-import { peerReports, renderPeers } from './commands/peers/peers.ts'
+import { renderPeers } from './commands/peers/peers.ts'
 import { routerConfig } from './commands/peers/router-config.ts'
 import { type PlanOptions, planManifests } from './commands/plan/plan.ts'
 import { renderPlan } from './commands/plan/render.ts'
@@ -47,6 +46,9 @@ import {
 } from './options.ts'
 import { type Answer, CommandRefused, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
+import { ownerReports } from './reports/owners.ts'
+import { peerReports } from './reports/peers.ts'
+import { surveyPools } from './reports/survey-pools.ts'
 
 /** Called with the result of the command. */
 export type Take = (answer: Answer, options: Pick<CommonOptions, 'output'>) => void

@@ -9,12 +9,12 @@ import {
   whyNotForNamespace,
 } from '@clarion/core'
 import { BITS } from '@clarion/inet'
-import { type AddressRow, describeRow, rangeText, renderHeldRelease, shortCount, toAddressRow } from '../cluster/address-words.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import { type PoolSurvey, surveyPools } from '../cluster/survey-pools.ts'
 import { CommandRefused, type Format } from '../output/answer.ts'
 import { table } from '../output/table.ts'
-import type { Reason } from './explain/explanation.ts'
+import { type AddressRow, describeRow, rangeText, renderHeldRelease, shortCount, toAddressRow } from '../reports/address-words.ts'
+import type { Reason } from '../reports/explanation.ts'
+import { type PoolSurvey, surveyPools } from '../reports/survey-pools.ts'
 
 export const SHEET_FORMATS = ['csv', 'netbox'] as const
 export const MOST_LISTED = 65_536

@@ -10,7 +10,8 @@ import type { CommonOptions } from '../options.ts'
 import { CommandRefused, type Format } from '../output/answer.ts'
 import { PLAIN } from '../output/paint.ts'
 import { timeText } from '../output/times.ts'
-import { cannotSeeOwners, describeCause, describeTroubles, isInScope, type OwnerReport, renderOwners } from './owners.ts'
+import { cannotSeeOwners, describeCause, describeTroubles, isInScope, type OwnerReport } from '../reports/owners.ts'
+import { renderOwners } from './owners.ts'
 
 /** The reports of several speakers about one move arrive within this time. */
 const GATHER_MS = 200

@@ -3,7 +3,8 @@ import { describe, expect, test } from '@jest/globals'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { AT, poolYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../output/paint.ts'
-import { ownerReports, renderOwners } from './owners.ts'
+import { ownerReports } from '../reports/owners.ts'
+import { renderOwners } from './owners.ts'
 
 const LAN = poolYaml('lan', '192.0.2.128/30')
 const WEB = serviceYaml('web', { ip: '192.0.2.128' })

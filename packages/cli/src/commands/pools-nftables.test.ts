@@ -1,7 +1,7 @@
 /** test/lan/pool-rules.test.ts loads the table into a kernel. */
 import { expect, test } from '@jest/globals'
-import { surveyPools } from '../cluster/survey-pools.ts'
 import { poolYaml, reservationYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import { surveyPools } from '../reports/survey-pools.ts'
 import { parseInterface, renderNftables } from './pools-nftables.ts'
 
 test('the sets join neighbouring pools, and leave out excluded addresses and those of nodes', async () => {

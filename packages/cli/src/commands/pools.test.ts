@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { surveyPools } from '../cluster/survey-pools.ts'
 import { poolYaml, reservationYaml, resting, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../output/paint.ts'
+import { surveyPools } from '../reports/survey-pools.ts'
 import { poolReports, renderPools } from './pools.ts'
 
 const reports = async (manifests: string, ...names: readonly string[]) => {

@@ -1,6 +1,9 @@
 /** The use of each pool, and the holders of its addresses, as a value. `-o json` prints it. */
 import { compareIps, type PoolPlan, type Stretch } from '@clarion/core'
 import { cidrText, type Family, type Ip } from '@clarion/inet'
+import type { Paint } from '../output/paint.ts'
+import { table } from '../output/table.ts'
+import { timeText } from '../output/times.ts'
 import {
   type AddressRow,
   type Count,
@@ -9,13 +12,10 @@ import {
   shortCount,
   toAddressRow,
   toCount,
-} from '../cluster/address-words.ts'
-import type { PoolSurvey } from '../cluster/survey-pools.ts'
-import type { Paint } from '../output/paint.ts'
-import { table } from '../output/table.ts'
-import { timeText } from '../output/times.ts'
+} from '../reports/address-words.ts'
+import type { Reason } from '../reports/explanation.ts'
+import type { PoolSurvey } from '../reports/survey-pools.ts'
 import { listStretches, tabulateAddresses } from './addresses.ts'
-import type { Reason } from './explain/explanation.ts'
 
 export interface PoolReports {
   readonly pools: readonly PoolReport[]

@@ -7,11 +7,11 @@
  */
 import { type Clock, systemClock } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
+import { HANDOVER_MS } from '../cluster/weigh-testimonies.ts'
 import { FollowedSpeaker, type Following, LEAST_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
 import type { SpeakersReport } from './report.ts'
 import { reportSpeakers } from './report-speakers.ts'
-import { HANDOVER_MS } from './weigh-testimonies.ts'
 
 const READY_WITHIN_MS = 3_000
 const COMPARE_PODS_MS = 500

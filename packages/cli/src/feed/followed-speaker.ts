@@ -1,9 +1,11 @@
 /** Follows one speaker: reads its stream `/owners`, or polls `/state` of an earlier release, and connects again after a failure. */
+
 import type { AddressMove, AddressState, OwnersLine, SpeakerState, SpeakerSummary } from '@clarion/core'
 import { readJson, readJsonLines } from '@clarion/kube/forward'
 import type { Clock } from '@clarion/program'
 import type { SpeakerPort } from '../cluster/ask-speakers.ts'
 import { type Read, readOwnersLine, readSpeakerState, summarizeState } from '../cluster/speaker-answers.ts'
+import type { Testimony } from '../cluster/weigh-testimonies.ts'
 
 /** Three pings are missing. */
 const SILENT_AFTER_MS = 10_000
@@ -13,11 +15,6 @@ const LONGEST_PAUSE_MS = 60_000
 export const LEAST_SKEW_MS = 1_000
 
 /** The present report of a speaker. Its times are those of our clock. */
-export interface Testimony {
-  readonly speaker: SpeakerSummary
-  readonly addresses: ReadonlyMap<string, AddressState>
-  readonly heardAt: number
-}
 
 export interface Following {
   readonly clock: Clock

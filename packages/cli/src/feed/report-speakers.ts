@@ -3,12 +3,13 @@ import { type AddressMove, type AddressState, findUnsteadyNodes, readConfig } fr
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { judgeable } from '../cluster/decide.ts'
 import { findRivals, nameSome } from '../cluster/speaker-answers.ts'
-import { listOwners } from '../commands/owners.ts'
-import { listSessions, type PeerSession } from '../commands/peers/peers.ts'
-import type { FollowedSpeaker, Testimony } from './followed-speaker.ts'
+import type { Testimony } from '../cluster/weigh-testimonies.ts'
+import { findHolders, findMissed, isHeardAfter, isReplaced, type MissedNodes } from '../cluster/weigh-testimonies.ts'
+import { listOwners } from '../reports/owners.ts'
+import { listSessions, type PeerSession } from '../reports/peers.ts'
+import type { FollowedSpeaker } from './followed-speaker.ts'
 import type { MoveLog } from './move-log.ts'
 import type { NodeReport, SpeakersReport } from './report.ts'
-import { findHolders, findMissed, isHeardAfter, isReplaced, type MissedNodes } from './weigh-testimonies.ts'
 
 export function reportSpeakers(
   connection: ClusterConnection,

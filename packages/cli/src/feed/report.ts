@@ -1,8 +1,8 @@
 /** Joins the reports of all speakers. Times are RFC 3339 by the clock of this machine. */
 import type { AddressMove, LinkState, MachineState, NodeLosses } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
-import type { OwnerReport } from '../commands/owners.ts'
-import type { PeerSession } from '../commands/peers/peers.ts'
+import type { OwnerReport } from '../reports/owners.ts'
+import type { PeerSession } from '../reports/peers.ts'
 
 export interface SpeakersReport {
   /** The rows of `clarion owners`. ServiceL2Status objects speak for the nodes whose speakers cannot be asked. */

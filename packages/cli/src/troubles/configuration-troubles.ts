@@ -1,6 +1,6 @@
 import type { ConfigFault } from '@clarion/core'
-import { describeHeldRelease } from '../cluster/address-words.ts'
-import { remedyFor } from '../commands/explain/remedies.ts'
+import { describeHeldRelease } from '../reports/address-words.ts'
+import { remedyFor } from '../reports/remedies.ts'
 import { type Evidence, hasOtherAnnouncer } from './evidence.ts'
 import type { Trouble } from './trouble.ts'
 

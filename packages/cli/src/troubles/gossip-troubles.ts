@@ -1,7 +1,7 @@
 /** Finds the troubles between speakers. Only the speakers know them. */
 import { describeLosses, type SpeakerState, UNSTEADY_REMEDY } from '@clarion/core'
+import { gossipPorts } from '../cluster/gossip-ports.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
-import { gossipPorts } from '../commands/doctor/gossip-port.ts'
 import type { Evidence } from './evidence.ts'
 import { findCause, type Trouble, type TroubleKind } from './trouble.ts'
 

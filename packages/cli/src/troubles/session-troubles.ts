@@ -1,6 +1,6 @@
-import { mayBeMeant } from '../commands/doctor/session-findings.ts'
-import type { PeerSession } from '../commands/peers/peers.ts'
-import { nameNodes } from '../commands/ui/view/cells.ts'
+import { nameNodes } from '../output/name-nodes.ts'
+import type { PeerSession } from '../reports/peers.ts'
+import { mayBeMeant } from '../reports/peers.ts'
 import type { Evidence } from './evidence.ts'
 import type { Trouble } from './trouble.ts'
 

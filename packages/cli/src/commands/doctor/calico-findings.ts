@@ -2,7 +2,7 @@
 import { cidrContains, parseIp } from '@clarion/inet'
 import { isPlainObject, textAt } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
-import { listSessions } from '../peers/peers.ts'
+import { listSessions } from '../../reports/peers.ts'
 import { type Finding, problem, skipped } from './finding.ts'
 
 const CALICO_AT = '/apis/crd.projectcalico.org/v1'

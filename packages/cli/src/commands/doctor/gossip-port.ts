@@ -1,19 +1,16 @@
 /** Whether the speakers' gossip port can be reached from here. */
+
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import type { SpeakerPodView } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
+import { GOSSIP_PORT, gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 
-const PORT = 7946 // memberlist's
 const WITHIN = 2_000 // ms
 const MOST_ASKED = 50
 const BY_SOCKET = { connects, refusesDatagrams }
-
-/** The gossip ports of these speakers, mostly one. */
-export const gossipPorts = (pods: Iterable<SpeakerPodView>): string =>
-  [...new Set(Array.from(pods, ({ gossipPort = PORT }) => gossipPort))].join(' and ') || `${PORT}`
 
 export async function gossipPortFindings(
   pods: Iterable<SpeakerPodView>,
@@ -22,7 +19,7 @@ export async function gossipPortFindings(
   const asked = [...pods].slice(0, MOST_ASKED)
   if (asked.length === 0) return [skipped('gossip-port', 'no working speaker is known')]
   const found = await Promise.all(
-    asked.map(async ({ node, ip, gossipPort: port = PORT }) => {
+    asked.map(async ({ node, ip, gossipPort: port = GOSSIP_PORT }) => {
       const [tcp, udp] = await Promise.all([connects(ip, port), refusesDatagrams(ip, port)])
       const wrong = [...(tcp === undefined ? [] : [`TCP: ${tcp}`]), ...(udp ? ['UDP: refused'] : [])]
       return { node, ip, port, wrong }

@@ -1,9 +1,6 @@
 import type { ClusterConnection } from '../../cluster/connection.ts'
-import { listSessions } from '../peers/peers.ts'
+import { listSessions, mayBeMeant } from '../../reports/peers.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
-
-/** The operator may want a session to be down for these reasons. */
-export const mayBeMeant = (why: string): boolean => ['PeerDormant', 'GatewayHasPeer', 'NodeLabeledExcludeBalancers'].includes(why)
 
 /** One finding for each peer and reason among the reported BGP sessions. */
 export function sessionFindings(connection: ClusterConnection): readonly Finding[] {

@@ -1,11 +1,11 @@
 /** Finds what the words after `explain` mean: a Service as kubectl or Clarion writes it, or an address from a ticket. */
 import { lookUpAddress, type ServiceKey } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
-import { type AddressRow, toAddressRow } from '../../cluster/address-words.ts'
 import type { ClusterConnection } from '../../cluster/connection.ts'
-import { surveyPools } from '../../cluster/survey-pools.ts'
 import type { CommonOptions } from '../../options.ts'
 import { CommandRefused } from '../../output/answer.ts'
+import { type AddressRow, toAddressRow } from '../../reports/address-words.ts'
+import { surveyPools } from '../../reports/survey-pools.ts'
 
 /** `sharers` are further Services with the address. An address without a Service has only its row of the address plan. */
 export type ExplainedSubject =

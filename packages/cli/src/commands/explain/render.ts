@@ -3,7 +3,6 @@ import { isIPv6 } from 'node:net'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 import { age } from '../../output/times.ts'
-import { describeBecause } from '../owners.ts'
 import {
   type AnnouncementPart,
   type BgpPart,
@@ -11,7 +10,8 @@ import {
   type Explanation,
   type Reason,
   usesLayer2,
-} from './explanation.ts'
+} from '../../reports/explanation.ts'
+import { describeBecause } from '../../reports/owners.ts'
 
 export function renderExplanation(explanation: Explanation, paint: Paint): string {
   const { service, addresses, claims, rests, decision, announcement, bgp, notes } = explanation

@@ -13,7 +13,7 @@ import { BITS, type Cidr, cidrOf, cidrText, type Family, familyOf, type Ip, ipFr
 import { BGP_KINDS, type ClusterFacts } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { CommandRefused } from '../../output/answer.ts'
-import { refuseUnknownPeers } from './peers.ts'
+import { refuseUnknownPeers } from '../../reports/peers.ts'
 import type { Router, RouterSession } from './router-config.ts'
 
 /** Collects the sessions and prefixes of a router. `names` are the BGPPeers of that router; without names, all peers are. */

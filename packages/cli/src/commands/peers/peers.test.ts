@@ -4,13 +4,15 @@ import { expect, test } from '@jest/globals'
 import { statusesOf } from '../../cluster/statuses.ts'
 import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../../output/paint.ts'
+import { ownerReports } from '../../reports/owners.ts'
+import { peerReports } from '../../reports/peers.ts'
 import { calicoFindings } from '../doctor/calico-findings.ts'
 import { sessionFindings } from '../doctor/session-findings.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { renderExplanation } from '../explain/render.ts'
-import { ownerReports, renderOwners } from '../owners.ts'
+import { renderOwners } from '../owners.ts'
 import { findRouter } from './find-router.ts'
-import { peerReports, renderPeers } from './peers.ts'
+import { renderPeers } from './peers.ts'
 
 const yaml = (version: string, kind: string, name: string, spec: string) =>
   `---\n{apiVersion: metallb.io/${version}, kind: ${kind}, metadata: {name: ${name}, namespace: metallb-system}, spec: {${spec}}}\n`

@@ -2,7 +2,7 @@
 import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
 import { BITS, type Cidr, cidrContains, cidrOf } from '@clarion/inet'
 import { BGP_KINDS, type ClusterFacts } from '@clarion/kube'
-import type { Reason } from '../explain/explanation.ts'
+import type { Reason } from '../../reports/explanation.ts'
 import type { ComparisonOptions } from './compare.ts'
 import { type Announced, electorOn, type InForce } from './elector.ts'
 

@@ -14,7 +14,7 @@ import {
 import type { ClusterFacts } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { judgeable } from '../../cluster/decide.ts'
-import { decisionReason, lossReason, reasonOf, type Surroundings } from '../explain/decision-part.ts'
+import { decisionReason, lossReason, reasonOf, type Surroundings } from '../../reports/decision-part.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ElectorOptions } from './elector.ts'
 import { addressesOf, type Prediction, predict } from './predict/predict.ts'

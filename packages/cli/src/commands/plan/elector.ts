@@ -12,7 +12,7 @@ import {
 } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
 import { rank } from '../../cluster/decide.ts'
-import type { Reason } from '../explain/explanation.ts'
+import type { Reason } from '../../reports/explanation.ts'
 import { asIfServed } from './overlay.ts'
 
 export interface Announced {

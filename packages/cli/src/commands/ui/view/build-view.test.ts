@@ -14,8 +14,8 @@ import {
   testCluster,
 } from '../../../cluster/testing/test-cluster.ts'
 import type { Move, NodeReport, SpeakersReport } from '../../../feed/report.ts'
-import { type OwnerReport, reportOwners } from '../../owners.ts'
-import type { PeerSession } from '../../peers/peers.ts'
+import { type OwnerReport, reportOwners } from '../../../reports/owners.ts'
+import type { PeerSession } from '../../../reports/peers.ts'
 import { surveyAllocation } from './allocation.ts'
 import { buildView } from './build-view.ts'
 import { describeSubject } from './details.ts'

@@ -1,6 +1,4 @@
-import { type Cell, countOf, PAGE_ROWS, type PagedTable, type Subject, type Table } from '@clarion/ui'
-
-export const MOST_NAMED = 3
+import { type Cell, PAGE_ROWS, type PagedTable, type Subject, type Table } from '@clarion/ui'
 
 export const { compare } = new Intl.Collator('en', { numeric: true })
 
@@ -23,10 +21,4 @@ export function tabulatePage<T>(
 ): PagedTable {
   const page = Math.max(1, Math.min(wanted, Math.ceil(items.length / PAGE_ROWS)))
   return { title, page, count: items.length, rows: items.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS).map(toRow) }
-}
-
-/** "n1", "n1 and n2", "n1, n2 and n3", "4 nodes". */
-export function nameNodes(nodes: readonly string[]): string {
-  if (nodes.length > MOST_NAMED) return countOf(nodes.length, 'node')
-  return nodes.join(', ').replace(/, (?!.*, )/, ' and ')
 }

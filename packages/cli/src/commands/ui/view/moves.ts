@@ -1,6 +1,6 @@
 import { countOf, type MoveRow } from '@clarion/ui'
 import type { Move } from '../../../feed/report.ts'
-import { nameNodes } from './cells.ts'
+import { nameNodes } from '../../../output/name-nodes.ts'
 
 const FRESH_MS = 10 * 60_000
 

@@ -1,8 +1,8 @@
 /** Everything that is known at one moment. The view, the search and the details are read from it. */
 import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
 import type { SpeakersReport } from '../../../feed/report.ts'
+import type { OwnerReport } from '../../../reports/owners.ts'
 import { groupServices, type ServiceGroups } from '../../../troubles/evidence.ts'
-import type { OwnerReport } from '../../owners.ts'
 import type { Allocation } from './allocation.ts'
 
 export interface Survey {

@@ -1,11 +1,12 @@
 /** Arranges the troubles for "Needs attention", and adds the things that the page cannot see. */
 import { isBgpKind, type Unread } from '@clarion/kube'
 import { type Cell, countOf, type Need } from '@clarion/ui'
+import { MOST_NAMED } from '../../../output/name-nodes.ts'
 import { hasOtherAnnouncer } from '../../../troubles/evidence.ts'
 import { findTroubles } from '../../../troubles/find-troubles.ts'
 import { isFaulty } from '../../../troubles/session-troubles.ts'
 import type { Trouble as Found, TroubleKind } from '../../../troubles/trouble.ts'
-import { code, link, MOST_NAMED, plain } from './cells.ts'
+import { code, link, plain } from './cells.ts'
 import type { Survey } from './survey.ts'
 
 export { isFaulty }

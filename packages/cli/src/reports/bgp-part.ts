@@ -16,8 +16,8 @@ import {
   type Sessions,
   whyNotSent,
 } from '@clarion/core'
-import type { ClusterConnection } from '../../cluster/connection.ts'
-import type { Decided } from '../../cluster/decide.ts'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import type { Decided } from '../cluster/decide.ts'
 import type { AnnounceOptions } from './announcement-part.ts'
 import type { BgpPart, RoutePart } from './explanation.ts'
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { remedyFor } from './remedies.ts'
 
-const CORE = join(import.meta.dirname, '..', '..', '..', '..', 'core', 'src')
+const CORE = join(import.meta.dirname, '..', '..', '..', 'core', 'src')
 const wordsOf = (pattern: string, union: RegExp): readonly string[] =>
   globSync(pattern, { cwd: CORE }).flatMap((file) =>
     [...readFileSync(join(CORE, file), 'utf8').matchAll(union)].map(([, word = '']) => word),

@@ -9,9 +9,9 @@ import {
   whyNetBoxClosed,
 } from '@clarion/core'
 import { ipFromInt } from '@clarion/inet'
-import type { Reason } from '../commands/explain/explanation.ts'
-import { remedyFor } from '../commands/explain/remedies.ts'
 import { timeText } from '../output/times.ts'
+import type { Reason } from './explanation.ts'
+import { remedyFor } from './remedies.ts'
 
 /** A number; above 2^53 its digits. */
 export type Count = number | string

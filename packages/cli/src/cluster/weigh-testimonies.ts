@@ -4,8 +4,13 @@
  */
 import type { AddressState, OwnerState, SpeakerSummary } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
-import { isFromOtherSubnet, namesOwner } from '../cluster/speaker-answers.ts'
-import type { Testimony } from './followed-speaker.ts'
+import { isFromOtherSubnet, namesOwner } from './speaker-answers.ts'
+
+export interface Testimony {
+  readonly speaker: SpeakerSummary
+  readonly addresses: ReadonlyMap<string, AddressState>
+  readonly heardAt: number
+}
 
 /** Two nodes may report an address for so long while it moves. */
 export const HANDOVER_MS = 2_000

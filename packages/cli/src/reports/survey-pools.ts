@@ -1,11 +1,11 @@
 /** The address plan of the cluster as it is, without what the controller is about to assign. */
 import { type AddressIndex, type AddressPlan, planAddresses, rebuildAddressIndex } from '@clarion/core'
 import { didYouMean } from '@clarion/kube'
-import type { Reason } from '../commands/explain/explanation.ts'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { type Decided, decideAll, indexedFacts } from '../cluster/decide.ts'
 import { CommandRefused } from '../output/answer.ts'
 import { describeHeldRelease } from './address-words.ts'
-import type { ClusterConnection } from './connection.ts'
-import { type Decided, decideAll, indexedFacts } from './decide.ts'
+import type { Reason } from './explanation.ts'
 
 export interface PoolSurvey {
   readonly plan: AddressPlan

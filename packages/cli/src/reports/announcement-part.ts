@@ -14,18 +14,12 @@ import {
   unansweredBecause,
 } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
-import type { SpeakerReply } from '../../cluster/ask-speakers.ts'
-import type { ClusterConnection } from '../../cluster/connection.ts'
-import { type Decided, rank } from '../../cluster/decide.ts'
-import {
-  isFromOtherSubnet,
-  namesOwner,
-  readServiceState,
-  type SilentSpeaker,
-  silenceNotes,
-} from '../../cluster/speaker-answers.ts'
-import { statusesOf } from '../../cluster/statuses.ts'
-import { trustsStatus } from '../../feed/weigh-testimonies.ts'
+import type { SpeakerReply } from '../cluster/ask-speakers.ts'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { type Decided, rank } from '../cluster/decide.ts'
+import { isFromOtherSubnet, namesOwner, readServiceState, type SilentSpeaker, silenceNotes } from '../cluster/speaker-answers.ts'
+import { statusesOf } from '../cluster/statuses.ts'
+import { trustsStatus } from '../cluster/weigh-testimonies.ts'
 import type { AnnouncementPart, CandidatePart, OwnerPart } from './explanation.ts'
 
 export interface AnnounceOptions {
