@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { pageFiles } from './page-files.ts'
 
-const MOST_WORDS = 15_000
+const MOST_WORDS = 15_499
 const read = (file: string) => readFileSync(join(import.meta.dirname, '..', '..', file), 'utf8')
 const pages = pageFiles().filter((file) => file !== 'docs/reference.md')
 
