@@ -14,11 +14,11 @@ import {
 import type { ClusterFacts } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { judgeable } from '../../cluster/decide.ts'
+import { addressesOf, type Prediction, predict } from '../../predict/predict.ts'
+import type { Ending } from '../../predict/rehearsal.ts'
 import { decisionReason, lossReason, reasonOf, type Surroundings } from '../../reports/decision-part.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ElectorOptions } from './elector.ts'
-import { addressesOf, type Prediction, predict } from './predict/predict.ts'
-import type { Ending } from './predict/rehearsal.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
 
 export interface ComparisonOptions extends ElectorOptions {

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Decision, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { sha256 } from '../../../cluster/decide.ts'
+import { sha256 } from '../cluster/decide.ts'
 import { copyObjects, type Edit, type Ending, Rehearsal, type Scene } from './rehearsal.ts'
 
 export interface Prediction extends Ending {

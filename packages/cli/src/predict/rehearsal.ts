@@ -22,7 +22,7 @@ import {
   whyWithheld,
 } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
-import { indexedFacts, isOtherAllocatorActive, sha256 } from '../../../cluster/decide.ts'
+import { indexedFacts, isOtherAllocatorActive, sha256 } from '../cluster/decide.ts'
 import { performInMemory } from './perform.ts'
 
 /** The objects that decide about addresses, by kind and name. */
