@@ -19,6 +19,7 @@ catalog:
   fast-check: 4.11.1 # In version 5 `assert` returns a promise, so every property that does not await it would pass.
   ipaddr.js: 2.5.0
   jest: 30.5.2
+  jest-cli: 30.5.2
   jest-environment-node: 30.5.2
   mitata: 1.0.34
   picocolors: 1.1.1
@@ -35,6 +36,9 @@ catalog:
   zod: 4.6.7
 
 saveExact: true
+
+# `pnpm jest FILE` needs JEST_FLAGS of scripts/tools.ts.
+nodeOptions: '${NODE_OPTIONS:-} --experimental-vm-modules --expose-gc --disable-warning=ExperimentalWarning'
 
 # npm reads the package.json of this folder too, and knows neither catalogs nor workspaces: what tests and scripts need is named in
 # scripts/package.json, and lies in the node_modules of this folder all the same.

@@ -110,7 +110,7 @@ export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<
   const rawSocket = rawSocketAddon()
   const compiledIn = rawSocket === undefined ? [] : [rawSocketFolders()?.nan ?? []].flat()
   replaceFile(join(folder, PACKAGES), JSON.stringify(bundledPackages({ outputs }, ROOT, compiledIn)))
-  copyAddon(join(ROOT, 'packages', 'link', 'native', 'link.node'), folder, 'link.node')
+  if (process.platform === 'linux') copyAddon(join(ROOT, 'packages', 'link', 'native', 'link.node'), folder, 'link.node')
   if (rawSocket === undefined) rmSync(join(folder, 'raw-socket.node'), { force: true })
   else copyAddon(rawSocket, folder, 'raw-socket.node')
 }

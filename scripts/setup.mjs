@@ -6,8 +6,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { installDebianPackages } from './apt.mjs'
 
 const PNPM = 'pnpm@12.21.0'
+const SYSTEM = `${process.platform}-${process.arch}`
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const stamps = join(root, 'node_modules', '.setup')
 
@@ -17,10 +19,15 @@ function refuse(sentence) {
   process.exit(1)
 }
 
-/** Its output goes to standard error at once: the first run takes a minute or more. */
+/** Its output is shown only if it fails. */
 function run(what, command, args) {
-  const { status, error } = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2] })
+  const { status, error, stdout, stderr } = spawnSync(command, args, {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    maxBuffer: 2 ** 26,
+  })
   if (status === 0) return
+  console.error(`${stdout ?? ''}${stderr ?? ''}`)
   refuse(`${what} failed: ${error?.message ?? `${command} ended with code ${status}`}.`)
 }
 
@@ -51,7 +58,7 @@ function folderOf(name, from) {
 }
 
 /** The folder of Node 24 (bin/node, include/node), or undefined if the package does not exist for this machine. */
-const nodeHome = () => folderOf(`node-linux-${process.arch}`, root)
+const nodeHome = () => folderOf(SYSTEM === 'darwin-arm64' ? `node-bin-${SYSTEM}` : `node-${SYSTEM}`, root)
 
 function installPackages() {
   const manifests = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'package.json'))
@@ -61,7 +68,7 @@ function installPackages() {
     hashOf(inputs),
     () => nodeHome() !== undefined,
     () => {
-      console.error('Installing packages (pnpm, Node 24) …')
+      console.error('Installing packages (pnpm, Node 24), which can take a minute …')
       run('Installing packages', 'npx', ['-y', PNPM, 'install', '--frozen-lockfile', '--ignore-scripts'])
     },
   )
@@ -75,8 +82,8 @@ function installCompiler() {
     )
   }
   console.error('Installing a C compiler …')
-  run('apt-get update', 'apt-get', ['update', '-qq'])
-  run('Installing gcc', 'apt-get', ['install', '-y', '-qq', 'gcc', 'g++', 'libc6-dev'])
+  const failure = installDebianPackages(['gcc', 'g++', 'libc6-dev'])
+  if (failure !== undefined) refuse(`Installing gcc failed: ${failure}`)
 }
 
 function compileAddon(home) {
@@ -145,15 +152,14 @@ function compileRawSocket(home) {
 
 /** Sets up missing parts and returns the path of Node for everything else. */
 export async function setUp() {
-  if (process.platform !== 'linux')
-    refuse(`Clarion's programs need Linux: packet sockets and Node 24 for ${process.platform} are not packaged here.`)
+  if (!['linux', 'darwin'].includes(process.platform)) refuse('These commands need Linux or macOS. On Windows, use WSL.')
   installPackages()
   const home = nodeHome()
-  if (home === undefined)
-    refuse(`There is no packaged Node 24 for linux-${process.arch} with this C library (glibc on x64 or arm64 is needed).`)
+  if (home === undefined) refuse(`There is no packaged Node 24 for ${SYSTEM}: it needs x64 or arm64, and on Linux glibc.`)
   const node = join(home, 'bin', 'node')
   if (spawnSync(node, ['--version']).status !== 0)
     refuse('The packaged Node 24 does not start here: it needs glibc (Alpine and other musl systems have none).')
+  if (process.platform !== 'linux') return node
   compileAddon(home)
   compileRawSocket(home)
   return node

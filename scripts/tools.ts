@@ -8,7 +8,9 @@ export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..')
 export const TOOL_ENV: NodeJS.ProcessEnv = { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH ?? ''}` }
 
 /** ES modules in Jest need the flag, and tests of the heap need the collector. */
-export const JEST_ENV = { NODE_OPTIONS: '--experimental-vm-modules --expose-gc --disable-warning=ExperimentalWarning' }
+export const JEST_FLAGS = '--experimental-vm-modules --expose-gc --disable-warning=ExperimentalWarning'
+/** The debugger of an editor attaches itself through NODE_OPTIONS. */
+export const JEST_ENV = { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${JEST_FLAGS}` }
 
 /** Runs a tool of node_modules/.bin, and returns its exit code. */
 export function runTool(tool: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): number {

@@ -18,8 +18,10 @@ import { collectTally, NO_TESTS, type Tally } from './tally.ts'
 
 export interface Selection {
   readonly files: readonly string[]
-  /** The words after the lane's name, without the suite. */
-  readonly args: readonly string[]
+  /** Options for Jest. */
+  readonly options: readonly string[]
+  /** The user has chosen the files. */
+  readonly isNamed: boolean
   readonly env: NodeJS.ProcessEnv
 }
 
@@ -43,10 +45,8 @@ const MOST_JOBS = 8
 const countJobs = (perCore: number): number =>
   Number(process.env.CLARION_JOBS) || Math.min(MOST_JOBS, Math.floor(perCore * availableParallelism()))
 
-function runUnit({ files, args, env }: Selection): Promise<Tally> {
-  return collectTally('unit', (tallyEnv) =>
-    jest(args.length > 0 ? args : ['--runTestsByPath', ...files], { ...env, ...tallyEnv }),
-  )
+function runUnit({ files, options, env }: Selection): Promise<Tally> {
+  return collectTally('unit', (tallyEnv) => jest([...options, '--runTestsByPath', ...files], { ...env, ...tallyEnv }))
 }
 
 async function runLan(selection: Selection): Promise<Tally> {
@@ -107,7 +107,7 @@ async function runImages(selection: Selection): Promise<Tally> {
 }
 
 /** Files that the user has named run only once. */
-function runSelection({ files, args, env }: Selection, jobs: number, around: Partial<Surroundings>): Promise<Tally> {
+function runSelection({ files, isNamed, env }: Selection, jobs: number, around: Partial<Surroundings>): Promise<Tally> {
   const print = (text: string) => void process.stdout.write(text)
-  return runFiles(files, { jobs, retries: args.length === 0, words: around.words ?? [], env: { ...env, ...around.env }, print })
+  return runFiles(files, { jobs, retries: !isNamed, words: around.words ?? [], env: { ...env, ...around.env }, print })
 }

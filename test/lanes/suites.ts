@@ -27,6 +27,23 @@ export const QUICK_ON_LAN = ['arp', 'bgp', 'cli', 'failover', 'isolation', 'link
 /** Each of these lanes is a folder of test/. All other test files are the lane `unit`. */
 export const FOLDER_LANES = ['lan', 'apiserver', 'images', 'servers', 'kubernetes']
 
+/** These unit tests listen on further loopback addresses, or run Linux's programs. */
+const UNIT_ON_LINUX = [
+  'packages/cli/src/commands/completion.',
+  'packages/cli/src/commands/ui/server.',
+  'packages/cli/src/output/end-at-fault.',
+  'packages/kube/src/client/kubeconfig/authenticate.',
+  'packages/memberlist-ts/src/net/sockets.',
+  'packages/memberlist-ts/src/net/transport.',
+  'packages/program/src/files/tar.',
+  'packages/program/src/http/endpoints.',
+  'packages/speaker/src/main/proxy/checks.',
+  'test/unit/image/',
+]
+
+export const needsLinux = ({ path, lane }: TestFile): boolean =>
+  lane !== 'unit' || UNIT_ON_LINUX.some((start) => path.startsWith(start))
+
 export interface TestFile {
   readonly path: string
   readonly lane: string

@@ -48,6 +48,7 @@ async function startWithPage(uiArgs: readonly string[], build: () => Promise<voi
 }
 
 function whyNoNamespaces(): string | undefined {
+  if (process.platform !== 'linux') return 'only Linux has network namespaces'
   const missing = ensure(LAB_NEEDS, complain)
   if (missing !== undefined) return missing
   const privileges = findPrivileges()

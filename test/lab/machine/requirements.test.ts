@@ -41,12 +41,10 @@ test.each([
   ['the installation brings too little', machine(['ip', 'unshare', 'apt-get'], { repository: ['nft'] })],
 ])('%s: one sentence', (_, poor) => expect(check(poor)).toBe(sentence))
 
-test('another program of the same name is not accepted', () => {
-  const judges = JUDGES.map(({ command }) => command)
-  const poor = machine(judges, { root: false })
-  expect(ensure(JUDGES, () => {}, poor)).toBe(
+test('another program of the same name is neither accepted nor replaced', () => {
+  const withIputils = machine([...JUDGES.map(({ command }) => command), 'apt-get'])
+  expect(ensure(JUDGES, () => {}, withIputils)).toBe(
     'Missing on this machine: arping (another program has this name) (Debian: apt-get install arping).',
   )
-  const rich = machine([...judges, 'apt-get'])
-  expect([ensure(JUDGES, () => {}, rich), rich.installed]).toEqual([undefined, ['arping']])
+  expect(withIputils.installed).toEqual([])
 })

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { installDebianPackages } from '../../../scripts/apt.mjs'
 import { SYSTEM_ENV, succeeds } from './run.ts'
 
 /** A program of the system that the lab needs, and its Debian package. */
@@ -50,18 +51,13 @@ export function ensure(
   const packages = [...new Set(missing.map((need) => need.apt))]
   const names = missing.map(({ command }) => (machine.has(command) ? `${command} (another program has this name)` : command))
   const sentence = `Missing on this machine: ${names.join(', ')} (Debian: apt-get install ${packages.join(' ')}).`
-  if (!machine.isRoot() || !machine.has('apt-get')) return sentence
+  const wouldReplace = missing.some(({ command }) => machine.has(command))
+  if (wouldReplace || !machine.isRoot() || !machine.has('apt-get')) return sentence
   progress(`Installing ${packages.join(', ')} …`)
   const failure = machine.install(packages)
   if (failure !== undefined) return `${sentence} Installing them failed: ${failure}`
   return missing.every(isThere) ? undefined : sentence
 }
-
-/** While another apt-get holds its lock. */
-const MOST_TRIES = 12
-
-const apt = (...args: string[]) =>
-  spawnSync('apt-get', args, { encoding: 'utf8', env: { ...SYSTEM_ENV, DEBIAN_FRONTEND: 'noninteractive' }, timeout: 300_000 })
 
 const thisMachine: TestMachine = {
   has: (command) => succeeds('sh', ['-c', `command -v ${command}`]),
@@ -70,13 +66,5 @@ const thisMachine: TestMachine = {
     return `${stdout}${stderr}`
   },
   isRoot: () => process.getuid?.() === 0,
-  install(packages) {
-    for (let left = MOST_TRIES; ; left--) {
-      const update = apt('update', '-qq')
-      const { status, stderr } = apt('install', '-y', '-qq', '--no-install-recommends', ...packages)
-      if (status === 0) return undefined
-      if (left === 1 || !`${update.stderr}${stderr}`.includes('lock')) return stderr.trim().split('\n').at(-1)
-      spawnSync('sleep', ['10']) // another apt-get runs, as after each boot
-    }
-  },
+  install: installDebianPackages,
 }

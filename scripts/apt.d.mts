@@ -1,0 +1,1 @@
+export function installDebianPackages(packages: readonly string[]): string | undefined
