@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { Socket } from 'node:net'
+import { gzipSync } from 'node:zlib'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ApiClient } from './client.ts'
@@ -66,6 +67,24 @@ test('a write that waits because the server pushed back ends with the client', a
     expect(await waiting).toMatchObject({ reason: 'TimedOut' })
     expect(await write()).toMatchObject({ reason: 'TimedOut' })
   } finally {
+    server.close()
+  }
+})
+
+test('a read asks for gzip, and the first answer after an outage is reported', async () => {
+  const server = createServer(({ url, headers, socket }, answer) => {
+    if (url === '/away') socket.destroy()
+    else answer.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync(`"${headers['accept-encoding']}"`))
+  }).listen(0, '127.0.0.1')
+  const client = await clientOf(server)
+  try {
+    const { returned } = client
+    await client.request({ method: 'GET', path: '/away' })
+    expect(returned.aborted).toBe(false)
+    expect(await client.sibling().request({ method: 'GET', path: '/' })).toEqual({ ok: true, body: 'gzip' })
+    expect([returned.aborted, client.returned.aborted]).toEqual([true, false])
+  } finally {
+    client.close()
     server.close()
   }
 })

@@ -29,6 +29,10 @@ export interface ApiRequest {
   readonly unhurried?: boolean | undefined
   /** A write that goes before all that wait. */
   readonly urgent?: boolean | undefined
+  /** Receives the headers Warning of a good answer, joined by commas. */
+  readonly warned?: ((header: string) => void) | undefined
+  /** Gets the length of the answer's text. */
+  readonly onLength?: ((characters: number) => void) | undefined
 }
 
 export type ApiAnswer = { readonly ok: true; readonly body: unknown } | ApiFailure
@@ -76,6 +80,11 @@ export class ApiClient {
   /** Checks at once whether the server lives, and moves to another one if it does not. */
   ping(): void {
     this.#transport.ping()
+  }
+
+  /** Is aborted when the server next answers any request after it could not be reached. */
+  get returned(): AbortSignal {
+    return this.#transport.returned
   }
 
   /** Milliseconds since the epoch: our own time, unless the server's clock differs much from it. */
@@ -158,7 +167,9 @@ export class ApiClient {
       for (let left = request.method === 'GET' ? READ_REPEATS : 0; ; left--) {
         const head = await this.#transport.send(httpOf(request, within, deadline.signal))
         if ('ok' in head) return head
-        const read = await readText(head.body)
+        if (head.warning !== undefined) request.warned?.(head.warning)
+        const read = await readText(head.body, head.encoding)
+        if (read.ok) request.onLength?.(read.text.length)
         if (read.ok) return parseAnswer(read.text)
         if (left === 0 || deadline.signal.aborted) return read
       }
@@ -191,7 +202,7 @@ function httpOf(
   return {
     method,
     path: method === 'GET' ? path : `${path}${limit}`,
-    headers: body === undefined ? {} : { 'content-type': type },
+    headers: body === undefined ? { 'accept-encoding': 'gzip' } : { 'content-type': type },
     body: body === undefined ? undefined : toJson(body),
     silence: READ_SILENCE,
     signal,

@@ -38,6 +38,11 @@ export function answered(status: number, body: unknown, retryAfter: number | und
   }
 }
 
+const OUTAGES: readonly string[] = ['Unreachable', 'TimedOut', 'Reconnected', 'ServerSilent', 'HTTP502', 'HTTP503']
+
+/** Whether no API server was reached. A 502 or 503 without a reason comes from a proxy. */
+export const isOutage = ({ reason }: ApiFailure): boolean => OUTAGES.includes(reason)
+
 /** The port's reason for it. */
 export function refusalOf({ status, reason, fields }: ApiFailure): EffectRefusal {
   if (status === 409) return reason === 'AlreadyExists' ? 'AlreadyExists' : 'Conflict'

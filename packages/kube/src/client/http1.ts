@@ -75,7 +75,14 @@ export class Http1Link implements Link {
         // Behind a load balancer a new connection may lead to another server.
         if (status >= 500) asked.shouldKeepAlive = false
         if (http.watchSilence !== undefined) body.socket.setTimeout(http.watchSilence)
-        resolve({ status, retryAfter: headers['retry-after'], date: headers.date, body })
+        resolve({
+          status,
+          retryAfter: headers['retry-after'],
+          date: headers.date,
+          warning: headers.warning,
+          encoding: headers['content-encoding'],
+          body,
+        })
       })
       asked.on('error', (error) => {
         const message = silent ? SILENT : connectionFault(error)

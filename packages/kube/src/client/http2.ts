@@ -97,7 +97,14 @@ export class Http2Link implements Link {
       stream.on('response', (headers) => {
         this.#hasAnswered = true
         if (http.watchSilence !== undefined) stream.setTimeout(http.watchSilence)
-        resolve({ status: headers[':status'] ?? 0, retryAfter: headers['retry-after'], date: headers.date, body: stream })
+        resolve({
+          status: headers[':status'] ?? 0,
+          retryAfter: headers['retry-after'],
+          date: headers.date,
+          warning: headers.warning,
+          encoding: headers['content-encoding'],
+          body: stream,
+        })
       })
       stream.on('error', () => {}) // The event `close` follows.
       stream.on('close', () => {

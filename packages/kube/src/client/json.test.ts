@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import fc from 'fast-check'
 import { at, textAt } from '../kinds/plain.ts'
 import { fromJson, toJson } from './json.ts'
@@ -27,6 +27,14 @@ describe('JSON', () => {
 
   test('digits inside a text stay text', () => {
     expect(fromJson('{"a":": 12345678901234567890"}')).toEqual({ a: ': 12345678901234567890' })
+  })
+
+  test('an image digest that begins with digits does not need the slow parser, unlike a number after spaces', () => {
+    const parse = jest.spyOn(JSON, 'parse')
+    fromJson('["app@sha256:12345678901234567890abcdef"]')
+    expect(parse.mock.calls[0]).toHaveLength(1)
+    parse.mockRestore()
+    expect(fromJson('{"a" :\n 12345678901234567}')).toEqual({ a: 12345678901234567n })
   })
 
   test('all else is as by JSON.parse', () => {

@@ -18,8 +18,11 @@ export function toJson(value: Plain): string {
   }
 }
 
-/** Sixteen digits that begin a value. V8 searches four times as fast for digits that are spelled out and come first. */
-const LONG_NUMBER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[[:,\s])-?\d{16})/
+/**
+ * Sixteen digits that begin a value. Its colon follows a quote, unlike that of an image digest (`sha256:1234…`). V8 searches four times as
+ * fast for digits that are spelled out and come first.
+ */
+const LONG_NUMBER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[[,]|"\s*:)\s*-?\d{16})/
 
 /** Reads JSON; whole numbers that do not fit into a number become bigint. Throws SyntaxError. */
 export function fromJson(text: string): unknown {

@@ -24,6 +24,10 @@ export interface HttpAnswer {
   readonly retryAfter: string | undefined
   /** The server's clock, as the header Date has it. */
   readonly date: string | undefined
+  /** The header Content-Encoding. */
+  readonly encoding: string | undefined
+  /** The headers Warning, joined by commas. */
+  readonly warning?: string | undefined
   readonly body: Body
 }
 

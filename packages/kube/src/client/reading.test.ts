@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, request } from 'node:http'
+import { gzipSync } from 'node:zlib'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { Lines, readLines, readText } from './reading.ts'
+import { Lines, readLines, readText, unpackText } from './reading.ts'
 
 const TEXT = '{"name":"früh"}\n{"name":"€"}\n'
 const servers: { close(): void }[] = []
@@ -84,4 +85,11 @@ test('the lines of a text, for any pieces', () => {
       expect(got).toEqual(plain.filter((line) => line !== ''))
     }),
   )
+})
+
+test('a packed answer is refused if it is cut off or too large', () => {
+  const packed = gzipSync(TEXT)
+  expect(unpackText(packed, 100)).toEqual({ ok: true, text: TEXT })
+  expect(unpackText(gzipSync(TEXT.repeat(9)), 100)).toMatchObject({ reason: 'NotAnswered' })
+  for (let n = 0; n < packed.length; n++) expect(unpackText(packed.subarray(0, n), 100)).toMatchObject({ reason: 'NotAnswered' })
 })

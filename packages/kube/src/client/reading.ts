@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
+import { constants, gunzipSync } from 'node:zlib'
 import { messageOf } from '../error-of.ts'
 import { type ApiFailure, noAnswer } from './failure.ts'
 
@@ -11,13 +12,33 @@ export type AnswerEnd = { readonly ok: true } | ApiFailure
 
 const BROKE_OFF = noAnswer('Unreachable', 'the answer broke off')
 
+/** Four times a list of 5,000 Nodes in one piece. */
+const MOST_UNPACKED_BYTES = 256 * 2 ** 20
+
+type Text = { readonly ok: true; readonly text: string } | ApiFailure
+
 /** The whole text of an answer. An answer that breaks off is a failure, even if most of it came. Never rejects. */
-export async function readText(answer: Body): Promise<{ readonly ok: true; readonly text: string } | ApiFailure> {
+export async function readText(answer: Body, encoding?: string): Promise<Text> {
   const pieces: Buffer[] = []
   const end = await read(answer, (piece) => pieces.push(piece))
-  const text = Buffer.concat(pieces).toString()
+  const bytes = Buffer.concat(pieces)
   for (const piece of pieces) giveBack(piece)
-  return end.ok ? { ok: true, text } : end
+  if (!end.ok) return end
+  return encoding === 'gzip' ? unpackText(bytes) : { ok: true, text: bytes.toString() }
+}
+
+export function unpackText(packed: Buffer, maxOutputLength = MOST_UNPACKED_BYTES): Text {
+  try {
+    // The last four bytes state the size (RFC 1952 §2.3.1). One block of that size leaves no holes in the heap.
+    const stated = packed.readUInt32LE(packed.length - 4)
+    const chunkSize = Math.min(stated, maxOutputLength) + constants.Z_DEFAULT_CHUNK
+    const bytes = gunzipSync(packed, { chunkSize, maxOutputLength })
+    const text = bytes.toString()
+    if (bytes.buffer.byteLength === chunkSize) giveBack(Buffer.from(bytes.buffer))
+    return { ok: true, text }
+  } catch (error) {
+    return noAnswer('NotAnswered', `the answer cannot be unpacked: ${messageOf(error)}`)
+  }
 }
 
 /** Each complete line of a streamed answer. Never rejects. */

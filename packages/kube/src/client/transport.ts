@@ -13,7 +13,7 @@ import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '../error-of.ts'
 import { pause, retryAfter } from './backoff.ts'
 import { type Dialled, dial } from './dial.ts'
-import { type ApiFailure, answered, isFromAdmission, noAnswer } from './failure.ts'
+import { type ApiFailure, answered, isFromAdmission, isOutage, noAnswer } from './failure.ts'
 import { Http1Link } from './http1.ts'
 import { type Http2Events, Http2Link } from './http2.ts'
 import { parseAnswer } from './json.ts'
@@ -68,6 +68,8 @@ export class ApiTransport {
   /** The certificates of the link: if they change, a new link is made. */
   #tls: Tls | undefined
   #leaving = new AbortController()
+  #returning = new AbortController()
+  #isAway = false
   #patience = { ms: 0, until: Number.NEGATIVE_INFINITY }
   #lastDate: { readonly text: string; readonly at: number } | undefined
 
@@ -82,6 +84,10 @@ export class ApiTransport {
     return this.#leaving.signal
   }
 
+  get returned(): AbortSignal {
+    return this.#returning.signal
+  }
+
   /** Sends it and resolves with the head of a good answer, whose rest the caller reads, or with the server's reason. Never rejects. */
   async send(http: HttpRequest): Promise<HttpAnswer | ApiFailure> {
     let answer = await this.#sendOnce(http)
@@ -92,7 +98,17 @@ export class ApiTransport {
       if (ms > 0 && !http.signal.aborted) await pause(ms, this.#clock, http.signal)
       answer = await this.#sendOnce(http)
     }
+    this.#noteReach(answer)
     return answer
+  }
+
+  #noteReach(answer: HttpAnswer | ApiFailure): void {
+    if ('ok' in answer && isOutage(answer)) this.#isAway = true
+    else if (this.#isAway && answer.status !== undefined) {
+      this.#isAway = false
+      this.#returning.abort()
+      this.#returning = new AbortController()
+    }
   }
 
   /** Checks at once whether the server lives. */
@@ -174,8 +190,8 @@ export class ApiTransport {
     return answer
   }
 
-  async #readRefusal({ status, retryAfter: wait, body }: HttpAnswer, signal: AbortSignal): Promise<ApiFailure> {
-    const read = await readText(body)
+  async #readRefusal({ status, retryAfter: wait, body, encoding }: HttpAnswer, signal: AbortSignal): Promise<ApiFailure> {
+    const read = await readText(body, encoding)
     if (!read.ok && signal.aborted) return read
     const parsed = read.ok ? parseAnswer(read.text) : read
     return answered(status, parsed.ok ? parsed.body : undefined, retryAfter(wait, this.#options.wallNow()))

@@ -156,6 +156,8 @@ export interface Collection {
   readonly path: string
   /** Selectors that the server applies. */
   readonly query: Readonly<Record<string, string>>
+  /** An object often has ten kilobytes or more, so a list begins with a small page. */
+  readonly hasLargeObjects?: boolean
 }
 
 export interface Scope {
@@ -173,8 +175,13 @@ export function collectionOf(kind: WatchedKind, { namespace, speakerSelector, se
     case 'Service':
       return { path: pathOf(kind), query: { fieldSelector: 'spec.type=LoadBalancer' } }
     case 'EndpointSlice':
-      return { path: pathOf(kind), query: { labelSelector: `${SERVICE_OF_SLICE},!service.kubernetes.io/headless` } }
+      return {
+        path: pathOf(kind),
+        query: { labelSelector: `${SERVICE_OF_SLICE},!service.kubernetes.io/headless` },
+        hasLargeObjects: true,
+      }
     case 'Node':
+      return { path: pathOf(kind), query: {}, hasLargeObjects: true }
     case 'ServiceCIDR':
     case 'Namespace':
     case 'AddressClaim':
@@ -182,7 +189,7 @@ export function collectionOf(kind: WatchedKind, { namespace, speakerSelector, se
     case 'AddressQuota':
       return { path: pathOf(kind), query: {} }
     case 'Pod':
-      return { path: pathOf(kind, namespace), query: { labelSelector: speakerSelector } }
+      return { path: pathOf(kind, namespace), query: { labelSelector: speakerSelector }, hasLargeObjects: true }
     case 'Secret':
       return { path: pathOf(kind, namespace), query: { fieldSelector: `metadata.name=${secretName}` } }
     default:

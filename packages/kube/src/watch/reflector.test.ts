@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { type VirtualClock, virtualClock } from 'memberlist-ts'
-import type { ApiRequest, WatchRequest } from '../client/client.ts'
+import type { ApiAnswer, ApiRequest, WatchRequest } from '../client/client.ts'
 import { answered, noAnswer } from '../client/failure.ts'
 import type { AnswerEnd } from '../client/reading.ts'
 import { Reflector, TIMING } from './reflector.ts'
@@ -11,6 +11,7 @@ const SILENT = noAnswer('TimedOut', 'nothing was heard for too long')
 class Server {
   version = 7
   reachable = true
+  returned = new AbortController().signal
   /** Called before each page of a list; true: more pages follow. */
   hasMore = () => false
   readonly lists: string[] = []
@@ -20,7 +21,7 @@ class Server {
     readonly end: (end: AnswerEnd) => void
   }[] = []
 
-  request = async ({ path }: ApiRequest) => {
+  request = async ({ path }: ApiRequest): Promise<ApiAnswer> => {
     this.lists.push(path)
     if (!this.reachable) return noAnswer('Unreachable', 'connect ECONNREFUSED')
     const more = this.hasMore() ? { continue: 'there' } : {}
@@ -144,4 +145,60 @@ test('a list whose next page expires comes in one piece, without a report', asyn
 test('the server ends a quiet watch regularly before the client gives it up', () => {
   expect(TIMING.watchSeconds * 1.1 * 1_000).toBeLessThan(TIMING.silence)
   expect(TIMING.silence).toBe(300_000)
+})
+
+test.each([
+  [12_000, 50],
+  [6_000, 100],
+  [500, 500],
+  [1_000_000, 25],
+])('objects of %i characters come in pages of %i', async (each, limit) => {
+  server.request = async ({ path, onLength }) => {
+    server.lists.push(path)
+    onLength?.(2 * each)
+    return {
+      ok: true,
+      body: { metadata: { resourceVersion: '9', continue: path.includes('continue') ? '' : 'there' }, items: [{}, {}] },
+    }
+  }
+  reflector.relist()
+  await clock.pass(1_000)
+  expect(server.lists.at(-1)).toBe(`/api/v1/nodes?limit=${limit}&continue=there`)
+})
+
+describe('after a long outage', () => {
+  let returning: AbortController
+  beforeEach(async () => {
+    returning = new AbortController()
+    server.returned = returning.signal
+    server.reachable = false
+    server.watches[0]?.end(SILENT)
+    await clock.pass(63_000)
+    server.reachable = true
+  })
+
+  /** Returns the number of refused requests. */
+  async function refuseFor(ms: number): Promise<number> {
+    const { request } = server
+    let refused = 0
+    server.request = async () => {
+      refused++
+      return answered(403, { reason: 'Forbidden' }, undefined)
+    }
+    returning.abort()
+    await clock.pass(ms)
+    server.request = request
+    return refused
+  }
+
+  test.each([0, 1_500, 9_000])('the watch is back a second after a starting server has refused for %i ms', async (ms) => {
+    await refuseFor(ms)
+    await clock.pass(1_000)
+    expect(server.watches).toHaveLength(2)
+  })
+
+  test('a refusal that lasts is seldom tried again', async () => {
+    await refuseFor(60_000)
+    expect(await refuseFor(300_000)).toBe(10)
+  })
 })

@@ -1,14 +1,20 @@
 import type { Clock } from '@clarion/program/clock'
 import { pause, SELDOM, SOON, waitAfter } from '../client/backoff.ts'
 import type { ApiClient } from '../client/client.ts'
-import { type ApiFailure, answered, noAnswer } from '../client/failure.ts'
+import { type ApiFailure, answered, isOutage, noAnswer } from '../client/failure.ts'
 import { fromJson } from '../client/json.ts'
 import type { StaleReason } from '../cluster.ts'
 import { type Collection, withQuery } from '../kinds/kinds.ts'
 import { at, textAt } from '../kinds/plain.ts'
 import { isNewer } from './store.ts'
 
-const PAGE = 500
+/** A page is in memory as bytes, text and objects at once, and a Node is ten times as large as a Service. */
+const PAGE_CHARACTERS = 600_000
+const PAGE_OBJECTS = { least: 25, most: 500 }
+/** A starting server answers 403 until it has read its roles. So long after an outage, no refusal counts as lasting. */
+const STARTING_MS = 15_000
+/** The watches of all nodes spread their return to a server over this time. */
+const RETURN_WITHIN_MS = 1_000
 const BRIEF = 2_000 // ms: a shorter watch counts as a failure, whatever its end
 
 export interface Timing {
@@ -24,7 +30,7 @@ export interface Timing {
 export const TIMING: Timing = { watchSeconds: 270, silence: 300_000 }
 
 export interface ReflectorOptions {
-  readonly client: Pick<ApiClient, 'request' | 'watch'>
+  readonly client: Pick<ApiClient, 'request' | 'watch'> & Partial<Pick<ApiClient, 'returned'>>
   readonly collection: Collection
   readonly sink: Sink
   readonly clock: Clock
@@ -46,6 +52,8 @@ export class Reflector {
   #failures = 0
   #fruitless = 0
   #opened = false
+  /** When the last wait after an outage ended. */
+  #outageAt = Number.NEGATIVE_INFINITY
   #watching: AbortController | undefined
   /** The last known version; undefined: a list is due. */
   #version: string | undefined
@@ -80,7 +88,7 @@ export class Reflector {
 
   /** Runs until stopped. */
   async run(): Promise<void> {
-    const { clock, random } = this.#options
+    const { clock } = this.#options
     while (!this.#stop.signal.aborted) {
       const begun = clock.now()
       const watched = this.#version !== undefined
@@ -88,10 +96,26 @@ export class Reflector {
       const failure = watched ? await this.#watch() : await this.#list()
       if (this.#stop.signal.aborted) return
       const times = this.#count(failure, watched, clock.now() - begun)
-      if (times === 0) continue
-      const ms = waitAfter(times, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
-      await pause(ms, clock, this.#stop.signal)
+      if (times > 0) await this.#waitAfter(failure, times)
     }
+  }
+
+  async #waitAfter(failure: ApiFailure | undefined, times: number): Promise<void> {
+    const { client, clock, random } = this.#options
+    const { signal: stopped } = this.#stop
+    const ms = waitAfter(times, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
+    if (failure === undefined || !isOutage(failure)) return pause(ms, clock, stopped)
+    const due = clock.now() + ms
+    const returned = failure.retryAfter === undefined ? client.returned : undefined
+    await pause(ms, clock, returned === undefined ? stopped : AbortSignal.any([stopped, returned]))
+    const left = due - clock.now()
+    if (returned?.aborted && left > 0 && !stopped.aborted)
+      await pause(Math.min(left, random() * RETURN_WITHIN_MS), clock, stopped)
+    this.#outageAt = clock.now()
+  }
+
+  #mayBeStarting(): boolean {
+    return this.#options.clock.now() < this.#outageAt + STARTING_MS
   }
 
   /** Reads everything again. */
@@ -116,19 +140,25 @@ export class Reflector {
       this.#failures = 0
       return ++this.#fruitless
     }
+    const isToldToWait = isLasting(failure) || (failure?.retryAfter ?? 0) > 0
+    if (isToldToWait && this.#mayBeStarting()) this.#failures = 0
     this.#failures = failure === undefined ? 0 : this.#failures + 1
     return this.#failures
   }
 
   async #list(): Promise<ApiFailure | undefined> {
     const { client, collection, sink } = this.#options
-    const limit: Readonly<Record<string, string>> = this.#whole ? {} : { limit: String(PAGE) }
+    let limit = collection.hasLargeObjects ? PAGE_OBJECTS.least : PAGE_OBJECTS.most
+    let characters = 0
     let next: Readonly<Record<string, string>> | undefined
     this.#again = false
     for (;;) {
       const answer = await client.request({
         method: 'GET',
-        path: withQuery(collection.path, { ...collection.query, ...limit, ...next }),
+        path: withQuery(collection.path, { ...collection.query, ...(!this.#whole && { limit: String(limit) }), ...next }),
+        onLength: (length) => {
+          characters = length
+        },
       })
       if (this.#stop.signal.aborted) return undefined
       if (!answer.ok) {
@@ -144,6 +174,7 @@ export class Reflector {
       const more = textAt(answer.body, 'metadata', 'continue')
       if (more) {
         next = { continue: more }
+        if (items.length > 0) limit = fitPage(characters / items.length)
         continue
       }
       sink.end(version)
@@ -245,8 +276,9 @@ export class Reflector {
 
   #failed(failure: ApiFailure): ApiFailure {
     const { absent, mayBeForbidden = false } = this.#options
+    const keepsObjects = failure.status === 403 && this.#newest !== '0' && !this.#absent && this.#mayBeStarting()
     const isAbsent = failure.status === 404 || (failure.status === 403 && mayBeForbidden)
-    if (isAbsent && absent !== undefined) return this.#isAbsent(failure, absent)
+    if (isAbsent && !keepsObjects && absent !== undefined) return this.#isAbsent(failure, absent)
     this.#options.onTrouble({ why: staleReasonOf(failure), message: failure.message })
     return failure
   }
@@ -265,6 +297,10 @@ export class Reflector {
     this.#read.resolve()
     return failure
   }
+}
+
+function fitPage(charactersEach: number): number {
+  return Math.max(PAGE_OBJECTS.least, Math.min(PAGE_OBJECTS.most, Math.floor(PAGE_CHARACTERS / charactersEach)))
 }
 
 /** The receiver of a reflector: all of a list, then each change. Objects are unchanged. */
