@@ -31,8 +31,8 @@ export const LEADING_MUTANTS: readonly Mutant[] = [
   {
     name: 'a longer Lease is shortened while old writes may still be open',
     file: `${LEAD}/lead.ts`,
-    find: 'shortenAt: now + lead.seconds * 1_000',
-    replace: 'shortenAt: now',
+    find: 'Math.max(lead.coveredUntil, sent + span)',
+    replace: 'sent + span',
     tests: [`${LEAD}/lead`],
   },
   {

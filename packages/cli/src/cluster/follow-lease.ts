@@ -13,10 +13,11 @@ const READ_EVERY_MS = 3_000
 const ANSWER_WITHIN_MS = 6_000
 const CONFIRM_EVERY_MS = 300
 
-const expiresAfterMs = ({ seconds }: LeaseView): number => 2_000 * Math.min(seconds, LEAD_TIMES.longest)
+/** A standby has taken the Lease by then. */
+const expiresAfterMs = ({ seconds }: LeaseView): number => 1_000 * (Math.min(seconds, LEAD_TIMES.longest) + LEAD_TIMES.shortest)
 
 export interface FollowedLease {
-  /** A Lease that was not renewed for twice its duration has no holder here. */
+  /** A Lease that has expired has no holder here. */
   lease: ClusterConnection['lease']
   away: string | undefined
   answeredAt: number

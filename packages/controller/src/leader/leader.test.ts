@@ -14,11 +14,10 @@ function stage() {
     if (request.do === 'read') return { lease: lease ?? 'absent' }
     if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { no: 'refused' }
     const version = String(++versions)
-    lease =
-      request.do === 'release'
-        ? { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
-        : { ...request, transitions: 'transitions' in request ? request.transitions : 0, version }
-    return { lease }
+    if (request.do === 'release') lease = { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
+    else if (request.do === 'object') lease = lease && { ...lease, alone: false, version }
+    else lease = { ...request, transitions: 'transitions' in request ? request.transitions : 0, version }
+    return { lease: lease ?? 'absent' }
   }
   const candidate = (me: string): { readonly leader: Leader; readonly changes: boolean[] } => {
     const changes: boolean[] = []
@@ -120,7 +119,7 @@ test('a renewal that is answered after the deadline, before any timer has run: t
 })
 
 test('a killed leader: the standby leads within 5 s', async () => {
-  for (const lives of [5_000, 5_300, 5_600]) {
+  for (const lives of [5_000, 5_300, 5_600, 62_000, 62_700, 63_400, 70_000]) {
     const { clock, candidate, setAway } = stage()
     const [a, b] = [candidate('a'), candidate('b')]
     await clock.pass(lives)
@@ -131,4 +130,39 @@ test('a killed leader: the standby leads within 5 s', async () => {
     expect(clock.now() - died).toBeLessThan(5_000)
     expect(a.leader.leads()).toBe(false)
   }
+})
+
+test('a lone controller writes fewer than 1,200 times an hour, and leads all the time', async () => {
+  const { clock, candidate, asked } = stage()
+  const { changes } = candidate('a')
+  await clock.pass(600_000)
+  expect(6 * asked.length).toBeLessThan(1_200)
+  expect(changes).toEqual([true])
+})
+
+test('the Lease is short for as long as a second controller stands by', async () => {
+  const { clock, candidate, lease, setAway } = stage()
+  const { changes } = candidate('a')
+  await clock.pass(20_000)
+  expect(lease()?.seconds).toBe(10)
+  candidate('b')
+  await clock.pass(8_000)
+  for (let second = 0; second < 150; second++) {
+    expect(lease()?.seconds).toBe(3)
+    await clock.pass(1_000)
+  }
+  setAway('b')
+  await clock.pass(70_000)
+  expect([lease()?.seconds, changes]).toEqual([10, [true]])
+})
+
+test.each([100, 2_000, 5_000])('a lone controller that stops %i ms after its successor came is followed at once', async (ms) => {
+  const { clock, candidate } = stage()
+  const a = candidate('a')
+  await clock.pass(20_000)
+  const b = candidate('b')
+  await clock.pass(ms)
+  void a.leader.stop(async () => true)
+  await clock.pass(900)
+  expect(b.leader.leads()).toBe(true)
 })

@@ -16,6 +16,8 @@ import {
 import type { LeasePort } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 
+export const NOT_LEADING = 'another controller may be leading'
+
 export interface LeaderOptions {
   readonly requestLease: LeasePort
   /** Unique to this process: pods of one name can come again. */
@@ -104,15 +106,25 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
       if (led) listener(true)
       return () => void listeners.delete(listener)
     },
-    mayNot: () => (leads() ? undefined : 'another controller may be leading'),
+    mayNot: () => (leads() ? undefined : NOT_LEADING),
     writeWithin: () => writeWithin(lead, clock.now()),
     async stop(settled) {
       await close()
       const idle = await settled()
       const [stopped, request] = stepLead(lead, { type: 'stop', now: clock.now(), idle })
       lead = stopped
-      if (request !== undefined) await inTime(request, askWithin(lead))
+      if (request !== undefined) await release(request)
     },
+  }
+
+  /** In a rolling update the successor has just objected, which gave the Lease a version that we have not seen. */
+  async function release(request: LeaseRequest): Promise<void> {
+    const within = askWithin(lead)
+    const answer = await inTime(request, within)
+    if ('lease' in answer || answer.no === 'lost') return
+    const read = await inTime({ do: 'read' }, within)
+    if ('lease' in read && read.lease !== 'absent' && read.lease.holder === me)
+      await inTime({ do: 'release', version: read.lease.version }, within)
   }
 
   /** An open renewal gets its answer first: the Lease is released in its new version. */

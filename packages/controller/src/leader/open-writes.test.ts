@@ -1,6 +1,7 @@
 import type { Outcome } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
+import { NOT_LEADING } from './leader.ts'
 import { countOpenWrites } from './open-writes.ts'
 
 const EFFECT = { do: 'record-operator-event', type: 'Normal', reason: 'x', message: 'x' } as const
@@ -24,5 +25,15 @@ test('settled waits for open writes; an unanswered write counts for as long as i
   await waiting
   expect(settled).toBe(false)
   await clock.pass(900)
+  expect(await writes.settled()).toBe(true)
+})
+
+test('a write that a stopping controller never sent does not keep the Lease', async () => {
+  const writes = countOpenWrites(
+    async () => ({ done: false, why: 'Unavailable', message: NOT_LEADING }),
+    () => 900,
+    virtualClock(),
+  )
+  await writes.perform(EFFECT)
   expect(await writes.settled()).toBe(true)
 })

@@ -1,12 +1,17 @@
 /** Writes without an answer: while there are any, the next leader must wait for their end. */
 import type { Effect, Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program'
+import { NOT_LEADING } from './leader.ts'
 
 export interface OpenWrites {
   perform(effect: Effect): Promise<Outcome>
   /** Resolves when no write is open: whether every write was answered, so that none can still be done. */
   settled(): Promise<boolean>
 }
+
+/** A controller that stops refuses its own waiting writes. They were never sent. */
+const mayStillBeDone = (outcome: Outcome): boolean =>
+  !outcome.done && outcome.why === 'Unavailable' && outcome.message !== NOT_LEADING
 
 /** `within`: how long an unanswered write may still be done, in milliseconds. */
 export function countOpenWrites(perform: (effect: Effect) => Promise<Outcome>, within: () => number, clock: Clock): OpenWrites {
@@ -18,7 +23,7 @@ export function countOpenWrites(perform: (effect: Effect) => Promise<Outcome>, w
       running++
       try {
         const outcome = await perform(effect)
-        if (!outcome.done && outcome.why === 'Unavailable') until = Math.max(until, clock.now() + within())
+        if (mayStillBeDone(outcome)) until = Math.max(until, clock.now() + within())
         return outcome
       } finally {
         if (--running === 0) onIdle()

@@ -4,12 +4,13 @@ import { askWithin, type Lead, mayWrite, startLead, stepLead, writeWithin } from
 import { LEAD_TIMES, type LeaseView } from './lease.ts'
 import { type Course, hold, type Reign } from './testing/election.ts'
 
-const FIXED = { shortest: 3, longest: 3 }
+const FIXED = { shortest: 3, longest: 3, alone: 3 }
 
 const candidate = fc.record({
   rate: fc.double({ min: 0.99, max: 1.01, noNaN: true }),
   offset: fc.integer({ min: 0, max: 100_000 }),
-  starts: fc.integer({ min: 0, max: 8_000 }),
+  starts: fc.integer({ min: 0, max: 20_000 }),
+  isOlder: fc.boolean(),
   pauses: fc.array(fc.tuple(fc.integer({ min: 0, max: 30_000 }), fc.integer({ min: 1, max: 9_000 })), { maxLength: 3 }),
 })
 const delay = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 0, max: 50 }) }, fc.integer({ min: 0, max: 5_000 }))
@@ -81,6 +82,26 @@ describe('a leader lost', () => {
       { numRuns: 200 },
     )
   })
+})
+
+describe('a lone leader that stops dead has ended its writes before the next one begins', () => {
+  const play = (starts: number, dies: number, isOlder: boolean, deletions: readonly number[]) => {
+    const candidates = [
+      { ...steady, rate: 0.99, pauses: [[dies, 1_000_000] as const] },
+      { ...steady, rate: 1.01, starts, isOlder },
+    ]
+    const reigns = hold({ candidates, fates: [PROMPT], dice: [0, 0.9, 0.4], deletions, times: LEAD_TIMES, lasts: 60_000 })
+    expect(clashes(reigns)).toEqual([])
+    expect(reigns.find(({ who }) => who === 1)?.from).toBeLessThan(dies + 12_000)
+  }
+  const starts = fc.integer({ min: 10_000, max: 14_000 })
+
+  test('at any moment after a second controller came', () =>
+    fc.assert(
+      fc.property(starts, fc.nat(15), fc.boolean(), (at, seconds, isOlder) => play(at, at + 1_000 * seconds, isOlder, [])),
+    ))
+
+  test('if a hand deletes the Lease', () => fc.assert(fc.property(starts, (at) => play(at, at, false, [at + 100]))))
 })
 
 const lease = (more: Partial<LeaseView> = {}): LeaseView => ({
@@ -192,8 +213,10 @@ describe('step by step', () => {
     let lastEnd = state.ends
     for (let i = 0; i < 50; i++) {
       const sent = state.due
+      const request = stepLead(state, { type: 'tick', now: sent, dice: 0 })[1]
+      const stated = request?.do === 'renew' ? request.seconds : 0
       state = renewed(state, 10)
-      expect(sent + state.seconds * 1_000).toBeGreaterThan(lastEnd) // No other controller begins before.
+      expect(sent + stated * 1_000).toBeGreaterThan(lastEnd) // No other controller begins before.
       lastEnd = Math.max(lastEnd, state.ends)
     }
     expect(state.seconds).toBe(3)

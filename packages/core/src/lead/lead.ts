@@ -6,8 +6,21 @@
  * Three times ensure that a leader is the only one that writes. `until` counts from before the renewal was sent, the observers' wait
  * from after they saw it; a request is given up at `ends`, which comes before their wait is over; and `from`: a Lease that nobody is
  * known to have let go (it was not there) is waited out.
+ *
+ * A short Lease serves only a standby, and each renewal is a write to etcd. So the holder writes `alone` into the Lease, and a standby
+ * objects by removing it. Without an objection the holder changes to a long Lease; after one it tries again a minute later. A wrong
+ * `alone` only delays a takeover, because every observer waits for the duration that the Lease states.
  */
-import { type LeadTimes, type LeaseAnswer, type LeaseRequest, type LeaseView, MAY_WRITE, RENEW, REQUEST } from './lease.ts'
+import {
+  type LeadTimes,
+  type LeaseAnswer,
+  type LeaseRequest,
+  type LeaseView,
+  MAY_WRITE,
+  RENEW,
+  RENEW_ALONE,
+  REQUEST,
+} from './lease.ts'
 
 export interface Lead {
   /** Unique to this process, so that a Lease of a former life is another's. */
@@ -29,10 +42,14 @@ export interface Lead {
   readonly from: number
   readonly until: number
   readonly ends: number
-  /** Duration of the next renewal, and by what the times above count: less while it is being shortened, from `shortenAt` on. */
+  /** The duration that the server's speed calls for. */
   readonly seconds: number
-  readonly counted: number
-  readonly shortenAt: number
+  /** Writes may be open until then, so no duration that we state ends sooner. */
+  readonly coveredUntil: number
+  /** Renewals say `alone` from then on. */
+  readonly saysAloneAt: number
+  /** Since when our `alone` stands in the Lease. */
+  readonly aloneSince: number | undefined
   /** The duration stays long until then: a server that stalled will probably stall again. */
   readonly calmAt: number
   readonly stopped: boolean
@@ -58,16 +75,17 @@ export function startLead(me: string, times: LeadTimes, now: number, joins = tru
     due: now,
     ...NOTHING,
     seconds: times.shortest,
-    counted: times.shortest,
-    shortenAt: now,
+    coveredUntil: now,
     calmAt: now,
     stopped: false,
   }
 }
 
 const CALM_AFTER_MS = 60_000
+const OBJECTION_WITHIN_MS = 5_000
+const SAY_ALONE_AGAIN_MS = 60_000
 const NEVER = Number.NEGATIVE_INFINITY
-const NOTHING = { holds: false, from: NEVER, until: NEVER, ends: NEVER }
+const NOTHING = { holds: false, from: NEVER, until: NEVER, ends: NEVER, saysAloneAt: NEVER, aloneSince: undefined }
 
 /** Whether a write may be begun at this moment: the last thing looked at before it is sent. */
 export function mayWrite({ holds, from, until, stopped }: Lead, now: number): boolean {
@@ -90,18 +108,28 @@ export function stepLead(lead: Lead, event: LeadEvent): readonly [Lead, LeaseReq
   if (event.type === 'join') return [{ ...lead, joins: true, due: Math.min(lead.due, event.now) }, undefined]
   if (event.type === 'answer') return [hear(lead, event.answer, event.now, event.dice), undefined]
   if (lead.asking !== undefined || event.now < lead.due) return [lead, undefined]
-  const ready = event.now >= lead.shortenAt ? { ...lead, seconds: lead.counted } : lead
-  const request = next(ready, event.now)
-  return [{ ...ready, asking: { request, sent: event.now } }, request]
+  const request = next(lead, event.now)
+  return [{ ...lead, asking: { request, sent: event.now } }, request]
 }
 
-function next({ me, joins, lease, since, doubt, seconds }: Lead, now: number): LeaseRequest {
+function next(lead: Lead, now: number): LeaseRequest {
+  const { me, joins, lease, since, doubt } = lead
   if (lease === undefined || doubt || !joins) return { do: 'read' }
+  const seconds = Math.max(wantedSeconds(lead, now), Math.ceil((lead.coveredUntil - now) / 1_000))
   if (lease === 'absent') return { do: 'create', holder: me, seconds }
   const { version, transitions } = lease
-  if (lease.holder === me) return { do: 'renew', holder: me, seconds, transitions, version }
-  if (!isFree(lease, since, now)) return { do: 'read' }
-  return { do: 'take', holder: me, seconds, transitions: transitions + 1, version }
+  if (lease.holder === me)
+    return { do: 'renew', holder: me, seconds, transitions, version, ...(now >= lead.saysAloneAt && { alone: true }) }
+  if (isFree(lease, since, now)) return { do: 'take', holder: me, seconds, transitions: transitions + 1, version }
+  return lease.alone ? { do: 'object', version } : { do: 'read' }
+}
+
+function isAlone({ aloneSince }: Lead, now: number): boolean {
+  return aloneSince !== undefined && now >= aloneSince + OBJECTION_WITHIN_MS
+}
+
+function wantedSeconds(lead: Lead, now: number): number {
+  return isAlone(lead, now) ? Math.max(lead.times.alone, lead.seconds) : lead.seconds
 }
 
 function isFree(lease: LeaseView, since: number, now: number): boolean {
@@ -118,10 +146,25 @@ function hear(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead 
     return { ...(slow ? stretched(waiting, now) : waiting), doubt: true, due: now + retryAfter(lead, dice) }
   }
   const { lease } = answer
-  const same = sameLease(lead.lease, lease)
+  // The precondition of our objection proves that the holder has not renewed.
+  const same = request.do === 'object' || sameLease(lead.lease, lease)
   const seen = { ...waiting, lease, since: same ? lead.since : now, doubt: false }
-  if (lease === 'absent' || lease.holder !== lead.me) return watch(letGo(seen, now), now, dice)
-  return request.do === 'read' ? { ...seen, due: now } : hold(seen, request, sent, now, dice)
+  if (lease === 'absent') return watch({ ...letGo(seen), coveredUntil: endOfDeleted(lead, now) }, now, dice)
+  if (lease.holder !== lead.me) {
+    const objectsNow = lease.alone && lead.joins && request.do === 'read'
+    return objectsNow ? { ...letGo(seen), due: now } : watch(letGo(seen), now, dice)
+  }
+  return noteAlone('seconds' in request ? hold(seen, request, sent, now, dice) : { ...seen, due: now }, lease, now)
+}
+
+/** The holder of a deleted Lease may have renewed it a moment ago. */
+function endOfDeleted({ lease, coveredUntil }: Lead, now: number): number {
+  return typeof lease === 'object' ? Math.max(coveredUntil, now + lease.seconds * 1_000) : coveredUntil
+}
+
+function noteAlone(lead: Lead, lease: LeaseView, now: number): Lead {
+  if (lease.alone) return { ...lead, aloneSince: lead.aloneSince ?? now }
+  return lead.aloneSince === undefined ? lead : { ...lead, aloneSince: undefined, saysAloneAt: now + SAY_ALONE_AGAIN_MS }
 }
 
 function sameLease(a: Lead['lease'], b: LeaseView | 'absent'): boolean {
@@ -129,47 +172,45 @@ function sameLease(a: Lead['lease'], b: LeaseView | 'absent'): boolean {
 }
 
 /** Another controller holds it, or none. */
-function letGo(lead: Lead, now: number): Lead {
-  const { shortest } = lead.times
-  return { ...lead, ...NOTHING, seconds: shortest, counted: shortest, shortenAt: now }
+function letGo(lead: Lead): Lead {
+  return { ...lead, ...NOTHING, seconds: lead.times.shortest }
 }
 
 function watch(lead: Lead, now: number, dice: number): Lead {
   const { joins, lease, since, times } = lead
   if (!joins) return { ...lead, due: now + times.shortest * 1_000 * RENEW }
   if (typeof lease !== 'object' || lease.holder === '') return { ...lead, due: now }
-  const poll = now + lease.seconds * 1_000 * RENEW * (0.7 + dice * 0.4)
-  const free = since + lease.seconds * 1_000 * (1 + dice * 0.1)
+  const poll = now + times.shortest * 1_000 * RENEW * (0.7 + dice * 0.4)
+  const free = since + (lease.seconds + times.shortest * dice * 0.1) * 1_000
   return { ...lead, due: Math.min(poll, free) }
 }
 
 /** A write of ours is done, and we hold the Lease. */
-function hold(lead: Lead, request: LeaseRequest, sent: number, now: number, dice: number): Lead {
-  const seconds = 'seconds' in request ? request.seconds : lead.seconds
-  const span = Math.min(seconds, lead.counted) * 1_000
+function hold(lead: Lead, request: Extract<LeaseRequest, { seconds: number }>, sent: number, now: number, dice: number): Lead {
+  const { seconds } = request
+  const span = wantedSeconds(lead, sent) * 1_000
+  const renewAfter = span * (isAlone(lead, sent) ? RENEW_ALONE : RENEW)
   const first = lead.holds ? {} : { holds: true, from: request.do === 'take' ? now : now + seconds * 1_000 }
   const held = {
     ...lead,
     ...first,
     until: sent + span * MAY_WRITE,
     ends: sent + span * (MAY_WRITE + REQUEST),
-    due: Math.max(now, sent + span * RENEW * (0.9 + dice * 0.2)),
+    coveredUntil: Math.max(lead.coveredUntil, sent + span),
+    due: Math.max(now, sent + renewAfter * (0.9 + dice * 0.2)),
   }
-  const took = now - sent
-  if (took > span * RENEW) return stretched(held, now)
-  return took < (span * RENEW) / 4 && seconds === lead.counted ? shortened(held, now) : held
+  const [took, slowFrom] = [now - sent, lead.seconds * 1_000 * RENEW]
+  if (took > slowFrom) return stretched(held, now)
+  return took >= slowFrom / 4 || now < lead.calmAt ? held : shortened(held)
 }
 
-/** The server is slow: what is renewed in time must last longer. Nobody is harmed by a Lease that is longer than what we count by. */
+/** The server is slow: what is renewed in time must last longer. */
 function stretched(lead: Lead, now: number): Lead {
-  const seconds = Math.min(lead.times.longest, lead.seconds * 2)
-  return { ...lead, seconds, counted: seconds, shortenAt: now, calmAt: now + CALM_AFTER_MS }
+  return { ...lead, seconds: Math.min(lead.times.longest, lead.seconds * 2), calmAt: now + CALM_AFTER_MS }
 }
 
-/** Writes begun under the long duration are waited for before a short one is written. */
-function shortened(lead: Lead, now: number): Lead {
-  const counted = Math.max(lead.times.shortest, Math.ceil(lead.seconds / 2))
-  return counted === lead.seconds || now < lead.calmAt ? lead : { ...lead, counted, shortenAt: now + lead.seconds * 1_000 }
+function shortened(lead: Lead): Lead {
+  return { ...lead, seconds: Math.max(lead.times.shortest, Math.ceil(lead.seconds / 2)) }
 }
 
 function retryAfter({ times }: Lead, dice: number): number {

@@ -8,6 +8,8 @@ export interface LeaseView {
   readonly transitions: number
   /** resourceVersion, the precondition of every write. */
   readonly version: string
+  /** The holder has written that it is alone, and no standby has objected. */
+  readonly alone?: boolean
 }
 
 /** One request at a time; each is answered by one LeaseAnswer. */
@@ -21,7 +23,10 @@ export type LeaseRequest =
       readonly seconds: number
       readonly transitions: number
       readonly version: string
+      readonly alone?: boolean
     }
+  /** A standby removes the holder's `alone`, and changes nothing else. */
+  | { readonly do: 'object'; readonly version: string }
   | { readonly do: 'release'; readonly version: string }
 
 /**
@@ -37,15 +42,18 @@ export type LeaseAnswer = { readonly lease: LeaseView | 'absent' } | { readonly 
 export const MAY_WRITE = 2 / 3
 export const REQUEST = 0.3
 export const RENEW = 1 / 4
+export const RENEW_ALONE = 1 / 3
 
 export interface LeadTimes {
   /** Whole seconds: a Lease's duration, and how far it stretches while the server is slow. */
   readonly shortest: number
   readonly longest: number
+  /** The duration while no other controller stands by. */
+  readonly alone: number
 }
 
 /** Leader lost to next leader: at most 1.1 renewals until it is seen for the last time, the duration, and the dice: 4.2 s. */
-export const LEAD_TIMES: LeadTimes = { shortest: 3, longest: 12 }
+export const LEAD_TIMES: LeadTimes = { shortest: 3, longest: 12, alone: 10 }
 
 /** The name of the controllers' Lease: those of different classes work side by side. */
 export function leaseName(lbClass: string): string {

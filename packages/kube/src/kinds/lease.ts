@@ -18,6 +18,9 @@ export const leaseSchema = z.object({
 
 export type LeaseObject = z.output<typeof leaseSchema>
 
+/** Annotation: the holder that knows of no standby. A controller before 0.6 leaves the name of its predecessor there. */
+const ALONE = 'clarion.dev/alone'
+
 const LONG = 15 // seconds: client-go's value, for a Lease without a duration
 
 export function viewLease({ metadata, spec }: LeaseObject): LeaseView {
@@ -26,6 +29,7 @@ export function viewLease({ metadata, spec }: LeaseObject): LeaseView {
     seconds: spec.leaseDurationSeconds ?? LONG,
     transitions: spec.leaseTransitions ?? 0,
     version: metadata.resourceVersion,
+    ...(spec.holderIdentity && metadata.annotations[ALONE] === spec.holderIdentity && { alone: true }),
   }
 }
 
@@ -48,13 +52,14 @@ export function leaseObject(
     return { apiVersion, kind, metadata: { name, namespace }, spec } satisfies Written<V1Lease>
   }
   const metadata = { resourceVersion: request.version }
+  if (request.do === 'object') return { metadata: { ...metadata, annotations: { [ALONE]: null } } }
   // Released like by client-go; the duration must be positive.
   if (request.do === 'release')
     return { metadata, spec: { holderIdentity: '', leaseDurationSeconds: 1, renewTime: time } } satisfies Written<V1Lease>
   const { holder, seconds, transitions } = request
   const taken = request.do === 'take' ? { acquireTime: time, leaseTransitions: transitions } : {}
   return {
-    metadata,
+    metadata: { ...metadata, ...(request.alone && { annotations: { [ALONE]: holder } }) },
     spec: { holderIdentity: holder, leaseDurationSeconds: seconds, renewTime: time, ...taken },
   } satisfies Written<V1Lease>
 }

@@ -16,6 +16,8 @@ export interface LeaseCandidate {
   /** From, and for how long: nothing runs in it. */
   readonly pauses: readonly (readonly [at: number, ms: number])[]
   readonly starts: number
+  /** It does not see `alone`, like a controller before 0.6. */
+  readonly isOlder?: boolean
 }
 
 export interface Course {
@@ -95,7 +97,7 @@ export function hold(course: Course): readonly Reign[] {
     const answer = (told: LeaseAnswer) => {
       if (heard) return
       heard = true
-      step(who, { type: 'answer', now: clockOf(who), dice: roll(), answer: told })
+      step(who, { type: 'answer', now: clockOf(who), dice: roll(), answer: candidates[who]?.isOlder ? hideAlone(told) : told })
     }
     if (fate.lost !== 'before') {
       later(fate.there, undefined, () => {
@@ -111,11 +113,13 @@ export function hold(course: Course): readonly Reign[] {
     if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { no: 'refused' }
     const version = String(++versions)
     if (request.do === 'release') lease = { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
+    else if (request.do === 'object') lease = lease && { ...lease, alone: false, version }
     else {
       const { holder, seconds } = request
-      lease = { holder, seconds, transitions: 'transitions' in request ? request.transitions : 0, version }
+      const alone = 'alone' in request
+      lease = { holder, seconds, transitions: 'transitions' in request ? request.transitions : 0, version, alone }
     }
-    return { lease }
+    return { lease: lease ?? 'absent' }
   }
 
   candidates.forEach(({ starts }, who) => {
@@ -144,6 +148,9 @@ export function hold(course: Course): readonly Reign[] {
   })
   return reigns.sort((a, b) => a.from - b.from)
 }
+
+const hideAlone = (answer: LeaseAnswer): LeaseAnswer =>
+  'lease' in answer && answer.lease !== 'absent' ? { lease: { ...answer.lease, alone: false } } : answer
 
 const GIVEN_UP = 1_500 // ms
 
