@@ -54,7 +54,7 @@ export { nextEndOfWait } from './allocate/restore.ts'
 export { type Announcement, announce, interfacesOn, type NotAnnounced } from './announce/announce.ts'
 export { keepsServing, poolOfAll } from './announce/announceable.ts'
 export { answers, conditionStep, isUncovered, peersInCondition } from './announce/announced-condition.ts'
-export { anybodyServes, NETWORK_RESTART_MS } from './announce/candidates.ts'
+export { anybodyServes, isSameForElections, NETWORK_RESTART_MS } from './announce/candidates.ts'
 export { type Coverage, coverage, isLeftToOthers } from './announce/coverage.ts'
 export { elect, inElectionOrder } from './announce/elect.ts'
 export { expectedOwner, explain, type Standing } from './announce/explain.ts'
@@ -75,7 +75,7 @@ export {
   type SpeakerState,
   STATE_VERSION,
 } from './announce/speaker-state.ts'
-export type { TableDelta, TableEntry } from './announce/table-entry.ts'
+export { sameNames, type TableDelta, type TableEntry } from './announce/table-entry.ts'
 export {
   few,
   type OwnFault,

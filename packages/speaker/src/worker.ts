@@ -4,7 +4,8 @@ import { heartbeatPorts } from '@clarion/heartbeat/net'
 import { openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
 import { systemClock } from '@clarion/program'
 import { compileGoPattern } from './go-pattern.ts'
-import type { ToWorker, WorkerOptions } from './protocol.ts'
+import { type PackedMessage, unpackMessage } from './packed-table.ts'
+import type { WorkerOptions } from './protocol.ts'
 import { startFastWorker } from './worker/fast-worker.ts'
 
 if (isMainThread || parentPort === null) throw new Error('worker.ts runs as a worker of the speaker')
@@ -26,16 +27,16 @@ const worker = startFastWorker(options, {
 })
 
 /** One at a time: all waiting messages come in one turn, and with thousands of Services heartbeats must go out in between. */
-const waiting: ToWorker[] = []
+const waiting: PackedMessage[] = []
 let isHandling = false
 const handleNext = () => {
   const message = waiting.shift()
   isHandling = message !== undefined
   if (message === undefined) return
-  worker.handle(message)
+  worker.handle(unpackMessage(message))
   setImmediate(handleNext)
 }
-port.on('message', (message: ToWorker) => {
+port.on('message', (message: PackedMessage) => {
   waiting.push(message)
   if (!isHandling) setImmediate(handleNext)
   isHandling = true

@@ -1,8 +1,8 @@
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
 import { checkService, type NotAnnounceable } from './announceable.ts'
-import { advertisementsOf, candidates, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
-import { inElectionOrder } from './elect.ts'
+import { advertisementsOf, judgeNodes, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
+import { updateElectionOrder } from './elect.ts'
 import type { AnnounceFacts } from './facts.ts'
 import type { Rank } from './rank.ts'
 
@@ -32,8 +32,13 @@ export interface Announcement {
 export type NotAnnounced =
   NotAnnounceable | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
 
-/** Decides about one Service as MetalLB's speakers do (metallb-compatibility.md#election). */
-export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Announcement | NotAnnounced {
+/** Decides about one Service as MetalLB's speakers do (metallb-compatibility.md#election). Its decision `before` only saves work. */
+export function announce(
+  facts: AnnounceFacts,
+  key: ServiceKey,
+  rank: Rank,
+  before?: Announcement | NotAnnounced,
+): Announcement | NotAnnounced {
   const checked = checkService(facts, key)
   if ('why' in checked) return checked
   const { service, first, pool } = checked
@@ -42,17 +47,22 @@ export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Ann
 
   const running: string[] = []
   const outOfTheRunning: { node: string; why: OutOfTheRunning }[] = []
-  for (const { node, outOfTheRunning: why } of candidates(service, advertisements, facts)) {
-    if (why === undefined) running.push(node)
-    else outOfTheRunning.push({ node, why })
+  const [cordoned, withoutNetwork] = [new Set<string>(), new Set<string>()]
+  const whyOut = judgeNodes(service, advertisements, facts)
+  for (const node of facts.nodes.values()) {
+    const why = whyOut(node)
+    if (why === undefined) running.push(node.name)
+    else outOfTheRunning.push({ node: node.name, why })
+    if (node.unschedulable) cordoned.add(node.name)
+    if (node.networkUnavailable) withoutNetwork.add(node.name)
   }
-  const isAvailable = (name: string): boolean => facts.nodes.get(name)?.networkUnavailable !== true
-  const hashed = inElectionOrder(first, running, rank)
-  const [available, unavailable] = [hashed.filter(isAvailable), hashed.filter((name) => !isAvailable(name))]
-  const byHash = available.concat(unavailable)
+  const hashed = updateElectionOrder(first, running, rank, formerOrder(before, first))
+  const available = without(hashed, withoutNetwork)
+  const unavailable = available === hashed ? [] : hashed.filter((name) => withoutNetwork.has(name))
+  const byHash = unavailable.length === 0 ? hashed : available.concat(unavailable)
   const hasPreferences = advertisements.some(({ preferences }) => preferences !== undefined)
   const inOrder = hasPreferences ? [available, unavailable].flatMap((names) => byScore(names, advertisements, facts)) : byHash
-  const uncordoned = available.filter((name) => facts.nodes.get(name)?.unschedulable !== true)
+  const uncordoned = without(available, cordoned)
   const lasting = uncordoned.length > 0 ? uncordoned : available
   const isSome = lasting.length > 0 && lasting.length < inOrder.length
   return {
@@ -65,8 +75,18 @@ export function announce(facts: AnnounceFacts, key: ServiceKey, rank: Rank): Ann
     ...(hasPreferences && { byHash }),
     ...(isSome && { lasting }),
     ...(unavailable.length > 0 && { unavailable }),
-    outOfTheRunning: compact(outOfTheRunning),
+    outOfTheRunning: compact(outOfTheRunning.sort((a, b) => (a.node < b.node ? -1 : 1))),
   }
+}
+
+const without = (names: readonly string[], others: ReadonlySet<string>): readonly string[] =>
+  others.size === 0 ? names : compact(names.filter((name) => !others.has(name)))
+
+/** The candidates of a decision that are in the order of their hashes for this address. */
+function formerOrder(before: Announcement | NotAnnounced | undefined, address: Ip): readonly string[] {
+  if (before === undefined || 'why' in before || before.ips[0] !== address) return []
+  const { candidates, byHash = candidates, unavailable } = before
+  return unavailable === undefined ? byHash : byHash.slice(0, -unavailable.length)
 }
 
 /** The highest score comes first, and equal ones keep their order. */

@@ -9,12 +9,6 @@ export type OutOfTheRunning =
   | 'NoMatchingAdvertisement' // none of the Service's advertisements selects the node
   | 'NoLocalEndpoints'
 
-export interface Candidate {
-  readonly node: string
-  /** undefined: it can. */
-  readonly outOfTheRunning: OutOfTheRunning | undefined
-}
-
 /**
  * Calico sets the condition NetworkUnavailable for seconds in each of its updates, while the node forwards as before. So a node keeps its
  * addresses and routes for this long.
@@ -23,23 +17,41 @@ export const NETWORK_RESTART_MS = 30_000
 
 export const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
-/** Every node of the cluster, by name, and whether it may announce the Service under these advertisements. */
-export function candidates(
+/** Returns a function that tells why a node may not announce the Service under these advertisements; undefined: it may. */
+export function judgeNodes(
   service: ServiceView,
   advertisements: readonly AdvertisementView[],
   facts: AnnounceFacts,
-): readonly Candidate[] {
+): (node: NodeView) => OutOfTheRunning | undefined {
   const serving = servingNodes(facts.endpoints.get(service.key) ?? [])
-  const outOfTheRunning = (node: NodeView): OutOfTheRunning | undefined => {
+  const isForAll = advertisements.some(({ nodeSelectors }) => nodeSelectors.length === 0)
+  return (node) => {
     if (facts.withoutGossip && node.outOfService) return 'NodeOutOfService'
     if (!facts.ignoreExcludeLB && node.labels.has(EXCLUDE_LABEL)) return 'NodeLabeledExcludeBalancers'
-    if (!advertisements.some((ad) => selectsNode(ad, node))) return 'NoMatchingAdvertisement'
+    if (!isForAll && !advertisements.some((ad) => selectsNode(ad, node))) return 'NoMatchingAdvertisement'
     if (service.onlyLocalEndpoints && !serving.has(node.name)) return 'NoLocalEndpoints'
     return undefined
   }
-  return [...facts.nodes.values()]
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .map((node) => ({ node: node.name, outOfTheRunning: outOfTheRunning(node) }))
+}
+
+/** Whether every election treats two states of a node alike. undefined: the node does not exist. */
+export function isSameForElections(
+  a: NodeView | undefined,
+  b: NodeView | undefined,
+  advertisements: readonly AdvertisementView[],
+): boolean {
+  if (a === undefined || b === undefined) return a === b
+  const selectors = advertisements.flatMap(({ nodeSelectors, preferences = [] }) => [
+    ...nodeSelectors,
+    ...preferences.map(({ selector }) => selector),
+  ])
+  return (
+    a.unschedulable === b.unschedulable &&
+    a.networkUnavailable === b.networkUnavailable &&
+    a.outOfService === b.outOfService &&
+    a.labels.has(EXCLUDE_LABEL) === b.labels.has(EXCLUDE_LABEL) &&
+    selectors.every((selector) => matches(selector, a.labels) === matches(selector, b.labels))
+  )
 }
 
 /** The advertisements that carry this Service's addresses: they cover the pool and their service selectors, if any, match. */

@@ -49,7 +49,7 @@ export function sameEntry(a: TableEntry, b: TableEntry): boolean {
     sameNames(a.candidates, b.candidates) &&
     sameNames(a.preferred ?? a.candidates, b.preferred ?? b.candidates) &&
     sameNames(a.lasting ?? a.candidates, b.lasting ?? b.candidates) &&
-    sameNames(a.unavailable ?? [], b.unavailable ?? []) &&
+    sameNames(a.unavailable, b.unavailable) &&
     sameInterfaces(a.interfaces, b.interfaces)
   )
 }
@@ -58,6 +58,6 @@ function sameInterfaces(a: TableEntry['interfaces'], b: TableEntry['interfaces']
   return a === 'all' || b === 'all' ? a === b : sameNames(a, b)
 }
 
-function sameNames(a: readonly string[], b: readonly string[]): boolean {
+export function sameNames(a: readonly string[] = [], b: readonly string[] = []): boolean {
   return a === b || (a.length === b.length && a.every((name, i) => name === b[i]))
 }

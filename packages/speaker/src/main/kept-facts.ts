@@ -6,7 +6,7 @@
  *     {"entries":[…],"clusterUid":"…","peers":["192.0.2.12"]}              the rest, which the sum is of
  */
 import { createHash } from 'node:crypto'
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { open, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { TableEntry } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
@@ -17,6 +17,7 @@ const VERSION = 1
 const FILE = 'facts.json'
 /** Twice as much fits into the folder: the last file and the next. */
 const MOST_CHARACTERS = 50e6
+const PIECE_CHARACTERS = 64_000
 const MOST_AGE_MS = 24 * 3_600_000
 
 export interface KeptFacts {
@@ -60,13 +61,38 @@ const body = z.object({
 
 const sum = (text: string): string => createHash('sha256').update(text).digest('hex')
 
+/** Writes in pieces, because each entry names all its candidates: the text has 6 MB for 200 Services on 1,000 nodes. */
 export async function writeFacts(folder: string, node: string, facts: KeptFacts, now: number): Promise<void> {
-  const text = JSON.stringify(facts)
-  if (text.length > MOST_CHARACTERS) throw new Error(`more than ${MOST_CHARACTERS / 1e6} MB`)
-  const first = JSON.stringify({ version: VERSION, node, savedAt: now, sha256: sum(text) })
+  const firstLine = (sha256: string): string => `${JSON.stringify({ version: VERSION, node, savedAt: now, sha256 })}\n`
   const path = join(folder, FILE)
-  await writeFile(`${path}.new`, `${first}\n${text}\n`)
+  const hash = createHash('sha256')
+  let characters = 0
+  const file = await open(`${path}.new`, 'w')
+  try {
+    await file.writeFile(firstLine(sum('')))
+    for (const piece of inPieces(facts)) {
+      characters += piece.length
+      if (characters > MOST_CHARACTERS) throw new Error(`more than ${MOST_CHARACTERS / 1e6} MB`)
+      hash.update(piece)
+      await file.writeFile(piece)
+    }
+    await file.writeFile('\n')
+    await file.write(firstLine(hash.digest('hex')), 0)
+  } finally {
+    await file.close()
+  }
   await rename(`${path}.new`, path)
+}
+
+function* inPieces({ entries, ...rest }: KeptFacts): Generator<string> {
+  let piece = '{"entries":['
+  for (const [i, entry] of entries.entries()) {
+    piece += `${i === 0 ? '' : ','}${JSON.stringify(entry)}`
+    if (piece.length < PIECE_CHARACTERS) continue
+    yield piece
+    piece = ''
+  }
+  yield `${piece}],${JSON.stringify(rest).slice(1)}`
 }
 
 /** undefined: there is no file. */

@@ -6,18 +6,20 @@ import {
   type Announcement,
   announce,
   type Configuration,
+  isSameForElections,
   keepsServing,
   LiveTable,
   type NodeView,
   type NotAnnounced,
   type Rank,
   type ServiceKey,
+  sameNames,
   type TableDelta,
   type TableEntry,
 } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Change, ClusterFacts } from '@clarion/kube'
-import { changedServices, touches } from '../announcer.ts'
+import { changedServices } from '../announcer.ts'
 
 export interface DeciderOptions {
   readonly node: string
@@ -47,6 +49,8 @@ export interface Decider {
 export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config }: DeciderOptions): Decider {
   const decisions = new Map<ServiceKey, AnnouncementDecision>()
   const table = new LiveTable()
+  /** The nodes as they were when all Services were last decided. */
+  let decidedNodes: ReadonlyMap<string, NodeView> = new Map()
 
   const decide = (
     facts: ClusterFacts,
@@ -58,6 +62,7 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
       { services, endpoints, nodes, config: config() ?? NO_CONFIG, lbClass, ignoreExcludeLB, withoutGossip },
       key,
       rank,
+      before,
     )
     if (keepsServing(before, now)) return undefined
     if ('why' in now && (now.why === 'ServiceDeleted' || now.why === 'NotLoadBalancer')) decisions.delete(key)
@@ -67,11 +72,15 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
 
   return {
     pass(facts, changes, isConfigNew) {
-      const affectsAll = changes === undefined || isConfigNew || touches(changes, 'node')
+      const { l2Advertisements } = config() ?? NO_CONFIG
+      const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
+      const matters = (name: string) => !isSameForElections(decidedNodes.get(name), facts.nodes.get(name), l2Advertisements)
+      const affectsAll = changes === undefined || isConfigNew || changedNodes.some(matters)
+      if (affectsAll) decidedNodes = new Map(facts.nodes)
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
       const decided = [...keys].flatMap((key) => decide(facts, key) ?? [])
       const self = facts.nodes.get(node) ?? bareNode(node)
-      const deltas = table.change({ decided, decisions, self, isAllOther: affectsAll })
+      const deltas = table.change({ decided, decisions, self, isAllOther: affectsAll || changedNodes.includes(node) })
       return { deltas, decided }
     },
     decisions: () => decisions,
@@ -94,17 +103,19 @@ const bareNode = (name: string): NodeView => ({
   unschedulable: false,
 })
 
-const sameDecision = (a: AnnouncementDecision, b: AnnouncementDecision): boolean => summary(a) === summary(b)
+function sameDecision(a: AnnouncementDecision, b: AnnouncementDecision): boolean {
+  if ('why' in a || 'why' in b) return 'why' in a && 'why' in b && a.why === b.why
+  const others = b.outOfTheRunning
+  return (
+    a.conflict === b.conflict &&
+    sameNames(a.ips, b.ips) &&
+    sameNames(a.candidates, b.candidates) &&
+    sameNames(a.lasting, b.lasting) &&
+    sameNames(a.unavailable, b.unavailable) &&
+    sameNames(namesOfAdvertisements(a), namesOfAdvertisements(b)) &&
+    a.outOfTheRunning.length === others.length &&
+    a.outOfTheRunning.every(({ node, why }, i) => node === others[i]?.node && why === others[i].why)
+  )
+}
 
-const summary = (d: AnnouncementDecision): string =>
-  'why' in d
-    ? d.why
-    : JSON.stringify([
-        d.ips,
-        d.conflict,
-        d.candidates,
-        d.lasting,
-        d.unavailable,
-        d.outOfTheRunning,
-        d.advertisements.map((ad) => ad.name),
-      ])
+const namesOfAdvertisements = ({ advertisements }: Announcement): readonly string[] => advertisements.map(({ name }) => name)
