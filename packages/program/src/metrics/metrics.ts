@@ -17,9 +17,23 @@ export interface CommonMetrics {
   kept(kinds: readonly string[]): void
 }
 
+/** With the library's 10 ms, the samples of the event loop would take most of an idle controller's CPU time. */
+const LAG_SAMPLE_MS = 250
+
+function collectProcessMetrics(registry: Registry): void {
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LAG_SAMPLE_MS })
+  // Node reports the whole time between two samples. The lag is only the part beyond their interval.
+  for (const figure of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) {
+    const gauge = registry.getSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`)
+    if (!(gauge instanceof Gauge)) continue
+    const set = gauge.set.bind(gauge)
+    gauge.set = (_labels: unknown, seconds = 0) => set(Math.max(0, Number(seconds) - LAG_SAMPLE_MS / 1_000))
+  }
+}
+
 export function commonMetrics(version: string): CommonMetrics {
   const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
+  collectProcessMetrics(registry)
   const registers = [registry]
   new Gauge({ name: 'clarion_build_info', help: 'Version of this program; always 1.', labelNames: ['version'], registers }).set(
     { version },
