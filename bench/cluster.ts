@@ -4,14 +4,19 @@
  * `--only-failures` measures only what happens when an API server fails. The programs and
  * the server have a network namespace of their own, so that the speaker announces on a cable that leads nowhere: it needs root, or user
  * namespaces.
+ *
+ * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
  */
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { metallbModule } from '../test/apiserver/metallb/module.ts'
+import { earlierRelease } from '../test/lab/cluster/release.ts'
 import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { readOptions } from './cluster/options.ts'
 
+const { metallb, released, shapes } = readOptions(process.argv.slice(2))
 await continueIsolated(async () => {
   await kubernetesBinaries(console.log)
-  if (readOptions(process.argv.slice(2)).metallb) await metallbModule(console.log)
+  if (released) earlierRelease(console.log)
+  if (metallb) await metallbModule(console.log)
 })
-await import('./cluster/measure.ts')
+await import(shapes ? './cluster/shapes/measure.ts' : './cluster/measure.ts')

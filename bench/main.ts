@@ -55,5 +55,6 @@ async function measure(name: string): Promise<{ readonly code: number | null; re
 function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
   const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${printed.trim()}\n\`\`\`\n`
-  writeFileSync(join(ROOT, 'bench', 'results', `${name}.md`), text)
+  const file = options.includes('--shapes') ? `${name}-shapes.md` : `${name}.md`
+  writeFileSync(join(ROOT, 'bench', 'results', file), text)
 }

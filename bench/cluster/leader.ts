@@ -7,7 +7,7 @@ import { type Setting, SYSTEM } from './setting.ts'
 import { createAndSee } from './single.ts'
 
 const LOST = 5
-const STANDS_BY_FOR = 6_000 // ms that a successor runs before its leader is killed
+const STANDS_BY_FOR = 15_000 // ms that a successor runs before its leader is killed: the Lease is short again by then
 
 /** Milliseconds from the leader's SIGKILL to the address of a Service created then; undefined without a Lease. */
 export async function leaderLost(setting: Setting, running: Program): Promise<{ lost: Summary | undefined; last: Program }> {

@@ -8,6 +8,11 @@ export interface Options {
   readonly metallb: boolean
   /** Measures only the failures of an API server. */
   readonly onlyFailures: boolean
+  /** Measures the cost in clusters of these sizes, in place of many Services. */
+  readonly shapes: boolean
+  readonly nodes: readonly number[]
+  /** Whether the shapes are measured with the last release too. */
+  readonly released: boolean
 }
 
 export function readOptions(argv: readonly string[]): Options {
@@ -16,6 +21,9 @@ export function readOptions(argv: readonly string[]): Options {
     rounds: { type: 'string' },
     metallb: { type: 'boolean' },
     'only-failures': { type: 'boolean' },
+    shapes: { type: 'boolean' },
+    nodes: { type: 'string' },
+    released: { type: 'boolean' },
   } as const
   const { values } = parseArgs({ args: [...argv], options })
   const services = atLeastOne('services', values.services ?? '1000')
@@ -24,6 +32,12 @@ export function readOptions(argv: readonly string[]): Options {
     rounds: atLeastOne('rounds', values.rounds ?? (services > 2_000 ? '1' : '3')),
     metallb: values.metallb ?? false,
     onlyFailures: values['only-failures'] ?? false,
+    shapes: values.shapes ?? false,
+    nodes: (values.nodes ?? '3,100,500,1000')
+      .split(',')
+      .map((text) => atLeastOne('nodes', text))
+      .sort((a, b) => a - b),
+    released: values.released ?? false,
   }
 }
 

@@ -36,7 +36,7 @@ function readFrom(path: string, from: number): Buffer {
 }
 
 const QUIET = 8 // s: a missing announcement is written after five
-const WRITES = /^(create|update|patch|delete)/
+export const WRITES = /^(create|update|patch|delete)/
 
 /** The writes among them, as a sentence. */
 export function writesIn(counts: ReadonlyMap<string, number>): string {

@@ -25,6 +25,12 @@ export function cpuSeconds({ pid }: Running, thread?: string): number {
   return (Number(fields[11]) + Number(fields[12])) / TICKS // utime and stime
 }
 
+/** Milliseconds of CPU time of its present threads, finer than a tick. */
+export function exactCpuMs({ pid }: Running): number {
+  const nanosOf = (thread: string) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10)
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nanosOf(thread), 0) / 1e6
+}
+
 /** The id of a speaker's fast thread. */
 export function fastThread({ pid }: Running): string {
   const nameOf = (thread: string) => readFileSync(`/proc/${pid}/task/${thread}/comm`, 'utf8').trim()
