@@ -4,7 +4,6 @@ on:
   push:
     branches: [main]
   pull_request:
-  workflow_call:
 
 permissions:
   contents: read
@@ -15,7 +14,7 @@ jobs:
     timeout-minutes: 90
     container:
       image: node:24-bookworm # The tests install Debian's packages.
-      options: --privileged --init # They also make network namespaces and containers.
+      options: --privileged --init --shm-size=2g # They also make network namespaces, containers and a second kernel.
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,5 +1,5 @@
-# A tag vX.Y.Z pushes the image and publishes the files of the release. The repository needs the variable IMAGE (REGISTRY/PATH, without a
-# tag), and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
+# A tag vX.Y.Z pushes the image and the charts to GitHub's registry, and publishes the files of the release. For an image in another
+# registry, set the variable IMAGE (REGISTRY/PATH, without a tag) and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
 name: release
 
 on:
@@ -10,13 +10,25 @@ permissions:
   contents: read
 
 jobs:
-  checks:
-    uses: ./.github/workflows/checks.yaml
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: node:24-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: npm test
 
   build:
-    needs: checks
+    needs: test
     runs-on: ubuntu-24.04
     container: node:24-bookworm # The image gets the C library of the system that builds it.
+    permissions:
+      contents: read
+      packages: write
     env:
       IMAGE: ${{ vars.IMAGE }}
     steps:
@@ -25,13 +37,22 @@ jobs:
           persist-credentials: false
       - name: Compare the tag with the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
-      - run: apt-get update && apt-get install -y skopeo
-      - name: Log in to the registry
-        run: printenv REGISTRY_PASSWORD | skopeo login --username "$REGISTRY_USER" --password-stdin "${IMAGE%%/*}"
+      - run: command -v skopeo || (apt-get update && apt-get install -y skopeo)
+      - name: Log in to the registries
+        run: |
+          printenv TOKEN | skopeo login --username "$GITHUB_ACTOR" --password-stdin ghcr.io
+          if [ -n "$IMAGE" ] && [ -n "$REGISTRY_USER" ]; then
+            printenv REGISTRY_PASSWORD | skopeo login --username "$REGISTRY_USER" --password-stdin "${IMAGE%%/*}"
+          fi
         env:
+          TOKEN: ${{ github.token }}
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-      - run: npm run release -- --image "$IMAGE:${GITHUB_REF_NAME#v}" --arch amd64,arm64 --push --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
+      - name: Build and push
+        run: |
+          packages=ghcr.io/$(echo "$GITHUB_REPOSITORY" | tr '[:upper:]' '[:lower:]')
+          npm run release -- --arch amd64,arm64 --image "${IMAGE:-$packages}" --push --push-charts "$packages/charts" \
+            --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: release
@@ -46,7 +67,11 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: release
-      - run: sed -i 's|  .*/|  |' SHA256SUMS # The files of a release on GitHub have no folders.
+      - name: Give the files different names, because a release on GitHub has no folders
+        run: |
+          mv cli/clarion.yaml cli/krew-clarion.yaml
+          for file in npm/*; do mv "$file" "npm/npm-${file#npm/}"; done
+          sha256sum ./*/* | sed 's|  .*/|  |' > SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes SHA256SUMS ./*/*
         env:
           GH_TOKEN: ${{ github.token }}

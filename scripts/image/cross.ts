@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { installDebianPackages } from '../apt.mjs'
 import { rawSocketFolders } from '../raw-socket.ts'
 import { ROOT } from '../tools.ts'
 import type { Architecture } from './architecture.ts'
@@ -23,8 +24,8 @@ export function installCross(architecture: Architecture): void {
   const canInstall = process.getuid?.() === 0 && spawnSync('apt-get', ['--version']).status === 0
   if (!canInstall) throw new Error(describeMissingCompiler(architecture))
   console.error(`Installing ${crossPackage(architecture)} …`)
-  run('apt-get', ['update', '-qq'])
-  run('apt-get', ['-o', 'DPkg::Lock::Timeout=200', 'install', '-y', '-qq', crossPackage(architecture)])
+  const failure = installDebianPackages([crossPackage(architecture)])
+  if (failure !== undefined) throw new Error(`${describeMissingCompiler(architecture)}: ${failure}`)
 }
 
 /** Compiles the addon as scripts/setup.mjs does for this machine. Returns `output`. */

@@ -1,9 +1,10 @@
 /**
  * `npm run image`: bundles the programs, makes one image of them, and loads it into podman, buildah or docker, the first one that exists.
  * `npm run image -- --archive FILE` writes an OCI archive instead and needs none of them. `--tag NAME` sets another name, `--arch arm64`
- * another machine, `--sbom FILE` also writes the bill of materials.
+ * another machine, `--sbom FILE` also writes the bill of materials. `--folder FOLDER` unpacks the image there, for the Dockerfile.
  */
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { bundle, DIST } from '../build.ts'
@@ -12,12 +13,14 @@ import { load } from './load.ts'
 
 const {
   archive,
+  folder,
   tag,
   arch,
   sbom: materials,
 } = parseArgs({
   options: {
     archive: { type: 'string' },
+    folder: { type: 'string' },
     tag: { type: 'string', default: IMAGE_REFERENCE },
     arch: { type: 'string', default: process.arch },
     sbom: { type: 'string' },
@@ -41,6 +44,10 @@ function write(file: string): void {
 if (archive !== undefined) {
   write(archive)
   console.log(`Written to ${resolve(archive)}.`)
+} else if (folder !== undefined) {
+  mkdirSync(folder) // An existing folder is refused, because the image would overwrite its files.
+  for (const { bytes } of image.layers) execFileSync('tar', ['-xzpf', '-', '-C', folder], { input: bytes })
+  console.log(`Unpacked into ${resolve(folder)}.`)
 } else {
   const file = join(DIST, 'image.tar')
   write(file)

@@ -37,11 +37,18 @@ export interface Image {
   readonly archive: Buffer
   readonly architecture: string
   readonly manifest: Blob
+  readonly layers: readonly Blob[]
   /** Layers, config and manifest. */
   readonly blobs: readonly Blob[]
 }
 
 type LayoutFile = readonly [path: string, bytes: Buffer]
+
+/** The files of a folder that skopeo can push, and the digest of its only entry. */
+export interface OciLayout {
+  readonly digest: string
+  readonly files: readonly LayoutFile[]
+}
 
 interface Blob {
   readonly digest: string
@@ -50,6 +57,7 @@ interface Blob {
 
 const CREATED = '1970-01-01T00:00:00Z' // like the files: an image has no build time
 const MEDIA = 'application/vnd.oci.image'
+const HELM_MEDIA = 'application/vnd.cncf.helm'
 
 export function packImage(spec: ImageSpec): Image {
   const layers = spec.layers.map(({ entries }) => packLayer(entries))
@@ -70,6 +78,7 @@ export function packImage(spec: ImageSpec): Image {
     digest: manifest.digest,
     architecture,
     manifest,
+    layers,
     blobs,
     packed: blobs.reduce((sum, blob) => sum + blob.bytes.length, 0),
     unpacked: layers.reduce((sum, layer) => sum + layer.unpacked, 0),
@@ -78,13 +87,25 @@ export function packImage(spec: ImageSpec): Image {
 }
 
 /** The files of a layout with one entry: the only image, or an index from which each node picks the image of its architecture. */
-export function joinImages(images: readonly Image[]): { readonly digest: string; readonly files: readonly LayoutFile[] } {
+export function joinImages(images: readonly Image[]): OciLayout {
   const [first] = images
   if (first !== undefined && images.length === 1)
     return { digest: first.digest, files: layoutOf(describeImage(first), first.blobs) }
   const index = indexOf(images.map(describeImage))
   const blobs = [index, ...images.flatMap((image) => image.blobs)]
   return { digest: index.digest, files: layoutOf(descriptor('index.v1+json', index), blobs) }
+}
+
+/** A chart as `helm push` stores it. `metadata` is the content of its Chart.yaml. */
+export function layOutChart(metadata: object, archive: Buffer): OciLayout {
+  const [config, content] = [json(metadata), blob(archive)]
+  const manifest = json({
+    schemaVersion: 2,
+    mediaType: `${MEDIA}.manifest.v1+json`,
+    config: descriptor('config.v1+json', config, HELM_MEDIA),
+    layers: [descriptor('chart.content.v1.tar+gzip', content, HELM_MEDIA)],
+  })
+  return { digest: manifest.digest, files: layoutOf(descriptor('manifest.v1+json', manifest), [content, config, manifest]) }
 }
 
 interface Layer extends Blob {
@@ -135,7 +156,11 @@ const dockerManifest = ({ reference }: ImageSpec, config: Blob, layers: readonly
   Layers: layers.map(pathOf),
 })
 
-const descriptor = (type: string, { digest, bytes }: Blob) => ({ mediaType: `${MEDIA}.${type}`, digest, size: bytes.length })
+const descriptor = (type: string, { digest, bytes }: Blob, media = MEDIA) => ({
+  mediaType: `${media}.${type}`,
+  digest,
+  size: bytes.length,
+})
 const sha256 = (bytes: Uint8Array) => `sha256:${createHash('sha256').update(bytes).digest('hex')}`
 const blob = (bytes: Buffer): Blob => ({ digest: sha256(bytes), bytes })
 const json = (value: unknown): Blob => blob(Buffer.from(JSON.stringify(value)))

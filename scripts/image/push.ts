@@ -1,9 +1,9 @@
-/** Pushes images with skopeo, which needs neither root nor a daemon and uses the logins of docker and podman. */
+/** Pushes images and charts with skopeo, which needs neither root nor a daemon and uses the logins of docker and podman. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type Image, joinImages } from './oci.ts'
+import type { OciLayout } from './oci.ts'
 
 const REMEDIES: readonly (readonly [complaint: RegExp, remedy: string])[] = [
   [/unauthorized|authentication required|access .*denied/i, 'Log in with `skopeo login REGISTRY`, as a user who may push.'],
@@ -12,12 +12,11 @@ const REMEDIES: readonly (readonly [complaint: RegExp, remedy: string])[] = [
 ]
 
 export function requireSkopeo(): void {
-  if (spawnSync('skopeo', ['--version']).status !== 0) throw new Error('--push needs skopeo (Debian: apt-get install skopeo)')
+  if (spawnSync('skopeo', ['--version']).status !== 0) throw new Error('a push needs skopeo (Debian: apt-get install skopeo)')
 }
 
 /** Returns the digest that the name has afterwards. Throws with skopeo's complaint. */
-export function pushImages(images: readonly Image[], name: string, options: { readonly insecureRegistry: boolean }): string {
-  const { digest, files } = joinImages(images)
+export function pushLayout({ digest, files }: OciLayout, name: string, options: { readonly insecureRegistry: boolean }): string {
   const folder = mkdtempSync(join(tmpdir(), 'clarion-push-'))
   try {
     for (const [path, bytes] of files) {

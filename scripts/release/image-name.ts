@@ -32,7 +32,7 @@ export function withImageInValues(values: string, { repository, tag }: ImageName
   const [ours] = IMAGE_REFERENCE.split(':')
   const written = tag === version ? "''" : JSON.stringify(tag)
   return values.replaceAll(
-    new RegExp(`(repository: )${ours}$([^]*?tag: )''`, 'gm'),
+    new RegExp(`(repository: )${ours}$([^]*?tag: )(?:''|"")`, 'gm'),
     (_, before: string, between: string) => `${before}${repository}${between}${written}`,
   )
 }

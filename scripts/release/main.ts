@@ -1,6 +1,6 @@
 /**
- * `npm run release` writes images, chart, manifests, npm packages, archives of the command line and their checksums into release/, and
- * with `--push` pushes the images. Two runs on the same commit write the same bytes.
+ * `npm run release` writes images, charts, manifests, npm packages, archives of the command line and their checksums into release/, and
+ * can push images and charts. Two runs on the same commit write the same bytes.
  */
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,9 +11,10 @@ import { renderManifests } from '../generate/manifests.ts'
 import { type BuiltImage, buildImage, IMAGE_REFERENCE } from '../image/build-image.ts'
 import { describeMissingCompiler, hasCompiler, installCross } from '../image/cross.ts'
 import { warnOfNewerNode } from '../image/node-package.ts'
-import { pushImages, requireSkopeo } from '../image/push.ts'
+import { joinImages, layOutChart } from '../image/oci.ts'
+import { pushLayout, requireSkopeo } from '../image/push.ts'
 import { ROOT } from '../tools.ts'
-import { packChart, packNpmPackage } from './archives.ts'
+import { CHART_NAMES, type PackedChart, packChart, packNpmPackage } from './archives.ts'
 import { CLI_SYSTEMS, cliArchive, cliArchiveName, renderKrewManifest } from './cli-archive.ts'
 import { withImage } from './image-name.ts'
 import { parseOptions, type ReleaseOptions, USAGE } from './options.ts'
@@ -21,10 +22,10 @@ import { parseOptions, type ReleaseOptions, USAGE } from './options.ts'
 type ReleaseFile = readonly [path: string, bytes: Uint8Array | string]
 
 async function makeRelease(options: ReleaseOptions): Promise<void> {
-  const { image, architectures, leftOut, push, to } = options
+  const { image, architectures, leftOut, push, chartsAt, to } = options
   const folder = resolve(to ?? join(ROOT, 'release'))
   if (to !== undefined && existsSync(folder) && readdirSync(folder).length > 0) throw new Error(`${folder} is not empty`)
-  if (push) requireSkopeo()
+  if (push || chartsAt !== undefined) requireSkopeo()
   for (const architecture of architectures) installCross(architecture)
   const names = architectures.map(({ name }) => name).join(' and ')
   for (const other of leftOut) console.error(`Building for ${names} only: ${describeMissingCompiler(other)}.`)
@@ -34,19 +35,29 @@ async function makeRelease(options: ReleaseOptions): Promise<void> {
   await bundle(DIST, { withDemo: true })
   const reference = image.text.includes('@') ? IMAGE_REFERENCE : image.text
   const images = architectures.map(({ name }) => buildImage(DIST, reference, name))
-  const files = [...packFiles(options, images), ...(await packCommandLine(options))]
+  const charts = CHART_NAMES.map((name) => packChart(name, image))
+  const files = [...packFiles(options, images, charts), ...(await packCommandLine(options))]
   if (to === undefined) rmSync(folder, { recursive: true, force: true })
   writeFiles(folder, files)
   console.log(`${to ?? 'release/'}: ${files.length} files of Clarion ${VERSION}, with the image ${image.text}`)
-  if (push) console.log(`Pushed ${image.text} for ${names}: ${pushImages(images, image.text, options)}`)
+  if (push) console.log(`Pushed ${image.text} for ${names}: ${pushLayout(joinImages(images), image.text, options)}`)
+  if (chartsAt === undefined) return
+  for (const { name, metadata, archive } of charts) {
+    const target = `${chartsAt}/${name}:${VERSION}`
+    console.log(`Pushed the chart oci://${target}: ${pushLayout(layOutChart(metadata, archive), target, options)}`)
+  }
 }
 
-function* packFiles({ image }: ReleaseOptions, images: readonly BuiltImage[]): Iterable<ReleaseFile> {
+function* packFiles(
+  { image }: ReleaseOptions,
+  images: readonly BuiltImage[],
+  charts: readonly PackedChart[],
+): Iterable<ReleaseFile> {
   for (const { architecture, archive, sbom } of images) {
     yield [`images/clarion-${VERSION}-${architecture}.tar`, archive]
     yield [`images/clarion-${VERSION}-${architecture}.cdx.json`, sbom]
   }
-  yield [`charts/clarion-${VERSION}.tgz`, packChart(image)]
+  for (const { name, archive } of charts) yield [`charts/${name}-${VERSION}.tgz`, archive]
   for (const [file, text] of renderManifests()) yield [`manifests/${basename(file)}`, withImage(text, image)]
   yield [`npm/clarion-${VERSION}.tgz`, packNpmPackage(ROOT, '--ignore-scripts')] // The bundles exist already.
   yield [`npm/memberlist-ts-${VERSION}.tgz`, packNpmPackage(join(ROOT, 'packages', 'memberlist-ts'))]

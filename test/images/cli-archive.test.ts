@@ -61,14 +61,14 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
     }
     writeFileSync(join(folder, 'pool.yaml'), POOL)
     await assertServesPage(join(folder, 'clarion'), folder, user)
-    const said = user.run(folder, join(folder, 'clarion'), 'doctor', '--cluster', `folder:${folder}`)
+    const said = user.run(folder, join(folder, 'clarion'), 'doctor', '-o', 'wide', '--cluster', `folder:${folder}`)
     assert.match(said, /^ok +netlink +links can be listed and watched$/m)
     assert.match(said, /^(ok +packet-socket|skipped +packet-socket +packet sockets need CAP_NET_RAW)/m)
     const pinged = user.run(
       folder,
       'sh',
       '-c',
-      `"$0" doctor 127.0.0.1 --cluster "folder:$1" || [ $? = 1 ]`,
+      `"$0" doctor -o wide 127.0.0.1 --cluster "folder:$1" || [ $? = 1 ]`,
       join(folder, 'clarion'),
       folder,
     )

@@ -4,14 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
-import { packImage } from '../../scripts/image/oci.ts'
-import { pushImages } from '../../scripts/image/push.ts'
+import { joinImages, packImage } from '../../scripts/image/oci.ts'
+import { pushLayout } from '../../scripts/image/push.ts'
 import { openLifetime } from '../lab/machine/lifetime.ts'
 import { run } from '../lab/machine/run.ts'
-import { startRegistry, whyNoRegistry } from './registry.ts'
+import { HTPASSWD, startRegistry, whyNoRegistry } from './registry.ts'
 
-/** The password is `secret`. */
-const HTPASSWD = 'pusher:$2b$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW\n'
 const INSECURE = { insecureRegistry: true }
 
 const makeImage = (architecture: string) =>
@@ -40,7 +38,7 @@ describe('a push', { skip: whyNoRegistry() ?? false }, () => {
 
   test('of two architectures makes one name for both', async () => {
     const name = `${(await startRegistry({}, lifetime)).address}/clarion:1`
-    const digest = pushImages([amd64, arm64], name, INSECURE)
+    const digest = pushLayout(joinImages([amd64, arm64]), name, INSECURE)
     assert.equal(inspectImage(name, 'amd64'), `amd64 ${digest}`)
     assert.equal(inspectImage(name, 'arm64'), `arm64 ${digest}`)
   })
@@ -51,15 +49,15 @@ describe('a push', { skip: whyNoRegistry() ?? false }, () => {
   ] as const) {
     test(`to a registry ${what} needs consent, and keeps the digest of the archive`, async () => {
       const name = `${(await startRegistry({ plainHttp }, lifetime)).address}/clarion:1`
-      assert.throws(() => pushImages([arm64], name, { insecureRegistry: false }), remedy)
-      assert.equal(pushImages([arm64], name, INSECURE), arm64.digest)
+      assert.throws(() => pushLayout(joinImages([arm64]), name, { insecureRegistry: false }), remedy)
+      assert.equal(pushLayout(joinImages([arm64]), name, INSECURE), arm64.digest)
       assert.equal(inspectImage(name, 'arm64'), `arm64 ${arm64.digest}`)
     })
   }
 
   test('asks for a login, and works after it', async () => {
     const { address } = await startRegistry({ htpasswd: HTPASSWD }, lifetime)
-    const push = () => pushImages([amd64], `${address}/clarion:1`, INSECURE)
+    const push = () => pushLayout(joinImages([amd64]), `${address}/clarion:1`, INSECURE)
     assert.throws(push, /skopeo login/)
     run('skopeo', ['login', '--authfile', logins, '--tls-verify=false', '-u', 'pusher', '--password-stdin', address], 'secret')
     assert.equal(push(), amd64.digest)

@@ -12,6 +12,9 @@ const NEEDS: readonly Requirement[] = ['docker-registry', 'skopeo', 'openssl'].m
 const LISTENING = /listening on ([\d.]+:\d+)/
 const STARTED_MS = 30_000
 
+/** The password is `secret`. */
+export const HTPASSWD = 'pusher:$2b$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW\n'
+
 export const whyNoRegistry = (): string | undefined => ensure(NEEDS, console.error)
 
 export interface Registry {

@@ -16,13 +16,16 @@ test.each([
 })
 
 test('nothing is pushed and TLS is checked unless a flag says otherwise', () => {
-  expect(parse('--image registry.example/clarion')).toMatchObject({ push: false, insecureRegistry: false })
+  expect(parse('--image registry.example/clarion')).toMatchObject({ push: false, chartsAt: undefined, insecureRegistry: false })
 })
 
 test.each([
   ['--push', '--push needs --image'],
   [`--push --image registry.example/clarion@sha256:${'0'.repeat(64)}`, 'without a digest'],
   ['--push --image https://registry.example/clarion', 'no name of an image'],
+  ['--push-charts charts', 'needs a place'],
+  ['--push-charts https://registry.example/charts', 'needs a place'],
+  ['--image registry.example/clarion --push-charts oci://registry.example/', 'would overwrite the image'],
   ['--arch riscv64', 'there are amd64, arm64'],
 ])('%s is refused', (line, sentence) => {
   expect(() => parse(line)).toThrow(sentence)
