@@ -3,7 +3,7 @@
 
 # Secrets with the login for your registry, as a list of `{name: NAME}`.
 imagePullSecrets: []
-# Replaces the chart's name in names and selectors. Set it to `metallb` when you upgrade a release of MetalLB.
+# Replaces the chart's name in names and selectors. Keep it if your release has it, because a change replaces all speakers at once.
 nameOverride: ''
 # Replaces the prefix of the objects' names, which is made of the names of the release and the chart.
 fullnameOverride: ''
@@ -295,6 +295,8 @@ speaker:
   moveOnCordon: true
   # Only in Clarion. The seconds within which each IP is announced again, for devices that forget it. 0 turns this off.
   announceEvery: 180
+  # MetalLB's name for `announceEvery`. It counts if it is not 0, and `announceEvery` has its default.
+  gratuitousARPInterval: 0
   # Only in Clarion. More flags, such as `--wait-for-proxy=false`. They override those that the chart sets.
   extraArgs: []
   excludeInterfaces:

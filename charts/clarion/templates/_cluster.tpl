@@ -15,12 +15,27 @@
 {{- if and (eq $root.Values.configurationHook "auto") (or (not $served) (include "clarion.helmInstalls" $root)) }}yes{{ end }}
 {{- end }}
 
-{{- /* An installation creates its pools before a controller can check them, and does not retry. So its webhooks must not refuse them. */ -}}
+{{- /*
+  This upgrade repairs an installation: no controller is ready, and the webhooks have not begun to refuse. Those of a release that has
+  worked keep their policy while its controller is down.
+*/ -}}
+{{- define "clarion.repairsInstallation" -}}
+{{- if and .Release.IsUpgrade (lookup "v1" "ServiceAccount" .Release.Namespace "") }}
+{{- $controller := lookup "apps/v1" "Deployment" .Release.Namespace (print (include "clarion.fullname" .) "-controller") }}
+{{- $webhooks := (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" "metallb-webhook-configuration").webhooks }}
+{{- $webhook := first (default (list dict) $webhooks) }}
+{{- $refuses := and (dig "clientConfig" "caBundle" "" $webhook) (eq (get $webhook "failurePolicy") "Fail") }}
+{{- if not (or $refuses (dig "status" "readyReplicas" 0 $controller)) }}yes{{ end }}
+{{- end }}
+{{- end }}
+
+{{- /* An installation and its repair create pools before a controller can check them, and do not retry. So the webhooks must not refuse. */ -}}
 {{- define "clarion.failurePolicy" -}}
 {{- $policy := .Values.crds.validationFailurePolicy }}
 {{- range $key, $kind := include "clarion.kinds" . | fromYaml }}
-{{- if and $.Release.IsInstall (get $.Values $key) (or (include "clarion.needsHook" (list $ $kind)) (include "clarion.helmInstalls" $)) }}
-{{- $policy = "Ignore" }}
+{{- if get $.Values $key }}
+{{- $installs := and $.Release.IsInstall (or (include "clarion.needsHook" (list $ $kind)) (include "clarion.helmInstalls" $)) }}
+{{- if or $installs (include "clarion.repairsInstallation" $) }}{{ $policy = "Ignore" }}{{ end }}
 {{- end }}
 {{- end }}
 {{- $policy }}

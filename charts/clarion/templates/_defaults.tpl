@@ -204,6 +204,7 @@ speaker:
   standInDuringUpdates: true
   moveOnCordon: true
   announceEvery: 180
+  gratuitousARPInterval: 0
   extraArgs: []
   excludeInterfaces:
     enabled: true
@@ -497,6 +498,7 @@ speaker:
   standInDuringUpdates:
   moveOnCordon:
   announceEvery:
+  gratuitousARPInterval:
   excludeInterfaces:
     enabled:
   ignoreExcludeLB:

@@ -15,6 +15,14 @@
 {{- $no = append $no (printf "This upgrade would delete frr-k8s and its BGP routes on all nodes at once. Keep it with this command, upgrade again, and hand its sessions over (docs/bgp.md#move-from-metallb):\n\nkubectl -n %s annotate%s helm.sh/resource-policy=keep" $.Release.Namespace .) }}
 {{- end }}
 {{- end }}
+{{- if and .Release.IsUpgrade (not .Values.nameOverride) }}
+{{- $other := ternary "clarion" "metallb" (eq .Chart.Name "metallb") }}
+{{- $prefix := include "clarion.fullname" (dict "Chart" (dict "Name" $other) "Release" .Release "Values" .Values) }}
+{{- $labels := dig "metadata" "labels" dict (lookup "apps/v1" "DaemonSet" .Release.Namespace (print $prefix "-speaker")) }}
+{{- if and (eq (get $labels "app.kubernetes.io/name") $other) (eq (get $labels "app.kubernetes.io/instance") .Release.Name) }}
+{{- $no = append $no (printf "This chart would rename the release's workloads, and so replace all speakers at once. Use Clarion's chart %s, or set nameOverride=%s." $other $other) }}
+{{- end }}
+{{- end }}
 {{- if and .Release.IsUpgrade (not .Values.crds.enabled) }}
 {{- $notes := default dict (default dict (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ipaddresspools.metallb.io").metadata).annotations }}
 {{- if and (eq .Release.Name (default "" (get $notes "meta.helm.sh/release-name"))) (ne "keep" (default "" (get $notes "helm.sh/resource-policy"))) }}
@@ -32,9 +40,10 @@
 {{- end }}
 {{- range $program := list "controller" "speaker" }}
 {{- $values := get $.Values $program }}
+{{- $own := (include "clarion.defaults" $ | fromYaml).controller.image }}
 {{- if regexMatch "metallb[/-](controller|speaker)$" $values.image.repository }}
 {{- $no = append $no (printf "%s.image.repository names MetalLB's image, %s. Leave it out (with --reuse-values: say --reset-then-reuse-values), or name Clarion's." $program $values.image.repository) }}
-{{- else if and (regexMatch "^v0[.]1[0-9][.]" (default "" $values.image.tag)) (eq $values.image.repository (include "clarion.defaults" $ | fromYaml).controller.image.repository) }}
+{{- else if and (regexMatch "^v0[.]1[0-9][.]" (default "" $values.image.tag)) (eq $values.image.repository $own.repository) (ne $values.image.tag $own.tag) }}
 {{- $no = append $no (printf "%s.image.tag names a version of MetalLB, %s. Leave it out." $program $values.image.tag) }}
 {{- end }}
 {{- if and $values.livenessProbe.enabled $values.readinessProbe.enabled (ne (int $values.livenessProbe.port) (int $values.readinessProbe.port)) }}

@@ -94,6 +94,8 @@ spec:
             {{- end }}
             {{- if ne (int $speaker.announceEvery) 180 }}
             - --announce-every={{ $speaker.announceEvery }}
+            {{- else if $speaker.gratuitousARPInterval }}
+            - --announce-every={{ $speaker.gratuitousARPInterval }}
             {{- end }}
             {{- if and $memberlist.enabled $speaker.wanConfig }}
             - --ml-wan-config

@@ -154,6 +154,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
         standInDuringUpdates: flag,
         moveOnCordon: flag,
         announceEvery: seconds(0),
+        gratuitousARPInterval: orNull(seconds(0)),
         excludeInterfaces: fields({ enabled: flag }),
         ignoreExcludeLB: flag,
         updateStrategy: object,

@@ -1,14 +1,17 @@
 /** What the chart renders for the values and tools that people have. Nothing runs here but helm. */
 
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { after, describe, test } from 'node:test'
+import { parse } from 'yaml'
 import { controllerFlags } from '../../../packages/controller/src/flags.ts'
 import { at, type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { speakerFlags } from '../../../packages/speaker/src/flags.ts'
 import { CHART } from '../../../scripts/generate/chart/render-chart.ts'
+import { ROOT } from '../../../scripts/tools.ts'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { openLifetime } from '../../lab/machine/lifetime.ts'
-import { openHelm } from '../kubernetes/helm.ts'
+import { openHelm, writeChart } from '../kubernetes/helm.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { envOf, MANIFEST, podOf } from '../support/manifest.ts'
 import { REFUSED_VALUES, WARNED_VALUES } from './chart-values.ts'
@@ -42,6 +45,24 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
     assert.partialDeepStrictEqual(readFlags(findKind(objects, 'Deployment')), { 'log-level': 'debug' })
     const expected = { 'failover-return-after': 5, 'announce-every': 0, join: ['192.0.2.12'] }
     assert.partialDeepStrictEqual(readFlags(findKind(objects, 'DaemonSet')), expected)
+  })
+
+  test('under MetalLB’s name takes its interval, and refuses its tag unless the release has that tag', async () => {
+    const renamed = openHelm(NAMESPACE, lifetime, undefined, writeChart('metallb', lifetime, 'registry.example/clarion:v0.10.0'))
+    const speakers = findKind(await renamed.template('metallb', { speaker: { gratuitousARPInterval: 60 } }), 'DaemonSet')
+    assert.equal(textAt(speakers, 'metadata', 'name'), 'metallb-speaker')
+    assert.partialDeepStrictEqual(readFlags(speakers), { 'announce-every': 60 })
+    await assert.rejects(renamed.template('metallb', { speaker: { image: { tag: 'v0.15.3' } } }), /names a version of MetalLB/)
+  })
+
+  test('with the values of the reference is a second release, which has only ordinary pools', async () => {
+    const reference = readFileSync(`${ROOT}/docs/reference.md`, 'utf8')
+    const objects = await render(parse(/### Pools in the values.*?```yaml(.*?)```/s.exec(reference)?.[1] ?? ''), ALL_SERVED)
+    assert.deepEqual(
+      objects.map(({ kind }) => kind),
+      ['IPAddressPool', 'L2Advertisement'],
+    )
+    assert.doesNotMatch(JSON.stringify(objects), /helm\.sh\/hook/)
   })
 
   test('with the example for production has all that early marking needs, and stand-ins', async () => {
@@ -173,7 +194,13 @@ function describeWorkload(workload: PlainObject): object {
     rollout: ['replicas', 'revisionHistoryLimit', 'minReadySeconds', 'updateStrategy'].map((key) => at(workload, 'spec', key)),
     annotations: at(workload, 'spec', 'template', 'metadata', 'annotations'),
     pod: { ...spec, containers: [spec.containers].flat().length },
-    container: { ...container, ...Object.fromEntries(probes), args: null, env: null },
+    container: {
+      ...container,
+      ...Object.fromEntries(probes),
+      image: textAt(container, 'image')?.split('/').at(-1),
+      args: null,
+      env: null,
+    },
     flags: { ...readFlags(workload), deployment: null, 'ml-labels': null },
   }
 }

@@ -123,6 +123,30 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 300_000 }, () =>
     }
   })
 
+  test('one upgrade repairs a failed installation, and the webhooks refuse once a controller has run', async () => {
+    const webhooksAt = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/metallb-webhook-configuration'
+    const values = { addressPools: { repaired: { spec: { addresses: ['203.0.113.0/28'] } } } }
+    const renderedPolicy = async () => {
+      const { out } = await helm.run('upgrade', 'clarion', values, ['--dry-run=server'])
+      return /^kind: ValidatingWebhookConfiguration$.*?failurePolicy: '?(\w+)/ms.exec(out)?.[1]
+    }
+    assert.equal((await helm.run('install', 'clarion', values, ['--wait', '--timeout=1s'])).code, 1)
+    await answered(helm.run('upgrade', 'clarion', values))
+    assert.ok(await uidOf('repaired'))
+
+    await makeReady('deployments', 'controller')
+    assert.equal(await renderedPolicy(), 'Fail')
+    const working = {
+      name: 'ipaddresspoolvalidationwebhook.metallb.io',
+      failurePolicy: 'Fail',
+      clientConfig: { caBundle: 'AAAA' },
+    }
+    await lane.admin('PATCH', webhooksAt, { webhooks: [working] }, 'application/strategic-merge-patch+json')
+    const status = { readyReplicas: 0, availableReplicas: 0 }
+    await lane.admin('PATCH', `/apis/apps/v1/namespaces/${NAMESPACE}/deployments/clarion-controller/status`, { status }, MERGE)
+    assert.equal(await renderedPolicy(), 'Fail')
+  })
+
   test('the controller creates the gossip Secret that speakers mount and may read', async () => {
     const objects = await helm.template('clarion')
     const find = (kind: string, name: string) =>

@@ -3,13 +3,15 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { VERSION } from '@clarion/program'
 import { type Document, parseAllDocuments, stringify } from 'yaml'
 import { isPlainObject, type PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
+import { type ChartName, packChart } from '../../../scripts/release/archives.ts'
+import { imageName } from '../../../scripts/release/image-name.ts'
 import type { Lifetime } from '../../lab/machine/lifetime.ts'
 import { SYSTEM_ENV } from '../../lab/machine/run.ts'
 import { toolPath } from './kubectl.ts'
 
-const CHART = join(import.meta.dirname, '..', '..', '..', 'charts', 'clarion')
 const WITHIN_MS = 120_000
 
 export interface HelmAnswer {
@@ -25,8 +27,22 @@ export interface Helm {
   template(release: string, values?: PlainObject, more?: readonly string[]): Promise<readonly PlainObject[]>
 }
 
+/** Returns the file of a chart as a release packs it, which differs from the folder in name and image. */
+export function writeChart(name: ChartName, lifetime: Lifetime, image = 'registry.example/clarion'): string {
+  const folder = mkdtempSync(join(tmpdir(), 'clarion-chart-'))
+  lifetime.onEnd(() => rmSync(folder, { recursive: true, force: true }))
+  const file = join(folder, `${name}-${VERSION}.tgz`)
+  writeFileSync(file, packChart(name, imageName(image, VERSION)).archive)
+  return file
+}
+
 /** Without a kubeconfig it can only render. Default: Clarion's chart. */
-export function openHelm(namespace: string, lifetime: Lifetime, kubeconfig = '/dev/null', chartAt = CHART): Helm {
+export function openHelm(
+  namespace: string,
+  lifetime: Lifetime,
+  kubeconfig = '/dev/null',
+  chartAt = writeChart('clarion', lifetime),
+): Helm {
   const home = mkdtempSync(join(tmpdir(), 'clarion-helm-'))
   lifetime.onEnd(() => rmSync(home, { recursive: true, force: true }))
   let files = 0

@@ -7,7 +7,7 @@ import { after, before, describe, test } from 'node:test'
 import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { type Lifetime, openLifetime } from '../../lab/machine/lifetime.ts'
-import { type Helm, openHelm } from '../kubernetes/helm.ts'
+import { type Helm, openHelm, writeChart } from '../kubernetes/helm.ts'
 import { toolPath, whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { type ApiServerLane, eventually, MERGE, METALLB_AT, openLane } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
@@ -22,6 +22,7 @@ describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalL
   let lane: ApiServerLane
   let lifetime: Lifetime
   let theirs: Helm
+  let ours: Helm
   let pool: string | undefined
   const names = async (path: string) => listOf(await lane.admin('GET', path)).map((one) => textAt(one, 'metadata', 'name'))
   const images = async () => {
@@ -38,6 +39,7 @@ describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalL
     lane = await openLane({ bare: true })
     lifetime = openLifetime()
     theirs = openHelm(NAMESPACE, lifetime, lane.server.kubeconfig('admin'), join(source, 'charts', 'metallb'))
+    ours = openHelm(NAMESPACE, lifetime, lane.server.kubeconfig('admin'), writeChart('metallb', lifetime))
     await answered(theirs.run('install', 'metallb', {}, ['--create-namespace']))
     await lane.admin('DELETE', WEBHOOKS_AT) // no pod answers them
     await eventually('its kinds to be served', async () => (await lane.ask('GET', `${METALLB_AT}/ipaddresspools`)).status === 200)
@@ -54,16 +56,21 @@ describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalL
   })
 
   test('is not upgraded without CRDs, because Helm would delete them with all pools', async () => {
-    const ours = openHelm(NAMESPACE, lifetime, lane.server.kubeconfig('admin'))
-    const values = { nameOverride: 'metallb', crds: { enabled: false } }
+    const values = { crds: { enabled: false } }
     const { code, said } = await ours.run('upgrade', 'metallb', values, ['--reset-values'])
     assert.equal(code, 1)
     assert.match(said, /crds\.enabled=false: .* Helm would delete them and all pools/)
   })
 
+  test('takes the chart clarion only with nameOverride, because all speakers would be replaced at once', async () => {
+    const clarion = openHelm(NAMESPACE, lifetime, lane.server.kubeconfig('admin'))
+    const upgrade = (nameOverride: string) => clarion.run('upgrade', 'metallb', { nameOverride }, ['--dry-run=server'])
+    assert.match((await upgrade('')).said, /Use Clarion's chart metallb, or set nameOverride=metallb/)
+    await answered(upgrade('metallb'))
+  })
+
   test('becomes ours by one upgrade: no program of MetalLB’s is left, and the pool is the same', async () => {
-    const ours = openHelm(NAMESPACE, lifetime, lane.server.kubeconfig('admin'))
-    await answered(ours.run('upgrade', 'metallb', { nameOverride: 'metallb' }, ['--reset-values']))
+    await answered(ours.run('upgrade', 'metallb', {}, ['--reset-values']))
     assert.deepEqual(await names(`${APPS_AT}/deployments`), ['metallb-controller'])
     assert.deepEqual(await names(`${APPS_AT}/daemonsets`), ['metallb-speaker'])
     assert.ok(
@@ -75,14 +82,11 @@ describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalL
   })
 
   test('becomes MetalLB’s again by another upgrade, which leaves annotated pools of the values', async () => {
-    const kubeconfig = lane.server.kubeconfig('admin')
     await lane.admin('DELETE', WEBHOOKS_AT) // no pod answers them
     const values = {
-      nameOverride: 'metallb',
       controller: { webhookMode: 'disabled' },
       addressPools: { lan: { spec: { addresses: ['192.0.2.128/25'] } } },
     }
-    const ours = openHelm(NAMESPACE, lifetime, kubeconfig)
     await answered(ours.run('upgrade', 'metallb', values, ['--reset-values', '--take-ownership']))
     const annotations = { 'helm.sh/resource-policy': 'keep' }
     await lane.admin('PATCH', `${METALLB_AT}/ipaddresspools/lan`, { metadata: { annotations } }, MERGE)
@@ -99,9 +103,7 @@ describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalL
     const spec = { myASN: 64_512, peerASN: 64_513, peerAddress: '192.0.2.1' }
     const peer = { apiVersion: 'metallb.io/v1beta2', kind: 'BGPPeer', metadata: { name: 'router' }, spec }
     await eventually('the peer to be accepted', async () => (await lane.ask('POST', PEERS_AT, peer)).status === 201)
-    const ours = openHelm(NAMESPACE, lifetime, kubeconfig)
-    const upgrade = (...more: readonly string[]) =>
-      ours.run('upgrade', 'metallb', { nameOverride: 'metallb' }, ['--reset-values', ...more])
+    const upgrade = (...more: readonly string[]) => ours.run('upgrade', 'metallb', {}, ['--reset-values', ...more])
 
     await answered(upgrade('--dry-run=server', '--set', 'bgp.ignore=true'))
     const { code, said } = await upgrade()
