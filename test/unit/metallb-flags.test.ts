@@ -1,5 +1,6 @@
 /** Every flag and variable of MetalLB's programs starts ours: it works, or a warning explains why it does nothing. */
 import { describe, expect, test } from '@jest/globals'
+import { CARRIED_FLAGS, warnOfDroppedFlags } from '../../packages/cli/src/commands/plan/move/dropped-flags.ts'
 import { controllerFlags } from '../../packages/controller/src/flags.ts'
 import { speakerFlags } from '../../packages/speaker/src/flags.ts'
 
@@ -59,6 +60,8 @@ const SPEAKER: readonly Row[] = [
   ['FRRK8S_NAMESPACE=frr', 'frrk8s-namespace', NO_EFFECT],
   ['--frrk8s-secret-passthrough', 'frrk8s-secret-passthrough', NO_EFFECT],
   ['--ignore-exclude-lb', 'ignore-exclude-lb', true],
+  ['--gratuitous-arp-interval=60', 'announce-every', 60],
+  ['-gratuitous-arp-interval=0', 'announce-every', 0],
 ]
 
 function parse(read: typeof controllerFlags | typeof speakerFlags, said: readonly string[], env: Record<string, string> = {}) {
@@ -72,7 +75,41 @@ function parse(read: typeof controllerFlags | typeof speakerFlags, said: readonl
 describe.each([
   ['controller', controllerFlags, CONTROLLER, {}],
   ['speaker', speakerFlags, SPEAKER, { METALLB_NODE_NAME: 'n1' }],
-] as const)('the %s', (_, read, rows, env) => {
+] as const)('the %s', (role, read, rows, env) => {
+  const pod = {
+    role,
+    pod: 'p',
+    node: 'n1',
+    stoppedBy: undefined,
+    image: '',
+    isClarion: false,
+    namespace: 'lb',
+    lbClass: undefined,
+  }
+  const advise = (name: string, value: string) =>
+    warnOfDroppedFlags([{ ...pod, labels: {}, env: new Map(), flags: new Map([[name, value]]) }]).join()
+
+  test('clarion plan advises exactly the flags that it accepts', () => {
+    const names = [
+      ...Object.values(CARRIED_FLAGS).flatMap(Object.keys),
+      'port',
+      'tls-min-version',
+      'tls-cipher-suites',
+      'of-tomorrow',
+      'constructor',
+    ]
+    const values = ['true', '60', '90000', 'disabled', 'VersionTLS11', 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256']
+    // MetalLB's speaker has no --ml-secret-name, and the kubelet fills in the value of --ml-bindaddr.
+    for (const name of names.filter((one) => role === 'controller' || one !== 'ml-secret-name'))
+      for (const value of name === 'ml-bindaddr' ? ['192.0.2.1'] : values) {
+        const isAccepted = !('exit' in read('1.2.3', [`--${name}=${value}`], env))
+        expect([name, value, advise(name, value).includes('is dropped by the move')]).toEqual([name, value, isAccepted])
+      }
+  })
+  test('clarion plan prints no gossip key', () =>
+    expect(advise('ml-secret-key', 'hidden')).toBe(
+      `flag --ml-secret-key of MetalLB's ${role} has no equivalent in Clarion: leave it out`,
+    ))
   test.each(rows)('%s', (said, key, value) => {
     const { values, warnings } = parse(read, [said], env)
     if (value === NO_EFFECT) expect(warnings).toEqual([expect.stringMatching(/^(flag|environment variable) \S+ has no effect: /)])

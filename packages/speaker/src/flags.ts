@@ -128,7 +128,8 @@ export const SPEAKER_FLAGS = {
     env: 'CLARION_ANNOUNCE_EVERY',
     default: 180,
     parse: integer(0, 86_400),
-    about: 'seconds within which each address is announced once more, for devices that forget it; 0: never',
+    about:
+      'seconds within which each address is announced once more, for devices that forget it; 0: never. Also --gratuitous-arp-interval',
   } as Flag<number>,
   'report-lost-nodes': {
     needs: 'fast-failure-detection',
@@ -173,9 +174,11 @@ export const SPEAKER_FLAGS = {
 
 export type SpeakerFlags = ValuesOf<typeof SPEAKER_FLAGS>
 
+const renameMetalLBFlag = (word: string): string => word.replace(/^--?gratuitous-arp-interval(?==|$)/, '--announce-every')
+
 /** The typed flags, or a text to print with its exit code. */
 export function speakerFlags(version: string, argv: readonly string[], env: NodeJS.ProcessEnv): ParsedValues<SpeakerFlags> {
-  const parsed = together('speaker', parseFlags('speaker', version, SPEAKER_FLAGS, argv, env))
+  const parsed = together('speaker', parseFlags('speaker', version, SPEAKER_FLAGS, argv.map(renameMetalLBFlag), env))
   if ('exit' in parsed || parsed.values['node-name'] !== '') return parsed
   return { exit: 2, text: 'speaker: flag --node-name (or METALLB_NODE_NAME) is required' }
 }

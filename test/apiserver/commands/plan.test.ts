@@ -169,6 +169,44 @@ describe('clarion plan at an API server', { timeout: 180_000 }, () => {
     assert.deepEqual([await isWarned(pools), await isWarned(pools.toReversed())], [true, false])
   })
 
+  test('names MetalLB’s version, its manager, and the section of the manual', async () => {
+    const labels = { component: 'speaker' }
+    const chart = { 'helm.sh/chart': 'metallb-0.15.3', 'app.kubernetes.io/version': 'v0.15.3' }
+    const operator = { apiVersion: 'metallb.io/v1beta1', kind: 'MetalLB', name: 'metallb', uid: 'u' }
+    const [pods, daemonSets] = ['/api/v1/namespaces/found/pods', '/apis/apps/v1/namespaces/found/daemonsets']
+    await installSpeaker('found', [])
+    assert.equal((await plan('-n', 'found')).migration?.manager, null)
+    await lane.admin('DELETE', `${pods}?gracePeriodSeconds=0`)
+    for (const [tag, metadata, writer, expected] of [
+      [':v0.13.9', {}, 'kubectl', /0\.13\.9 \(manifest\).*#migrate-a-manifest-installation\n/],
+      [':v0.12.1', {}, 'kubectl', /#migrate-from-another-load-balancer\n/],
+      [`@sha256:${'0'.repeat(64)}`, { labels: chart }, 'helm', /0\.15\.3 \(Helm\).*#migrate-a-helm-release\n/],
+      [
+        ':v0.14.9',
+        { labels: { ...chart, 'helm.toolkit.fluxcd.io/name': 'lb' } },
+        'helm',
+        /0\.14\.9 \(Flux\).*#migrate-with-flux/,
+      ],
+      [':v0.16.1', { labels: chart }, 'argocd-controller', /\(Argo CD\).*-or-argo-cd\n/],
+      [':v0.16.1', { labels: chart, ownerReferences: [operator] }, 'manager', /\(operator\).*#migrate-other-installations\n/],
+    ] as const) {
+      const spec = {
+        automountServiceAccountToken: false,
+        containers: [{ name: 'speaker', image: `registry.example:5000/metallb/speaker${tag}` }],
+      }
+      const template = { metadata: { name: 'speaker', labels }, spec }
+      await lane.admin('POST', pods, template)
+      await lane.admin('POST', `${daemonSets}?fieldManager=${writer}`, {
+        metadata: { name: 'speaker', ...metadata },
+        spec: { selector: { matchLabels: labels }, template },
+      })
+      const { printed } = await run('plan', '-n', 'found')
+      assert.match(printed, expected)
+      assert.equal(/^Warning: .*#migrate-from-metallb-013/m.test(printed), tag === ':v0.13.9')
+      for (const path of [pods, daemonSets]) await lane.admin('DELETE', path)
+    }
+  })
+
   test('does not guess between two installations', async () => {
     await installSpeaker('second', [])
     const { code, complained } = await run('plan')

@@ -12,6 +12,7 @@ export interface InstalledProgram {
   readonly node: string
   /** The kubelet's reason why its container does not run. */
   readonly stoppedBy: string | undefined
+  readonly image: string
   readonly isClarion: boolean
   readonly namespace: string
   readonly lbClass: string | undefined
@@ -123,6 +124,7 @@ function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: st
     pod: metadata.name,
     node: spec.nodeName,
     stoppedBy: seen && whyStopped(seen),
+    image: main.image,
     isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'),
     namespace: metadata.namespace,
     lbClass: flags.get('lb-class') || undefined,

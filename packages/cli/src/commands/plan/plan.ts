@@ -31,6 +31,7 @@ import {
 import { type ComparisonOptions, compareClusters } from './compare.ts'
 import { checkBgpMode } from './move/bgp-modes.ts'
 import { warnOfDroppedFlags } from './move/dropped-flags.ts'
+import { findMigration } from './move/migration.ts'
 import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
@@ -111,8 +112,11 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
   const ofMetalLB = connection.installation?.programs.filter(({ isClarion }) => !isClarion) ?? []
   const speaker = ofMetalLB.find(({ role }) => role === 'speaker')
   const bgp = speaker && connection.client && (await checkBgpMode(speaker, after.config.bgp, connection.client))
-  const warnings = [...report.warnings, ...warnOfDroppedFlags(ofMetalLB), ...(bgp?.warnings ?? [])]
-  return withCaveats({ ...report, warnings, unchecked: bgp?.unchecked ?? [] }, connection, after, options)
+  const program = speaker ?? ofMetalLB[0]
+  const found = program && connection.client && (await findMigration(program, connection.client))
+  const warnings = [...report.warnings, ...(found?.warnings ?? []), ...warnOfDroppedFlags(ofMetalLB), ...(bgp?.warnings ?? [])]
+  const unchecked = [...(found?.unchecked ?? []), ...(bgp?.unchecked ?? [])]
+  return withCaveats({ ...report, ...found, warnings, unchecked }, connection, after, options)
 }
 
 function comparisonOf(

@@ -6,6 +6,17 @@ const MOST_REASONS = 20
 const MOST_NAMES = 5
 
 export function renderPlan(report: PlanReport, paint: Paint): string {
+  return renderMigration(report) + renderEffects(report, paint)
+}
+
+function renderMigration({ migration }: PlanReport): string {
+  if (migration === undefined) return ''
+  const { version, manager, manual } = migration
+  const found = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
+  return `The cluster runs ${found}. To migrate, follow ${manual}\n`
+}
+
+function renderEffects(report: PlanReport, paint: Paint): string {
   const { folder, faults, judged, bgpFaults, warnings, changes, unchanged, hold } = report
   const lines = faults.map((fault) => `  ${paint.bad(fault)}\n`).join('')
   const warned = warnings.map((warning) => `Warning: ${warning}\n`)

@@ -23,6 +23,18 @@ export interface PlanReport {
   readonly dependsOnOrder: readonly OrderDependence[]
   /** What the plan could not check, and why. It does not change the exit code. */
   readonly unchecked: readonly string[]
+  /** Only a plan without manifests has it, while MetalLB runs. */
+  readonly migration?: Migration
+}
+
+export type Manager = 'manifest' | 'Helm' | 'Flux' | 'Argo CD' | 'operator'
+
+/** The installed MetalLB. Null means unknown. */
+export interface Migration {
+  readonly version: string | null
+  readonly manager: Manager | null
+  /** The page and the section that describe the move from it. */
+  readonly manual: string
 }
 
 /** A Service whose addresses depend on the order in which the controller sees the edits and finishes its writes. */
