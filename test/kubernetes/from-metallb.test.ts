@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
+import { writeChart } from '../apiserver/kubernetes/helm.ts'
 import { manifestFile } from '../apiserver/metallb/manifest.ts'
 import { type MetalLBModule, metallbModule, whyNoMetalLB } from '../apiserver/metallb/module.ts'
 import { NAMESPACE } from '../lab/cluster/manifests.ts'
@@ -17,6 +19,7 @@ const skip = whyNoKubelets() ?? whyNoMetalLB() ?? false
 /** MetalLB's speaker joins the gossip before it can answer: no node answers for up to two seconds. */
 const SILENCE_BACK = 8_000 // ms
 const THEIRS = /^(quay\.io\/metallb\/\S+ ?)+$/
+const UPGRADE = `helm upgrade --namespace ${NAMESPACE} --reset-then-reuse-values --wait metallb`
 
 interface Way {
   readonly install: (cluster: KubeCluster, module: MetalLBModule) => Promise<void>
@@ -41,8 +44,20 @@ const WAYS: Readonly<Record<string, Way>> = {
   },
   chart: {
     install: installMetalLBsChart,
-    to: (_, shell) => shell(`helm package charts/clarion -d release/charts\n${readSection('Migrate a Helm release')}`),
+    to: ({ lifetime }, shell) =>
+      shell(
+        `install -D -t release/charts ${writeChart('metallb', lifetime, IMAGE_REFERENCE)}\n${readSection('Migrate a Helm release')}`,
+      ),
     back: (_, module, shell) => shell(readSection('Go back with Helm').replace('metallb/metallb', chartOf(module))),
+  },
+  // Flux only upgrades the release, in both directions.
+  'chart in Git': {
+    install: installMetalLBsChart,
+    to: ({ lifetime }, shell) => shell(`${UPGRADE} ${writeChart('metallb', lifetime, IMAGE_REFERENCE)}`),
+    async back({ kubectl }, module, shell) {
+      await shell(`${UPGRADE} ${chartOf(module)}; clarion leave --yes`)
+      assert.doesNotMatch(await kubectl('get service echo -o yaml'), /clarion\.dev/)
+    },
   },
 }
 

@@ -17,6 +17,8 @@ export interface NodeMachine {
   readonly folder: string
   readonly cgroup: Cgroup
   start(program: Omit<Start, 'host' | 'inside'>): Program
+  /** These words run the command that follows them on the machine. */
+  readonly inside: readonly string[]
   /** A command, run to its end: returns its output. */
   run(command: string, args: readonly string[]): Promise<string>
   /** Ends everything on it at once. Its kernel still works (ARP for its own address, forwarding), so the cable must be pulled too. */
@@ -75,6 +77,7 @@ export async function startMachine({ host, home, cgroup, init }: MachineOptions,
     name,
     folder,
     cgroup,
+    inside,
     start: (program) => {
       // It dies with nsenter, which dies with us. Namespaces do not bring a process into cgroups.
       const more = ['setpriv', '--pdeathsig', 'KILL', '--', 'sh', '-c', `${enter.join(';')}; exec "$@"`, 'sh']

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { manifestFile } from '../apiserver/metallb/manifest.ts'
-import { METALLB_VERSION, type MetalLBModule } from '../apiserver/metallb/module.ts'
+import type { MetalLBModule } from '../apiserver/metallb/module.ts'
 import { NAMESPACE } from '../lab/cluster/manifests.ts'
 import { eventually } from '../lab/machine/eventually.ts'
 import { POOL_MANIFEST, rolledOut } from './clarion.ts'
@@ -19,7 +19,7 @@ export const chartOf = ({ source }: MetalLBModule): string => join(source, 'char
 /** Images by their names in manifest and chart, on each node. */
 async function bringImages({ nodes }: KubeCluster, module: MetalLBModule): Promise<void> {
   for (const name of ['controller', 'speaker'] as const) {
-    const image = imageOfProgram(`quay.io/metallb/${name}:${METALLB_VERSION}`, module[name])
+    const image = imageOfProgram(`quay.io/metallb/${name}:${module.version}`, module[name])
     const bring = ({ machine }: KubeNode) => {
       const archive = join(machine.folder, `metallb-${name}.tar`)
       writeFileSync(archive, image)

@@ -1,4 +1,4 @@
-/** The commands of the README build the release, push it to a registry on the LAN, install it, and end in an HTTP answer. */
+/** The commands of the README end in an HTTP answer without a registry. Those of the manual then install a release from one. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { VERSION } from '@clarion/program'
@@ -6,7 +6,7 @@ import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { startRegistry, whyNoRegistry } from '../images/registry.ts'
 import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { waitForAddress } from './clarion.ts'
+import { rolledOut, waitForAddress } from './clarion.ts'
 import { openCluster } from './cluster.ts'
 import { removeImage, trustRegistry } from './containerd.ts'
 import { WEB_IMAGE } from './images.ts'
@@ -14,34 +14,47 @@ import { openShell, readCommands } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const skip = whyNoKubelets() ?? whyNoRegistry() ?? false
-/** The release is written into the folder of the shell. The lab cannot download Node for another architecture. */
-const NPM = `rm -r release; npm() { command npm --offline --prefix '${ROOT}' "$@" --to "$PWD/release" --arch ${process.arch}; }`
+/** The results are written into the folder of the shell. The lab cannot download Node for another architecture. */
+const NPM = `npm() { command npm --offline --prefix '${ROOT}' "\${@/clarion.tar/$PWD/clarion.tar}" --arch ${process.arch}; }`
 
-test('the quick start', { skip, timeout: 600_000 }, async (t) => {
+test('the quick start', { skip, timeout: 900_000 }, async (t) => {
   const cluster = await openCluster('iptables')
   t.after(() => cluster.end())
   const { kubectl, lan, lifetime, nodes } = cluster
-  const registry = await startRegistry({ host: lan.watcher }, lifetime)
-  for (const { machine } of nodes) {
-    trustRegistry(machine, registry)
-    await removeImage(machine, IMAGE_REFERENCE)
-  }
-  const commands = readCommands('README.md', 'Quick start')
-    .join('')
-    .replace(/^IMAGE=\S+/m, `IMAGE=${registry.address}/clarion`)
-    .replace(/^ADDRESSES=\S+/m, 'ADDRESSES=192.0.2.200-192.0.2.209')
-    .replace('--image=nginx', `--image=${WEB_IMAGE}`)
+  const shell = openShell(cluster)
 
-  const printed = await openShell(cluster)(`export SSL_CERT_FILE=${registry.certificate}\n${NPM}\n${commands}`)
+  await t.test('ends with an answer', async () => {
+    for (const { machine } of nodes) await removeImage(machine, IMAGE_REFERENCE)
+    const logins = nodes.map(({ machine }) => `${machine.name}) shift 2; ${machine.inside.join(' ')} "$@";;`)
+    const sshWithSudo = `ssh() { case $1 in ${logins.join(' ')} *) false;; esac; }`
+    const commands = readCommands('README.md', 'Quick start').join('').replace('--image=nginx', `--image=${WEB_IMAGE}`)
 
-  assert.match(printed, /\nhello-\S+ [\d.]+\n$/)
-  assert.equal(await waitForAddress(kubectl, 'hello'), '192.0.2.200')
-  const speaker = (await kubectl(`-n ${NAMESPACE} get pods -l component=speaker -o name`)).split('\n')[0]
-  assert.match(
-    await openShell(cluster)(`kubectl -n ${NAMESPACE} exec ${speaker} -- clarion doctor || true`),
-    /^ok +packet-socket /m,
-  )
-  const events = (await kubectl(`-n ${NAMESPACE} get events -o wide`)).split('\n')
-  const pulls = events.filter((line) => line.includes(`Successfully pulled image "${registry.address}/clarion:${VERSION}"`))
-  for (const { host } of nodes) assert.match(pulls.join('\n'), new RegExp(`kubelet, ${host.name}\\b`))
+    assert.match(await shell([NPM, sshWithSudo, commands].join('\n')), /\nhello-\S+ [\d.]+\n$/)
+
+    assert.equal(await waitForAddress(kubectl, 'hello'), '192.0.2.240')
+    await rolledOut(kubectl)
+    assert.match(await shell(`node ${ROOT}/bin/clarion.mjs explain hello`), /192\.0\.2\.240/)
+    assert.match(
+      await shell(`kubectl -n ${NAMESPACE} exec daemonset/speaker -- clarion doctor -o wide || true`),
+      /^ok +packet-socket /m,
+    )
+  })
+
+  await t.test('goes on to a release, which each node pulls from a registry', async () => {
+    const registry = await startRegistry({ host: lan.watcher }, lifetime)
+    for (const { machine } of nodes) trustRegistry(machine, registry)
+    const push = readCommands('docs/install.md', 'Build and push the image')
+      .join('')
+      .trim()
+      .replace('registry.example', registry.address)
+    await shell(`${NPM}; rm -r release; SSL_CERT_FILE=${registry.certificate} ${push} --to "$PWD/release"`)
+    await shell('kubectl apply -f release/manifests/clarion.yaml')
+    await rolledOut(kubectl)
+
+    const [installCommandLine] = readCommands('docs/command-line.md', 'Install the command line')
+    assert.match(await shell(`${installCommandLine}clarion explain hello`), /192\.0\.2\.240/)
+    const events = (await kubectl(`-n ${NAMESPACE} get events -o wide`)).split('\n')
+    const pulls = events.filter((line) => line.includes(`Successfully pulled image "${registry.address}/clarion:${VERSION}"`))
+    for (const { host } of nodes) assert.match(pulls.join('\n'), new RegExp(`kubelet, ${host.name}\\b`))
+  })
 })

@@ -152,6 +152,33 @@ unknown keys, such as those of FRR.
 
 {{values}}
 
+### Pools in the values
+
+The chart can be a second release that holds only your configuration. Install it in the same namespace, once the first release is ready:
+
+```yaml
+controller: {enabled: false, serviceAccount: {create: false}}
+speaker: {enabled: false}
+rbac: {create: false}
+crds: {enabled: false}
+configurationHook: never
+addressPools:
+  lan: {spec: {addresses: [192.0.2.128/25]}}
+l2Advertisements:
+  lan: {}
+```
+
+`--take-ownership` moves existing pools into a release.
+
+One `helm install --wait` can also create both the programs and the pools. A hook then creates the pools, with these limits:
+
+- Upgrade once without changes. The first upgrade does not delete pools that you have removed from the values, and with Helm 3 it cannot change them.
+- Until you upgrade with a ready controller, changes are accepted unchecked while the controller is down.
+- `helm rollback` to the first revision can delete the pools.
+- Flux needs `persistentClient: false` in the HelmRelease, and sees no drift of the pools before the first upgrade.
+- Argo CD needs `configurationHook: never`, and must retry until the controller accepts the pools.
+- An umbrella chart must put its pools into `clarion.addressPools`, because its own templates are applied before the CRDs exist.
+
 ## Flags and variables
 
 A flag takes precedence over its variable, and an empty variable counts as not set. In the chart, `controller.extraArgs` and `speaker.extraArgs` set
@@ -217,6 +244,7 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
 | --- | --- |
 | `--image NAME` | The image that the manifests and the chart name. The default is `localhost/clarion`, with the version as its tag. Without `--push`, it can have a digest. |
 | `--push` | Pushes the image, with the login of skopeo, podman or Docker. |
+| `--push-charts PLACE` | Pushes both charts with the same login, as `oci://PLACE/clarion` and `oci://PLACE/metallb`. |
 | `--arch amd64,arm64` | The architectures of your nodes. Another than your own needs Debian's `g++-aarch64-linux-gnu` or `g++-x86-64-linux-gnu`, which root installs automatically. |
 | `--insecure-registry` | Accepts plain HTTP and any certificate. |
 | `--to FOLDER` | Writes to an empty folder instead of `release/`. |
@@ -226,10 +254,36 @@ Its IPs move when you give it the taint `node.kubernetes.io/out-of-service`.
 | --- | --- |
 | `images/` | An OCI archive and a CycloneDX SBOM for each architecture. |
 | `manifests/` | `clarion.yaml`, and `clarion-prometheus.yaml` for the Prometheus operator. |
-| `charts/` | The Helm chart. |
+| `charts/` | The Helm chart `clarion`, and the same chart named `metallb` for releases that came from MetalLB. |
 | `cli/` | The command line for Linux, macOS and Windows, and `clarion.yaml` for `kubectl krew install --manifest`. |
 | `npm/` | The packages `clarion` and `memberlist-ts`. `npm install --global` of the first is another way to get the command line. |
 | `SHA256SUMS` | The checksums of all files. |
+
+### Release on GitHub
+
+The tag must be `v` and the version of `package.json`. The workflow runs `npm test`, and publishes:
+
+| what | where |
+| --- | --- |
+| the image for amd64 and arm64 | `ghcr.io/OWNER/REPOSITORY`, in lower case |
+| both charts | `oci://ghcr.io/OWNER/REPOSITORY/charts` |
+| the files of `release/` | GitHub's release, without folders. The files for krew and npm get the prefixes `krew-` and `npm-`. |
+
+GitHub can create the three packages as private ones. For an image in another registry, set the repository's variable `IMAGE` to `REGISTRY/PATH`, and the
+secrets `REGISTRY_USER` and `REGISTRY_PASSWORD`. The charts stay in GitHub's registry.
+
+### Release in a container
+
+Without `--target`, the Dockerfile gives a large image with the compilers:
+
+<!-- handbook: not run: test/images/dockerfile.slow.test.ts makes a release in this image -->
+```sh
+docker build --tag clarion-build .
+docker run -it --name clarion-build clarion-build \
+  sh -c 'skopeo login registry.example && npm run release -- --image registry.example/clarion --push'
+docker cp clarion-build:/clarion/release .
+docker rm clarion-build
+```
 
 ## Command line
 
@@ -277,9 +331,9 @@ For everything in the last column, the manual follows that project's documentati
 | container networks | kube-proxy with iptables and nftables; flannel. Calico 3.31 with VXLAN and network policies was tried once with Clarion 0.4, and no test repeats that | Cilium, kube-router, Antrea; the table for ping beside IPVS |
 | network cards | virtual ones, with active-backup and LACP bonds, VLANs, bridges, Open vSwitch, macvlans and VRFs | physical cards and switches, Wi-Fi, the filters of hypervisors |
 | routers | FRR, BIRD, GoBGP, OpenBGPD | hardware routers |
-| migration from MetalLB | the manifest and the Helm chart; with BGP, the manifest in the native and FRR modes | Helm with BGP, frr-k8s, kustomize, the MicroK8s add-on, kubespray, Bitnami's chart, the operator |
+| migration from MetalLB | the manifest and the Helm chart of 0.16.1; the manifest of 0.13.9; with BGP, the manifest in the native and FRR modes | Helm with BGP, frr-k8s, kustomize, the MicroK8s add-on, kubespray, Bitnami's chart, the operator |
 | early marking of pods | IPv4 node addresses | IPv6 node addresses; an etcd member on the dead node |
 | GitOps and backups | server-side apply, and imitations of operators and mutating webhooks | Flux, Argo CD, Velero |
 | NetBox | a fake that follows recorded answers of NetBox 4.6.8 | a real NetBox |
 | ingress and DNS | | Traefik, Envoy Gateway, external-dns |
-| building and installing | Linux, also in a container with buildah | Docker; the command line on macOS and Windows; krew |
+| building and installing | Linux, also in a container with buildah; the commands of the release workflow, with a local registry and an imitated `gh` | GitHub; Docker, and its emulation of another platform; the command line on macOS and Windows; krew |

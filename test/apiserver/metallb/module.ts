@@ -9,9 +9,16 @@ import { cacheFolder } from '../../../scripts/cache-folder.ts'
 import { buildGo, downloadGoModule } from '../support/build-go.ts'
 
 export const METALLB_VERSION = 'v0.16.1'
-const SUM = 'h1:iVtjCslcUFMOEvuNeAyW2ygZxyW+6YjnNcEuCTOZezc='
+/** kubespray installs this version, whose speakers have another gossip key. */
+export const OLD_METALLB_VERSION = 'v0.13.9'
+const SUMS = {
+  [METALLB_VERSION]: 'h1:iVtjCslcUFMOEvuNeAyW2ygZxyW+6YjnNcEuCTOZezc=',
+  [OLD_METALLB_VERSION]: 'h1:x5OZ0bUxdKc/uKrbr14kAs9QVA/l9dKs9CNI0bu/lnk=',
+}
+type Version = keyof typeof SUMS
 
 export interface MetalLBModule {
+  readonly version: Version
   /** Its files; read-only. */
   readonly source: string
   readonly controller: string
@@ -26,26 +33,29 @@ export function whyNoMetalLB(): string | undefined {
 }
 
 /** Rejects with one sentence if it is not available. */
-export async function metallbModule(progress: (line: string) => void): Promise<MetalLBModule> {
+export async function metallbModule(
+  progress: (line: string) => void,
+  version: Version = METALLB_VERSION,
+): Promise<MetalLBModule> {
   const missing = whyNoMetalLB()
   if (missing !== undefined) throw new Error(missing)
-  const source = download()
   return {
-    source,
-    controller: await buildProgram(source, 'controller', progress),
-    speaker: await buildProgram(source, 'speaker', progress),
+    version,
+    source: download(version),
+    controller: await buildProgram(version, 'controller', progress),
+    speaker: await buildProgram(version, 'speaker', progress),
   }
 }
 
 /** In FRR mode this program serves the metrics of BGP and BFD, and the liveness probe of FRR. */
 export const frrExporter = (progress: (line: string) => void): Promise<string> =>
-  buildProgram(download(), 'frr-tools/metrics', progress)
+  buildProgram(METALLB_VERSION, 'frr-tools/metrics', progress)
 
-async function buildProgram(source: string, name: string, progress: (line: string) => void): Promise<string> {
-  const output = join(cacheFolder('metallb', METALLB_VERSION), name)
-  const about = `MetalLB's ${name} ${METALLB_VERSION}`
-  await buildGo({ name: about, module: source, package: `./${name}`, ldflags: '-s -w', output }, progress)
+async function buildProgram(version: Version, name: string, progress: (line: string) => void): Promise<string> {
+  const output = join(cacheFolder('metallb', version), name)
+  const about = `MetalLB's ${name} ${version}`
+  await buildGo({ name: about, module: download(version), package: `./${name}`, ldflags: '-s -w', output }, progress)
   return output
 }
 
-const download = (): string => downloadGoModule(`go.universe.tf/metallb@${METALLB_VERSION}`, SUM)
+const download = (version: Version): string => downloadGoModule(`go.universe.tf/metallb@${version}`, SUMS[version])
