@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
 import { MERGE, SERVICES_AT } from '../../../test/apiserver/support/lane.ts'
+import { summarize } from '../../../test/lab/judges/measure.ts'
 import { eventually } from '../../../test/lab/machine/eventually.ts'
 import { openLifetime } from '../../../test/lab/machine/lifetime.ts'
 import type { Program } from '../../../test/lab/machine/processes.ts'
@@ -25,10 +26,10 @@ const LARGE = { slices: 5_000, balancers: 200 }
 /** V8 compiles and shrinks its heap for about so long after a start. */
 const WARM_UP_MS = 60_000
 const REST_MS = 60_000
-const SETTLE_MS = 12_000
+const SETTLE_MS = 30_000
 const OUTAGE_MS = 15_000
 const RESTARTS = 3
-const CHANGES = 10
+const CHANGES = 12
 const APART_MS = 1_000
 const WITHIN_MS = 300_000
 const AT_ONCE = 8
@@ -47,8 +48,10 @@ try {
   for (const nodes of options.nodes) {
     const isSmall = nodes <= SMALL.nodes
     if (!isSmall && present === SMALL.nodes) {
+      const assigning = subjects[0]?.controller() // All subjects find the addresses assigned.
       await each(range(SMALL.balancers, LARGE.balancers), AT_ONCE, (i) => makeBalancer(lane, `lb-${i}`))
       await each(range(LARGE.balancers, LARGE.slices), AT_ONCE, (i) => makeSlice(lane, `app-${i}`))
+      if (assigning !== undefined) await stop(assigning)
     }
     await each(range(present, nodes), AT_ONCE, (i) => makeWorker(lane, i))
     present = Math.max(present, nodes)
@@ -127,11 +130,11 @@ async function measureLarge(subject: Subject, note: Note): Promise<void> {
   note('memory after the start, MiB', format(pair.map(privateMegabytes)))
   note('its peak so far', format(peaks))
 
+  /** The median leaves out what comes only every few seconds: the dialling of absent speakers, and the file of kept facts. */
   const cpuMsEach = async (change: (i: number) => unknown) => {
-    const used = await cpuMsDuring(pair, async () => {
-      for (const i of range(0, CHANGES)) await Promise.all([change(i), sleep(APART_MS)])
-    })
-    return used.map((ms) => ms / CHANGES)
+    const runs: (readonly number[])[] = []
+    for (const i of range(0, CHANGES)) runs.push(await cpuMsDuring(pair, () => Promise.all([change(i), sleep(APART_MS)])))
+    return pair.map((_, program) => summarize(runs.map((used) => used[program] ?? 0)).p50)
   }
   const idle = await cpuMsEach(() => {})
   note('CPU ms in a second without a change', format(idle, 1))
@@ -159,7 +162,7 @@ async function awaitAnnounced(services: number): Promise<void> {
   await eventually('all announcements', async () => (await count(ask, L2_STATUSES)) >= services, WITHIN_MS)
 }
 
-async function cpuMsDuring(programs: readonly Program[], run: () => Promise<void>): Promise<readonly number[]> {
+async function cpuMsDuring(programs: readonly Program[], run: () => Promise<unknown>): Promise<readonly number[]> {
   const before = programs.map(exactCpuMs)
   await run()
   return programs.map((program, i) => exactCpuMs(program) - (before[i] ?? 0))

@@ -15,7 +15,9 @@ type Delta<List> = Extract<TableDelta, { do: 'delete' }> | { readonly do: 'set';
 interface PackedTable extends Omit<Table, 'deltas'> {
   /** V8 keeps one copy of each key of objects, so the entries of all messages share their names. */
   readonly numbers: Readonly<Record<string, number>>
-  readonly deltas: readonly Delta<readonly number[]>[]
+  /** The nodes of all lists in a row. The entries have the lengths of their lists. */
+  readonly nodes: Uint32Array
+  readonly deltas: readonly Delta<number>[]
 }
 
 export type PackedMessage = Exclude<Message, Table> | PackedTable
@@ -23,29 +25,41 @@ export type PackedMessage = Exclude<Message, Table> | PackedTable
 export function packMessage(message: Message): PackedMessage {
   if (message.type !== 'table') return message
   const numbers = new Map<string, number>()
-  const numberOf = (name: string): number => numbers.get(name) ?? numbers.set(name, numbers.size).size - 1
-  const deltas = message.deltas.map((delta) => mapNodes(delta, numberOf))
-  return { ...message, deltas, numbers: Object.fromEntries(numbers) }
+  const lists: (readonly string[])[] = []
+  const setAside = (list: readonly string[]): number => {
+    lists.push(list)
+    return list.length
+  }
+  const deltas = message.deltas.map((delta) => mapLists(delta, setAside))
+  const nodes = new Uint32Array(lists.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  for (const list of lists) for (const name of list) nodes[at++] = numbers.get(name) ?? numbers.set(name, numbers.size).size - 1
+  return { ...message, deltas, nodes, numbers: Object.fromEntries(numbers) }
 }
 
 export function unpackMessage(message: PackedMessage): Message {
   if (message.type !== 'table') return message
-  const { numbers, deltas, ...rest } = message
+  const { numbers, nodes, deltas, ...rest } = message
   const names: string[] = []
   for (const [name, number] of Object.entries(numbers)) names[number] = name
-  const nameOf = (number: number): string => names[number] ?? ''
-  return { ...rest, deltas: deltas.map((delta) => mapNodes(delta, nameOf)) }
+  let at = 0
+  const readList = (length: number): readonly string[] => {
+    const list = new Array<string>(length)
+    for (let i = 0; i < length; i++) list[i] = names[nodes[at++] ?? 0] ?? ''
+    return list
+  }
+  return { ...rest, deltas: deltas.map((delta) => mapLists(delta, readList)) }
 }
 
-function mapNodes<From, To>(delta: Delta<readonly From[]>, convert: (node: From) => To): Delta<readonly To[]> {
+function mapLists<From, To>(delta: Delta<From>, convert: (list: From) => To): Delta<To> {
   if (delta.do === 'delete') return delta
   const { candidates, preferred, lasting, unavailable, ...rest } = delta.entry
   const entry = {
-    candidates: candidates.map(convert),
+    candidates: convert(candidates),
     ...rest,
-    ...(preferred && { preferred: preferred.map(convert) }),
-    ...(lasting && { lasting: lasting.map(convert) }),
-    ...(unavailable && { unavailable: unavailable.map(convert) }),
+    ...(preferred !== undefined && { preferred: convert(preferred) }),
+    ...(lasting !== undefined && { lasting: convert(lasting) }),
+    ...(unavailable !== undefined && { unavailable: convert(unavailable) }),
   }
   return { do: 'set', entry }
 }

@@ -56,7 +56,10 @@ export function announce(
     if (node.unschedulable) cordoned.add(node.name)
     if (node.networkUnavailable) withoutNetwork.add(node.name)
   }
-  const hashed = updateElectionOrder(first, running, rank, formerOrder(before, first))
+  const former = formerOrder(before, first)
+  const isRunning = (node: NodeView | undefined): boolean => node !== undefined && whyOut(node) === undefined
+  const hasSameCandidates = former.length === running.length && former.every((name) => isRunning(facts.nodes.get(name)))
+  const hashed = hasSameCandidates ? former : updateElectionOrder(first, running, rank, former)
   const available = without(hashed, withoutNetwork)
   const unavailable = available === hashed ? [] : hashed.filter((name) => withoutNetwork.has(name))
   const byHash = unavailable.length === 0 ? hashed : available.concat(unavailable)

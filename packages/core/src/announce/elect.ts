@@ -19,7 +19,6 @@ export function updateElectionOrder(
 ): readonly string[] {
   const added = new Set(nodes)
   const order = former.filter((node) => added.delete(node))
-  if (added.size === 0 && order.length === former.length) return former
   if (added.size * Math.log2(nodes.length) >= nodes.length) return inElectionOrder(address, nodes, rank)
   for (const node of added) {
     const own = rank(node, address)

@@ -176,7 +176,7 @@ export class Http2Link implements Link {
 
   #stopPinging(): void {
     this.#cancelTimer?.()
-    this.#pinging?.abort()
+    this.#pinging?.abort('over') // Without a reason, Node builds an error with its stack for each ping.
     this.#pinging = undefined
   }
 
