@@ -9,8 +9,8 @@ export const RESERVATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a Service without the right gets a reserved address',
     file: `${ADDRESSES}/address-index.ts`,
-    find: 'if (this.#has(record, service)) return undefined',
-    replace: 'if (ip !== undefined) return undefined',
+    find: 'if (this.#has(record, service) ||',
+    replace: 'if (ip !== undefined ||',
     tests: [`${RESERVE}/restraints`],
   },
   {

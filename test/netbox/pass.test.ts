@@ -213,6 +213,7 @@ describe('records', () => {
   test('of another pool stay as they are in a pass for one pool', async () => {
     site.pool('lan', ['192.0.2.128/29'])
     site.pool('second', ['192.0.2.136/29'], SPARES)
+    await site.pass()
     await site.create('web', fixed('192.0.2.136'))
     await site.pass()
     await site.pass({ pools: ['lan'] })

@@ -24,6 +24,7 @@ const givenByOther = (n: number) =>
 
 const SMALL = { addresses: [`${ONE}/32`] }
 const STRICT = { 'clarion.dev/rest-released': '10m,strict' }
+const TAGGED = { 'clarion.dev/netbox-tag': 'prod' }
 const FOR_SHOP = { allow: [{ namespaces: ['shop'] }] }
 const DMZ = pool('dmz', { addresses: [`${ELSEWHERE}/32`] })
 const SIX_ONLY = pool('six', { addresses: [`${SIX}/128`] })
@@ -216,6 +217,10 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
       { 'release an address': [RELEASED], 'raise the quota': [quota('few', { ipv4: 2 })] },
     ],
   ],
+  NetBoxAwaited: [web(), web({ [IPS]: ONE }), web({ [POOL]: 'lan' })].map((waiting) => [
+    [lan({}, { ...TAGGED, 'clarion.dev/netbox-spare': '5' }), waiting],
+    { 'annotate ipaddresspool lan clarion.dev/netbox-spare-': [lan({}, TAGGED)] },
+  ]),
   PoolChanged: [[[lan(), web(), DMZ, web({ [POOL]: 'dmz' })], NOTHING]],
   RequestChanged: [[[lan(), web(), web({ [IPS]: TWO })], NOTHING]],
   FactsIncomplete: [[[lan(), web(), holder({}, { ports: 'none' }), web({ [IPS]: TWO })], { 'fix the objects': [RELEASED] }]],

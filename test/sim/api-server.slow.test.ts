@@ -5,7 +5,7 @@
 import { CONTROLLER_KINDS, openApiCluster, type PlainObject } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { at, textAt } from '../../packages/kube/src/kinds/plain.ts'
+import { at, mergePatch, textAt } from '../../packages/kube/src/kinds/plain.ts'
 import { type SimApiServer, simApiServer } from './api-server.ts'
 import { type SimController, startController } from './controller.ts'
 import { dice } from './dice.ts'
@@ -122,3 +122,57 @@ test.each([false, true])(
   },
   120_000,
 )
+
+/** Restored Services arrive within moments, so each one meets the others' writes to their shared claim. Returns their addresses. */
+async function restoreSharers(seed: number): Promise<readonly string[]> {
+  const [clock, random] = [virtualClock(), dice(seed)]
+  const server = simApiServer(clock, random)
+  const names = NAMES.slice(0, 1 + (seed % 3))
+  const holders = names.map((name, i) => ({
+    namespace: 'shop',
+    name,
+    uid: `former-${name}`,
+    ports: [{ protocol: 'TCP', port: 80 + i }],
+  }))
+  server.edit('ipaddresspools', 'x/web', () => ({
+    metadata: { name: 'web', namespace: 'x' },
+    spec: { addresses: ['192.0.2.40/30'] },
+  }))
+  server.edit('addressclaims', 'v4-192-0-2-42', () => ({
+    metadata: { name: 'v4-192-0-2-42', creationTimestamp: '1970-01-01T00:00:00Z' },
+    spec: { address: '192.0.2.42', pool: 'web', ...(names.length > 1 && { sharing: { key: 'k', backend: '' } }), holders },
+  }))
+  const [own, log] = [leash(clock), simLog('controller', clock.now, () => {})]
+  const cluster = openApiCluster({
+    client: server.client,
+    kinds: CONTROLLER_KINDS,
+    writer: 'controller',
+    namespace: 'x',
+    clock: own,
+    random,
+  })
+  void cluster.synced.then(() => startController({ cluster, lbClass: undefined, clock: own, random, log }))
+  if (seed % 2 === 0) server.calm()
+  await clock.pass(20_000)
+  for (const name of names) {
+    const unrequested = { metadata: { annotations: { 'metallb.io/loadBalancerIPs': null } } }
+    server.edit('services', `shop/${name}`, () => mergePatch(service(name, 'LoadBalancer', true), unrequested))
+    await clock.pass(random() * 150)
+  }
+  await clock.pass(10_000)
+  server.calm()
+  await clock.pass(60_000)
+  own.cut()
+  void cluster.close()
+  return server.all('services').map((one) => textAt([at(one, 'status', 'loadBalancer', 'ingress')].flat()[0], 'ip') ?? 'none')
+}
+
+test('all Services of a restored claim get its address', async () => {
+  const faults: string[] = []
+  // In 160 and 169 a sharer arrives between the writes for another one. In 423 the answer to a new claim is lost.
+  for (const seed of [160, 169, 423, ...Array(30).keys()]) {
+    const ips = await restoreSharers(seed)
+    if (ips.some((ip) => ip !== '192.0.2.42')) faults.push(`seed ${seed}: ${ips}`)
+  }
+  expect(faults).toEqual([])
+}, 120_000)

@@ -97,6 +97,8 @@ export interface ClaimAddress {
  */
 export interface JoinClaim extends Omit<ClaimAddress, 'do' | 'pool'> {
   readonly do: 'join-claim'
+  /** The Service takes the place of this holder from a backup, unless that one exists. */
+  readonly onlyIfGone?: Pick<Holder, 'service' | 'uid'>
   /** The pool of the address now, if the claim names another one. */
   readonly pool?: string
   /**

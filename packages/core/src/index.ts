@@ -25,6 +25,7 @@ export {
 export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './allocate/claim-rules.ts'
+export { whyNotKeep } from './allocate/decide.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export type { Decision, Refusal } from './allocate/decision.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
@@ -50,7 +51,7 @@ export {
   type WrittenStatus,
 } from './allocate/other-allocator.ts'
 export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
-export { nextEndOfWait } from './allocate/restore.ts'
+export { CLAIM_WAITS_MS, claimRestsUntil, nextEndOfWait } from './allocate/restore.ts'
 export { type Announcement, announce, interfacesOn, type NotAnnounced } from './announce/announce.ts'
 export { keepsServing, poolOfAll } from './announce/announceable.ts'
 export { answers, conditionStep, isUncovered, peersInCondition } from './announce/announced-condition.ts'
@@ -208,7 +209,7 @@ export {
   whyNetBoxClosed,
   whyNetBoxStale,
 } from './reserve/netbox.ts'
-export type { NetBoxReport, QuotaView, ReservationView } from './reserve/objects.ts'
+export type { KeptEntry, NetBoxReport, QuotaView, ReservationView } from './reserve/objects.ts'
 export { quotaStatus } from './reserve/quotas.ts'
 export { heldByReservation, heldOf, reservationStatusIn } from './reserve/reservation-status.ts'
 export type { Reservation } from './reserve/reservations.ts'

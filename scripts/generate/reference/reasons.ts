@@ -41,6 +41,8 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   ReservationExhausted: 'The reservation has no free IP of the Service’s family.',
   RequestContradicts: 'The Service requests a reservation, and an IP or pool outside it.',
   QuotaExceeded: 'An AddressQuota allows no more IPs.',
+  NetBoxAwaited:
+    'The pool has [spares](netbox.md#share-a-range-between-clusters), and no pass of `clarion netbox` has succeeded yet.',
   RestoreUnderWay: 'The restored Service cannot have its former IP. It waits 20 s, so that the other Services get theirs first.',
   PoolChanged: 'The Service requests another pool, and moves there.',
   RequestChanged: 'The Service requests another IP, and moves there.',

@@ -87,6 +87,8 @@ const REFUSALS: Remedies = {
   RequestContradicts: ({ reservation, asked }) =>
     `remove the request for ${asked}, or the annotation clarion.dev/reservation: ${reservation}`,
   QuotaExceeded: ({ quota }) => `release an address that counts against AddressQuota ${quota}, or raise the quota`,
+  NetBoxAwaited: ({ pool }, namespace) =>
+    `let a pass of \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
   PoolChanged: () => 'nothing to do: it moves to the pool that it requests',
   RequestChanged: () => 'nothing to do: it moves to the addresses that it requests',
   RestoreUnderWay: () => 'wait a few seconds, or restore the pool of its former address',
@@ -108,6 +110,7 @@ const POOLS: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = 
   NotForNamespace: () => 'add the namespace to spec.serviceAllocation',
   NotForService: () => 'give the Service the labels in spec.serviceAllocation.serviceSelectors',
   NamespaceUnknown: () => 'wait until the controller has read the namespace',
+  NetBoxAwaited: () => 'let a pass of `clarion netbox` succeed',
   QuotaExceeded: () => 'raise the AddressQuota, or release an address that counts against it',
 }
 
@@ -120,4 +123,13 @@ export function remedyFor(no: Refusal, namespace: string): string {
 /** Empty for a pool with free addresses. */
 export function poolRemedy({ pool, says }: PoolAnswer): string {
   return POOLS[says](pool)
+}
+
+/** `held` counts the addresses of the other cluster's records that this cluster has. */
+export function describeAdoption(id: string, held: number): { readonly message: string; readonly remedy: string } {
+  const effect = held === 0 ? 'which close their addresses' : `and this cluster holds ${held} of their addresses`
+  return {
+    message: `NetBox has records of the cluster ${id} with this cluster’s tag, ${effect}`,
+    remedy: `if that cluster still runs, it needs its own tag and addresses. If it is gone, run with your --url and --token-file: clarion netbox --adopt ${id}`,
+  }
 }

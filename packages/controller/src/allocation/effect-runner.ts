@@ -58,7 +58,10 @@ export function createEffectRunner({
         }
         const outcome = await perform(effect)
         if (outcome.done) continue
-        index.noteUndone(key, effect.do === 'claim-address' && outcome.why === 'AlreadyExists' ? effect.address : undefined)
+        const taken = effect.do === 'claim-address' && outcome.why === 'AlreadyExists' ? effect.address : undefined
+        // After a lost answer, the claim in the way is the Service's own. It must not look for another address then.
+        if (taken !== undefined && facts.claims.has(taken) && noteDone(effect)) freed()
+        index.noteUndone(key, taken)
         report.undone(effect, outcome.why, outcome.message)
         return false
       }

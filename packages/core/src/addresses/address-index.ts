@@ -7,6 +7,7 @@
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AllocationRequest, Refusal } from '../allocate/decision.ts'
+import { isRestoredFor } from '../allocate/restore.ts'
 import {
   type ClaimView,
   type Configuration,
@@ -234,20 +235,23 @@ export class AddressIndex {
     return whyNotShared(ip, this.#records.at(ip), service, () => this.#records.occupancyAt(ip))
   }
 
-  /** Why cool-down, reservations or quotas keep the Service from an address. Undefined if it has the address already. */
+  /** Why cool-down, reservations, NetBox or quotas keep the Service from an address. Undefined if it has it, or had it in a backup. */
   whyNotGain(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
     const record = this.#records.at(ip)
-    if (this.#has(record, service)) return undefined
+    if (this.#has(record, service) || isRestoredFor(record.claim, service, now)) return undefined
     const pool = this.poolAt(ip)?.name
-    const refusal = whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
+    const awaited = pool === undefined || record.shownBy.length > 0 ? undefined : this.restraints.whyAwaited(pool)
+    const refusal =
+      awaited ?? whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
     if (refusal !== undefined || pool === undefined || !this.restraints.hasQuotas) return refusal
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
     return this.restraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
-  /** Why quotas keep the Service from the free addresses of a pool. */
+  /** Why NetBox or quotas keep the Service from the free addresses of a pool. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
-    if (!this.restraints.hasQuotas) return undefined
+    const awaited = this.restraints.whyAwaited(pool)
+    if (awaited !== undefined || !this.restraints.hasQuotas) return awaited
     return this.restraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
@@ -265,12 +269,17 @@ export class AddressIndex {
     service: ServiceView,
     now: number,
   ): Ip | Refusal | undefined {
-    const spans = this.restraints.reserved.ownOf(reservation).filter((span) => span.family === family)
+    const { reserved } = this.restraints
+    const spans = reserved.ownOf(reservation).filter((span) => span.family === family)
     const isOpen = (ip: Ip) => this.poolAt(ip) === pool && this.whyNotHold(ip, service) === undefined
+    // Naming a reservation of one address is a request for that address.
+    const isNamed = service.request.reservation === reservation.name || reservation.autoBind.has(service.key)
+    const listed = reservation.entries.filter(({ span }) => span.family === family)
+    const isRequested = isNamed && listed.length === 1 && listed.every(({ span }) => span.first === span.last)
     let resting: Ip | undefined // for a Service of a restored backup
     for (const span of spans) {
       for (const ip of pool.addressesIn(span)) {
-        if (!isOpen(ip)) continue
+        if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue
         if (!this.resting.get(ip)?.rest.isRestored) return this.whyNotGain(ip, service, now) ?? ip
         resting ??= ip
       }
@@ -291,12 +300,14 @@ export class AddressIndex {
     const claims = this.claimsOf(key)
     const claimed = claims.flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
     const planned = this.plannedOf(key).toSorted(compareIps)
-    const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps)])
     const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
     const resting = this.resting.keptFor(key).filter((ip) => this.mayRest(ip))
+    const inherited = [...former, ...resting, ...this.restraints.reserved.keptFor(key)]
+    const restored = inherited.filter((ip) => isRestoredFor(this.claimAt(ip), service, now))
+    const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
     return {
       own: [...own].filter(mayHold),
-      inherited: [...former, ...resting].filter((ip) => mayHold(ip) && this.whyNotGain(ip, service, now) === undefined),
+      inherited: inherited.filter((ip) => mayHold(ip) && this.whyNotGain(ip, service, now) === undefined),
     }
   }
 

@@ -36,8 +36,9 @@ function wake(claim: ClaimView, { serviceUid: uid, service, ports, sharing, pool
   return { pool, sharing, holders: [{ service, uid, ports }], wakes: true }
 }
 
-function join(claim: ClaimView, { serviceUid, service, ports, sharing, pool = claim.pool }: JoinClaim): Edited {
-  const { mine, others } = apart(claim, serviceUid)
+function join(claim: ClaimView, { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone }: JoinClaim): Edited {
+  const staying = claim.holders.filter(({ uid }) => uid !== onlyIfGone?.uid)
+  const { mine, others } = apart({ ...claim, holders: staying }, serviceUid)
   if (mine?.releasing !== undefined) return no(`${service} is leaving the claim of ${claim.address}`)
   const isSame = isSameSharing(claim.sharing, sharing)
   const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
@@ -50,7 +51,7 @@ function join(claim: ClaimView, { serviceUid, service, ports, sharing, pool = cl
     if (clash !== undefined) return no(`port ${clash} is already in use on ${claim.address}`)
   }
   const holder: Holder = { service, uid: serviceUid, ports }
-  const holders = mine === undefined ? [...others, holder] : claim.holders.map((one) => (one === mine ? holder : one))
+  const holders = mine === undefined ? [...others, holder] : staying.map((one) => (one === mine ? holder : one))
   return { pool, sharing, holders }
 }
 

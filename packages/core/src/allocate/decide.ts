@@ -60,6 +60,13 @@ function findRestored(request: AllocationRequest, index: AddressIndex): Found | 
   return until === undefined ? undefined : { why: 'RestoreUnderWay', until }
 }
 
+/** Why the Service would not get these addresses although it had their claims. */
+export function whyNotKeep(ips: readonly Ip[], service: ServiceView, index: AddressIndex, now: number): Refusal | undefined {
+  const request = readRequest(service, index, now)
+  const pool = isRefusal(request) ? request : poolToKeep(ips, request, index)
+  return isRefusal(pool) ? pool : undefined
+}
+
 function refused(refusal: Refusal, lost?: Refusal): Refused {
   return { decision: 'Refused', refusal, ips: [], pool: undefined, lost }
 }
@@ -173,6 +180,7 @@ const HELPED_BY_AN_ADDRESS: ReadonlySet<Refusal['why']> = new Set([
   'ReservationChoosing',
   'QuotaExceeded',
   'RestoreUnderWay',
+  'NetBoxAwaited', // another pool may have room
   'NotForNamespace', // of one pool: a reservation may have addresses in others
   'NotForService',
 ])

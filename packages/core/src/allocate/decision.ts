@@ -18,9 +18,9 @@ export interface AllocationRequest {
   readonly reservation: Reservation | undefined
   /** Why its request cannot be met: it keeps its present addresses then. */
   readonly invalid: Refusal | undefined
-  /** Its own addresses: claimed, then planned, then shown by its status; IPv4 and lower ones first in each. */
+  /** Its own addresses: claimed, then planned, then shown by its status, then restored; IPv4 and lower ones first in each. */
   readonly own: readonly Ip[]
-  /** Addresses of a former Service of its name, in claims or resting: they come after its own, and before all others. */
+  /** Addresses of a former Service of its name, in claims, resting or kept by NetBox: they come after its own, and before all others. */
   readonly inherited: readonly Ip[]
   /** Milliseconds since the epoch. */
   readonly now: number
@@ -118,6 +118,7 @@ export type Refusal =
   | { readonly why: 'ReservationExhausted'; readonly reservation: string; readonly wanted: IpFamilies }
   | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string }
   | QuotaRefusal
+  | { readonly why: 'NetBoxAwaited'; readonly pool: string }
   | { readonly why: 'RestoreUnderWay'; readonly until: number }
   | { readonly why: 'RequestChanged'; readonly ips: readonly Ip[]; readonly pool: string; readonly asked: readonly Ip[] }
   | Withheld

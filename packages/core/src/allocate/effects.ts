@@ -41,7 +41,10 @@ export function effectsFor(
   const claims = index.claimsOf(key)
   const former = claims.filter(({ holders }) => holders.some((holder) => holder.service === key && holder.uid !== uid))
   const isAwaited = (claim: ClaimView) => target === undefined && claimWaitsUntil(claim, now) !== undefined
-  const ended = former.filter((claim) => !isAwaited(claim))
+  // A shared one passes to the Service in one write. Between two writes, the next sharer could find itself alone there and delete it.
+  const isPassedOn = (claim: ClaimView) =>
+    ips.includes(claim.address) && isSharedAndRestored(claim, now) && holderOf(claim, uid) === undefined
+  const ended = former.filter((claim) => !isAwaited(claim) && !isPassedOn(claim))
   const released = releaseClaims(ended, key, index, now, { uid, isServed: target !== undefined })
 
   const own = claims.filter((claim) => holderOf(claim, uid) !== undefined)
@@ -57,6 +60,9 @@ export function effectsFor(
     return { do: 'join-claim', address, ...holding, ...(renamed !== undefined && { pool: renamed }) }
   }
   const claim = (address: Ip): Effect => {
+    const passed = former.find((one) => one.address === address && isPassedOn(one))
+    const gone = passed?.holders.find((holder) => holder.service === key)
+    if (gone !== undefined) return { ...join(address, pool), onlyIfGone: { service: key, uid: gone.uid } }
     if (index.isClaimedByOthers(address, key)) return join(address)
     const begins = released.some((effect) => effect.do === 'rest-claim' && effect.address === address)
     const rests = begins || index.claimAt(address)?.phase === 'Resting'
@@ -95,6 +101,10 @@ export function releaseClaims(
         : { do: 'rest-claim', ...freed, rest: { for: key, until, isRestored: true } }
     return claim.phase === 'Assigned' ? [{ ...markReleasing(claim), onlyIfGone }, end] : [end]
   })
+}
+
+function isSharedAndRestored(claim: ClaimView, now: number): boolean {
+  return claim.phase === 'Assigned' && claim.sharing !== undefined && claimWaitsUntil(claim, now) !== undefined
 }
 
 function holderOf({ holders }: ClaimView, uid: string) {

@@ -195,7 +195,7 @@ interface Offer {
 
 interface Missing {
   readonly family: Family
-  readonly says: 'NoSuchFamily' | 'Full' | 'QuotaExceeded' | 'NamespaceUnknown' | 'AddressResting'
+  readonly says: 'NoSuchFamily' | 'Full' | 'QuotaExceeded' | 'NamespaceUnknown' | 'AddressResting' | 'NetBoxAwaited'
   /** Why the Service may not have the free addresses. */
   readonly limit: Refusal | undefined
 }
@@ -217,7 +217,7 @@ function tryPool(pool: Pool, request: AllocationRequest, index: AddressIndex, su
 }
 
 function limitWord({ why }: Refusal): Missing['says'] {
-  return why === 'NamespaceUnknown' || why === 'AddressResting' ? why : 'QuotaExceeded'
+  return why === 'NamespaceUnknown' || why === 'AddressResting' || why === 'NetBoxAwaited' ? why : 'QuotaExceeded'
 }
 
 /**
@@ -244,16 +244,19 @@ export function addressIn(
   const limit = index.whyNoMore(pool.name, family, service)
   if (limit !== undefined) return limit
 
+  // A pool whose spares are used up is not full: the next pass brings more.
+  const isPromised = (ip: Ip) => Boolean(pool.view.netbox?.spares) && index.resting.get(ip)?.rest.isRestored === true
+  const mayWake = (ip: Ip) => !reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
   const group = sharingGroup(service)
   const kept = group === undefined ? [] : index.resting.keptFor(group)
-  const free = kept.find((ip) => isHere(ip) && mayHold(ip)) ?? pool.nextFree(family)
+  const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? pool.nextFree(family)
   if (free !== undefined) return free
   const ofCluster = supply === 'all' ? pool.lowestUsedByCluster(family) : undefined
   if (pool.resting(family) === 0) return ofCluster
   const isStrict = pool.view.rest?.strict === true
-  const tryAll = (ip: Ip) => isStrict || mayHold(ip) // in strict mode the first decides: those behind it rest longer
+  const tryAll = (ip: Ip) => isStrict || mayWake(ip) // in strict mode the first decides: those behind it rest longer
   const longest = supply === 'free' ? undefined : index.resting.longest(pool.name, family, tryAll)
-  if (longest !== undefined && mayHold(longest)) return longest
+  if (longest !== undefined && mayWake(longest)) return longest
   return ofCluster ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }
 

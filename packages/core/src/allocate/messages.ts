@@ -242,6 +242,8 @@ export function sentence(no: Refusal): string {
       return `the service requests ${no.asked} and for reservation ${JSON.stringify(no.reservation)}, which has none of it`
     case 'QuotaExceeded':
       return `quota ${no.quota} allows ${no.limit} ${no.family === 'ipv4' ? 'IPv4' : 'IPv6'} addresses, ${no.used} are in use`
+    case 'NetBoxAwaited':
+      return `pool ${no.pool} is shared with other clusters, and waits for its first pass of clarion netbox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
     case 'PoolChanged':
       return `the service requests pool ${no.to}, its address is of pool ${no.from}`
     case 'RequestChanged':

@@ -27,7 +27,7 @@ import { decide, waitsFor } from './decide.ts'
 import type { Decision, Refused, Withheld } from './decision.ts'
 import { effectsFor, releaseClaims, type ServiceEffects } from './effects.ts'
 import { messagesFor, type ServiceEvent } from './messages.ts'
-import { claimWaitsUntil } from './restore.ts'
+import { claimWaitsUntil, findObstacle } from './restore.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
   /** Follows the events of these facts. `plan` changes only this: it notes each new address here, for the next Service to see. */
@@ -172,6 +172,9 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const decision: Decision = isLoadBalancer ? decide(service, index, now) : { decision: 'Cleared', why: 'NotLoadBalancer' }
   if (decision.decision === 'Refused' && decision.refusal.why === 'PoolsUnknown') return poolsUnknown(service, decision, index)
 
+  const cleared = clearObstacle(service, decision, facts)
+  if (cleared !== undefined) return cleared
+
   const waits = waitsFor(decision)
   const { condition, ofWrite, standing } = messagesFor(service, decision)
   const writes = effectsFor(service, decision, condition, index, now)
@@ -187,6 +190,29 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
     effects: [...effects, ...events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const)],
     frees: frees || unplanned,
     unplanned,
+  }
+}
+
+/** Releases one missing holder of a restored claim that is in the way. The Service stays as it is, and is then planned again. */
+function clearObstacle(service: ServiceView, decision: Decision, facts: AllocationFacts): Planned | undefined {
+  const { services, index, withhold, now } = facts
+  const obstacle = findObstacle(decision, index, now)
+  const by = obstacle?.holders.find((key) => !services.has(key))
+  if (obstacle === undefined || obstacle.until !== undefined || by === undefined) return undefined
+  const has = { ips: service.ips, pool: service.allocatedFromPool }
+  const withheld = withhold?.({ key: by, view: undefined, loses: [], takes: true, shows: false })
+  if (withheld !== undefined) return stay(service.key, withheld, has, index)
+  index.noteDecided(service.key, undefined, 'Address')
+  return {
+    decision: {
+      decision: 'Refused',
+      refusal: { why: 'AddressReleasing', ip: obstacle.claim.address, by },
+      ...has,
+      lost: undefined,
+    },
+    effects: releaseClaims([obstacle.claim], by, index, now),
+    frees: true,
+    unplanned: false,
   }
 }
 

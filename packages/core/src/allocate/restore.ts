@@ -3,8 +3,9 @@
  * meanwhile. A restored claim waits for the Services that it names. A restored Service that cannot have its former addresses waits before
  * it takes others, because those may belong to a Service that comes later.
  *
- * A claim waits in two steps. For five minutes no other Service can get its address. Then the address rests until the day is over, as in a
- * cool-down: it goes to another Service only if that one requests it or finds no other.
+ * For a day a restored claim counts as its Service's own, so reservations, quotas and autoAssign matter as little as they did before the
+ * backup. For five minutes no other Service can get the address. Then it rests until the day is over, as in a cool-down: it goes to another
+ * Service only if that one requests it or finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -20,12 +21,37 @@ function endOfWait(since: number | undefined, ms: number, now: number): number |
   return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined
 }
 
-export function claimWaitsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
-  return endOfWait(restoredAt, CLAIM_WAITS_MS, now)
+/** Until then the claim keeps holders that do not exist. */
+export function claimWaitsUntil({ restoredAt, sharing }: ClaimView, now: number): number | undefined {
+  return endOfWait(restoredAt, sharing === undefined ? CLAIM_WAITS_MS : CLAIM_RESTS_MS, now)
 }
 
 export function claimRestsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
   return endOfWait(restoredAt, CLAIM_RESTS_MS, now)
+}
+
+/** Whether the claim came from a backup, and awaits this Service. */
+export function isRestoredFor(claim: ClaimView | undefined, { key, uid }: ServiceView, now: number): boolean {
+  if (claim === undefined) return false
+  const { rest, holders } = claim
+  if (rest !== undefined) return rest.isRestored === true && rest.for === key && now < rest.until
+  return claimRestsUntil(claim, now) !== undefined && holders.some((holder) => holder.service === key && holder.uid !== uid)
+}
+
+/** Holders of a restored claim with which a Service cannot share. Those that do not exist give way after five minutes. */
+export interface Obstacle {
+  readonly claim: ClaimView
+  readonly holders: readonly ServiceKey[]
+  /** Undefined: the five minutes are over. */
+  readonly until: number | undefined
+}
+
+export function findObstacle(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
+  const refusals = ['lost' in decision ? decision.lost : undefined, 'refusal' in decision ? decision.refusal : undefined]
+  const clash = refusals.find((no) => no?.why === 'SharingDiffers' || no?.why === 'PortInUse')
+  const claim = clash && index.claimAt(clash.ip)
+  if (clash === undefined || claim === undefined || claimWaitsUntil(claim, now) === undefined) return undefined
+  return { claim, holders: [clash.by].flat(), until: endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now) }
 }
 
 /** Each new pool begins the wait again: pools may be restored long after the Services. */
@@ -44,6 +70,7 @@ export function findFormerIps(service: ServiceView, index: AddressIndex, now: nu
 /** When a wait ends that concerns this Service. No event reports that, so the Service must be planned again then. */
 export function nextEndOfWait(key: ServiceKey, decision: Decision, index: AddressIndex, now: number): number | undefined {
   if (decision.decision === 'Refused' && decision.refusal.why === 'RestoreUnderWay') return decision.refusal.until
-  const ends = index.claimsOf(key).flatMap((claim) => claimWaitsUntil(claim, now) ?? [])
+  const ofClaims = index.claimsOf(key).map((claim) => claimWaitsUntil(claim, now))
+  const ends = [...ofClaims, findObstacle(decision, index, now)?.until].filter((end) => end !== undefined)
   return ends.length === 0 ? undefined : Math.min(...ends)
 }

@@ -50,7 +50,7 @@ export class ChosenAddresses {
 export interface Choice {
   /** Those chosen before, and what could be found to add. */
   readonly chosen: readonly Ip[]
-  readonly missing: 'PoolUnknown' | 'PoolExhausted' | undefined
+  readonly missing: 'PoolUnknown' | 'PoolExhausted' | 'NetBoxAwaited' | undefined
 }
 
 /** The oldest first; for those that have fewer addresses than they ask for. No two are given the same. */
@@ -64,6 +64,7 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
     const pool = pools.get(fromPool.pool)
+    const isAwaited = restraints.whyAwaited(fromPool.pool) !== undefined
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {
@@ -76,8 +77,9 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
       for (let i = held.length; i < wanted; i++) {
         const ip = pool?.lowestFree(family) ?? pool?.lowestUsedByCluster(family)
         const home = ip && pools.find(ip)
-        if (ip === undefined || home === undefined) {
-          missing = pool === undefined ? 'PoolUnknown' : 'PoolExhausted'
+        if (ip === undefined || home === undefined || isAwaited) {
+          if (isAwaited) missing = 'NetBoxAwaited'
+          else missing = pool === undefined ? 'PoolUnknown' : 'PoolExhausted'
           break
         }
         home.pool.take(home.block, home.offset)

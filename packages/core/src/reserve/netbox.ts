@@ -1,7 +1,7 @@
 /** Reads the exclusion that `clarion netbox` keeps for a pool. The metrics, `doctor`, `addresses` and `explain` all ask here. */
 import type { NetBoxReport } from './objects.ts'
 import type { Reservation } from './reservations.ts'
-import { type Span, spansMeet } from './span.ts'
+import { type Span, spansMeet, spansWithin } from './span.ts'
 
 /** A pass without news records its time only this often, because each change of a reservation makes the controller plan all Services. */
 export const NETBOX_REFRESH_MS = 5 * 60_000
@@ -23,5 +23,7 @@ export function whyNetBoxStale(report: NetBoxReport | undefined, now: number): N
 export function whyNetBoxClosed(reservation: Reservation | undefined, span: Span): string | undefined {
   const report = reservation?.object.netbox
   const entry = report && reservation?.entries.find((one) => spansMeet(one.span, span))
-  return entry && report?.closed[entry.written]
+  if (entry !== undefined) return report?.closed[entry.written]
+  const [kept] = spansWithin(reservation?.kept ?? [], span)
+  return kept && `${kept.why}; a Service can request it`
 }

@@ -35,6 +35,16 @@ export interface NetBoxReport {
   readonly conflicts: readonly string[]
   /** For each entry of spec.addresses: why NetBox closes it. */
   readonly closed: Readonly<Record<string, string>>
+  /** Open addresses and ranges whose records carry a person's data. Release 0.5 ignores them. */
+  readonly kept?: Readonly<Record<string, KeptEntry>> | undefined
+  /** The ids of other clusters that have records with the tag, and how many of those addresses this cluster holds. */
+  readonly otherClusters?: Readonly<Record<string, number>> | undefined
+}
+
+export interface KeptEntry {
+  readonly why: string
+  /** These Services have or had the address. Others get it only on request. */
+  readonly for: readonly string[]
 }
 
 export interface AddressReservationSpec {

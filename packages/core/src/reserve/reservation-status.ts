@@ -18,7 +18,7 @@ export interface ReservationFacts {
   /** Whether a pool has any address of a span. */
   readonly isInPool: (span: Span) => boolean
   /** Why addresses could not be chosen, if they are still missing. */
-  readonly unchosen: 'PoolUnknown' | 'PoolExhausted' | undefined
+  readonly unchosen: 'PoolUnknown' | 'PoolExhausted' | 'NetBoxAwaited' | undefined
   readonly now: number
 }
 
@@ -73,6 +73,7 @@ function ready(reservation: Reservation, { reserved, unchosen, now }: Reservatio
   const { fromPool, entries } = reservation
   if (unchosen === 'PoolUnknown') return no(unchosen, `there is no pool ${fromPool?.pool}`)
   if (unchosen === 'PoolExhausted') return no(unchosen, `pool ${fromPool?.pool} does not have enough free addresses`)
+  if (unchosen === 'NetBoxAwaited') return no(unchosen, `pool ${fromPool?.pool} waits for its first pass of clarion netbox`)
   if (entries.length > 0 && reserved.ownOf(reservation).length === 0) {
     const reason = clashReason(reserved.clashesOf(reservation))
     return no(reason, `${reason === 'OlderReservation' ? 'older' : 'other'} reservations have all of its addresses`)

@@ -1,11 +1,11 @@
-import { type Family, familyOf, type Ip, ipToInt, parseIp } from '@clarion/inet'
+import { type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place } from '../config/fault.ts'
 import type { LabelSelector } from '../config/objects.ts'
 import { parseSelector, type Selector } from '../config/selector.ts'
 import type { ServiceKey } from '../facts.ts'
 import { firstPlace } from '../pools/sorted.ts'
-import type { AllowSpec, FromPool, ReservationMode, ReservationView } from './objects.ts'
-import { parseSpan, type Span, spanOf, spansMeet } from './span.ts'
+import type { AllowSpec, FromPool, KeptEntry, ReservationMode, ReservationView } from './objects.ts'
+import { overlaySpans, parseSpan, type Span, spanOf, spansMeet, spansWithin } from './span.ts'
 
 /** An AddressReservation as the rules see it. Faulty parts are left out of it, on the safe side: see `readReservations`. */
 export interface Reservation {
@@ -13,6 +13,8 @@ export interface Reservation {
   readonly mode: ReservationMode
   /** As written, or the addresses chosen for `fromPool`; they may overlap. */
   readonly entries: readonly ReservedEntry[]
+  /** Only an exclusion of NetBox has them. They are sorted, and not assigned automatically. */
+  readonly kept: readonly (Span & KeptEntry)[]
   readonly fromPool: FromPool | undefined
   /** Those that were, or are about to be. */
   readonly chosen: readonly Ip[]
@@ -95,6 +97,7 @@ function readReservation(object: ReservationView, more: readonly ConfigFault[]):
     name,
     mode: spec.mode,
     entries: fromPool === undefined ? readEntries(spec.addresses ?? [], at('spec.addresses'), faults) : chosen.map(entryOf),
+    kept: readKept(object),
     fromPool,
     chosen,
     proposed: new Set(proposed),
@@ -105,6 +108,11 @@ function readReservation(object: ReservationView, more: readonly ConfigFault[]):
     faults,
     object,
   }
+}
+
+function readKept({ netbox }: ReservationView): Reservation['kept'] {
+  const entries = Object.entries(netbox?.kept ?? {}).map(([written, entry]) => ({ ...parseSpan(written), ...entry }))
+  return overlaySpans(entries.filter((one) => 'family' in one))
 }
 
 function entryOf(ip: Ip): ReservedEntry {
@@ -176,6 +184,9 @@ export class Reserved {
   readonly #own = new Map<Reservation, Span[]>()
   readonly #clashes = new Map<Reservation, Clash[]>()
   readonly #boundTo = new Map<string, Reservation[]>()
+  readonly #kept: readonly Stretch[]
+  readonly #keptFor = new Map<ServiceKey, readonly Ip[]>()
+  readonly #setApart: readonly Stretch[]
 
   /** The oldest first. */
   constructor(reservations: readonly Reservation[]) {
@@ -186,6 +197,11 @@ export class Reserved {
       for (const key of [...reservation.autoBind, ...reservation.autoBindNamespaces])
         this.#boundTo.set(key, [...(this.#boundTo.get(key) ?? []), reservation])
     }
+    const kept = exclusions.flatMap((reservation) => reservation.kept.map((entry) => ({ ...entry, reservation })))
+    for (const { first, family, for: keys } of kept)
+      for (const key of keys) this.#keptFor.set(key, [...this.keptFor(key), ipFromInt(first, family)])
+    this.#kept = overlaySpans(kept.map(({ family, first, last, reservation }) => ({ family, first, last, reservation })))
+    this.#setApart = overlaySpans([...this.#stretches.ipv4, ...this.#stretches.ipv6], this.#kept)
   }
 
   get size(): number {
@@ -213,15 +229,19 @@ export class Reserved {
     return this.#stretches[family]
   }
 
-  /** The part of a span that a reservation owns: ascending, cut to it. */
-  *within(span: Span): IterableIterator<Stretch> {
-    const stretches = this.#stretches[span.family]
-    for (let i = firstNotBefore(stretches, span.first); ; i++) {
-      const stretch = stretches[i]
-      const common = stretch && spansMeet(stretch, span)
-      if (stretch === undefined || common === undefined) return
-      yield { ...stretch, ...common }
-    }
+  /** The part of a span that is not free, because a reservation owns it or NetBox keeps it: ascending, cut to it. */
+  within(span: Span): readonly Stretch[] {
+    return spansWithin(this.#setApart, span)
+  }
+
+  /** Whether its record in NetBox carries a person's data. That is no reservation: it can be requested and shared, and it rests. */
+  isKept(ip: Ip): boolean {
+    return this.#kept.length > 0 && spansWithin(this.#kept, spanOf(ip)).length > 0
+  }
+
+  /** The kept addresses that the Service has or had. */
+  keptFor(key: ServiceKey): readonly Ip[] {
+    return this.#keptFor.get(key) ?? []
   }
 
   /** Its addresses, without those that another one has. */

@@ -8,7 +8,7 @@ import { matches } from '../config/selector.ts'
 import type { Labels, ServiceKey, ServiceView } from '../facts.ts'
 import { countable } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
-import { whyNetBoxClosed } from './netbox.ts'
+import { exclusionNameOf, whyNetBoxClosed } from './netbox.ts'
 import type { QuotaView, ReservationView } from './objects.ts'
 import { type Bound, type Quota, QuotaCounts, readQuotas } from './quotas.ts'
 import { type Allow, isExpired, noReservations, type Reservation, Reserved, readReservations } from './reservations.ts'
@@ -84,6 +84,13 @@ export class Restraints {
     if (!this.isFor(reservation, service)) return { why: 'AddressReserved', ip, reservation: name }
     if (reservation.proposed.has(ip)) return { why: 'ReservationChoosing', reservation: name }
     return isExpired(reservation, now) ? { why: 'ReservationExpired', reservation: name } : undefined
+  }
+
+  /** Other clusters share a pool with spares, and only a pass can tell which addresses they have. */
+  whyAwaited(pool: string): Refusal | undefined {
+    if (!this.#counted().pools?.get(pool)?.view.netbox?.spares) return undefined
+    const report = this.#reserved.get(exclusionNameOf(pool))?.object.netbox
+    return report?.lastPass === undefined ? { why: 'NetBoxAwaited', pool } : undefined
   }
 
   isFor(reservation: Reservation, service: ServiceView): boolean {

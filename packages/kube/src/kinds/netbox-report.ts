@@ -11,6 +11,8 @@ const report = z.object({
   conflictCount: z.int(),
   conflicts: z.array(z.string()),
   closed: z.record(z.string(), z.string()),
+  kept: z.record(z.string(), z.object({ why: z.string(), for: z.array(z.string()) })).optional(),
+  otherClusters: z.record(z.string().regex(/^\w+$/), z.int()).optional(),
 })
 
 /** An annotation that does not fit the schema counts as none. */
@@ -22,7 +24,11 @@ export function readNetBoxReport(text: string | undefined): NetBoxReport | undef
   }
 }
 
-export function netBoxReportText({ pool, lastPass, failure, conflictCount, conflicts, closed }: NetBoxReport): string {
+export function netBoxReportText(written: NetBoxReport): string {
+  const { pool, lastPass, failure, conflictCount, conflicts, closed } = written
   const time = lastPass === undefined ? undefined : new Date(lastPass).toISOString()
-  return JSON.stringify({ pool, lastPass: time, failure, conflictCount, conflicts, closed })
+  const [kept, otherClusters] = [written.kept, written.otherClusters].map(unlessEmpty)
+  return JSON.stringify({ pool, lastPass: time, failure, conflictCount, conflicts, closed, kept, otherClusters })
 }
+
+const unlessEmpty = (entries: object = {}): object | undefined => (Object.keys(entries).length > 0 ? entries : undefined)

@@ -85,7 +85,7 @@ async function changeHolders(effect: ClaimEdit, on: Performing): Promise<Outcome
 
 async function lookFirst(effect: ClaimEdit, on: Performing): Promise<Outcome | undefined> {
   if (effect.do === 'mark-leaving') return changedSince(effect.onlyIfAt, on)
-  return effect.do === 'leave-claim' ? stillHeld(effect.onlyIfGone, on) : undefined
+  return 'onlyIfGone' in effect ? stillHeld(effect.onlyIfGone, on) : undefined
 }
 
 function changes(claim: ClaimView, effect: ClaimEdit): boolean {
