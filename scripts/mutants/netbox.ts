@@ -6,9 +6,9 @@ const tests = ['test/netbox/pass']
 export const NETBOX_MUTANTS: readonly Mutant[] = [
   {
     name: 'the record of another cluster opens its address',
-    file: `${NETBOX}/openings.ts`,
-    find: "ANY_MARK.test(description) ? 'foreign' : 'given'",
-    replace: "'given'",
+    file: `${NETBOX}/records.ts`,
+    find: "? 'former' : 'foreign'",
+    replace: "? 'former' : 'given'",
     tests,
   },
   {

@@ -2,6 +2,7 @@
 import { exclusionNameOf, NETBOX_TAG, type NetBoxReport, type NetBoxStale, whyNetBoxStale } from '@clarion/core'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { age } from '../../output/times.ts'
+import { describeAdoption } from '../../reports/remedies.ts'
 import { type Finding, ok, problem } from './finding.ts'
 
 export function netBoxFindings({ facts, namespace }: ClusterConnection, now: number): readonly Finding[] {
@@ -9,8 +10,14 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
   const leftOver = [...facts.reservations.values()].filter(
     ({ name, netbox }) => netbox?.pool.startsWith(`${namespace}/`) && !pools.some((pool) => exclusionNameOf(pool) === name),
   )
+  const reportOf = (pool: string) => facts.reservations.get(exclusionNameOf(pool))?.netbox
+  const otherClusters = new Map(pools.flatMap((pool) => Object.entries(reportOf(pool)?.otherClusters ?? {})))
   return [
-    ...pools.flatMap((pool) => judgePasses(pool, facts.reservations.get(exclusionNameOf(pool))?.netbox, namespace, now)),
+    ...Array.from(otherClusters, ([id, held]) => {
+      const { message, remedy } = describeAdoption(id, held)
+      return problem('netbox', `NotAdopted: ${message}`, remedy)
+    }),
+    ...pools.flatMap((pool) => judgePasses(pool, reportOf(pool), namespace, now)),
     ...leftOver.map(({ name }) =>
       problem(
         'netbox',
@@ -25,7 +32,7 @@ function judgePasses(pool: string, report: NetBoxReport | undefined, namespace: 
   const { lastPass, failure, conflicts = [], conflictCount = 0 } = report ?? {}
   const since = lastPass === undefined ? 'no pass has succeeded yet' : `a good pass was recorded ${age(lastPass, now)} ago`
   const texts: Readonly<Record<NetBoxStale, string>> = {
-    NoPassYet: `${since}, so Services may get addresses that NetBox closes`,
+    NoPassYet: `${since}, so Services may get addresses that NetBox closes, or none if the pool has spares`,
     PassFailed: `${since}, and the last one failed: ${failure}`,
     PassOverdue: `${since}, so the exclusion may be out of date`,
   }

@@ -10,15 +10,18 @@ import { CommandRefused } from '../../output/answer.ts'
 const ANSWER_WITHIN_MS = 30_000
 const LARGEST_ANSWER_MIB = 16
 const LONGEST_DETAIL = 200
-/** These answers to a write are about one record: it is invalid, gone, or changed since it was read. */
-const ABOUT_ONE_RECORD = [400, 404, 412]
+/** These answers to a write are about one record: it is invalid, gone, needed by another object, or changed since it was read. */
+const ABOUT_ONE_RECORD = [400, 404, 409, 412]
+const DENIED = [403, 404]
 
 export interface NetBoxRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
-  /** It lies below /api/ipam/, and includes its query. */
+  /** It is relative to /api/ipam/, and includes its query. */
   readonly path: string
   readonly body?: PlainObject
   readonly ifMatch?: string
+  /** The pass goes on if the token lacks the right to it. */
+  readonly mayBeDenied?: boolean
 }
 
 export type NetBoxAnswer = { readonly body: unknown } | { readonly refused: string }
@@ -41,7 +44,7 @@ export function netBoxClient(base: URL, token: string, send: SendHttp): AskNetBo
   // A proxy may quote the request in its answer. The secret of a token nbt_KEY.SECRET is the part behind the dot.
   const secret = token.slice(token.indexOf('.') + 1)
   const quote = (text: string) => printable(text.replaceAll(secret, '[redacted]'), LONGEST_DETAIL)
-  return async ({ method, path, body, ifMatch }) => {
+  return async ({ method, path, body, ifMatch, mayBeDenied }) => {
     const url = new URL(`api/ipam/${path}`, base)
     const what = `${method} ${url.origin}${url.pathname}`
     const headers = {
@@ -58,6 +61,7 @@ export function netBoxClient(base: URL, token: string, send: SendHttp): AskNetBo
     if (status < 300 && (json !== undefined || method === 'DELETE')) return { body: json }
     const answer = `${status}: ${quote(describeAnswer(status, json))}`
     if (method !== 'GET' && json !== undefined && ABOUT_ONE_RECORD.includes(status)) return { refused: answer }
+    if (mayBeDenied && DENIED.includes(status)) return { refused: answer }
     throw new CommandRefused(`NetBox answered ${what} with ${answer}`)
   }
 }

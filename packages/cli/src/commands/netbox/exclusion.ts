@@ -1,11 +1,14 @@
-/** Fits the closed addresses of a pool into one AddressReservation. */
+/** Fits the closed and the kept addresses of a pool into one AddressReservation. */
 import { createHash } from 'node:crypto'
-import { joinSpans, type Span, spanSize, spansWithin, spanText } from '@clarion/core'
+import { joinSpans, type KeptEntry, type Span, spanSize, spansWithin, spanText } from '@clarion/core'
 import { ipFromInt } from '@clarion/inet'
 import { MOST_RESERVED_ADDRESSES } from '@clarion/kube'
 import { CommandRefused } from '../../output/answer.ts'
 import type { Closure } from './openings.ts'
 import { contains } from './read-netbox.ts'
+
+/** The annotations of an object can have 256 KiB together, and the report has other parts too. */
+const MOST_KEPT_BYTES = 100_000
 
 export interface Exclusion {
   /** Each entry of spec.addresses, and why NetBox closes it. */
@@ -47,6 +50,27 @@ export function fitExclusion(
     last === head.last ? head.why : `one of several records or ranges, the first ${head.why}`,
   ])
   return { closed: Object.fromEntries(closed), lost: filled.reduce((sum, { size }) => sum + size, 0n) }
+}
+
+/** `kept` is sorted. Those that do not fit lose their Services, and are joined like closed ones. */
+export function fitKept(
+  pool: string,
+  addresses: readonly Span[],
+  kept: readonly (Span & KeptEntry)[],
+  spares: readonly Span[],
+): Readonly<Record<string, KeptEntry>> {
+  const fitted: Record<string, KeptEntry> = {}
+  const others: Closure[] = []
+  let bytes = 0
+  for (const one of kept) {
+    const entry = { why: one.why, for: one.for }
+    bytes += Buffer.byteLength(JSON.stringify([spanText(one), entry]))
+    if (bytes > MOST_KEPT_BYTES) others.push(one)
+    else fitted[spanText(one)] = entry
+  }
+  const joined = others.length === 0 ? {} : fitExclusion(pool, addresses, others, spares).closed
+  for (const range of Object.keys(joined)) fitted[range] = { why: 'among many edited records', for: [] }
+  return fitted
 }
 
 /**

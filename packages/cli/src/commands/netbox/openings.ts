@@ -1,5 +1,5 @@
 /**
- * Decides which addresses NetBox opens for a cluster, and whose each record is. A *grant* is an active prefix or IP range with the
+ * Decides which addresses NetBox opens for a cluster. A *grant* is an active prefix or IP range with the
  * cluster's tag. A grant 192.0.2.0/24 with a printer and a DHCP range gives these areas:
  *
  *     192.0.2.0                  closed   not usable in its prefix
@@ -22,19 +22,6 @@ export interface Opening extends Span {
 }
 
 export type Area = Closure | Opening
-
-/** The description of a record that Clarion wrote begins with the mark of its cluster. */
-export const markOf = (clusterId: string): string => `clarion/${clusterId}: `
-const ANY_MARK = /^clarion\/\w+: /
-
-/** `given`: a person has recorded the address for this cluster. Clarion uses the address, and never changes the record. */
-export type Ownership = 'ours' | 'given' | 'foreign'
-
-export function ownershipOf({ tags, description, isAttached }: IpRecord, tag: string, clusterIds: readonly string[]): Ownership {
-  if (!tags.includes(tag) || isAttached) return 'foreign'
-  if (clusterIds.some((id) => description.startsWith(markOf(id)))) return 'ours'
-  return ANY_MARK.test(description) ? 'foreign' : 'given'
-}
 
 const EVERYTHING: readonly Span[] = (['ipv4', 'ipv6'] as const).map((family) => ({
   family,

@@ -1,5 +1,5 @@
 /**
- * One pass: read NetBox, exclude what it closes, and write back what the cluster uses. A pass keeps no state of its own, so it may be
+ * One pass: read NetBox, exclude what it closes, and write back what the cluster uses. A pass keeps its state in the exclusion, so it may be
  * killed at any request. docs/design/netbox.md has the reasons.
  */
 import {
@@ -21,8 +21,9 @@ import {
 import { type ClusterFacts, didYouMean, netBoxReportText } from '@clarion/kube'
 import { indexedFacts } from '../../cluster/decide.ts'
 import { CommandRefused } from '../../output/answer.ts'
+import { describeAdoption } from '../../reports/remedies.ts'
 import type { AskNetBox, NetBoxRequest } from './client.ts'
-import { type Conflict, type PassFacts, type PoolChanges, planPass, type RecordChange } from './plan-pass.ts'
+import { type Conflict, type PassFacts, type PassPlan, type PoolChanges, planPass, type RecordChange } from './plan-pass.ts'
 import { readNetBox } from './read-netbox.ts'
 
 const WRITE_FOR_MS = 40_000
@@ -49,7 +50,7 @@ export interface PassOptions {
 }
 
 export interface ChangeRow {
-  readonly action: 'close' | 'open' | 'grow' | RecordChange['do']
+  readonly action: 'close' | 'keep' | 'open' | 'grow' | RecordChange['do']
   readonly addresses: string
   /** The status of a record. It is null for a change in the cluster. */
   readonly status: string | null
@@ -95,9 +96,12 @@ export async function runPass(cluster: PassCluster, ask: AskNetBox, options: Pas
   const pass: Pass = { cluster, ask, options, result, writesUntil: options.now() + WRITE_FOR_MS, stored: new Map() }
   const clusterIds: PassFacts['clusterIds'] = options.adopt === undefined ? [cluster.id] : [cluster.id, options.adopt]
   const chosen = choosePools(plan.pools, reservations, pass)
+  const keptBefore = new Map(
+    [...facts.reservations.values()].filter(isOurs).flatMap(({ netbox }) => Object.entries(netbox?.kept ?? {})),
+  )
   for (const [tag, pools] of Map.groupBy(chosen, ({ view }) => view.netbox?.tag ?? '')) {
     try {
-      await followTag(tag, { plan, pools, clusterIds, mayGrow: options.grow }, pass)
+      await followTag(tag, { plan, pools, clusterIds, keptBefore, mayGrow: options.grow }, pass)
     } catch (error) {
       if (!(error instanceof CommandRefused)) throw error
       result.failures.push(error.message)
@@ -137,7 +141,7 @@ function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservation
 async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pass: Pass): Promise<void> {
   const { cluster, ask, options, result } = pass
   const readAndPlan = async () => planPass({ ...facts, netbox: await readNetBox(ask, tag), now: options.now() })
-  const { pools: first, changes, lacking } = await readAndPlan()
+  const { pools: first, changes, lacking, otherClusters } = await readAndPlan()
   for (const pool of first) await exclude(pool, pass)
   const refused = await writeBack(changes, tag, pass)
   // New spares open only after a second look, because another cluster may have recorded the same addresses.
@@ -150,9 +154,14 @@ async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, 
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
       result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also closes ${lost} open addresses.`)
-    if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refused], pass)
+    if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refused], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)
+  for (const [id, held] of otherClusters) {
+    const { message, remedy } = describeAdoption(id, held.length)
+    if (held[0] === undefined) result.notes.push(`${message}; ${remedy}`)
+    else result.conflicts.push({ address: held[0], reason: 'NotAdopted', message: `${message}; ${remedy}` })
+  }
   const remedy = options.grow ? '--grow cannot choose between the pools with this tag' : 'add it to a pool, or use --grow'
   for (const span of lacking) result.notes.push(`No pool has ${spanText(span)}, which has the tag ${tag}: ${remedy}.`)
 }
@@ -169,17 +178,20 @@ const rowOfPool = (action: ChangeRow['action'], span: Span, detail: string): Cha
 const spansOf = (entries: readonly string[]): readonly Span[] => entries.map(parseSpan).filter((one) => 'family' in one)
 
 /** The report keeps the result of the last pass until this one has ended. */
-async function exclude({ pool, growth, closed }: PoolChanges, pass: Pass): Promise<void> {
+async function exclude({ pool, growth, closed, kept }: PoolChanges, pass: Pass): Promise<void> {
   const { name } = pool.view
   const { addresses: before = [], report } = pass.stored.get(name) ?? {}
   const addresses = Object.keys(closed)
   const blank = { pool: `${pass.cluster.namespace}/${name}`, conflictCount: 0, conflicts: [] }
-  if (!pass.options.dryRun) await store(name, addresses, { ...(report ?? blank), closed }, pass)
+  if (!pass.options.dryRun) await store(name, addresses, { ...(report ?? blank), closed, kept }, pass)
   const own = [...pool.ranges, ...growth]
   const changesOf = (from: readonly Span[], to: readonly string[]) =>
     subtractSpans(from, [...spansOf(to), ...subtractSpans(from, own)])
   for (const [entry, why] of Object.entries(closed))
     for (const span of changesOf(spansOf([entry]), before)) pass.result.changes.push(rowOfPool('close', span, why))
+  for (const [entry, { why }] of Object.entries(kept))
+    if (report?.kept?.[entry] === undefined)
+      pass.result.changes.push({ action: 'keep', addresses: entry, status: null, detail: why })
   for (const span of changesOf(spansOf(before), addresses)) pass.result.changes.push(rowOfPool('open', span, `pool ${name}`))
 }
 
@@ -190,7 +202,12 @@ async function store(pool: string, addresses: readonly string[], report: NetBoxR
   stored.set(pool, { addresses, report })
 }
 
-async function recordSuccess(pool: string, all: readonly Conflict[], pass: Pass): Promise<void> {
+async function recordSuccess(
+  pool: string,
+  all: readonly Conflict[],
+  others: PassPlan['otherClusters'],
+  pass: Pass,
+): Promise<void> {
   const before = pass.stored.get(pool)
   if (before === undefined) return
   const now = pass.options.now()
@@ -198,7 +215,8 @@ async function recordSuccess(pool: string, all: readonly Conflict[], pass: Pass)
   const isRecent = failure === undefined && Math.abs(now - lastPass) < NETBOX_REFRESH_MS
   const conflicts = all.slice(0, MOST_RECORDED_CONFLICTS).map(({ message }) => message)
   const outcome = { lastPass: isRecent ? lastPass : now, failure: undefined, conflictCount: all.length, conflicts }
-  await store(pool, before.addresses, { ...before.report, ...outcome }, pass)
+  const otherClusters = Object.fromEntries(Array.from(others, ([id, held]) => [id, held.length]))
+  await store(pool, before.addresses, { ...before.report, ...outcome, otherClusters }, pass)
 }
 
 /** The addresses stay as they are. If the cluster refuses this write too, the pass becomes overdue. */
@@ -237,7 +255,9 @@ function requestFor(change: RecordChange, tag: string): NetBoxRequest {
     return { method: 'POST', path: 'ip-addresses/', body }
   }
   const target = { path: `ip-addresses/${change.record.id}/`, ifMatch: entityTagOf(change.record.lastUpdated) }
-  return change.do === 'update' ? { method: 'PATCH', ...target, body: { status, description } } : { method: 'DELETE', ...target }
+  return change.do === 'update'
+    ? { method: 'PATCH', ...target, body: { status, description } }
+    : { method: 'DELETE', ...target, mayBeDenied: true }
 }
 
 /** NetBox's ETag is last_updated in UTC, with its microseconds. A record without that time gets a tag that matches nothing. */

@@ -3,6 +3,7 @@ import {
   type AddressPlan,
   addressesOfStretch,
   joinSpans,
+  type KeptEntry,
   overlaySpans,
   type PoolPlan,
   type Span,
@@ -13,13 +14,14 @@ import {
   subtractSpans,
 } from '@clarion/core'
 import { type Ip, ipFromInt } from '@clarion/inet'
-import { type Exclusion, fitExclusion } from './exclusion.ts'
-import { type Area, closure, mapAreas, markOf, ownershipOf, usablePartOf } from './openings.ts'
+import { type Exclusion, fitExclusion, fitKept } from './exclusion.ts'
+import { type Area, closure, mapAreas, usablePartOf } from './openings.ts'
 import type { Block, IpRecord, NetBoxFacts } from './read-netbox.ts'
+import { describeUse, hasPersonsData, ownershipOf, RELEASED, readWriting, SPARE, type Use } from './records.ts'
 
 const KEEP_RELEASED_MS = 24 * 3_600_000
 const LARGEST_RECORDED_RESERVATION = 256n
-const LONGEST_DESCRIPTION = 200
+const MOST_OTHER_CLUSTERS = 20
 
 export interface PassFacts {
   readonly netbox: NetBoxFacts
@@ -29,18 +31,11 @@ export interface PassFacts {
   readonly pools: readonly PoolPlan[]
   /** The cluster's own id, and perhaps that of the cluster which it replaces. */
   readonly clusterIds: readonly [string, ...string[]]
+  /** The kept addresses of the last pass, in all pools. Only they tell which Service had a released address. */
+  readonly keptBefore: ReadonlyMap<string, KeptEntry>
   readonly mayGrow: boolean
   readonly now: number
 }
-
-/** The meaning of a record for its address. */
-interface Use {
-  readonly status: 'active' | 'reserved' | 'deprecated'
-  readonly text: string
-}
-
-const SPARE: Use = { status: 'reserved', text: 'spare' }
-const RELEASED: Use = { status: 'deprecated', text: 'released' }
 
 export type RecordChange = {
   readonly ip: Ip
@@ -51,7 +46,7 @@ export type RecordChange = {
 
 export interface Conflict {
   readonly address: Ip
-  readonly reason: 'AddressClosed' | 'WriteRefused'
+  readonly reason: 'AddressClosed' | 'NotAdopted' | 'WriteRefused'
   readonly message: string
 }
 
@@ -59,6 +54,7 @@ export interface PoolChanges extends Exclusion {
   readonly pool: PoolPlan
   /** These addresses are appended to the pool. */
   readonly growth: readonly Span[]
+  readonly kept: Readonly<Record<string, KeptEntry>>
   readonly conflicts: readonly Conflict[]
 }
 
@@ -68,6 +64,8 @@ export interface PassPlan {
   readonly changes: readonly RecordChange[]
   /** Tagged addresses that no pool has or gets. */
   readonly lacking: readonly Span[]
+  /** The other clusters that have records with the tag, each with those addresses that this cluster holds. */
+  readonly otherClusters: ReadonlyMap<string, readonly Ip[]>
 }
 
 /** NetBox as this cluster sees it. */
@@ -78,7 +76,11 @@ interface Ledger {
   /** One record for each address. Its duplicates, and records in another VRF than that of its grant, are released. */
   readonly ours: ReadonlyMap<Ip, IpRecord>
   readonly allOurs: readonly IpRecord[]
+  /** These open addresses have a record that is not ours. */
   readonly given: ReadonlySet<Ip>
+  /** These addresses are not assigned automatically, because their records carry the data of a person or of a former cluster. */
+  readonly kept: ReadonlyMap<Ip, Span & KeptEntry>
+  readonly former: readonly IpRecord[]
 }
 
 export function planPass(facts: PassFacts): PassPlan {
@@ -96,23 +98,45 @@ export function planPass(facts: PassFacts): PassPlan {
     pools: pools.map((pool) => planPool(pool, isGrowing ? lacking : [], uses, ledger)),
     changes: listChanges(uses, ledger, facts),
     lacking: isGrowing ? [] : lacking,
+    otherClusters: findOtherClusters(ledger, facts),
   }
 }
 
-function openLedger({ netbox, clusterIds }: PassFacts): Ledger {
-  const byOwner = Object.groupBy(netbox.records, (one) => ownershipOf(one, netbox.tag, clusterIds))
-  const { ours = [], given = [], foreign = [] } = byOwner
+function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger {
+  const held = new Map([...plan.outside, ...plan.pools.flatMap(stretchesOf)].map((one) => [one.holding?.ip, one]))
+  const byOwner = Object.groupBy(netbox.records, (one) => ownershipOf(one, netbox.tag, clusterIds, held.get(one.ip)))
+  const { ours = [], given = [], former = [], foreign = [] } = byOwner
   const areas = mapAreas(netbox, foreign)
   const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
   const isInItsVrf = (record: IpRecord) => (grantOf(record.ip) ?? record).vrf === record.vrf
   const oldestLast = ours.filter(isInItsVrf).toReversed()
+  // An address is kept while it is in use too, or the next Service could take it between its release and the next pass.
+  const kept = [...former, ...given, ...ours.filter(hasPersonsData)].filter(isInItsVrf)
   return {
     areas,
     grantOf,
     ours: new Map(oldestLast.map((one) => [one.ip, one])),
     allOurs: ours,
-    given: new Set(given.filter(isInItsVrf).map(({ ip }) => ip)),
+    given: new Set([...given, ...former].filter(isInItsVrf).map(({ ip }) => ip)),
+    kept: new Map(kept.map((one) => [one.ip, keepAddress(one, held.get(one.ip), keptBefore.get(one.ip))])),
+    former,
   }
+}
+
+/** An address stays with its last Services, until a person describes it anew: it may be a printer's then. */
+function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEntry | undefined): Span & KeptEntry {
+  const { clusterId, services } = readWriting(record)
+  const why = clusterId === undefined ? `recorded for ${record.name}` : `kept for the data of record ${record.id}`
+  const last = before?.why === why ? before.for : services
+  return { ...spanOf(record.ip), why, for: held?.services ?? last }
+}
+
+function findOtherClusters({ former }: Ledger, { netbox, clusterIds }: PassFacts): PassPlan['otherClusters'] {
+  const idOf = (record: IpRecord) => readWriting(record).clusterId
+  const tagged = netbox.records.filter(({ tags, isAttached }) => tags.includes(netbox.tag) && !isAttached)
+  const ids = new Set(tagged.flatMap((one) => idOf(one) ?? []).filter((id) => !clusterIds.includes(id)))
+  const held = Map.groupBy(former, idOf)
+  return new Map([...ids].slice(0, MOST_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
 }
 
 const stretchesOf = ({ ranges }: PoolPlan): readonly Stretch[] => ranges.flatMap(({ stretches }) => stretches)
@@ -137,24 +161,20 @@ function useOf({ state, services, reservation }: Stretch): Use | undefined {
 }
 
 /** For each family: the present spares, then released records, then the lowest addresses without a record. */
-function chooseSpares(
-  pool: PoolPlan,
-  { areas, ours, given }: Ledger,
-  { clusterIds }: PassFacts,
-): readonly (readonly [Ip, Use])[] {
+function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterIds }: PassFacts): readonly (readonly [Ip, Use])[] {
   const count = pool.view.netbox?.spares ?? 0
   if (count === 0) return []
   const free = stretchesOf(pool).filter(({ state }) => state === 'free')
   const open = free.flatMap((one) => spansWithin(areas, one)).filter((area) => 'grant' in area && !area.grant.isPopulated)
-  const isSpare = ({ description }: IpRecord) => description === markOf(clusterIds[0]) + SPARE.text
+  const isSpare = ({ description }: IpRecord) => description === describeUse(clusterIds[0], SPARE)
   return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((some) => {
     const spans = joinSpans(some)
-    const recorded = [...ours.values()].filter((one) => spansWithin(spans, one).length > 0)
+    const recorded = [...ours.values()].filter((one) => !kept.has(one.ip) && spansWithin(spans, one).length > 0)
     const reused = recorded.sort((a, b) => Number(isSpare(b)) - Number(isSpare(a)) || a.id - b.id).slice(0, count)
     const unrecorded = spans
       .values()
       .flatMap((span) => addressesOfStretch(span, pool.view))
-      .filter((ip) => !ours.has(ip) && !given.has(ip))
+      .filter((ip) => !ours.has(ip) && !kept.has(ip))
     return [...reused.map(({ ip }) => ip), ...unrecorded.take(count - reused.length)].map((ip) => [ip, SPARE] as const)
   })
 }
@@ -163,12 +183,12 @@ function planPool(
   pool: PoolPlan,
   growth: readonly Span[],
   uses: ReadonlyMap<Ip, Use>,
-  { areas, ours, given }: Ledger,
+  { areas, ours, kept }: Ledger,
 ): PoolChanges {
   const addresses = joinSpans([...pool.ranges, ...growth])
   const closed = addresses.flatMap((span) => spansWithin(areas, span)).filter((area) => 'why' in area)
   // In a shared range an address opens only after NetBox has accepted its record, so no two clusters open the same one.
-  const recorded = [...given, ...ours.keys().filter((ip) => uses.has(ip))].map(spanOf)
+  const recorded = [...kept.keys(), ...ours.keys().filter((ip) => uses.has(ip))].map(spanOf)
   const unrecorded = pool.view.netbox?.spares ? subtractSpans(addresses, recorded) : []
   const notSpare = unrecorded.map((span) => closure(span, 'not recorded as a spare of this cluster'))
   const spares = [...uses].flatMap(([ip, use]) => (use === SPARE ? spanOf(ip) : []))
@@ -178,13 +198,16 @@ function planPool(
       return { address, reason: 'AddressClosed', message: `${stretch.services[0]} has ${address}, which NetBox closes: ${why}` }
     }),
   )
-  return { pool, growth, conflicts, ...fitExclusion(pool.view.name, addresses, overlaySpans(closed, notSpare), spares) }
+  const { name } = pool.view
+  const keptHere = overlaySpans([...kept.values()].filter((one) => spansWithin(addresses, one).length > 0))
+  const exclusion = fitExclusion(name, addresses, overlaySpans(closed, notSpare), spares)
+  return { pool, growth, conflicts, kept: fitKept(name, addresses, keptHere, spares), ...exclusion }
 }
 
 function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, now }: PassFacts): readonly RecordChange[] {
   const { ours, allOurs, given, grantOf } = ledger
   const describe = (ip: Ip, use: Use) => {
-    const description = (markOf(clusterIds[0]) + use.text).slice(0, LONGEST_DESCRIPTION).trim() // NetBox trims too.
+    const description = describeUse(clusterIds[0], use)
     return { ip, status: use.status, description, isSpare: use === SPARE }
   }
   const created = [...uses].flatMap(([ip, use]): readonly RecordChange[] => {
@@ -192,13 +215,18 @@ function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, n
     return grant === undefined || grant.isPopulated ? [] : [{ do: 'create', grant, ...describe(ip, use) }]
   })
   const changed = allOurs.flatMap((record): readonly RecordChange[] => {
-    const use = (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
+    // A person's status and text stay, so an adoption changes only the id.
+    const written = readWriting(record)
+    const use = written.isEdited ? written : (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
     const wanted = { record, ...describe(record.ip, use) }
     if (record.status !== wanted.status || record.description !== wanted.description) return [{ do: 'update', ...wanted }]
     const isExpired = use === RELEASED && now - Date.parse(record.lastUpdated ?? '') > KEEP_RELEASED_MS
     return isExpired && !record.isExtended ? [{ do: 'delete', ...wanted }] : []
   })
-  // New Services wait for spares, and other machines could take a used address that has no record.
-  const rankOf = ({ isSpare, status }: RecordChange) => (isSpare ? -1 : ['active', 'reserved', 'deprecated'].indexOf(status))
   return [...created, ...changed].sort((a, b) => rankOf(a) - rankOf(b))
+}
+
+/** New Services wait for spares, and other machines could take a used address that has no record. A deletion may be refused forever. */
+function rankOf({ do: action, isSpare, status }: RecordChange): number {
+  return isSpare ? -1 : ['active', 'reserved', 'deprecated', 'delete'].indexOf(action === 'delete' ? action : status)
 }

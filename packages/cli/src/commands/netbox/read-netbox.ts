@@ -1,6 +1,7 @@
 /** Reads all that NetBox knows about the addresses of one tag. NetBox ignores unknown filters, so the rules rely on no filter. */
 import { type Span, spanOf, spanOfCidr, spanText } from '@clarion/core'
 import { BITS, cidrOf, cidrText, type Ip, ipToInt, parseCidr, parseIp } from '@clarion/inet'
+import { isPlainObject } from '@clarion/kube'
 import * as z from 'zod'
 import { CommandRefused } from '../../output/answer.ts'
 import type { AskNetBox } from './client.ts'
@@ -38,8 +39,10 @@ export interface IpRecord extends NetBoxObject {
   readonly description: string
   /** It belongs to an interface. */
   readonly isAttached: boolean
-  /** It has a DNS name, NAT or a second tag, which a deletion would lose. */
+  /** It has comments, a DNS name, NAT, a role, a second tag or a custom field that a person has set. */
   readonly isExtended: boolean
+  /** The custom fields that are not empty, with their values as JSON. */
+  readonly customFields: readonly (readonly [name: string, value: string])[]
   readonly lastUpdated: string | null
 }
 
@@ -91,10 +94,20 @@ const range = common
     return { ...block, kind: 'IP range', length: cidr.length, isPool: true, isPopulated: one.mark_populated }
   })
 
+/** NetBox's form stores an empty text or list for a field that nobody has touched. */
+const isFilled = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== null && value !== '')
+
+/** A record shows a choice with its label and an object with its name, but a default has only the value or the id. */
+const valueText = (value: unknown): string =>
+  JSON.stringify([value].flat().map((one) => (isPlainObject(one) ? (one.value ?? one.id ?? one) : one)))
+
 const record = common
   .extend({
     address: withMask,
     dns_name: z.string(),
+    comments: z.string().default(''),
+    role: z.unknown().default(null),
+    custom_fields: z.record(z.string(), z.unknown()).default({}),
     assigned_object_id: z.int().nullable(),
     nat_inside: z.unknown(),
     nat_outside: z.array(z.unknown()),
@@ -107,13 +120,17 @@ const record = common
       ip: one.address.ip,
       description: one.description,
       isAttached: one.assigned_object_id !== null,
-      isExtended: one.dns_name !== '' || one.nat_inside !== null || one.nat_outside.length > 0 || one.tags.length > 1,
+      isExtended: [one.comments, one.dns_name, one.role, one.nat_inside, one.nat_outside, one.tags.slice(1)].some(isFilled),
+      customFields: Object.entries(one.custom_fields).flatMap(([name, value]) =>
+        isFilled(value) ? [[name, valueText(value)] as const] : [],
+      ),
       lastUpdated: one.last_updated,
     }),
   )
 
 const LISTS = { prefixes: prefix, 'ip-ranges': range, 'ip-addresses': record }
 const page = z.object({ count: z.int(), next: z.string().nullable(), results: z.array(z.unknown()) })
+const customFields = z.object({ results: z.array(z.object({ name: z.string(), default: z.unknown() })) })
 
 export const contains = (outer: Span, inner: Span): boolean =>
   outer.family === inner.family && outer.first <= inner.first && inner.last <= outer.last
@@ -163,7 +180,19 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
   if (count !== [...records.values()].filter(({ tags }) => tags.includes(tag)).length)
     await readList('ip-addresses', `tag=${tag}`)
   for (const grant of grants) blocks.delete(keyOf(grant))
-  return { tag, grants, others: [...blocks.values()], records: [...records.values()].sort((a, b) => a.id - b.id) }
+  const sorted = [...records.values()].sort((a, b) => a.id - b.id)
+  return { tag, grants, others: [...blocks.values()], records: await judgeCustomFields(sorted, ask, tag) }
+}
+
+/** NetBox itself fills in the default of a custom field. So a field counts only if the token can see that its default is another. */
+async function judgeCustomFields(records: readonly IpRecord[], ask: AskNetBox, tag: string): Promise<readonly IpRecord[]> {
+  if (!records.some((one) => one.tags.includes(tag) && one.customFields.length > 0)) return records
+  const path = `../extras/custom-fields/?limit=${PAGE_SIZE}&fields=name,default`
+  const answer = await ask({ method: 'GET', path, mayBeDenied: true })
+  const fields = 'body' in answer ? parse(customFields, answer.body, 'custom-fields').results : []
+  const defaults = new Map(fields.map((field) => [field.name, valueText(field.default)]))
+  const isSet = ([name, value]: readonly [string, string]) => defaults.has(name) && defaults.get(name) !== value
+  return records.map((one) => (one.customFields.some(isSet) ? { ...one, isExtended: true } : one))
 }
 
 const keyOf = ({ kind, id }: Block): string => `${kind} ${id}`
