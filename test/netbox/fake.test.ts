@@ -4,10 +4,12 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { FakeNetBox } from './fake.ts'
 
-const [about, ...exchanges] = readFileSync(join(import.meta.dirname, 'exchanges.jsonl'), 'utf8')
-  .trim()
-  .split('\n')
-  .map((line) => JSON.parse(line))
+const readExchanges = (file: string) =>
+  readFileSync(join(import.meta.dirname, file), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+const [about, ...exchanges] = readExchanges('exchanges.jsonl')
 
 /** The fake's clock reads the times of the recording. */
 const times: string[] = []
@@ -54,4 +56,11 @@ test(`${SHORTENED}, of which the recording has only the first results`, () => {
   const answer = new FakeNetBox({ tags: ['clarion-prod'], 'ip-addresses': records }).answer(requestOf(request))
   expect(answer).toEqual({ ...response, body: { ...response.body, results: expect.arrayContaining(response.body.results) } })
   expect(answer).toHaveProperty('body.results.length', 1_000)
+})
+
+test.each(readExchanges('refused-deletions.jsonl'))('$name', ({ name, request, response }) => {
+  const refusing = new FakeNetBox({ tags: ['clarion-prod'] }, () => '2026-12-26T08:09:43.381915Z')
+  refusing.add('ip-addresses', { address: '192.0.2.134/24', tags: [1], dependent: 'office: Termination 1 (1)' }).id = 8
+  refusing.trouble = name === 'delete-without-permission' ? 'no-delete' : undefined
+  expect(refusing.answer(requestOf({ ...request, path: request.path.replace('/netbox', '') }))).toEqual(response)
 })

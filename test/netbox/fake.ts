@@ -25,6 +25,11 @@ export interface FakeObject {
   address?: string
   role?: string
   dns_name?: string
+  comments?: string
+  custom_fields?: Readonly<Record<string, unknown>>
+  nat_outside?: readonly object[]
+  /** This object refers to the record, and so prevents its deletion. */
+  dependent?: string
   assigned_object_id?: number
   created?: string
   last_updated?: string
@@ -36,6 +41,8 @@ type Fields = Omit<FakeObject, 'id'>
 export interface FakePlan extends Partial<Record<List, readonly Fields[]>> {
   readonly tags: readonly string[]
   readonly tenants?: readonly string[]
+  /** The custom fields of records, with their defaults. */
+  readonly customFields?: Readonly<Record<string, unknown>>
   readonly vrfs?: readonly { readonly name: string; readonly enforce_unique?: boolean }[]
 }
 
@@ -68,7 +75,7 @@ export class FakeNetBox {
   readonly lastIds: Record<List, number> = { prefixes: 0, 'ip-ranges': 0, 'ip-addresses': 0 }
   /** Each token, and the tag of the records that it may write. */
   readonly tokens = new Map([TOKEN, 'V1TOKEN'].map((token) => [token, 'clarion-prod']))
-  /** A key of TOKEN_FAULTS, `narrow-view`, `read-only`, `tags-hidden`, `redis-down` or `database-down`. */
+  /** A key of TOKEN_FAULTS, `narrow-view`, `read-only`, `no-delete`, `tags-hidden`, `fields-hidden`, `redis-down` or `database-down`. */
   trouble: string | undefined
   readonly #plan: FakePlan
   readonly #stamp: () => string
@@ -108,6 +115,7 @@ export class FakeNetBox {
     const fault = this.trouble === 'read-only' && method !== 'GET' ? NOT_PERMITTED : TOKEN_FAULTS[this.trouble ?? '']
     if (fault !== undefined) return json(403, { detail: fault })
 
+    if (url.pathname === '/api/extras/custom-fields/') return this.#listCustomFields()
     const [, list, id, available] = /^\/api\/ipam\/([a-z-]+)\/(?:(\d+)\/(available-ips\/)?)?$/.exec(url.pathname) ?? []
     if (list === undefined || !(list in this.lists)) return html(404, '<!DOCTYPE html>…')
     const fields = url.searchParams.get('fields')?.split(',')
@@ -119,6 +127,9 @@ export class FakeNetBox {
     if (![undefined, entityTag(object).ETag].includes(headers['if-match']))
       return json(412, { detail: 'Precondition failed.' }, entityTag(object))
     if (method === 'DELETE') {
+      if (this.trouble === 'no-delete') return json(403, { detail: NOT_PERMITTED })
+      if (object.dependent !== undefined)
+        return json(409, { detail: `Unable to delete object. 1 dependent objects were found: ${object.dependent}` })
       this.remove('ip-addresses', object.id)
       return { status: 204, headers: { 'API-Version': '4.6' } }
     }
@@ -126,6 +137,13 @@ export class FakeNetBox {
     if (faults !== undefined) return json(400, faults)
     this.edit(object, this.#stored(body as Written))
     return json(200, this.#render(object), entityTag(object))
+  }
+
+  /** No recording has this list. */
+  #listCustomFields(): FakeAnswer {
+    if (this.trouble === 'fields-hidden') return json(403, { detail: NOT_PERMITTED })
+    const results = Object.entries(this.#plan.customFields ?? {}).map(([name, value]) => ({ name, default: value }))
+    return json(200, { count: results.length, next: null, previous: null, results })
   }
 
   #list(list: List, url: URL): FakeAnswer {
@@ -252,11 +270,11 @@ export class FakeNetBox {
       assigned_object_id: object.assigned_object_id ?? null,
       assigned_object: null,
       nat_inside: null,
-      nat_outside: [],
+      nat_outside: object.nat_outside ?? [],
       dns_name: object.dns_name ?? '',
       owner: null,
-      comments: '',
-      custom_fields: {},
+      comments: object.comments ?? '',
+      custom_fields: { ...this.#plan.customFields, ...object.custom_fields },
       created,
       last_updated,
     }

@@ -1,294 +1,41 @@
 /**
- * Random histories of NetBox's editors, two clusters, and passes that are disturbed or killed at any request.
- * `NETBOX_SEED=7 NETBOX_HISTORIES=1 npm run test:unit -- netbox/histories` repeats one, and a failure prints its steps.
+ * Random histories of NetBox, and drills in which one cluster of such a history is lost and rebuilt.
+ * `NETBOX_SEED=7 NETBOX_HISTORIES=1 npm run test:unit -- netbox/histories` repeats one of each, and a failure prints its steps.
  */
 import { expect, test } from '@jest/globals'
-import { dice } from '../sim/dice.ts'
-import { covers, endsOf, FakeNetBox, type FakeObject, hostOf, stampsOf } from './fake.ts'
-import { type Gate, openSite, type Site, writesOf } from './site.ts'
+import { playDrill } from './drill.ts'
+import { History } from './history.ts'
 
 const FIRST_SEED = Number(process.env.NETBOX_SEED ?? 1)
 const HISTORIES = Number(process.env.NETBOX_HISTORIES ?? (process.env.CLARION_LONG ? 100 : 6))
 const STEPS = 60
-const TAGS = ['prod', 'test', 'monitored']
-const SIZE = 32
-const FAMILIES = [
-  { at: (n: number) => `192.0.2.${n}`, bits: 32, name: 'IPv4' },
-  { at: (n: number) => `2001:db8::${(n + 256).toString(16)}`, bits: 128, name: 'IPv6' },
-] as const
-const ALL = FAMILIES.flatMap(({ at }) => Array.from({ length: SIZE }, (_, n) => at(n)))
+const OF_HISTORIES = [
+  'assigned',
+  'quiet',
+  'POST',
+  'PATCH',
+  'DELETE',
+  'AddressClosed',
+  'killed at GET',
+  'killed at POST',
+  'killed at APPLY',
+]
+const OF_DRILLS = ['Gets', 'Awaited', 'NotAdopted', 'renamed', 'reserved late']
 
-interface Cluster {
-  readonly site: Site
-  readonly tag: number
-  /** The ids of the records that its passes created. */
-  readonly created: Set<number>
-  readonly services: Map<string, readonly string[]>
-  /** What NetBox had closed at its last pass. */
-  closed: readonly string[]
-}
-
-const isMarked = ({ site }: Cluster, one: FakeObject) => one.description?.startsWith(`clarion/${site.id}: `) === true
-const isForeign = (cluster: Cluster, one: FakeObject) =>
-  !one.tags?.includes(cluster.tag) ||
-  one.assigned_object_id !== undefined ||
-  (one.description?.startsWith('clarion/') === true && !isMarked(cluster, one))
-const isOwn = (cluster: Cluster, one: FakeObject) =>
-  cluster.created.has(one.id) && isMarked(cluster, one) && !isForeign(cluster, one)
-
-/** The rules of docs/netbox.md once more, for one address and by searching through everything. Returns undefined if it is closed. */
-function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string): number | null | undefined {
-  const isGrant = ({ tags, status = 'active' }: FakeObject) => tags?.includes(cluster.tag) && status === 'active'
-  const around = [...netbox.lists.prefixes, ...netbox.lists['ip-ranges']].filter((one) => covers(one, ip))
-  const [vrf, ...otherVrfs] = new Set(around.filter(isGrant).map((one) => one.vrf ?? null))
-  if (vrf === undefined || otherVrfs.length > 0 || netbox.recordsOf(ip, vrf).some((one) => isForeign(cluster, one)))
-    return undefined
-  const blocks = around.filter((one) => (one.vrf ?? null) === vrf)
-  const opens = (grant: FakeObject) => {
-    const [[first, last], [at]] = [endsOf(grant), endsOf({ address: ip })]
-    const isEnd = at === first || (at === last && !ip.includes(':'))
-    if (grant.prefix !== undefined && !grant.is_pool && last - first > 1n && isEnd) return false
-    return blocks.every((other) => (other.prefix === undefined ? isGrant(other) : covers(other, grant)))
-  }
-  return blocks.filter(isGrant).some(opens) ? vrf : undefined
-}
-
-class History {
-  readonly steps: string[] = []
-  readonly netbox: FakeNetBox
-  readonly clusters: readonly [Cluster, Cluster]
-  readonly #random: () => number
-  readonly #seen: Map<string, number>
-  /** Both clusters have all addresses, and use spares. Otherwise each begins with one half. */
-  readonly #isShared: boolean
-  /** A person has changed a record of these addresses, or their VRF, so two clusters may get them. */
-  readonly #tampered = new Set<string>()
-  #now = Date.parse('2026-05-01T10:00:00Z')
-  #names = 0
-
-  constructor(seed: number, seen: Map<string, number>) {
-    this.#random = dice(seed)
-    this.#seen = seen
-    this.#isShared = seed % 2 === 0
-    const vrfs = [{ name: 'dmz' }, { name: 'lab', enforce_unique: false }]
-    this.netbox = new FakeNetBox(
-      { tags: TAGS, vrfs },
-      stampsOf(() => this.#now),
-    )
-    const vrf = this.#pick([null, 1, 2])
-    for (const { at, bits } of FAMILIES)
-      for (const half of [0, 1])
-        this.netbox.add('prefixes', { prefix: `${at(16 * half)}/${bits - 4}`, vrf, tags: this.#isShared ? [1, 2] : [half + 1] })
-    this.clusters = [this.#openCluster(1), this.#openCluster(2)]
-  }
-
-  async play(): Promise<void> {
-    for (const cluster of this.clusters) await this.#pass(cluster)
-    for (let i = 0; i < STEPS; i++) {
-      const [cluster, other] = this.#pick([this.clusters, this.clusters.toReversed()]) as [Cluster, Cluster]
-      await this.#pick([
-        () => this.#edit(),
-        () => this.#edit(),
-        () => this.#useCluster(cluster),
-        () => this.#useCluster(cluster),
-        () => this.#useCluster(cluster),
-        () => this.#pass(cluster, this.#pick([() => this.#edit(), () => this.#useCluster(cluster), () => this.#pass(other)])),
-        () => this.#pass(cluster, this.#pick(['kill before', 'kill after', 'outage'] as const)),
-        () => this.#settle(cluster),
-      ])()
-      if (this.#below(15) === 0) this.#now += 25 * 3_600_000
-    }
-    for (const cluster of this.clusters) await this.#settle(cluster)
-  }
-
-  #below = (n: number): number => Math.floor(this.#random() * n)
-  #pick = <T>(some: readonly T[]): T => some[this.#below(some.length)] as T
-  #count = (what: string) => this.#seen.set(what, (this.#seen.get(what) ?? 0) + 1)
-
-  #openCluster(tag: number): Cluster {
-    const [id, slug] = [String(tag).repeat(8), TAGS[tag - 1] ?? '']
-    this.netbox.tokens.set(`nbt_${id}.SECRET`, slug)
-    const site = openSite(this.netbox, { id, token: `nbt_${id}.SECRET`, now: () => this.#now })
-    site.pool(
-      'lan',
-      FAMILIES.map(({ at, bits }) => `${at(0)}/${bits - 5}`),
-      {
-        'clarion.dev/netbox-tag': slug,
-        ...(this.#isShared && { 'clarion.dev/netbox-spare': '2' }),
-        ...(this.#below(2) === 0 && { 'clarion.dev/rest-released': '24h' }),
-      },
-    )
-    site.reserve('team', { mode: 'Static', addresses: [`192.0.2.${16 * tag - 6}/31`], allow: [{ namespaces: ['shop'] }] })
-    return { site, tag, created: new Set(), services: new Map(), closed: [] }
-  }
-
-  #edit(): void {
-    const { netbox } = this
-    const { at, bits } = this.#pick(FAMILIES)
-    const [n, hostBits] = [this.#below(SIZE), 1 + this.#below(4)]
-    const vrf = this.#pick([netbox.lists.prefixes[0]?.vrf ?? null, netbox.lists.prefixes[0]?.vrf ?? null, null, 1])
-    const tags = this.#pick([[], [], [1], [2]])
-    const list = this.#pick(['prefixes', 'ip-ranges', 'ip-addresses', 'ip-addresses', 'ip-addresses'] as const)
-    const old = this.#below(2) === 0 ? this.#pick(netbox.lists[list]) : undefined
-    const fresh = {
-      prefixes: { prefix: `${at((n >> hostBits) << hostBits)}/${bits - hostBits}`, is_pool: n % 2 === 0 },
-      'ip-ranges': { start_address: `${at(n)}/24`, end_address: `${at(n + hostBits)}/24` },
-      'ip-addresses': { address: `${at(n)}/24`, description: 'printer' },
-    }[list]
-    const ofRecord = [{ description: 'mine now' }, { dns_name: 'shop.example' }, { assigned_object_id: 1 }]
-    const change = this.#pick([
-      undefined,
-      { tags },
-      { status: this.#pick(['active', 'reserved']) },
-      ...(old?.address ? ofRecord : []),
-    ])
-    this.steps.push(`${list}: ${JSON.stringify(old === undefined ? { ...fresh, vrf, tags } : [old, change ?? 'deleted'])}`)
-    const touched = old ?? { ...fresh, vrf }
-    if (
-      list === 'ip-addresses' ||
-      (touched.vrf ?? null) !== netbox.lists.prefixes[0]?.vrf ||
-      touched === netbox.lists.prefixes[0]
-    )
-      for (const ip of ALL) if (covers(touched, ip)) this.#tampered.add(ip)
-    if (old === undefined) netbox.add(list, { ...fresh, vrf, tags })
-    else if (change === undefined) netbox.remove(list, old.id)
-    else netbox.edit(old, change)
-  }
-
-  async #useCluster(cluster: Cluster): Promise<void> {
-    const { site, services } = cluster
-    const gone = this.#below(3) === 0 ? this.#pick([...services.keys()]) : undefined
-    const name = gone ?? `s${this.#names++}`
-    const ip = this.#pick(ALL)
-    const requests = [{}, {}, { 'metallb.io/loadBalancerIPs': ip }, { 'clarion.dev/reservation': 'team' }]
-    const words = { annotations: this.#pick(requests), spec: { ipFamilies: [ip.includes(':') ? 'IPv6' : 'IPv4'] } }
-    this.steps.push(`${site.id}: ${name} ${gone === undefined ? JSON.stringify(words) : 'deleted'}`)
-    if (gone === undefined) services.set(name, [])
-    else services.delete(name)
-    await (gone === undefined ? site.create(name, words) : site.remove(name))
-    this.#judgeServices(cluster)
-  }
-
-  #judgeServices(cluster: Cluster): void {
-    const gained = [...cluster.services].flatMap(([name, before]) => {
-      const ips = cluster.site.addressesOf(name)
-      if (before.length > 0) expect([name, 'keeps', ips]).toEqual([name, 'keeps', before])
-      cluster.services.set(name, ips)
-      return before.length > 0 ? [] : ips
-    })
-    const elsewhere = this.clusters.flatMap((other) => (other === cluster ? [] : [...other.services.values()].flat()))
-    for (const ip of gained) {
-      this.#count('assigned')
-      expect(cluster.closed).not.toContain(ip)
-      if (this.#isShared && !this.#tampered.has(ip)) expect(elsewhere).not.toContain(ip)
-    }
-  }
-
-  /** Resolves with whether the pass ended well. */
-  async #pass(cluster: Cluster, fault?: 'kill before' | 'kill after' | 'outage' | (() => unknown)): Promise<boolean> {
-    const { netbox } = this
-    const stillClosed = (ips: readonly string[]) => ips.filter((ip) => vrfOpening(netbox, cluster, ip) === undefined)
-    const othersRecords = () => JSON.stringify(netbox.lists['ip-addresses'].filter((one) => !isOwn(cluster, one)))
-    // An address that NetBox opens or closes during the pass may count as either.
-    let closed = stillClosed(ALL)
-    cluster.closed = stillClosed(cluster.closed)
-    // Most requests are reads, so half of the faults wait for a write.
-    const awaitsWrite = this.#below(2) === 0
-    let untilFault = this.#below(awaitsWrite ? 3 : cluster.site.requests.length + 3)
-    this.steps.push(
-      `${cluster.site.id}: pass${fault ? `, at ${awaitsWrite ? 'write' : 'request'} ${untilFault}: ${typeof fault === 'string' ? fault : 'the next step'}` : ''}`,
-    )
-    const killed = Promise.withResolvers<undefined>()
-    const kill = (what: string) => {
-      this.#count(`killed at ${what.split(' ')[0]}`)
-      killed.resolve(undefined)
-      return new Promise<never>(() => {})
-    }
-    const gate: Gate = async (what, request) => {
-      const strikes = !(awaitsWrite && what.startsWith('GET')) && untilFault-- === 0 ? fault : undefined
-      if (strikes === 'kill before') return kill(what)
-      if (typeof strikes === 'function') {
-        await strikes()
-        closed = stillClosed(closed)
-        cluster.closed = stillClosed(cluster.closed)
-      }
-      netbox.trouble = strikes === 'outage' ? 'database-down' : undefined
-      const [before, lastId] = [othersRecords(), netbox.lastIds['ip-addresses']]
-      const answer = await request()
-      if (netbox.lastIds['ip-addresses'] > lastId) cluster.created.add(lastId + 1)
-      if (othersRecords() !== before) killed.reject(new Error(`${what} changed a record that is not the cluster's own`))
-      this.#count(what.split(' ')[0] ?? '')
-      return strikes === 'kill after' ? kill(what) : answer
-    }
-    const result = await Promise.race([cluster.site.pass({ gate }), killed.promise])
-    netbox.trouble = undefined
-    this.#judgeServices(cluster)
-    for (const { reason } of result?.conflicts ?? []) this.#count(reason)
-    if (result === undefined || result.failures.length > 0) return false
-    cluster.closed = closed
-    return true
-  }
-
-  /**
-   * A new exclusion can give a waiting Service an address, or end a cool-down. After a pass that did neither, NetBox tells the truth, and a
-   * second pass writes nothing.
-   */
-  async #settle(cluster: Cluster): Promise<void> {
-    const { site, services } = cluster
-    const claims = () => JSON.stringify([...site.sim.folder.facts.claims.values()].map(({ address, phase }) => [address, phase]))
-    const isTagged = [...this.netbox.lists.prefixes, ...this.netbox.lists['ip-ranges']].some(({ tags }) =>
-      tags?.includes(cluster.tag),
-    )
-    for (let passes = 0, before = ''; before !== claims(); passes++) {
-      expect(passes).toBeLessThanOrEqual(services.size + 1)
-      before = claims()
-      expect(await this.#pass(cluster)).toBe(isTagged)
-    }
-    if (!isTagged) return
-    await this.#pass(cluster)
-    expect(writesOf(site)).toEqual([])
-    this.#count('quiet')
-    const users = new Map([...services].flatMap(([name, ips]) => ips.map((ip) => [ip, `clarion/${site.id}: shop/${name}`])))
-    for (const one of this.netbox.lists['ip-addresses'])
-      if (isOwn(cluster, one) && one.status === 'active') expect(one.description).toBe(users.get(hostOf(one.address)))
-    for (const ip of users.keys()) {
-      const vrf = vrfOpening(this.netbox, cluster, ip)
-      if (vrf === undefined) continue
-      const records = this.netbox.recordsOf(ip, vrf)
-      expect([ip, records.some((one) => !isOwn(cluster, one) || one.status === 'active')]).toEqual([ip, true])
-    }
-    if (this.#isShared) return
-    const entries = site.sim.folder.facts.reservations.get('netbox-lan')?.spec.addresses ?? []
-    const blockOf = (entry: string) =>
-      entry.includes('/')
-        ? { prefix: entry }
-        : { start_address: entry.split('-')[0] ?? '', end_address: entry.split('-').at(-1) ?? '' }
-    expect(ALL.filter((ip) => entries.some((entry) => covers(blockOf(entry), ip)))).toEqual(cluster.closed)
-  }
-}
-
-test(
-  `${HISTORIES} histories keep every promise`,
-  async () => {
+test.each([
+  ['histories', (history: History) => history.play(STEPS), OF_HISTORIES],
+  ['drills', playDrill, OF_DRILLS],
+])(
+  `${HISTORIES} %s keep every promise`,
+  async (_, play, cases) => {
     const seen = new Map<string, number>()
     for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
       const history = new History(seed, seen)
-      await history.play().catch((error: Error) => {
+      await play(history).catch((error: Error) => {
         throw new Error(`NETBOX_SEED=${seed}\n${history.steps.join('\n')}\n\n${error.stack}`)
       })
     }
     if (process.env.NETBOX_HISTORIES !== undefined) return console.log(Object.fromEntries(seen))
-    const cases = [
-      'assigned',
-      'quiet',
-      'POST',
-      'PATCH',
-      'DELETE',
-      'AddressClosed',
-      'killed at GET',
-      'killed at POST',
-      'killed at APPLY',
-    ]
     expect(cases.filter((what) => !seen.has(what))).toEqual([])
   },
   HISTORIES * 30_000,

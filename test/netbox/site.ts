@@ -1,11 +1,16 @@
 /** A cluster for passes: the controller's real loop on a virtual clock, and the real client up to the socket of a fake NetBox. */
 import { spanText } from '@clarion/core'
-import { NETBOX_REPORT, netBoxReportText } from '@clarion/kube'
+import { type ApiAnswer, type ApiRequest, NETBOX_REPORT, netBoxReportText, type PlainObject, textAt } from '@clarion/kube'
 import { parse } from 'yaml'
+import { readSaved } from '../../packages/cli/src/commands/backup/backup.ts'
+import { type RestoreReport, restoreSaved } from '../../packages/cli/src/commands/backup/restore.ts'
+import { factsAfter } from '../../packages/cli/src/commands/backup/restored-facts.ts'
 import { type HttpRequest, netBoxClient, type SendHttp } from '../../packages/cli/src/commands/netbox/client.ts'
 import { type PassCluster, type PassOptions, type PassResult, runPass } from '../../packages/cli/src/commands/netbox/pass.ts'
+import type { Saved } from '../../packages/kube/src/backup-port.ts'
+import { mergePatch, seconds } from '../../packages/kube/src/kinds/plain.ts'
 import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { poolYaml, type ServiceWords, serviceYaml } from '../sim/manifests.ts'
+import { type PoolWords, poolYaml, type ServiceWords, serviceYaml } from '../sim/manifests.ts'
 import { type Simulation, simulate } from '../sim/simulate.ts'
 import { type FakeNetBox, TOKEN, textOf } from './fake.ts'
 
@@ -25,12 +30,19 @@ export interface Site {
   readonly sim: Simulation
   /** The requests of the last pass. */
   readonly requests: string[]
-  pool(name: string, addresses: readonly string[], annotations?: Readonly<Record<string, string>>): void
+  pool(
+    name: string,
+    addresses: readonly string[],
+    annotations?: Readonly<Record<string, string>>,
+    spec?: Partial<PoolWords>,
+  ): void
   reserve(name: string, spec: object): void
   /** Resolves with the addresses that the Service shop/NAME gets. */
   create(name: string, words?: ServiceWords): Promise<readonly string[]>
   remove(name: string): Promise<void>
   addressesOf(name: string): readonly string[]
+  backUp(): Promise<readonly Saved[]>
+  restore(saved: readonly Saved[], dryRun?: boolean): Promise<RestoreReport>
   pass(options?: Partial<PassOptions> & { readonly gate?: Gate; readonly send?: SendHttp }): Promise<PassResult>
 }
 
@@ -52,6 +64,7 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       `${metadata.name}.yaml`,
       JSON.stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata, spec }),
     )
+  const client = { request: async (request: ApiRequest) => answerFromFolder(request, sim) }
   sim.startController()
 
   const clusterFor = (gate: Gate): PassCluster => ({
@@ -77,17 +90,32 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
     sim,
     requests,
     addressesOf,
-    pool: (name, addresses, annotations = { 'clarion.dev/netbox-tag': 'clarion-prod' }) =>
-      folder.write(`pool-${name}.yaml`, poolYaml(name, { addresses }, annotations)),
+    pool: (name, addresses, annotations = { 'clarion.dev/netbox-tag': 'clarion-prod' }, spec = {}) =>
+      folder.write(`pool-${name}.yaml`, poolYaml(name, { addresses, ...spec }, annotations)),
     reserve: (name, spec) => writeReservation({ name }, spec),
     async create(name, words) {
-      folder.write(`service-${name}.yaml`, serviceYaml(`shop/${name}`, words))
+      const service = mergePatch(parse(serviceYaml(`shop/${name}`, words)), { metadata: { uid: `${id}-${sim.clock.now()}` } })
+      folder.write(`service-${name}.yaml`, JSON.stringify(service))
       await settle()
       return addressesOf(name)
     },
     remove(name) {
       folder.write(`service-${name}.yaml`, undefined)
       return settle()
+    },
+    backUp: async () => (await readSaved(client, NAMESPACE)).saved,
+    async restore(saved, dryRun = false) {
+      const facts = { ...factsAfter(folder.facts, [], 0), services: new Map(folder.facts.services) }
+      const report = await restoreSaved(saved, {
+        client,
+        facts,
+        namespace: NAMESPACE,
+        lbClass: undefined,
+        dryRun,
+        now: sim.clock.now(),
+      })
+      if (!dryRun) await settle()
+      return { ...report, ignored: [] }
     },
     async pass({ gate = OPEN_GATE, send = sendTo(netbox), ...options } = {}) {
       await settle()
@@ -102,6 +130,23 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       return runPass(clusterFor(noting), ask, { pools: [], dryRun: false, grow: false, now, ...options })
     },
   }
+}
+
+/** Lists and creates claims, reservations and pools as an API server does. */
+function answerFromFolder({ path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
+  if (body === undefined) {
+    const files = [...folder.facts.reservations.keys(), ...folder.facts.config.pools.map(({ name }) => `pool-${name}`)]
+    const all: PlainObject[] = [...folder.state.values(), ...files.map((file) => parse(folder.read(`${file}.yaml`) ?? ''))]
+    const items = all.filter(({ kind, spec }) => spec !== undefined && path.includes(`/${String(kind).toLowerCase()}s?`))
+    return { ok: true, body: { metadata: { resourceVersion: '1' }, items } }
+  }
+  if (path.includes('dryRun')) return { ok: true, body }
+  const name = textAt(body, 'metadata', 'name')
+  const metadata = { uid: `restored-${name}`, resourceVersion: '1', creationTimestamp: seconds(clock.now()) }
+  if (body.kind === 'AddressClaim')
+    folder.writeState(`.clarion/controller/addressclaims/${name}.yaml`, mergePatch(body, { metadata }))
+  else folder.write(`${body.kind === 'IPAddressPool' ? 'pool-' : ''}${name}.yaml`, JSON.stringify(body))
+  return { ok: true, body }
 }
 
 export const writesOf = ({ requests }: Site): readonly string[] => requests.filter((one) => !one.startsWith('GET '))

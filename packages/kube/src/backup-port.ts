@@ -1,11 +1,12 @@
 /** Reads and creates the objects of a backup, for `clarion backup` and `clarion restore`. */
-import type { ClaimView } from '@clarion/core'
+import type { ClaimView, ReservationView } from '@clarion/core'
 import type { ApiAnswer, ApiClient } from './client/client.ts'
 import { type ApiFailure, noAnswer } from './client/failure.ts'
 import { restStatus } from './kinds/address-claim.ts'
 import { choiceBackup } from './kinds/address-reservation.ts'
 import { BACKUP } from './kinds/backup.ts'
 import { KINDS, type Kind, pathOf, withQuery } from './kinds/kinds.ts'
+import { NETBOX_REPORT, netBoxReportText } from './kinds/netbox-report.ts'
 import { at, isPlainObject, mergePatch, type PlainObject, textAt } from './kinds/plain.ts'
 
 /** In the order of a restore. Pools follow the claims and reservations, so that no waiting Service takes an address of another. */
@@ -30,6 +31,7 @@ export interface Saved {
   readonly name: string
   readonly object: PlainObject
   readonly claim?: ClaimView
+  readonly reservation?: ReservationView
 }
 
 type Client = Pick<ApiClient, 'request'>
@@ -56,7 +58,18 @@ export function asSaved(kind: SavedKind, written: PlainObject): Saved | { readon
     const read = KINDS[kind].read(written)
     if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
     const { view } = read
-    return { kind, name, object: view.chosen.length === 0 ? object : withCopy(choiceBackup(view, view.chosen)) }
+    if (view.netbox === undefined)
+      return {
+        kind,
+        name,
+        object: view.chosen.length === 0 ? object : withCopy(choiceBackup(view, view.chosen)),
+        reservation: view,
+      }
+    // The passes were those of the former cluster, which may have used its spares since.
+    const { pool, closed } = view.netbox
+    const netbox = { pool, closed, kept: view.netbox.kept, conflictCount: 0, conflicts: [] }
+    const reset = mergePatch(object, { metadata: { annotations: { [NETBOX_REPORT]: netBoxReportText(netbox) } } })
+    return { kind, name, object: reset, reservation: { ...view, netbox } }
   }
   if (kind !== 'AddressClaim') return { kind, name, object }
   const read = KINDS[kind].read(written)
@@ -97,9 +110,24 @@ export async function listSaved(
 }
 
 /** With `isDryRun` the server and its webhooks check the object, and store nothing. */
-export function createSaved(client: Client, saved: Saved, namespace: string, isDryRun: boolean): Promise<ApiAnswer> {
+export async function createSaved(
+  client: Client,
+  saved: Saved,
+  namespace: string,
+  isDryRun: boolean,
+): Promise<ApiAnswer & { readonly warnings: readonly string[] }> {
   const path = withQuery(collectionOf(saved.kind, namespace), isDryRun ? { dryRun: 'All' } : {})
-  return client.request({ method: 'POST', path, body: inNamespace(saved, namespace) })
+  const warnings: string[] = []
+  const warned = (header: string) => void warnings.push(...readWarnings(header))
+  return { ...(await client.request({ method: 'POST', path, body: inNamespace(saved, namespace), warned })), warnings }
+}
+
+/** RFC 7234 §5.5: `299 - "text"`. Kubernetes sends UTF-8, which Node reads as Latin-1. */
+function readWarnings(header: string): readonly string[] {
+  const quoted = Buffer.from(header, 'latin1')
+    .toString()
+    .matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)
+  return Array.from(quoted, ([, text = '']) => text.replaceAll(/\\(.)/g, '$1'))
 }
 
 /** The names of the Secrets that these BGPPeers need. */

@@ -88,7 +88,7 @@ const SET_BY_CLARION: readonly Row[] = [
   [
     'status.clarion.dev/netbox',
     'AddressReservation',
-    'Records the last good pass of `clarion netbox`, its conflicts, a failure since then, and why NetBox closes each entry.',
+    'Records the last good pass of `clarion netbox`, its conflicts, a failure since then, why NetBox closes each entry, the IPs whose records have a person’s data, and other clusters with the same tag.',
   ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],

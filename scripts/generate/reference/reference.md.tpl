@@ -303,6 +303,11 @@ docker rm clarion-build
   more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next pass. It uses no proxy.
 - `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
   Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
+- `restore` also reads the output of `kubectl get -o yaml`, and folders of such files. It leaves out an object that would make the configuration invalid, such
+  as a pool that was renamed since. Its results are `Has`, `Gets`, `Awaited`, `HasOther`, `NotClaimed`, `NotOurs`, and the reasons why a Service has no IP.
+  `Awaited` assumes the Service's former manifest. `restore` moves no running Service: if two have swapped their IPs, request both, which interrupts them.
+- `netbox` reports `NotAdopted` if this cluster holds IPs that another cluster has recorded with the same tag. Its action `keep` takes an IP with a person's
+  data out of automatic assignment. A reservation of that single IP counts as a request. Journal entries and a changed tenant do not count as such data.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s. If your login expires, the page turns grey until you log in again.

@@ -45,7 +45,7 @@ export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (d
 
 const isSameSet = (a: readonly Ip[], b: readonly Ip[]): boolean => a.length === b.length && a.every((ip) => b.includes(ip))
 
-function findEdits({ before, after }: Scene): readonly Edit[] {
+export function findEdits({ before, after }: Scene): readonly Edit[] {
   const [old, edited] = [copyObjects(before), copyObjects(after)]
   return (['namespaces', 'pools', 'quotas', 'reservations', 'services'] as const).flatMap((kind) =>
     [...new Set([...edited[kind].keys(), ...old[kind].keys()])]
@@ -77,7 +77,7 @@ function splitEdits(edits: readonly Edit[]): readonly (readonly Edit[])[] {
 }
 
 /** The controller finishes each group of edits before the next one arrives, and its writes are done in turns. */
-function rehearseGroups(rehearsal: Rehearsal, groups: readonly (readonly Edit[])[]): Ending {
+export function rehearseGroups(rehearsal: Rehearsal, groups: readonly (readonly Edit[])[]): Ending {
   const write = () => {
     for (const key of rehearsal.writers) rehearsal.writeNext(key)
   }

@@ -86,6 +86,10 @@ export class Rehearsal {
     this.#configure()
   }
 
+  get index(): AddressIndex {
+    return this.#index
+  }
+
   /** The Services whose planned writes are not all done. */
   get writers(): readonly ServiceKey[] {
     return [...this.#openWrites.keys()]

@@ -49,7 +49,7 @@ export async function backUp(file: string, options: BackupOptions): Promise<Back
 
 /** Reads all kinds but Secrets. */
 export async function readSaved(
-  client: ApiClient,
+  client: Pick<ApiClient, 'request'>,
   namespace: string,
 ): Promise<{ readonly saved: readonly Saved[]; readonly unknownKinds: readonly SavedKind[] }> {
   const lists: (readonly Saved[])[] = []

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { parse } from 'yaml'
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { loseEverything, nameOf } from '../allocation/backup.ts'
@@ -114,6 +115,21 @@ describe('clarion backup and restore', { timeout: 180_000 }, () => {
     await serve('other')
     const { code, printed } = await ask('restore', file)
     assert.deepEqual([code, /default\/web +192.0.2.128 +AddressTaken +default\/other has/.test(printed)], [1, true], printed)
+  })
+
+  test('a restore leaves out objects that were renamed since, and names the others with the server’s warnings', async () => {
+    const { items } = parse(readFileSync(file, 'utf8'))
+    const renamed = (kind: string, more = {}) => ({
+      ...items.find((one: PlainObject) => one.kind === kind),
+      metadata: { name: 'former' },
+      ...more,
+    })
+    const twins = [renamed('IPAddressPool'), renamed('BGPPeer'), renamed('Secret', { größe: 1, colour: 2 })]
+    writeFileSync(`${file}.old`, JSON.stringify({ apiVersion: 'v1', items: twins, kind: 'List' }))
+    const { code, printed } = await ask('restore', `${file}.old`)
+    assert.match(printed, /^IPAddressPool\/former: LeftOut: .*overlaps.*^BGPPeer\/former: LeftOut: .*^1 objects were created/ms)
+    assert.match(printed, /Secret\/former was created.\n {2}Warning: unknown field "größe"\n {2}Warning: unknown field "colour"/)
+    assert.equal(code, 1)
   })
 
   test('claims that kubectl creates with their statuses wait for their Services', async () => {

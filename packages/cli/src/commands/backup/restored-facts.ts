@@ -1,0 +1,76 @@
+/** The cluster as the controller will read it after a restore, and the objects that would make its configuration invalid. */
+import { type ClusterNetworks, type ConfigFault, type ConfigObjects, readConfig } from '@clarion/core'
+import {
+  type ClusterFacts,
+  type ConfigKind,
+  configObjectsOf,
+  listsOf,
+  NO_LISTS,
+  readConfigItem,
+  readQuotaObject,
+  withItem,
+} from '@clarion/kube'
+import type { Saved } from '@clarion/kube/backup'
+import { indexedFacts } from '../../cluster/decide.ts'
+
+const isConfigKind = (kind: string): kind is ConfigKind => kind in NO_LISTS
+
+/** It leaves out the objects of other kinds, and unreadable ones, as the controller does. */
+export function withSaved(config: ConfigObjects, saved: readonly Saved[]): ConfigObjects {
+  let lists = listsOf(config)
+  for (const { kind, name, object } of saved) {
+    if (!isConfigKind(kind)) continue
+    const item = readConfigItem(kind, object)
+    if (!('invalid' in item)) lists = withItem(lists, kind, name, item)
+  }
+  return configObjectsOf(lists)
+}
+
+/** Returns the objects that add a fault, each with its sentence. Of two objects that contradict each other, the first one is fine. */
+export function findHarmful(
+  missing: readonly Saved[],
+  config: ConfigObjects,
+  networks: ClusterNetworks,
+): ReadonlyMap<Saved, string> {
+  const faultsOf = (objects: ConfigObjects) => {
+    const read = readConfig(objects, networks)
+    return [...('faults' in read ? read.faults : []), ...read.bgpFaults]
+  }
+  const placeOf = ({ fault, object, field }: ConfigFault) => `${fault} ${object} ${field}`
+  const known = new Set(faultsOf(config).map(placeOf))
+  const findNewFault = (objects: ConfigObjects) => faultsOf(objects).find((fault) => !known.has(placeOf(fault)))
+  const harmful = new Map<Saved, string>()
+  if (findNewFault(withSaved(config, missing)) === undefined) return harmful
+  let accepted = config
+  for (const one of missing) {
+    const tried = withSaved(accepted, [one])
+    const fault = findNewFault(tried)
+    if (fault === undefined) accepted = tried
+    else harmful.set(one, fault.message)
+  }
+  return harmful
+}
+
+export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: number): ClusterFacts {
+  const [claims, reservations, quotas] = [new Map(facts.claims), new Map(facts.reservations), new Map(facts.quotas)]
+  for (const { kind, name, object, claim, reservation } of created) {
+    const quota = kind === 'AddressQuota' ? readQuotaObject(object) : undefined
+    if (quota !== undefined && !('invalid' in quota)) quotas.set(name, quota)
+    if (reservation !== undefined) reservations.set(name, { ...reservation, created: now })
+    if (claim !== undefined) claims.set(claim.address, { ...claim, restoredAt: now })
+  }
+  // Facts are live objects with getters, which a spread would lose.
+  const {
+    endpoints,
+    nodes,
+    serviceCidrs = new Map(),
+    speakers,
+    announced,
+    gossipSecret,
+    confirmedRelease,
+    complete,
+    faults,
+  } = facts
+  const unchanged = { endpoints, nodes, serviceCidrs, speakers, announced, gossipSecret, confirmedRelease, complete, faults }
+  return { ...unchanged, ...indexedFacts(facts), claims, reservations, quotas, config: withSaved(facts.config, created) }
+}
