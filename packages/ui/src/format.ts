@@ -1,18 +1,8 @@
 /** Names, numbers and times as the page writes them. */
-const LONGEST_WHOLE_NAME = 20
-/** The last words of a name, or else its last letters. */
-const KEPT_END = /(?<=-).{1,12}$|\/.{1,11}$|.{7}$/
 
 /** Invisible and direction-changing characters are written out, so that one name cannot pose as another. */
 export const reveal = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cf}]/gu, (char) => `\\u${char.codePointAt(0)?.toString(16).padStart(4, '0')}`)
-
-/** The page may shorten the first part. It keeps the second, because the end tells Services apart. */
-export function splitLongName(name: string): readonly [string, string] | undefined {
-  if (name.length <= LONGEST_WHOLE_NAME) return undefined
-  const end = name.search(KEPT_END)
-  return [name.slice(0, end), name.slice(end)]
-}
 
 /** The digits of an IPv6 pool are of no use. */
 export const formatCount = (count: number): string => (count < 1e12 ? count.toLocaleString('en') : 'over a trillion')

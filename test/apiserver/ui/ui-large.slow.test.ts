@@ -35,7 +35,7 @@ describe('the page with 10,000 Services on 200 nodes', { skip: whyNoBrowser() ??
   })
 
   test('has a tile for each node: one stop of Tab, and arrows as the eye sees them', async () => {
-    await partOf(page, 'Address pools').getByRole('link').last().focus()
+    await partOf(page, 'Services').locator('a, button:enabled').last().focus()
     for (const key of ['Tab', 'ArrowRight', 'ArrowDown']) await page.keyboard.press(key)
     assert.equal(await page.locator(':focus').getAttribute('aria-label'), 'n22: 50 addresses')
     await page.setViewportSize({ width: 360, height: 740 })

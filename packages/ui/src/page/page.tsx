@@ -55,6 +55,9 @@ export function Page({ view }: { view: View }): VNode {
             <Part title="Address pools">
               <Pools {...view} />
             </Part>
+            <Part title="Services">
+              <Services revision={revision} />
+            </Part>
             <Part title="Who announces what">
               <Nodes nodes={nodes} />
             </Part>
@@ -67,9 +70,6 @@ export function Page({ view }: { view: View }): VNode {
             <TablePart {...reservations} />
             <TablePart {...quotas} />
           </div>
-          <Part title="Services">
-            <Services revision={revision} />
-          </Part>
         </div>
       </main>
       <DetailsOfLocation revision={revision} />

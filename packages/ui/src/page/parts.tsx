@@ -1,7 +1,7 @@
 /** The pieces that the page, the search and the details share. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { countOf, formatAge, formatCount, reveal, splitLongName } from '../format.ts'
+import { countOf, formatAge, formatCount, reveal } from '../format.ts'
 import { writeRoute } from '../route.ts'
 import type { Cell, Need, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
@@ -9,16 +9,9 @@ import { linkTo, linkToServices, presentRoute } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
   if (kind === undefined) return <span class={look}>{reveal(text)}</span>
-  const name = reveal(text)
-  const parts = kind === 'address' ? undefined : splitLongName(name)
   return (
-    <a
-      class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`}
-      href={linkTo(kind, text)}
-      title={name}
-      aria-label={parts && name}
-    >
-      {parts?.map((part, i) => <span key={i}>{part}</span>) ?? name}
+    <a class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`} href={linkTo(kind, text)}>
+      {reveal(text)}
     </a>
   )
 }
