@@ -10,7 +10,7 @@ import type { RunningProgram } from '../support/programs.ts'
 import { numberedNames, openStage, type Stage } from '../support/stage.ts'
 import { asking, CONFIGURATION_AT, openWebhooks, PEER_CRD_AT, type WebhookStage, webhooksOf } from './webhook-stage.ts'
 
-/** Short lives, so that certificates are renewed during the tests below. */
+/** Only the test of renewals has short lives. On a busy machine, a burst of requests would outlast them. */
 const LIVES = ['--webhook-authority-seconds', '30', '--webhook-certificate-seconds', '12']
 const SECRET_AT = `/api/v1/namespaces/${NAMESPACE}/secrets/metallb-webhook-cert`
 const DRY = '?dryRun=All'
@@ -50,7 +50,7 @@ describe('admission', { timeout: 240_000 }, () => {
   })
 
   test('once it is ready, a pool can be created', async () => {
-    controller = await webhooks.start(LIVES)
+    controller = await webhooks.start()
     await webhooks.ready(controller)
     accepted(await ask.pool('first', { addresses: ['198.51.100.0/25'] }))
   })
@@ -218,6 +218,10 @@ describe('admission', { timeout: 240_000 }, () => {
   })
 
   test('certificates and their authority are renewed, and no request fails because of that', async () => {
+    await controller.stop()
+    await stage.lane.admin('PATCH', SECRET_AT, { data: null }, MERGE)
+    controller = await webhooks.start(LIVES)
+    await webhooks.ready(controller)
     const authority = async () => textAt(await stage.lane.admin('GET', SECRET_AT), 'data', 'ca.crt')
     const leaf = async () => textAt(await stage.lane.admin('GET', SECRET_AT), 'data', 'tls.crt')
     const [firstAuthority, leaves] = [await authority(), new Set<string | undefined>()]
