@@ -194,8 +194,8 @@ export const COMMAND_MUTANTS: readonly Mutant[] = [
   {
     name: 'doctor tries the default port of gossip, whatever port the speakers use',
     file: 'packages/cli/src/commands/doctor/gossip-port.ts',
-    find: 'connects(ip, port)',
-    replace: 'connects(ip, PORT)',
+    find: 'dial(ip, port,',
+    replace: 'dial(ip, GOSSIP_PORT,',
     tests: ['packages/cli/src/commands/doctor/gossip-port'],
   },
   {

@@ -81,7 +81,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
   })
 
   test('doctor sends ARP requests, and finds a second answering machine', () => {
-    const well = clarion(heir(), 'doctor', ADDRESS)
+    const well = clarion(heir(), 'doctor', '-owide', ADDRESS)
     assert.match(well.output, new RegExp(`ok +arp +${ADDRESS} is answered by ${owner().mac} on eth0\n`))
     assert.match(well.output, /ok +gossip-port +2 of 2 accept TCP on 7946 from here/)
     assert.match(well.output, /ok +strict-arp +kube-proxy does not run ipvs here/)
@@ -94,19 +94,22 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
     assert.deepEqual([well.code, /^No problem was found\..*\n$/m.test(well.output)], [0, true], well.output)
     run('ip', ['-n', lan.client.ns, 'address', 'add', `${ADDRESS}/32`, 'dev', 'eth0'])
-    const ill = clarion(heir(), 'doctor', ADDRESS)
-    const atHome = clarion(owner(), 'doctor', ADDRESS)
+    const ill = clarion(heir(), 'doctor', '-owide', ADDRESS)
+    const atHome = clarion(owner(), 'doctor', '-owide', ADDRESS)
     run('ip', ['-n', lan.client.ns, 'address', 'del', `${ADDRESS}/32`, 'dev', 'eth0'])
     assert.match(ill.output, new RegExp(`PROBLEM +arp +${ADDRESS} is answered by \\S+ and \\S+ on eth0\n +what helps: `))
     assert.match(atHome.output, new RegExp(`PROBLEM +arp +${ADDRESS} is answered by this node and ${lan.client.mac} on eth0`))
     assert.deepEqual([ill.code, atHome.code], [1, 1])
-    assert.match(clarion(owner(), 'doctor', ADDRESS).output, /is answered by this node alone on eth0/)
-    assert.match(clarion(heir(), 'doctor', '192.0.2.250').output, /PROBLEM +arp +no machine answers for 192\.0\.2\.250 on eth0/)
+    assert.match(clarion(owner(), 'doctor', '-owide', ADDRESS).output, /is answered by this node alone on eth0/)
+    assert.match(
+      clarion(heir(), 'doctor', '-owide', '192.0.2.250').output,
+      /PROBLEM +arp +no machine answers for 192\.0\.2\.250 on eth0/,
+    )
   })
 
   test('doctor pings by the kernel’s routing, over IPv6 too, and names an address without a route', () => {
     const { ip, ip6 } = owner()
-    const { output, code } = clarion(heir(), 'doctor', ip, ip6, '198.51.100.1')
+    const { output, code } = clarion(heir(), 'doctor', '-owide', ip, ip6, '198.51.100.1')
     for (const own of [ip, parseIp(ip6)])
       assert.match(output, new RegExp(`ok +route +${own} answers ICMP echo by the kernel’s routing\\n`))
     assert.match(
@@ -118,7 +121,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
 
   test('doctor names the right that it lacks for sending frames', () => {
     const own = ['--cluster', `folder:${programs.folder}`, '--speaker-labels', SPEAKER_LABELS]
-    const { command, args } = nodeProgram(CLARION, ['doctor', ADDRESS, ...own])
+    const { command, args } = nodeProgram(CLARION, ['doctor', '-owide', ADDRESS, ...own])
     const { output } = judge(heir(), 'setpriv', ['--bounding-set', '-net_raw', '--inh-caps', '-net_raw', '--', command, ...args])
     assert.match(output, /skipped +packet-socket +packet sockets need CAP_NET_RAW, which this process does not have/)
     assert.match(output, /skipped +icmp +ICMP echo cannot be sent from here: .* packet sockets need CAP_NET_RAW/)

@@ -30,7 +30,7 @@ for (const [platform, opener] of Object.entries({ darwin: 'open', win32: 'rundll
     test('plans, and says what needs Linux', () => {
       assert.match(run('plan', '--offline', '-f', 'cluster'), /shop\/web +Given.*exit 0/s)
       assert.match(
-        run('doctor', ...CLUSTER),
+        run('doctor', '-owide', ...CLUSTER),
         /skipped +node +the checks of a node, ARP and ping need Linux.*2 Services are down.*exit 1/s,
       )
       assert.equal(run('speaker', '--node-name', 'n1'), 'clarion: The speaker needs Linux.\nexit 2')

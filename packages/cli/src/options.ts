@@ -27,6 +27,10 @@ export interface CommonOptions extends Settings {
   readonly given: ReadonlySet<string>
 }
 
+export interface ConnectOptions extends CommonOptions {
+  readonly connect: boolean
+}
+
 /** The option parser's text for a refused value. */
 export function parsed<T>(parse: (text: string) => T): (text: string) => T {
   return (text) => {
@@ -58,35 +62,37 @@ export const numberOf =
 export const USUAL_NAMESPACE = 'metallb-system'
 export const DEFAULT_HEALTH_PORT = 17_472
 
+export const SHARED_OPTIONS = 'Shared options:'
+
 export function addCommonOptions(command: Command, formats: readonly string[] = FORMATS): Command {
-  return addClusterOptions(
-    command.addOption(new Option('-o, --output <format>', 'output format').choices(formats).default('table')),
-  )
+  const output = new Option('-o, --output <format>', 'output format').choices(formats).default('table')
+  return addClusterOptions(command.addOption(output.helpGroup(SHARED_OPTIONS)))
 }
 
 export function addClusterOptions(command: Command): Command {
   const place: ClusterLocation = { at: 'api' }
   const namespaceHelp = `Clarion’s namespace${command.getOptionValue('acceptsServiceNamespace') ? ', or that of Services' : ''}`
-  return command
-    .addOption(
-      new Option('--cluster <home>', 'api, or folder:PATH for a folder of manifests')
-        .default(place, 'api')
-        .argParser(parsed(clusterLocation)),
-    )
-    .option('--kubeconfig <file>', 'kubeconfig file (default: KUBECONFIG, ~/.kube/config, the pod’s own account)')
-    .option('--context <name>', 'context of the kubeconfig')
-    .option('-n, --namespace <name>', namespaceHelp, USUAL_NAMESPACE)
-    .option('--lb-class <name>', 'the --lb-class of the controller and the speakers')
-    .option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb', false)
-    .option('--speaker-labels <selector>', 'label selector of the speakers’ pods', 'app=metallb,component=speaker')
-    .addOption(
-      new Option('--health-port <port>', 'the speakers’ --health-probe-port')
-        .default(DEFAULT_HEALTH_PORT)
-        .argParser(parsed(port)),
-    )
-    .option('--speaker-sockets <folder>', 'with --cluster folder: Unix sockets NODE.sock that lead to the speakers’ health ports')
-    .addHelpText('after', `\n${FROM_INSTALLATION}`)
-    .hook('preAction', noteGivenOptions)
+  const usual = [
+    new Option('--cluster <home>', 'api, or folder:PATH for a folder of manifests')
+      .default(place, 'api')
+      .argParser(parsed(clusterLocation)),
+    new Option('--kubeconfig <file>', 'kubeconfig file (default: KUBECONFIG, ~/.kube/config, the pod’s own account)'),
+    new Option('--context <name>', 'context of the kubeconfig'),
+    new Option('-n, --namespace <name>', namespaceHelp).default(USUAL_NAMESPACE),
+  ]
+  const rare = [
+    new Option('--lb-class <name>', 'the --lb-class of the controller and the speakers'),
+    new Option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb').default(false),
+    new Option('--speaker-labels <selector>', 'label selector of the speakers’ pods').default('app=metallb,component=speaker'),
+    new Option('--health-port <port>', 'the speakers’ --health-probe-port').default(DEFAULT_HEALTH_PORT).argParser(parsed(port)),
+    new Option(
+      '--speaker-sockets <folder>',
+      'with --cluster folder: Unix sockets NODE.sock that lead to the speakers’ health ports',
+    ),
+  ]
+  for (const option of usual) command.addOption(option.helpGroup(SHARED_OPTIONS))
+  for (const option of rare) command.addOption(option.hideHelp())
+  return command.addHelpText('after', RARE_OPTIONS).hook('preAction', noteGivenOptions)
 }
 
 /** Call it before the options are added. */
@@ -105,8 +111,10 @@ export function moveOptionsBehindCommand(argv: readonly string[]): readonly stri
   return [...argv.slice(at, at + 1), ...argv.slice(0, at), ...argv.slice(at + 1)]
 }
 
-const FROM_INSTALLATION =
-  'Unless you give them, the namespace, the class and the speakers’ options are read from the installed pods.'
+const RARE_OPTIONS = `
+Unless you give them, --namespace, --lb-class, --ignore-exclude-lb,
+--speaker-labels and --health-port are read from the installed pods. With
+--cluster folder:PATH, --speaker-sockets names a folder of sockets NODE.sock.`
 
 function noteGivenOptions(command: Command): void {
   const given = Object.keys(command.opts()).filter((name) => command.getOptionValueSource(name) === 'cli')

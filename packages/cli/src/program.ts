@@ -1,4 +1,5 @@
 /** The command line: words and options in, one answer out. */
+
 import { ADDRESS_STATES } from '@clarion/core'
 import { BGP_KINDS, objectsOf } from '@clarion/kube'
 import { VERSION } from '@clarion/program'
@@ -20,7 +21,7 @@ import { convert, renderConversion } from './commands/convert/convert.ts'
 import { type DiagnoseOptions, diagnose, renderDiagnosis } from './commands/diagnose/diagnose.ts'
 import { examine } from './commands/doctor/doctor.ts'
 import { renderFindings } from './commands/doctor/finding.ts'
-import { explainService } from './commands/explain/explain-service.ts'
+import { explainAndConnect, explainService } from './commands/explain/explain-service.ts'
 import { findSubject } from './commands/explain/find-subject.ts'
 import { renderExplanation } from './commands/explain/render.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
@@ -35,11 +36,13 @@ import { renderPlan } from './commands/plan/render.ts'
 import { poolReports, renderPools } from './commands/pools.ts'
 import { parseInterface, renderNftables } from './commands/pools-nftables.ts'
 import { runUi, type UiOptions } from './commands/ui/ui.ts'
+import { arrangeHelp } from './help.ts'
 import {
   acceptServiceNamespace,
   addClusterOptions,
   addCommonOptions,
   type CommonOptions,
+  type ConnectOptions,
   listenPort,
   numberOf,
   parsed,
@@ -68,8 +71,8 @@ interface PeersOptions extends CommonOptions {
 const WITH_BGP: KindsToRead = { also: [...BGP_KINDS, 'ConfigurationState'] }
 
 const EXIT_CODES = `
-Exit codes: 0 success; 1 a problem was found (plan, doctor, convert, netbox), too few addresses are free, or restore or leave
-could not do everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
+Exit codes: 0 success; 1 a problem was found (plan, doctor, explain --connect, convert, netbox), too few addresses are free,
+or restore or leave could not do everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
 
 /** `say` prints text that is no answer. */
 export function makeProgram(take: Take, say: (text: string) => void = () => {}): Command {
@@ -111,13 +114,19 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
     reading('explain')
       .description('show why a Service has its address or none, and which node answers')
       .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS')
-      .argument('<service...>', 'a Service, or an address'),
-    async (connection, options: CommonOptions, words) => {
+      .argument('<service...>', 'a Service, or an address')
+      .option('--connect', 'open one TCP connection to it; exit code 1 if that fails', false),
+    async (connection, options: ConnectOptions, words) => {
       const subject = findSubject(words, connection, options)
       if ('address' in subject) return { value: subject, text: () => tabulateAddresses([subject.address]), code: 0 }
-      const found = await explainService(subject.key, connection, announceOptions(options))
+      const found = await (options.connect ? explainAndConnect : explainService)(
+        subject.key,
+        connection,
+        announceOptions(options),
+      )
       const explanation = { ...found, notes: [...subject.sharers.map((key) => `${key} has this address too`), ...found.notes] }
-      return { value: explanation, text: (paint) => renderExplanation(explanation, paint), code: 0 }
+      const code = found.connection?.result === 'Failed' ? 1 : 0
+      return { value: explanation, text: (paint) => renderExplanation(explanation, paint), code }
     },
     WITH_BGP,
   )
@@ -185,12 +194,19 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   )
   answering(
     reading('doctor')
-      .description('check the cluster and this machine; exit code 1 if there is a problem')
-      .argument('[address...]', 'addresses to test by ARP (IPv4) and by ping (default: those of the cluster)'),
-    async (connection, options: CommonOptions, addresses) => {
+      .description(
+        'check the cluster and this machine, and connect to Services; -o wide: all findings; exit code 1 if there is a problem',
+      )
+      .argument('[address...]', 'addresses to test by ARP (IPv4), ping and TCP (default: those of the cluster)')
+      .option('--no-connect', 'open no connection to Services, because some servers count empty ones'),
+    async (connection, options: ConnectOptions, addresses) => {
       const examination = await examine(connection, options, addresses)
       const isWell = !examination.findings.some(({ level }) => level === 'problem')
-      return { value: examination, text: (paint) => renderFindings(examination, paint), code: isWell ? 0 : 1 }
+      return {
+        value: examination,
+        text: (paint) => renderFindings(examination, options.output === 'wide', paint),
+        code: isWell ? 0 : 1,
+      }
     },
     { ...WITH_BGP, mayBeForbidden: true },
   )
@@ -304,14 +320,8 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   addClusterOptions(program.command('version').description('print the version of this command')).action(() => say(`${VERSION}\n`))
   listPrograms(program)
   program.showHelpAfterError('(clarion --help lists the commands)')
-  for (const command of program.commands) hintAtHelp(command)
+  for (const command of program.commands) arrangeHelp(command)
   return program
-}
-
-/** The hint below a refusal of the option parser. */
-function hintAtHelp(command: Command): void {
-  const files = command.options.some(({ long }) => long === '--filename') ? 'each file or folder needs its own -f; ' : ''
-  command.showHelpAfterError(`(${files}clarion ${command.name()} --help lists the options)`)
 }
 
 const several = (path: string, before: readonly string[] = []): readonly string[] => [...before, path]

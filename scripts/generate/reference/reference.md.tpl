@@ -290,7 +290,7 @@ docker rm clarion-build
 | exit code | meaning |
 | --- | --- |
 | 0 | The command succeeded. |
-| 1 | `plan`, `doctor` or `convert` found a problem, `addresses --free` found too few IPs, or `restore` or `leave` could not do everything. |
+| 1 | `plan`, `doctor`, `explain --connect` or `convert` found a problem, `addresses --free` found too few IPs, or `restore` or `leave` could not do everything. |
 | 2 | The cluster cannot be read, or the command is wrong. |
 | 141 | The reader of a pipe stopped early, as `head` does. |
 

@@ -243,7 +243,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     // Doctor would connect to the addresses of these pods, and they are not on this machine.
     await admin('DELETE', `/api/v1/namespaces/${NAMESPACE}/pods?gracePeriodSeconds=0`)
     const shell = openPageFolder(server.kubeconfig('speaker'), stage.lifetime)
-    const inPod = await shell.run(`clarion doctor --health-port ${speakerPort}`)
+    const inPod = await shell.run(`clarion doctor -o wide --health-port ${speakerPort}`)
     assert.match(inPod.printed, /^skipped +cluster +this account may not list AddressClaim objects/m)
     assert.match(inPod.printed, /^\w+ +strict-arp /m)
     const [closed = 0] = await freePorts(1)

@@ -1,7 +1,7 @@
 /** Installations that look odd, and work. */
 import assert from 'node:assert/strict'
 import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
-import { HTTP_PORT, NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { run } from '../../lab/machine/run.ts'
 import { listOf } from '../support/stage.ts'
 import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED } from './row.ts'
@@ -45,7 +45,7 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       const shared = { 'metallb.io/allow-shared-ip': 'shop', 'metallb.io/loadBalancerIPs': '192.0.2.130' }
       await addShop(site, {}, shared)
       await site.apply(endpoints('dns'))
-      await site.apply(service('dns', { ports: [{ port: HTTP_PORT + 1 }] }, shared))
+      await site.apply(service('dns', { ports: [{ port: 53, protocol: 'UDP' }] }, shared))
       await site.stage.assigned('dns')
       return undefined
     },
@@ -79,7 +79,8 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       await site.remove(ADVERTISEMENT)
       await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
       await stage.lane.admin('DELETE', '/api/v1/namespaces/default/events')
-      const setRoute = (how: string) => run('ip', ['-n', lan.client.ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip])
+      const setRoute = (how: string) =>
+        [lan.client, lan.watcher].map(({ ns }) => run('ip', ['-n', ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip]))
       setRoute('add')
       await site.startController([])
       await addShop(site)

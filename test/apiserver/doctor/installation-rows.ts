@@ -1,13 +1,16 @@
 /** Faults of the controller, the speakers and the network. */
+
 import { readFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { eventually } from '../../lab/machine/eventually.ts'
-import { run } from '../../lab/machine/run.ts'
+import { run, succeeds } from '../../lab/machine/run.ts'
 import type { Host } from '../../lab/network/topology.ts'
 import { MERGE, SERVICES_AT } from '../support/lane.ts'
 import { inManifest } from '../support/manifest.ts'
+import { WEBHOOK_CONFIGURATION, webhooksOf } from '../webhooks/webhook-stage.ts'
 import { addShop, type Heal, type Row } from './row.ts'
 import { NODES, type Site } from './site.ts'
 
@@ -153,7 +156,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   },
   {
     name: 'the switch filters the ARP replies of the nodes',
-    is: 'down',
+    is: 'unreachable',
     says: /arp +no machine answers for 192\.0\.2\.128.*let ARP pass/s,
     onLaptop: 'arp',
     async arrange({ faults, lan }) {
@@ -163,13 +166,31 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   },
   {
     name: 'another machine has the IP',
-    is: 'down',
-    says: /192\.0\.2\.128.*02:00:00:00:00:07.*machine/s,
-    onLaptop: 'arp',
+    is: 'unreachable',
+    says: /owners +default\/web: conflict: another machine \(02:00:00:00:00:07\) answers for 192\.0\.2\.128/,
+    explains: /another machine \(02:00:00:00:00:07\)/,
+    allSay: /another machine \(02:00:00:00:00:07\)/,
     async arrange({ stranger }) {
       const setAddress = (how: string) => run('ip', ['-n', stranger.ns, 'address', how, '192.0.2.128/32', 'dev', 'eth0'])
       setAddress('add')
+      // A machine announces its address when it starts.
+      succeeds('ip', ['netns', 'exec', stranger.ns, 'arping', '-U', '-c1', '-i', 'eth0', '-S', '192.0.2.128', '192.0.2.128'])
       return () => setAddress('del')
+    },
+  },
+  {
+    name: 'the calls of the API server to the webhook get no answer',
+    is: 'at risk',
+    says: /webhook +.*webhook.*TCP 9443/s,
+    onLaptop: 'webhook',
+    async arrange(site) {
+      const silent = createServer((socket) => socket.on('error', () => {}).unref()).listen(9443, '127.0.0.1')
+      const webhooks = webhooksOf(WEBHOOK_CONFIGURATION).map((one) => ({
+        ...one,
+        clientConfig: { url: 'https://127.0.0.1:9443' },
+      }))
+      await site.apply({ ...WEBHOOK_CONFIGURATION, webhooks })
+      return () => site.remove(WEBHOOK_CONFIGURATION).finally(() => silent.close())
     },
   },
   {

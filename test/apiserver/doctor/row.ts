@@ -12,14 +12,19 @@ export interface Row {
   readonly isQuick?: true
   /** The Service to which the client connects. The default is `web`. */
   readonly service?: string
-  /** `down`: the client fails. `at risk`: it works, but something else does not, such as a fast failover. */
-  readonly is: 'down' | 'at risk' | 'healthy'
+  /**
+   * `down`: the client fails. `unreachable`: it fails although the IP is announced. `at risk`: it works, but something else does not, such as
+   * a fast failover.
+   */
+  readonly is: 'down' | 'unreachable' | 'at risk' | 'healthy'
   /** It matches the first problem with its remedy. In a healthy row it matches the output. */
   readonly says: RegExp
   /** The words on a laptop, if they differ. A string is the check that a laptop cannot make, and that its last line must name. */
   readonly onLaptop?: RegExp | string
   /** `clarion explain` must match it, on the laptop. */
   readonly explains?: RegExp
+  /** `doctor`, `explain` and the page must all match it. */
+  readonly allSay?: RegExp
   arrange(site: Site): Promise<Heal | undefined>
 }
 
@@ -45,6 +50,7 @@ export const endpoints = (name: string, nodes: readonly string[] = NODES, ready 
   kind: 'EndpointSlice',
   metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
   addressType: 'IPv4',
+  ports: [{ name: '', port: HTTP_PORT }],
   endpoints: nodes.map((nodeName, i) => ({ addresses: [`10.244.${i}.2`], nodeName, conditions: { ready } })),
 })
 

@@ -1,4 +1,5 @@
 /** Mistakes in Services, pools and advertisements. */
+import assert from 'node:assert/strict'
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
 import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, pool, type Row, service, TAINTED } from './row.ts'
 import { NODES, type Site } from './site.ts'
@@ -17,6 +18,14 @@ const misadvertised = (field: string, wrong: PlainObject[string], right: PlainOb
   }
 
 const setWebPool = (site: Site, spec: PlainObject) => site.apply(pool('web', spec))
+
+const SHARED = { 'metallb.io/allow-shared-ip': 'shop' }
+
+async function addSharer(site: Site, spec: PlainObject, annotations: PlainObject): Promise<void> {
+  await site.apply(endpoints('dns'))
+  await site.apply(service('dns', { ...spec, ports: [{ port: 53, protocol: 'UDP' }] }, annotations))
+  await site.stage.assigned('dns')
+}
 
 const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   {
@@ -125,6 +134,35 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
     },
   },
   {
+    name: 'the Service requests its IP in two ways at once',
+    says: /services +default\/shop: no address .*both/s,
+    async arrange(site) {
+      await addShop(site, { loadBalancerIP: '192.0.2.131' }, { 'metallb.io/loadBalancerIPs': '192.0.2.131' })
+      return () => site.apply(service('shop', { loadBalancerIP: null }))
+    },
+  },
+  {
+    name: 'the Service should share an IP, and lacks the sharing key',
+    says: /services +default\/shop: no address .*default\/dns.*allow-shared-ip/s,
+    async arrange(site) {
+      await addSharer(site, { loadBalancerIP: '192.0.2.131' }, SHARED)
+      await addShop(site, { loadBalancerIP: '192.0.2.131' })
+      return () => site.apply(service('shop', {}, SHARED))
+    },
+  },
+  {
+    name: 'the Service should share the only IP, and has the policy Local',
+    says: /services +default\/shop: no address .*cannot share 192\.0\.2\.160.*the same externalTrafficPolicy/s,
+    allSay: /cannot share 192\.0\.2\.160/,
+    async arrange(site) {
+      await site.apply(pool('extra', { addresses: ['192.0.2.160/32'], autoAssign: false }))
+      await site.apply(advertisement('extra', FOR_EXTRA))
+      await addSharer(site, {}, { ...SHARED, ...IN_EXTRA })
+      await addShop(site, { externalTrafficPolicy: 'Local', selector: { app: 'shop' } }, { ...SHARED, ...IN_EXTRA })
+      return () => site.apply(service('shop', { externalTrafficPolicy: 'Cluster' }))
+    },
+  },
+  {
     name: 'the Service has a class that no load balancer serves',
     says: /services +default\/shop: no address \(OtherClass\).*recreate the Service without spec\.loadBalancerClass/s,
     async arrange(site) {
@@ -147,4 +185,17 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   },
 ]
 
-export const SERVICE_ROWS: readonly Row[] = ROWS.map((row) => ({ ...row, is: 'down', service: 'shop' }))
+const EXTERNAL_IPS: Row = {
+  name: 'the Service lists the wanted IP in externalIPs, and gets another',
+  is: 'at risk',
+  service: 'shop',
+  says: /services +default\/shop: IP not requested.*metallb\.io\/loadBalancerIPs: 192\.0\.2\.131/s,
+  allSay: /no node announces 192\.0\.2\.131, because spec\.externalIPs/,
+  async arrange(site) {
+    await addShop(site, { externalIPs: ['192.0.2.131'] })
+    assert.match((await site.clarion('laptop', 'explain', '192.0.2.131')).printed, /^Service default\/shop/)
+    return () => site.apply(service('shop', {}, { 'metallb.io/loadBalancerIPs': '192.0.2.131' }))
+  },
+}
+
+export const SERVICE_ROWS: readonly Row[] = [...ROWS.map((row): Row => ({ ...row, is: 'down', service: 'shop' })), EXTERNAL_IPS]

@@ -2,12 +2,14 @@
  * An installation that rows can break: an API server, a controller, three speakers and the Service `web`, on a LAN with a client. The
  * programs reach the API server by a network of their own. The test plays the kubelets, and reports what the programs' /readyz says.
  */
+
 import assert from 'node:assert/strict'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { type PlainObject, textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/cluster/manifests.ts'
 import { serve } from '../../lab/instruments/instruments.ts'
+import { startUi } from '../../lab/machine/browser.ts'
 import { eventually } from '../../lab/machine/eventually.ts'
 import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
 import { type Faults, faultsOf } from '../../lab/network/faults.ts'
@@ -166,7 +168,10 @@ export async function openSite() {
   for (const { name, ip } of lan.nodes) await apply(nodeObject(name, ip))
   await apply(inManifest('DaemonSet', 'speaker'))
 
+  const page = await startUi([`--kubeconfig=${server.kubeconfig('admin')}`], lifetime)
+
   return {
+    pageAddress: page.address,
     stage,
     lan,
     faults,
@@ -211,6 +216,7 @@ export async function openSite() {
       return (await runIn(lan.client, 'timeout', ['4', 'bash', '-c', `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}`])).code === 0
     },
     clarion(place: Place, ...words: readonly string[]): Promise<Said> {
+      faults.forgetNeighbours(lan.watcher)
       const kubeconfig = server.kubeconfig(place === 'lan' ? 'admin' : 'viewer')
       return runIn(place === 'lan' ? lan.watcher : undefined, process.execPath, [CLARION, ...words, `--kubeconfig=${kubeconfig}`])
     },

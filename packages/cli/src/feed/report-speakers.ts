@@ -48,7 +48,6 @@ export function reportSpeakers(
   return {
     owners: listOwners(connection, { holders, heard, missed }, lbClass),
     disagreements: listDisagreements(holders),
-    conflicts: listConflicts(holders),
     nodes,
     unsteady: findUnsteadyNodes(all.map(({ speaker }) => speaker.losses ?? [])),
     moves,
@@ -89,9 +88,6 @@ function isMoveToIsland(
   if (former === undefined || hold?.owner !== from || hold.since >= at || missed.has(from)) return false
   return missed.has(to) || (isHeardAfter(former, at) && heard.get(to)?.addresses.has(address) === false)
 }
-
-export const listConflicts = (holders: ReadonlyMap<string, readonly AddressState[]>): NonNullable<SpeakersReport['conflicts']> =>
-  [...holders].flatMap(([address, [first]]) => (first?.conflict === undefined ? [] : { address, machine: first.conflict }))
 
 export function listDisagreements(holders: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
   const shared = [...holders].filter(([, claims]) => claims.length > 1)

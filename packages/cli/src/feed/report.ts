@@ -1,5 +1,5 @@
 /** Joins the reports of all speakers. Times are RFC 3339 by the clock of this machine. */
-import type { AddressMove, LinkState, MachineState, NodeLosses } from '@clarion/core'
+import type { AddressMove, LinkState, NodeLosses } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../reports/owners.ts'
 import type { PeerSession } from '../reports/peers.ts'
@@ -9,8 +9,6 @@ export interface SpeakersReport {
   readonly owners: readonly OwnerReport[]
   /** Addresses for which several nodes have answered for longer than a handover takes. */
   readonly disagreements: readonly { readonly address: string; readonly nodes: readonly string[] }[]
-  /** Addresses for which both their owner and another machine answer. */
-  readonly conflicts?: readonly { readonly address: string; readonly machine: MachineState }[]
   /** The nodes that have a speaker, by name. */
   readonly nodes: readonly NodeReport[]
   /** The nodes that were lost again and again. */

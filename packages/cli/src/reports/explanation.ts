@@ -1,5 +1,7 @@
 /** Why a Service has its address, or none, and which node answers for it, as a value. `-o json` prints it. */
+
 import type { Standing } from '@clarion/core'
+import type { Attempt } from './connect/try-services.ts'
 
 export interface Explanation {
   readonly service: string
@@ -16,6 +18,8 @@ export interface Explanation {
   readonly announcement: AnnouncementPart
   /** It is left out if no BGPAdvertisement covers the Service. */
   readonly bgp?: BgpPart | undefined
+  /** It is there only with --connect. */
+  readonly connection?: Attempt | undefined
   /** Other facts for the reader: faults of the configuration, unreadable objects. */
   readonly notes: readonly string[]
 }

@@ -1,4 +1,5 @@
 /** Everything from which troubles are found. The page keeps it up to date, and the other commands gather it once. */
+
 import {
   answers,
   anybodyServes,
@@ -8,7 +9,7 @@ import {
   type ServiceView,
   type SpeakerState,
 } from '@clarion/core'
-import { askControllers, type ControllerState } from '../cluster/ask-controllers.ts'
+import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
 import { type ClusterConnection, NEEDED } from '../cluster/connection.ts'
 import { type Decided, decideAll, judgeable } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
@@ -16,12 +17,14 @@ import { indexAnswering, type SpeakerStates, summarizeState } from '../cluster/s
 import { statusesOf } from '../cluster/statuses.ts'
 import { findMissed, isReplaced } from '../cluster/weigh-testimonies.ts'
 import type { NodeReport, SpeakersReport } from '../feed/report.ts'
-import { listConflicts, listDisagreements } from '../feed/report-speakers.ts'
+import { listDisagreements } from '../feed/report-speakers.ts'
 import type { Settings } from '../options.ts'
+import { findUnshared } from '../reports/address-faults.ts'
 import { decisionReason } from '../reports/decision-part.ts'
 import type { Reason } from '../reports/explanation.ts'
 import { type OwnerReport, reportOwners } from '../reports/owners.ts'
 import { listSessions } from '../reports/peers.ts'
+import { remedyFor } from '../reports/remedies.ts'
 
 export type RuleSettings = Pick<Settings, 'lbClass' | 'ignoreExcludeLb'>
 
@@ -29,7 +32,7 @@ export interface Evidence {
   readonly connection: ClusterConnection
   readonly settings: RuleSettings
   readonly allocation: Assignments
-  readonly speakers: Pick<SpeakersReport, 'owners' | 'disagreements' | 'conflicts' | 'nodes' | 'unsteady' | 'sessions' | 'isLive'>
+  readonly speakers: Pick<SpeakersReport, 'owners' | 'disagreements' | 'nodes' | 'unsteady' | 'sessions' | 'isLive'>
   readonly services: ServiceGroups
   /** The speakers' full answers. Their streams to the page lack the state of gossip and heartbeats. */
   readonly states?: readonly SpeakerState[]
@@ -49,13 +52,18 @@ export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFau
 
 export function listAssignments(
   { facts, unread, namespace }: ClusterConnection,
-  { config, faults, bgpFaults, warnings, blocked, decisions }: Decided,
+  decided: Decided,
   lbClass: string | undefined,
 ): Assignments {
+  const { config, faults, bgpFaults, warnings, blocked, decisions } = decided
+  const unshared = findUnshared(facts, decided)
   const refusals = new Map<string, Reason>()
   for (const [key, decision] of decisions) {
     const reason = 'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes }) : null
-    if (reason !== null) refusals.set(key, reason)
+    if (reason === null) continue
+    const [cause] = unshared.get(key) ?? []
+    const words = cause && { message: `${reason.message}, and ${cause.message}`, remedy: remedyFor(cause.refusal, namespace) }
+    refusals.set(key, { ...reason, ...words })
   }
   const services = [...facts.services.values()].filter((view) => isOurs(view, lbClass))
   return { config, faults, bgpFaults, warnings, blocked, isBlind: NEEDED.some((kind) => unread.has(kind)), services, refusals }
@@ -100,7 +108,10 @@ export async function gatherEvidence(
   { states }: SpeakerStates,
   settings: RuleSettings,
 ): Promise<Evidence> {
-  const [lease, controllers] = await Promise.all([confirmLease(read, settings.lbClass), askControllers(read)])
+  const controllers = await askControllers(read)
+  // The next renewal may be seconds away, and a ready controller reaches its Lease.
+  const isLeaderReady = controllers.some(({ pod, missing }) => pod === leaderOf(read.lease) && missing?.length === 0)
+  const lease = isLeaderReady ? read.lease : await confirmLease(read, settings.lbClass)
   const connection = { ...read, lease }
   const { facts, unread } = connection
   const decided = decideAll(facts, settings.lbClass, { written: judgeable(facts.config, unread) })
@@ -110,7 +121,6 @@ export async function gatherEvidence(
   const speakers = {
     owners,
     disagreements: listDisagreements(holders),
-    conflicts: listConflicts(holders),
     nodes: listNodes(connection, states),
     unsteady: findUnsteadyNodes(states.map(({ losses = [] }) => losses)),
     sessions: listSessions(connection),

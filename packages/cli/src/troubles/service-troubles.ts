@@ -1,12 +1,14 @@
 /** Finds the symptoms: the Services that clients cannot reach, each with its own reason or with the trouble that it follows. */
+
 import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import { nameNodes } from '../output/name-nodes.ts'
-import { computedPart, describeConflict } from '../reports/announcement-part.ts'
+import { findConflict, findIdleExternalIps } from '../reports/address-faults.ts'
+import { computedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { type Reason, usesLayer2 } from '../reports/explanation.ts'
-import type { Evidence } from './evidence.ts'
+import { type Evidence, hasOtherAnnouncer } from './evidence.ts'
 import { findCause, type Trouble, type TroubleKind } from './trouble.ts'
 
 /** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
@@ -57,7 +59,13 @@ export function findServiceTroubles(evidence: Evidence, found: readonly Trouble[
     ...findOtherClass(evidence),
     ...unanswered,
     ...idle,
+    ...findExternalIps(evidence),
   ]
+}
+
+function findExternalIps({ connection, allocation }: Evidence): readonly Trouble[] {
+  const found = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]
+  return found.map(([name, words]) => ({ kind: 'external-ip', name, is: 'service', state: 'IP not requested', ...words }))
 }
 
 /** Without a report of any speaker, a folder shows only manifests. */
@@ -121,16 +129,17 @@ function whyUnanswered(view: ServiceView, mayCompute: boolean, { connection, all
 }
 
 /** Finds the addresses for which more than one machine answers. */
-export function findAddressTroubles({ speakers }: Evidence, found: readonly Trouble[]): readonly Trouble[] {
+export function findAddressTroubles({ speakers, connection }: Evidence, found: readonly Trouble[]): readonly Trouble[] {
   const follows = findCause(found, 'gossip-key', 'gossip', 'heartbeats')
   const doubled = speakers.disagreements.map(({ address, nodes }): Trouble => {
     const message = `${nameNodes(nodes)} answer at the same time`
     const remedy = 'it ends within seconds, unless their speakers do not hear each other: see docs/network.md'
     return { kind: 'doubled', name: address, is: 'address', state: 'several owners', message, remedy, follows }
   })
-  const conflicts = (speakers.conflicts ?? []).map(({ address, machine }): Trouble => {
-    const { who, remedy } = describeConflict(machine)
-    return { kind: 'conflict', name: address, is: 'address', state: 'conflict', message: `${who} answers for it too`, remedy }
-  })
-  return [...doubled, ...conflicts]
+  const conflicts = new Map<string, Trouble>()
+  for (const owner of speakers.owners) {
+    const words = findConflict(owner, connection.facts)
+    if (words) conflicts.set(owner.address, { kind: 'conflict', name: owner.service, is: 'service', state: 'conflict', ...words })
+  }
+  return [...doubled, ...conflicts.values()]
 }

@@ -23,6 +23,7 @@ export const CHAIN = [
   'idle',
   'doubled',
   'conflict',
+  'external-ip',
   'refused',
   'marking',
 ] as const

@@ -29,6 +29,7 @@ const CHECK_OF: Readonly<Record<TroubleKind, Check | undefined>> = {
   session: undefined,
   waiting: 'services',
   'other-class': 'services',
+  'external-ip': 'services',
   refused: 'services',
   unanswered: 'owners',
   idle: 'owners',
@@ -67,10 +68,12 @@ export function clusterFindings(
     return [...ofAddresses, ok('speakers', why), ...judge('owners', [skipped('owners', 'that program is not checked')])]
   }
   const addresses = new Set(evidence.speakers.owners.map(({ address }) => address)).size
+  const [asked, reachable] = [states.length + silent.length, connection.speakers().length]
   const source = states.length > 0 ? '' : ', as the speakers have last reported to the cluster'
   return [
     ...ofAddresses,
     ...judge('speakers', describeSpeakers(evidence)),
+    ...(asked < reachable ? [skipped('speakers', `only ${asked} of ${reachable} speakers were asked`)] : []),
     ...silenceNotes(silent).map((note) => skipped('speakers', note)),
     ...judge('carrier', states.length === 0 ? [] : [ok('carrier', 'every link that announces has a carrier')]),
     ...judge('ring', [describeGossip(evidence, troubles)]),

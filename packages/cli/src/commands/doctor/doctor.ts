@@ -3,22 +3,24 @@
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import type { SpeakerState } from '@clarion/core'
-import { BITS, type Cidr, cidrContains, familyOf, type Ip, parseCidr, parseIp } from '@clarion/inet'
+import { BITS, cidrContains, familyOf, type Ip, parseIp } from '@clarion/inet'
 import type { ClusterFacts } from '@clarion/kube'
 import { netlinkFault, packetSocketFault } from '@clarion/link/net'
 import { reachHere } from '../../cluster/ask-speakers.ts'
 import { type ClusterConnection, NEEDED, whyUnread } from '../../cluster/connection.ts'
+import { listOwnAddresses } from '../../cluster/dial.ts'
 import { nameSome, readStates, type SpeakerStates } from '../../cluster/speaker-answers.ts'
-import type { CommonOptions } from '../../options.ts'
+import type { CommonOptions, ConnectOptions } from '../../options.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { reportOwners } from '../../reports/owners.ts'
-import { gatherEvidence, hasOtherAnnouncer } from '../../troubles/evidence.ts'
+import { type Evidence, gatherEvidence, hasOtherAnnouncer } from '../../troubles/evidence.ts'
 import { findTroubles } from '../../troubles/find-troubles.ts'
 import type { Trouble, TroubleKind } from '../../troubles/trouble.ts'
 import { askByRoute } from './ask-by-route.ts'
 import { announcingLinks, askArp, askEcho } from './ask-lan.ts'
 import { calicoFindings } from './calico-findings.ts'
 import { clusterFindings } from './cluster-findings.ts'
+import { connectFindings, trySample } from './connect-findings.ts'
 import { type Examination, type Finding, inOrder, skipped } from './finding.ts'
 import { gossipPortFindings } from './gossip-port.ts'
 import { arpFindings, echoFindings } from './lan-findings.ts'
@@ -30,6 +32,7 @@ import { readNeighbours } from './read-neighbours.ts'
 import { listSelections, reversePathFindings } from './reverse-path-findings.ts'
 import { routeFindings } from './route-findings.ts'
 import { sessionFindings } from './session-findings.ts'
+import { webhookFindings } from './webhook-findings.ts'
 
 const MOST_ASKED = 16 // addresses of a family, if none is named
 const MOST_BY_ROUTE = 64
@@ -48,7 +51,7 @@ interface Surroundings {
 
 export async function examine(
   connection: ClusterConnection,
-  options: CommonOptions,
+  options: ConnectOptions,
   words: readonly string[],
 ): Promise<Examination> {
   const named = words.map(addressOf)
@@ -62,12 +65,24 @@ export async function examine(
   if (forbidden !== undefined && here === undefined) throw new CommandRefused(whyUnread(forbidden))
   const answers = readStates(forbidden === undefined ? replies : local)
   const refusal = `this account may not list ${forbidden?.unread} objects. Run clarion doctor with your own kubeconfig`
-  const { findings, troubles } =
+  const { findings, troubles, evidence } =
     forbidden === undefined
       ? await examineCluster(connection, answers, options)
-      : { findings: [skipped('cluster', refusal)], troubles: [] }
-  const ofMachine = await examineMachine(connection, options, { named, here, states: answers.states, troubles })
-  return { findings: inOrder([...findings, ...ofMachine]), down: listDown(troubles) }
+      : { findings: [skipped('cluster', refusal)], troubles: [], evidence: undefined }
+  const hasLeader = evidence !== undefined && !troubles.some(({ kind }) => kind === 'no-leader')
+  const [connections, ofWebhook, ofMachine] = await Promise.all([
+    evidence && options.connect ? trySample(evidence, named) : [],
+    hasLeader ? webhookFindings(connection) : [],
+    examineMachine(connection, options, { named, here, states: answers.states, troubles }),
+  ])
+  const announced = evidence?.services.announced.length ?? 0
+  const ofConnections = options.connect ? connectFindings(connections, announced) : [skipped('connect', 'you gave --no-connect')]
+  return {
+    findings: inOrder([...findings, ...ofWebhook, ...ofConnections, ...ofMachine]),
+    down: listDown(troubles),
+    announced,
+    connections,
+  }
 }
 
 const listDown = (troubles: readonly Trouble[]): readonly string[] =>
@@ -77,7 +92,7 @@ async function examineCluster(
   connection: ClusterConnection,
   answers: SpeakerStates,
   options: CommonOptions,
-): Promise<{ readonly findings: readonly Finding[]; readonly troubles: readonly Trouble[] }> {
+): Promise<{ readonly findings: readonly Finding[]; readonly troubles: readonly Trouble[]; readonly evidence: Evidence }> {
   const [gathered, neighbours] = await Promise.all([gatherEvidence(connection, answers, options), readNeighbours(connection)])
   const evidence = { ...gathered, wantedNodes: neighbours && findWantedNodes(connection, neighbours, options) }
   const troubles = findTroubles(evidence)
@@ -89,7 +104,7 @@ async function examineCluster(
     ...netBoxFindings(connection, Date.now()),
     ...(neighbours === undefined ? [] : neighbourFindings(connection, neighbours, answers.states, options)),
   ]
-  return { findings, troubles }
+  return { findings, troubles, evidence }
 }
 
 /** It leaves out the speakers and the Services that have a trouble already. */
@@ -99,7 +114,7 @@ async function examineMachine(
   { named, here, states, troubles }: Surroundings,
 ): Promise<readonly Finding[]> {
   const addresses = [...new Set(named.length > 0 ? named : shownBy(connection, new Set(listDown(troubles))))]
-  const subnets = subnetsOf(networkInterfaces())
+  const subnets = listOwnAddresses().map(({ subnet }) => subnet)
   const isElsewhere = here === undefined && isOutsideCluster(connection.facts, networkInterfaces())
   const excuse = (findings: readonly Finding[]) => (isElsewhere ? findings.map(excuseOutsideCluster) : findings)
   const unfit = new Set(troubles.filter(({ kind }) => ['gossip-key', 'speaker', 'lost'].includes(kind)).map(({ name }) => name))
@@ -159,12 +174,6 @@ const excuseOutsideCluster = (finding: Finding): Finding =>
   finding.level === 'problem'
     ? skipped(finding.check, `${finding.message}. That is no problem, because this machine is no node`)
     : finding
-
-/** Each IPv6 link has an address that begins with fe80, also on a machine without IPv6. */
-function subnetsOf(links: ReturnType<typeof networkInterfaces>): readonly Cidr[] {
-  const own = Object.values(links).flatMap((addresses = []) => addresses.filter(({ internal }) => !internal))
-  return own.flatMap(({ address, cidr }) => (cidr === null || address.startsWith('fe80') ? [] : (parseCidr(cidr) ?? [])))
-}
 
 const isIpv4 = (ip: Ip): boolean => familyOf(ip) === 'ipv4'
 

@@ -61,6 +61,13 @@ describe('findings about the cluster', () => {
     const evidence = await gatherEvidence(await testCluster(manifests), said, { ignoreExcludeLb: false })
     return inOrder(clusterFindings(evidence, findTroubles(evidence), []))
   }
+  test('says that only some speakers were asked', async () => {
+    const cluster = await testCluster(LIVE, { speakers: () => Array(503) })
+    const evidence = await gatherEvidence(cluster, answers(state('n1', ['n1'], [])), { ignoreExcludeLb: false })
+    const findings = clusterFindings(evidence, [], [{ from: 'n2', failure: 'late' }])
+    expect(findings.map(({ message }) => message)).toContain('only 2 of 503 speakers were asked')
+  })
+
   const some = (...items: readonly unknown[]) => ({ items, more: 0 })
   const { addresses: HELD } = state('n2', [], ['192.0.2.128'])
   const link = (name: string, carrier: boolean) => ({ name, carrier, refused: null })
@@ -261,7 +268,7 @@ describe('findings about the LAN', () => {
 
   test('an impossible check is skipped, and the others come with their remedies', () => {
     const findings = [...arpFindings({ failure: 'no NET_RAW' }, undefined), ...arpFindings(asked(), undefined)]
-    expect(renderFindings({ findings, down: ['shop/web'] }, PLAIN)).toBe(`\
+    expect(renderFindings({ findings, down: ['shop/web'], announced: 0, connections: [] }, true, PLAIN)).toBe(`\
 skipped  arp           ARP requests cannot be sent from here: no NET_RAW
 PROBLEM  arp           no machine answers for 192.0.2.128 on eth0
                        what helps: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch or hypervisor (docs/network.md)

@@ -8,9 +8,9 @@ if (ip === undefined || nowhere === undefined) throw new Error('no address')
 test('the port that a speaker uses is tried and named', async () => {
   const tried: string[] = []
   const probes = {
-    async connects(host: string, port: number) {
+    async dial(host: string, port: number) {
       tried.push(`${host}:${port}`)
-      return 'ECONNREFUSED'
+      return 'refused' as const
     },
     refusesDatagrams: async () => false,
   }
@@ -18,7 +18,7 @@ test('the port that a speaker uses is tried and named', async () => {
   expect(await gossipPortFindings(pods, probes)).toMatchObject([
     {
       level: 'problem',
-      message: '192.0.2.1:7947 of n1 cannot be reached from here: TCP: ECONNREFUSED',
+      message: '192.0.2.1:7947 of n1 cannot be reached from here: TCP: refused',
       remedy: expect.stringContaining('open port 7947'),
     },
   ])
@@ -30,7 +30,7 @@ test('a speaker to which there is no way from here is a problem, and no crash', 
   expect(await gossipPortFindings([{ name: 's1', node: 'n1', ip: nowhere, state: 'ready' }])).toMatchObject([
     {
       level: 'problem',
-      message: expect.stringMatching(/^255\.255\.255\.255:7946 of n1 cannot be reached from here: TCP: E\w+$/),
+      message: expect.stringMatching(/^255\.255\.255\.255:7946 of n1 cannot be reached from here: TCP: unreachable$/),
     },
   ])
 })

@@ -1,27 +1,27 @@
 /** Whether the speakers' gossip port can be reached from here. */
 
 import { createSocket } from 'node:dgram'
-import { connect } from 'node:net'
 import type { SpeakerPodView } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
+import { dial } from '../../cluster/dial.ts'
 import { GOSSIP_PORT, gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import { type Finding, ok, problem, skipped } from './finding.ts'
 
 const WITHIN = 2_000 // ms
 const MOST_ASKED = 50
-const BY_SOCKET = { connects, refusesDatagrams }
+const BY_SOCKET = { dial, refusesDatagrams }
 
 export async function gossipPortFindings(
   pods: Iterable<SpeakerPodView>,
-  { connects, refusesDatagrams } = BY_SOCKET,
+  { dial, refusesDatagrams } = BY_SOCKET,
 ): Promise<readonly Finding[]> {
   const asked = [...pods].slice(0, MOST_ASKED)
   if (asked.length === 0) return [skipped('gossip-port', 'no working speaker is known')]
   const found = await Promise.all(
     asked.map(async ({ node, ip, gossipPort: port = GOSSIP_PORT }) => {
-      const [tcp, udp] = await Promise.all([connects(ip, port), refusesDatagrams(ip, port)])
-      const wrong = [...(tcp === undefined ? [] : [`TCP: ${tcp}`]), ...(udp ? ['UDP: refused'] : [])]
+      const [tcp, udp] = await Promise.all([dial(ip, port, WITHIN), refusesDatagrams(ip, port)])
+      const wrong = [...(tcp === 'accepted' ? [] : [`TCP: ${tcp}`]), ...(udp ? ['UDP: refused'] : [])]
       return { node, ip, port, wrong }
     }),
   )
@@ -46,20 +46,6 @@ export async function gossipPortFindings(
         ]
       : []),
   ]
-}
-
-/** Undefined if it can; else the reason. */
-function connects(host: Ip, port: number): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: WITHIN })
-    const end = (why: string | undefined) => {
-      socket.destroy()
-      resolve(why)
-    }
-    socket.on('connect', () => end(undefined))
-    socket.on('timeout', () => end(`nothing within ${WITHIN / 1_000} s`))
-    socket.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? error.message))
-  })
 }
 
 /** An empty datagram; a closed port answers it by ICMP. */

@@ -67,10 +67,7 @@ export function echoFindings(asked: EchoAnswers | { readonly failure: string }, 
 function finding(address: Ip, answers: boolean, runsIpvs: boolean): Finding {
   if (answers) return ok('icmp', `${address} answers ICMP echo`)
   if (!runsIpvs)
-    return ok(
-      'icmp',
-      `${address} answers no ICMP echo. This is usual: kube-proxy forwards only the ports of the Service. Test one of them`,
-    )
+    return ok('icmp', `${address} answers no ICMP echo. This is usual: kube-proxy forwards only the ports of the Service`)
   return problem(
     'icmp',
     `${address} answers no ICMP echo, but it should: with kube-proxy in mode ipvs the node has the address`,

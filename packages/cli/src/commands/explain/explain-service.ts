@@ -1,4 +1,4 @@
-import { type ClaimView, type ServiceKey, type ServiceView, sentence, spanOf, whyNetBoxClosed } from '@clarion/core'
+import { type ClaimView, isOurs, type ServiceKey, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
 import { type ClusterFacts, didYouMean, isBgpKind } from '@clarion/kube'
 import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
 import { type Decided, decideAll, judgeable, whyUnjudged } from '../../cluster/decide.ts'
@@ -6,12 +6,15 @@ import { readStates } from '../../cluster/speaker-answers.ts'
 import { statusesOf } from '../../cluster/statuses.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { timeText } from '../../output/times.ts'
+import { findConflict, findIdleExternalIps, findUnshared } from '../../reports/address-faults.ts'
 import { type AnnounceOptions, computedPart, reportedPart } from '../../reports/announcement-part.ts'
 import { bgpPart } from '../../reports/bgp-part.ts'
+import { tryServices } from '../../reports/connect/try-services.ts'
 import { decisionPart } from '../../reports/decision-part.ts'
 import type { AnnouncementPart, Explanation } from '../../reports/explanation.ts'
 import { nodeOf, STOP_OTHER } from '../../reports/foreign-addresses.ts'
-import { gatherEvidence, hasOtherAnnouncer } from '../../troubles/evidence.ts'
+import { reportOwners } from '../../reports/owners.ts'
+import { gatherEvidence, groupServices, hasOtherAnnouncer } from '../../troubles/evidence.ts'
 import { findTroubles } from '../../troubles/find-troubles.ts'
 import { whyNotYet } from '../../troubles/service-troubles.ts'
 import { joinTroubles, type Trouble } from '../../troubles/trouble.ts'
@@ -43,6 +46,12 @@ export async function explainService(
     announcement.from !== 'computed' && announcement.no === null && announcement.owners.some(({ node }) => node !== null)
   const isWell = (isAnswered || bgp?.no === null) && !facts.refusedWrites?.has(key)
   const causes = isWell ? [] : listCauses(key, troubles ?? (await gatherTroubles(connection, options)))
+  const faults = [
+    ...(announcement.from === 'speakers' ? [] : announcement.owners).map((owner) =>
+      findConflict({ ...owner, service: key }, facts),
+    ),
+    isDelegated ? undefined : findIdleExternalIps(facts, decided.config).get(key),
+  ]
   return {
     service: key,
     cluster: connection.name,
@@ -56,12 +65,13 @@ export async function explainService(
     bgp,
     notes: [
       ...causes,
+      ...faults.flatMap((fault) => (fault ? `${fault.message}. What helps: ${fault.remedy}` : [])),
       ...(isDelegated ? ['there is no speaker and no advertisement, so another program must announce it'] : []),
       ...(view.unknownAnnotations ?? []),
       ...(view.hints ?? []),
       ...foreign,
       ...closedByNetBox(view, decided),
-      ...(part.no?.why === 'PoolsExhausted' || part.no?.why === 'PoolExhausted' ? notShared(view, decided) : []),
+      ...(findUnshared(facts, decided).get(key) ?? []).map(({ message }) => message),
       ...decided.faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
       ...decided.bgpFaults.map(({ message }) => `the BGP objects are refused, and the last valid ones stay in force: ${message}`),
       ...(announcement.no?.why === 'NoMatchingAdvertisement' ? whyNotAdvertised(part.pool, announcement, decided) : []),
@@ -74,6 +84,23 @@ export async function explainService(
       ...(unjudged === null ? [] : [unjudged]),
     ],
   }
+}
+
+/** A Service that nobody announces is not tried, because the explanation has its reason. */
+export async function explainAndConnect(
+  key: ServiceKey,
+  cluster: ClusterConnection,
+  options: AnnounceOptions,
+): Promise<Explanation> {
+  const [explanation, { states }] = await Promise.all([
+    explainService(key, cluster, options),
+    cluster.ask('/state').then(readStates),
+  ])
+  const views = [cluster.facts.services.get(key) ?? []].flat().filter((view) => isOurs(view, options.lbClass))
+  const owners = reportOwners(cluster, states, options.lbClass)
+  const [attempt] = await tryServices(groupServices(cluster, views, owners).announced, cluster, states, owners)
+  const unannounced = { message: 'Clarion announces no IP for it', remedy: 'solve the problem above' }
+  return { ...explanation, connection: attempt ?? { service: key, result: 'Failed', place: null, ...unannounced } }
 }
 
 async function gatherTroubles(connection: ClusterConnection, options: AnnounceOptions): Promise<readonly Trouble[]> {
@@ -152,22 +179,6 @@ function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly stri
 function withoutPool(part: AnnouncementPart, isForeign: boolean): AnnouncementPart {
   return isForeign && part.no?.why === 'IPNotAllowed' ? { ...part, no: { ...part.no, remedy: STOP_OTHER } } : part
 }
-
-/** Why a Service that finds no free address does not share one either, although others have its sharing key. */
-function notShared(view: ServiceView, { decisions, index }: Decided): readonly string[] {
-  const { sharingKey } = view
-  if (sharingKey === '') return []
-  const held = new Set([...decisions].flatMap(([key, decision]) => ('ips' in decision && key !== view.key ? decision.ips : [])))
-  return [...held]
-    .flatMap((ip) => {
-      const no = index.whyNotHold(ip, view)
-      const isOfKey = no?.why === 'PortInUse' || no?.why === 'TooManySharers' || (no?.why === 'SharingDiffers' && no.differs)
-      return no !== undefined && isOfKey ? [`it cannot share ${ip} by its metallb.io/allow-shared-ip: ${sentence(no)}`] : []
-    })
-    .slice(0, MOST_SHARED)
-}
-
-const MOST_SHARED = 5
 
 function restOf({ address, pool, rest }: ClaimView, key: ServiceKey): Explanation['rests'] {
   return rest?.for === key ? [{ address, pool, until: timeText(rest.until) }] : []

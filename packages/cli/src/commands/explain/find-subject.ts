@@ -33,6 +33,8 @@ function findByAddress(ip: Ip, connection: ClusterConnection, { lbClass }: Commo
   const holders = [...connection.facts.services.values()].filter(({ ips }) => ips.includes(ip))
   const [key, ...sharers] = holders.map((view) => view.key).sort()
   if (key !== undefined) return { key, sharers }
+  const listing = connection.facts.services.values().find(({ externalIps }) => externalIps?.includes(ip))
+  if (listing !== undefined) return { key: listing.key, sharers: [] }
   const found = lookUpAddress(surveyPools(connection, lbClass).plan, ip)
   if (found === undefined) throw new CommandRefused(`No Service and no pool has ${ip} in ${connection.name}.`)
   return { address: toAddressRow(found) }

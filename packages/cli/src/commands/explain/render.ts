@@ -1,8 +1,10 @@
 /** An explanation for a person: the addresses and their reason, then the announcing node. Each refusal comes with its remedy. */
+
 import { isIPv6 } from 'node:net'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 import { age } from '../../output/times.ts'
+import type { Attempt } from '../../reports/connect/try-services.ts'
 import {
   type AnnouncementPart,
   type BgpPart,
@@ -14,7 +16,7 @@ import {
 import { describeBecause } from '../../reports/owners.ts'
 
 export function renderExplanation(explanation: Explanation, paint: Paint): string {
-  const { service, addresses, claims, rests, decision, announcement, bgp, notes } = explanation
+  const { service, addresses, claims, rests, decision, announcement, bgp, connection, notes } = explanation
   return [
     `${paint.strong(`Service ${service}`)}\n`,
     table(
@@ -33,7 +35,12 @@ export function renderExplanation(explanation: Explanation, paint: Paint): strin
       ? `\n${paint.strong('Announcement')}, ${source(announcement)}\n${renderAnnouncement(announcement, paint)}`
       : '',
     bgp === undefined ? '' : `\n${paint.strong('BGP')}\n${renderBgp(bgp, paint)}`,
+    connection === undefined ? '' : `\n${paint.strong('Connection')}\n${renderAttempt(connection, paint)}`,
   ].join('')
+}
+
+function renderAttempt({ result, message, remedy }: Attempt, paint: Paint): string {
+  return remedy === null ? `  ${result}: ${message}\n` : renderReason({ why: result, message, remedy }, paint)
 }
 
 function renderDecision({ decision, addresses, pool, how, no, lost, additional, pools }: DecisionPart, paint: Paint): string {

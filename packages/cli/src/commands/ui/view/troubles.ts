@@ -41,6 +41,8 @@ const HEADLINES = new Map<TroubleKind, Headline>([
   ['no-pools', () => 'There are no address pools'],
   ['waiting', counted('Service waits', 'Services wait')],
   ['unanswered', counted('Service is not announced', 'Services are not announced')],
+  ['other-class', counted('Service has no load balancer', 'Services have no load balancer')],
+  ['external-ip', counted('Service lists an IP that nobody announces', 'Services list IPs that nobody announces')],
   ['doubled', counted('address has several owners', 'addresses have several owners')],
   ['conflict', counted('address is used by another machine', 'addresses are used by other machines')],
   ['lost', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],

@@ -1,0 +1,87 @@
+/** Faults of a Service's addresses that no decision names. `explain`, `doctor` and the page all ask here. */
+import { type Refusal, type ServiceKey, type ServiceView, sentence } from '@clarion/core'
+import { cidrContains, type Ip } from '@clarion/inet'
+import type { ClusterFacts } from '@clarion/kube'
+import type { Decided } from '../cluster/decide.ts'
+import { describeConflict } from './announcement-part.ts'
+import type { Reason } from './explanation.ts'
+import { nodeOf } from './foreign-addresses.ts'
+import type { OwnerReport } from './owners.ts'
+
+type Words = Omit<Reason, 'why'>
+
+/** The remarks of all released speakers in ServiceL2Status (speaker/src/main/l2/conflict-report.ts). */
+const REMARK = /(?:node (\S+) answers for )?(\S+) (?:too|is left to another machine): ([\da-f:]{17})/g
+
+/** The other machine that the owner has found. */
+export function findConflict(
+  { address, service, node }: Pick<OwnerReport, 'address' | 'service' | 'node'>,
+  facts: ClusterFacts,
+): Words | undefined {
+  const remarks = facts.announced.get(service)?.find((status) => status.node === node)?.unanswered
+  const [, other, , mac] = remarks?.matchAll(REMARK).find(([, , ip]) => ip === address) ?? []
+  if (mac === undefined) return undefined
+  const { who, remedy } = describeConflict({ mac, interface: '', ...(other && { node: other }) })
+  return { message: `${who} answers for ${address} too`, remedy }
+}
+
+/** People expect spec.externalIPs to request an address. One outside the pools may be meant, behind NAT or keepalived. */
+export function findIdleExternalIps(
+  { services, nodes }: ClusterFacts,
+  config: Decided['config'],
+): ReadonlyMap<ServiceKey, Words> {
+  const listing = [...services.values()].filter(({ externalIps }) => externalIps !== undefined)
+  const assigned = new Set(listing.length === 0 ? [] : services.values().flatMap(({ ips }) => ips))
+  const isInPool = (ip: Ip) => config?.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
+  const found = new Map<ServiceKey, Words>()
+  for (const { key, externalIps } of listing) {
+    const ip = externalIps?.find((one) => !assigned.has(one) && isInPool(one) && nodeOf(one, nodes) === undefined)
+    if (ip === undefined) continue
+    found.set(key, {
+      message: `no node announces ${ip}, because spec.externalIPs requests no address of a pool`,
+      remedy: `request it with the annotation metallb.io/loadBalancerIPs: ${ip}. If another program announces it, take it out of the pool`,
+    })
+  }
+  return found
+}
+
+const MOST_SHARED = 5
+
+export interface Unshared {
+  readonly message: string
+  readonly refusal: Refusal
+}
+
+/** Why Services that find no free address do not share one either, although others have their sharing key. */
+export function findUnshared(
+  { services }: ClusterFacts,
+  { decisions, index }: Decided,
+): ReadonlyMap<ServiceKey, readonly Unshared[]> {
+  const sharers = services.values().filter(({ sharingKey }) => sharingKey !== '')
+  const found = new Map<ServiceKey, readonly Unshared[]>()
+  const listIps = ({ key }: ServiceView): readonly Ip[] => {
+    const decision = decisions.get(key)
+    return decision !== undefined && 'ips' in decision ? decision.ips : []
+  }
+  const findsNone = ({ key }: ServiceView): boolean => {
+    const decision = decisions.get(key)
+    return decision !== undefined && 'refusal' in decision && ['PoolsExhausted', 'PoolExhausted'].includes(decision.refusal.why)
+  }
+  for (const views of Map.groupBy(sharers, ({ sharingKey }) => sharingKey).values()) {
+    const held = [...new Set(views.flatMap(listIps))].slice(0, MOST_SHARED)
+    for (const view of views.filter(findsNone))
+      found.set(
+        view.key,
+        held.flatMap((ip) => describeUnshared(ip, index.whyNotHold(ip, view))),
+      )
+  }
+  return found
+}
+
+function describeUnshared(ip: Ip, refusal: Refusal | undefined): readonly Unshared[] {
+  const isOfKey =
+    refusal?.why === 'PortInUse' || refusal?.why === 'TooManySharers' || (refusal?.why === 'SharingDiffers' && refusal.differs)
+  return refusal && isOfKey
+    ? [{ refusal, message: `it cannot share ${ip} by its metallb.io/allow-shared-ip: ${sentence(refusal)}` }]
+    : []
+}

@@ -1,0 +1,49 @@
+/** `doctor`, `explain` and the page must say the same about a Service. The page only reads, so it knows nothing of connections. */
+import assert from 'node:assert/strict'
+import type { Examination } from '../../../packages/cli/src/commands/doctor/finding.ts'
+import type { Explanation } from '../../../packages/cli/src/reports/explanation.ts'
+import type { View } from '../../../packages/ui/src/view.ts'
+import type { Row } from './row.ts'
+import type { Site } from './site.ts'
+
+/** The first event of a stream is the whole view. */
+async function readView(address: string): Promise<View> {
+  const { body } = await fetch(`${address}events`, { signal: AbortSignal.timeout(30_000) })
+  let text = ''
+  for await (const piece of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    text += piece
+    const data = /^data: (.*"verdict".*)\n\n/m.exec(text)?.[1]
+    if (data !== undefined) return JSON.parse(data)
+  }
+  assert.fail(`the page has no view: ${text}`)
+}
+
+export async function assertAgreement(site: Site, { service = 'web', is, allSay }: Row): Promise<void> {
+  const key = `default/${service}`
+  const ask = async (...words: readonly string[]) => JSON.parse((await site.clarion('lan', ...words, '-o', 'json')).printed)
+  const [doctor, explained, page]: [Examination, Explanation, View] = await Promise.all([
+    ask('doctor'),
+    ask('explain', service, '--connect'),
+    readView(site.pageAddress),
+  ])
+  const said = {
+    doctor: JSON.stringify(doctor),
+    explain: JSON.stringify(explained),
+    page: JSON.stringify([page.needs, page.idle]),
+  }
+  const problems = doctor.findings.filter(({ level }) => level === 'problem')
+  const isDown = doctor.down.includes(key)
+
+  const ofCluster = problems.filter(({ check, message }) => check !== 'connect' && message.includes(key))
+  assert.equal(said.page.includes(`"${key}"`), isDown || ofCluster.length > 0, said.page)
+  if (is === 'healthy') assert.equal(page.verdict.level, 'well', said.page)
+  for (const need of page.needs.filter(({ names }) => ofCluster.length > 0 && names.some(({ text }) => text === key)))
+    assert.ok(need.why.includes('has not written') || ofCluster.some(({ remedy }) => remedy === need.helps), said.page)
+
+  const attempt = isDown ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)
+  assert.deepEqual([explained.connection?.result, explained.connection?.place], [attempt?.result, attempt?.place], said.explain)
+  for (const reason of ofCluster.flatMap(({ message }) => /^[^(]*\((\w+)\): /.exec(message)?.[1] ?? []))
+    assert.ok(said.explain.includes(reason), `${reason}: ${said.explain}`)
+
+  if (allSay) for (const text of Object.values(said)) assert.match(text, allSay)
+}

@@ -1,0 +1,126 @@
+/** Services that are announced, and that a machine cannot reach. Rules of nftables on the nodes play kube-proxy and the firewalls. */
+import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
+import { HTTP_PORT } from '../../lab/cluster/manifests.ts'
+import { run } from '../../lab/machine/run.ts'
+import { addShop, advertisement, endpoints, type Heal, pool, type Row, service } from './row.ts'
+import type { Site } from './site.ts'
+
+const IP = '192.0.2.131'
+const NODE_PORT = 30_080
+const BOTH_WAYS = [`ip daddr ${IP} tcp dport ${HTTP_PORT}`, `tcp dport ${NODE_PORT}`]
+
+function setRules({ lan }: Site, rules: readonly string[]): Heal {
+  const load = (script: string) => lan.nodes.map(({ ns }) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script))
+  load(`table ip proxy {\n chain in {\n type nat hook prerouting priority dstnat\n ${rules.join('\n')}\n }\n}\n`)
+  return () => load('delete table ip proxy\n')
+}
+
+const shopTo = (targetPort: number | string): PlainObject => ({
+  loadBalancerIP: IP,
+  ports: [{ port: HTTP_PORT, nodePort: NODE_PORT, targetPort }],
+})
+
+/** The nodes treat the external IP and the node port alike. A NAT chain runs only if something tracks connections. */
+async function addShopBehind(site: Site, verdict: string, spec: PlainObject = {}): Promise<Heal> {
+  await addShop(site, { ...shopTo(HTTP_PORT), ...spec })
+  return setRules(
+    site,
+    BOTH_WAYS.map((way) => `ct state new ${way} ${verdict}`),
+  )
+}
+
+const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
+  {
+    name: 'the pool is outside the subnet of the nodes',
+    says: /connect +default\/shop: .*the way to the node: the IP is in no subnet of the nodes.*ip route get 198\.51\.100\.8/s,
+    async arrange(site) {
+      await site.apply(pool('example', { addresses: ['198.51.100.8/29'], autoAssign: false }))
+      await site.apply(advertisement('example', { ipAddressPools: ['example'] }))
+      await addShop(site, { loadBalancerIP: '198.51.100.8' })
+      return () => site.apply(service('shop', { loadBalancerIP: IP }))
+    },
+  },
+  {
+    name: 'the pods do not listen on the targetPort',
+    isQuick: true,
+    says: /connect +default\/shop: .*is refused\. Look at the pod’s port.*listen on port 8080/s,
+    arrange: (site) => addShopBehind(site, 'redirect to 8080', shopTo(8080)),
+  },
+  {
+    name: 'the targetPort is a name that the pods do not have',
+    says: /connect +default\/shop: .*the pod’s port: no endpoint has its port \(targetPort htpp\)/,
+    onLaptop: /connect +default\/shop: .*no endpoint has its port/,
+    async arrange(site) {
+      const heal = await addShopBehind(site, 'reject', shopTo('htpp'))
+      await site.apply({ ...endpoints('shop'), ports: null })
+      return () => Promise.all([heal(), site.apply(endpoints('shop'))])
+    },
+  },
+  {
+    name: 'the firewall of the nodes drops what they should forward',
+    says: /connect +default\/shop: .*times out\. Look at the node’s proxy or firewall.*iptables -vnL FORWARD/s,
+    arrange: (site) => addShopBehind(site, 'drop'),
+  },
+  {
+    name: 'the firewall of the nodes lets clients reach only the kubelet',
+    says: /connect +default\/shop: .*the node’s proxy or firewall.*Likewise: default\/web/,
+    async arrange(site) {
+      const { client, watcher } = site.lan
+      await addShop(site)
+      return setRules(site, [`ct state new ip saddr { ${client.ip}, ${watcher.ip} } tcp dport != 10250 drop`])
+    },
+  },
+  {
+    name: 'kube-proxy knows its node by another name, so it finds no local pod',
+    says: /connect +default\/shop: .*the node’s proxy or firewall.*--hostname-override/s,
+    arrange: (site) => addShopBehind(site, 'drop', { externalTrafficPolicy: 'Local' }),
+  },
+  {
+    name: 'the hypervisor drops packets from the IP, and passes ARP',
+    says: /connect +default\/shop: .*the way to the node: .*node port 30080 works.*hypervisor/s,
+    async arrange(site) {
+      await addShop(site, shopTo(HTTP_PORT))
+      site.faults.drop(`ip saddr ${IP}`)
+      const heal = setRules(site, [`tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`])
+      return () => [heal(), site.faults.mendAll()]
+    },
+  },
+]
+
+/** The client is let in, and the machine of `doctor` is not. */
+const RESTRICTED: readonly Omit<Row, 'is'>[] = [
+  {
+    name: 'the source ranges have only the client',
+    says: /skipped +connect +default\/shop: .*loadBalancerSourceRanges.*1 Service was reached, 0 failed, and 1 could not/s,
+    arrange: (site) =>
+      addShopBehind(site, `ip saddr != ${site.lan.client.ip} drop`, { loadBalancerSourceRanges: [`${site.lan.client.ip}/32`] }),
+  },
+  {
+    name: 'a NetworkPolicy admits only the client',
+    says: /skipped +connect +default\/shop: .*NetworkPolicy only-client may exclude this machine/,
+    async arrange(site) {
+      const { ip } = site.lan.client
+      const spec = { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: `${ip}/32` } }] }] }
+      await site.apply({
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'NetworkPolicy',
+        metadata: { name: 'only-client', namespace: 'default' },
+        spec,
+      })
+      return addShopBehind(site, `ip saddr != ${ip} reject`)
+    },
+  },
+  {
+    name: 'a Service has only UDP',
+    service: 'web',
+    says: /1 Service was reached, 0 failed, and 1 could not be tried/,
+    arrange: async (site) => void (await addShop(site, { ports: [{ port: 53, protocol: 'UDP' }] })),
+  },
+]
+
+export const CONNECTION_ROWS: readonly Row[] = [
+  ...UNREACHABLE.map((row): Row => ({ is: 'unreachable', service: 'shop', onLaptop: 'connect', ...row })),
+  ...RESTRICTED.map(
+    (row): Row => ({ is: 'healthy', service: 'shop', onLaptop: /0 Services were reached, 0 failed, and 2 could/, ...row }),
+  ),
+]
