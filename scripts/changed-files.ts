@@ -26,3 +26,15 @@ export function findRecentFiles(): readonly string[] {
   const committed = readGit('log', `--max-age=${Number(lastCommitAt) - RECENT_SECONDS}`, '--name-only', '--format=')
   return [...new Set([...findUncommitted(), ...committed])]
 }
+
+/** Returns `PATH:FIRST-LAST` for each run of new lines, and `PATH` for each file that git does not know. */
+export function findChangedLines(base: string): readonly string[] {
+  const ranges = [...readGit('ls-files', '--others', '--exclude-standard')]
+  let path = ''
+  for (const line of readGit('diff', '--unified=0', '--no-prefix', '--no-color', base, '--')) {
+    if (line.startsWith('+++ ')) path = line.slice(4)
+    const [, first, count = '1'] = /^@@ \S+ \+(\d+)(?:,(\d+))? @@/.exec(line) ?? []
+    if (first !== undefined && count !== '0') ranges.push(`${path}:${first}-${Number(first) + Number(count) - 1}`)
+  }
+  return ranges
+}

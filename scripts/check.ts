@@ -2,21 +2,15 @@
  * The checks to run while working: lint, types, and the quick unit tests of the packages that you changed. Arguments go to Jest, and
  * replace that choice.
  */
-import { findTestFiles, needsLinux, SUITE_ENV } from '../test/lanes/suites.ts'
+import { findQuickTests, packageOf, SUITE_ENV } from '../test/lanes/suites.ts'
 import { findFilesInWork } from './changed-files.ts'
 import { jest, lint, types } from './tools.ts'
 
 /** These tests read the whole repository, so any change concerns them. */
 const ALWAYS = ['test/unit', 'test/handbook']
 
-const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
-
 function testChangedPackages(): number {
-  const packages = new Set([...ALWAYS, ...findFilesInWork().map(packageOf)])
-  const files = findTestFiles()
-    .filter(({ path, lane, suites }) => lane === 'unit' && suites.quick && packages.has(packageOf(path)))
-    .filter((file) => process.platform === 'linux' || !needsLinux(file))
-    .map(({ path }) => path)
+  const files = findQuickTests([...ALWAYS, ...findFilesInWork()])
   console.log(`Testing ${[...new Set(files.map(packageOf))].join(', ')}. \`npm test\` tests every package.`)
   return jest(['--runTestsByPath', ...files], SUITE_ENV.quick)
 }

@@ -9,7 +9,7 @@ import { basename, relative, resolve } from 'node:path'
 import { yargsOptions } from 'jest-cli'
 import { ROOT } from '../../scripts/tools.ts'
 import { LANES } from './lanes.ts'
-import { findTestFiles, needsLinux, SUITE_ENV, type Suite, type TestFile } from './suites.ts'
+import { canRunHere, findTestFiles, SUITE_ENV, type Suite, type TestFile } from './suites.ts'
 import { addTallies, formatTally, NO_TESTS, type Tally } from './tally.ts'
 
 const SUITE_OPTIONS: readonly Suite[] = ['quick', 'rest', 'slow']
@@ -31,7 +31,7 @@ process.exitCode = total.failures.length === 0 ? 0 : 1
 
 async function runLane(name: string, selected: readonly TestFile[]): Promise<Tally> {
   const lane = LANES[name] ?? refuse(`No lane is called ${name}.`)
-  const files = selected.filter((file) => process.platform === 'linux' || !needsLinux(file)).map(({ path }) => path)
+  const files = selected.filter(canRunHere).map(({ path }) => path)
   const skipped = selected.flatMap(({ path }) => (files.includes(path) ? [] : { name: path, reason: 'It needs Linux.' }))
   if (files.length === 0) return { ...NO_TESTS, skipped }
   console.log(`\n${name}: ${lane.about}`)

@@ -41,8 +41,8 @@ const UNIT_ON_LINUX = [
   'test/unit/image/',
 ]
 
-export const needsLinux = ({ path, lane }: TestFile): boolean =>
-  lane !== 'unit' || UNIT_ON_LINUX.some((start) => path.startsWith(start))
+export const canRunHere = ({ path, lane }: TestFile): boolean =>
+  process.platform === 'linux' || (lane === 'unit' && !UNIT_ON_LINUX.some((start) => path.startsWith(start)))
 
 export interface TestFile {
   readonly path: string
@@ -65,3 +65,13 @@ export const findTestFiles = (): readonly TestFile[] =>
   globSync(['packages/**/*.test.ts', 'test/**/*.test.ts'], { cwd: ROOT, exclude: (path) => path.endsWith('node_modules') })
     .sort()
     .map((path) => classifyFile(path, readFileSync(join(ROOT, path), 'utf8')))
+
+export const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
+
+/** The quick unit tests of the packages to which these files belong. */
+export function findQuickTests(paths: readonly string[]): readonly string[] {
+  const packages = new Set(paths.map(packageOf))
+  return findTestFiles()
+    .filter((file) => file.lane === 'unit' && file.suites.quick && canRunHere(file) && packages.has(packageOf(file.path)))
+    .map(({ path }) => path)
+}
