@@ -246,7 +246,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
     program
       .command('restore')
       .description(
-        'create the objects of a backup that are missing; exit code 1 if one is refused, or a Service cannot have its address',
+        'create the objects of a backup that are missing; exit code 1 if one is refused or left out, or a Service cannot have its address',
       )
       .argument('<file>', 'a backup, the output of kubectl get -o yaml, a folder of such files, or - for standard input')
       .option('--dry-run', 'show who would get which address, and change nothing', false),
