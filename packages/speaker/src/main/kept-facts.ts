@@ -6,7 +6,7 @@
  *     {"entries":[…],"clusterUid":"…","peers":["192.0.2.12"]}              the rest, which the sum is of
  */
 import { createHash } from 'node:crypto'
-import { open, readFile, rename } from 'node:fs/promises'
+import { open, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { TableEntry } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
@@ -78,6 +78,9 @@ export async function writeFacts(folder: string, node: string, facts: KeptFacts,
     }
     await file.writeFile('\n')
     await file.write(firstLine(hash.digest('hex')), 0)
+  } catch (error) {
+    await rm(`${path}.new`, { force: true })
+    throw error
   } finally {
     await file.close()
   }
