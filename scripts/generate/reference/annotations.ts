@@ -84,6 +84,7 @@ const SET_BY_CLARION: readonly Row[] = [
     'Service, AddressClaim, AddressReservation',
     'Keeps a copy of the status, so that a [restore](maintenance.md#restore-a-cluster) gives each Service its former IP. On a Service it is written when the IP changes, and once when a controller begins to lead.',
   ],
+  ['clarion.dev/alone', 'Lease', 'Names a leader that knows of no standby, and so renews less often. A standby removes it.'],
   ['clarion.dev/released-at', 'Service', 'Makes the delayed write of a former leader fail after an IP was released.'],
   [
     'status.clarion.dev/netbox',

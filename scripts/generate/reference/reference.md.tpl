@@ -332,13 +332,13 @@ For everything in the last column, the manual follows that project's documentati
 
 | topic | tested | not tested |
 | --- | --- | --- |
-| Kubernetes | a whole cluster of 1.36; the API server of 1.31 | K3s, kind, Talos, MicroK8s, OpenShift |
+| Kubernetes | a whole cluster of 1.36; the API server of 1.31. kine with SQLite, the datastore of K3s, was tried once with Clarion 0.5, and no test repeats that | K3s, kind, Talos, MicroK8s, OpenShift |
 | container networks | kube-proxy with iptables and nftables; flannel. Calico 3.31 with VXLAN and network policies was tried once with Clarion 0.4, and no test repeats that | Cilium, kube-router, Antrea; the table for ping beside IPVS |
 | network cards | virtual ones, with active-backup and LACP bonds, VLANs, bridges, Open vSwitch, macvlans and VRFs | physical cards and switches, Wi-Fi, the filters of hypervisors |
 | routers | FRR, BIRD, GoBGP, OpenBGPD | hardware routers |
 | migration from MetalLB | the manifest and the Helm chart of 0.16.1; the manifest of 0.13.9; with BGP, the manifest in the native and FRR modes | Helm with BGP, frr-k8s, kustomize, the MicroK8s add-on, kubespray, Bitnami's chart, the operator |
 | early marking of pods | IPv4 node addresses | IPv6 node addresses; an etcd member on the dead node |
-| GitOps and backups | server-side apply, and imitations of operators and mutating webhooks | Flux, Argo CD, Velero |
-| NetBox | a fake that follows recorded answers of NetBox 4.6.8 | a real NetBox |
+| GitOps and backups | server-side apply, and imitations of operators and mutating webhooks. Flux's helm-controller 1.6.2 was tried once with Clarion 0.5, without kubelets, and no test repeats that | Flux's other controllers, Argo CD, Velero |
+| NetBox | a fake that follows recorded answers of NetBox 4.6.8. NetBox 4.6.8 and 4.2.9 were tried once with Clarion 0.5, and no test repeats that | other versions |
 | ingress and DNS | | Traefik, Envoy Gateway, external-dns |
 | building and installing | Linux, also in a container with buildah; the commands of the release workflow, with a local registry and an imitated `gh` | GitHub; Docker, and its emulation of another platform; the command line on macOS and Windows; krew |

@@ -1,10 +1,10 @@
-import type { ServiceView } from '@clarion/core'
+import type { NodeView, ServiceView } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { nodeYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
 import { limitFindings } from './limit-findings.ts'
 
 /** Each node has a speaker with these limits, and a sidecar with a very low one. */
-async function listProblems(limits: readonly string[], serviceCount = 0): Promise<readonly string[]> {
+async function listProblems(limits: readonly string[], serviceCount = 0, nodeCount = 3, heard = 2): Promise<readonly string[]> {
   const pods = limits.map((one, i) => {
     const containers = `[{name: sidecar, resources: {limits: {cpu: 10m}}}, {name: speaker, resources: {limits: ${one}}}]`
     return nodeYaml(`n${i + 1}`).replace('spec: {nodeName', `spec: {containers: ${containers}, nodeName`)
@@ -13,7 +13,11 @@ async function listProblems(limits: readonly string[], serviceCount = 0): Promis
   const services = new Map(
     Array.from({ length: serviceCount }, (_, i) => [`shop/s${i}`, { isLoadBalancer: true } as ServiceView]),
   )
-  return limitFindings({ speakers, services }).flatMap(({ message, remedy }) => (remedy === null ? [] : `${message}; ${remedy}`))
+  const nodes = new Map(Array.from({ length: nodeCount }, (_, i) => [`n${i}`, {} as NodeView]))
+  const states = [{ node: 'n1', heartbeatsFrom: { items: ['n2'], more: heard - 1 } }]
+  return limitFindings({ speakers, services, nodes }, states).flatMap(({ message, remedy }) =>
+    remedy === null ? [] : `${message}; ${remedy}`,
+  )
 }
 
 test.each([
@@ -36,4 +40,17 @@ test('the memory that a speaker needs grows with the number of Services', async 
   expect(await listProblems(['{memory: 128Mi}'], 400)).toEqual([])
   expect(await listProblems(['{memory: 256Mi}'], 10_000)).toEqual([expect.stringContaining('to 320Mi or more')])
   expect(await listProblems(['{memory: 320Mi}'], 10_000)).toEqual([])
+})
+
+test.each([
+  [500, 200, 160],
+  [1_000, 200, 176],
+  [1_000, 1_000, 320],
+])('%i nodes with %i Services need %iMi', async (nodes, services, mib) => {
+  expect(await listProblems(['{memory: 128Mi}'], services, nodes)).toEqual([expect.stringContaining(`to ${mib}Mi or more`)])
+})
+
+test('a LAN may have 250 speakers', async () => {
+  expect(await listProblems(['{}'], 0, 500, 249)).toEqual([])
+  expect(await listProblems(['{}'], 0, 500, 250)).toEqual([expect.stringMatching(/n1 hears 250 other.*speaker\.nodeSelector/)])
 })
