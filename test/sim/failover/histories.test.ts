@@ -1,6 +1,8 @@
 /**
  * One node answers for each address on each part of each LAN, after any events: random histories of each kind check the rules of failover
  * from outside and compare them with a plain form of the same rules. A failed history is printed; `main.ts KIND 1 SEED log` repeats it.
+ *
+ * Only this simulator plays MetalLB's speakers, forty nodes and 10,000 addresses. New kinds of faults go into test/chaos.
  */
 import { describe, expect, test } from '@jest/globals'
 import { playHistory, TRIALS } from './histories.ts'
