@@ -98,7 +98,7 @@ async function examineCluster(
   const troubles = findTroubles(evidence)
   const findings = [
     ...clusterFindings(evidence, troubles, answers.silent),
-    ...limitFindings(connection.facts),
+    ...limitFindings(connection.facts, answers.states),
     ...sessionFindings(connection),
     ...(await calicoFindings(connection)),
     ...netBoxFindings(connection, Date.now()),
