@@ -130,14 +130,14 @@ async function measureLarge(subject: Subject, note: Note): Promise<void> {
   note('memory after the start, MiB', format(pair.map(privateMegabytes)))
   note('its peak so far', format(peaks))
 
-  /** The median leaves out what comes only every few seconds: the dialling of absent speakers, and the file of kept facts. */
-  const cpuMsEach = async (change: (i: number) => unknown) => {
-    const runs: (readonly number[])[] = []
-    for (const i of range(0, CHANGES)) runs.push(await cpuMsDuring(pair, () => Promise.all([change(i), sleep(APART_MS)])))
-    return pair.map((_, program) => summarize(runs.map((used) => used[program] ?? 0)).p50)
-  }
-  const idle = await cpuMsEach(() => {})
-  note('CPU ms in a second without a change', format(idle, 1))
+  await measureChanges(pair, note)
+  clearInterval(sampler)
+  note('peak of memory, MiB', format(peaks))
+  await Promise.all(pair.map(stop))
+}
+
+/** Each round has every change and a second without one. Medians leave out the dialling of absent speakers, and the file of kept facts. */
+async function measureChanges(pair: readonly Program[], note: Note): Promise<void> {
   const patch = (body: PlainObject) => admin('PATCH', `${NODES_AT}/${workerName(SMALL.nodes)}`, body, MERGE)
   const changes = {
     'an unused label': () => patch({ metadata: { labels: { 'example.com/patched': randomUUID() } } }),
@@ -145,17 +145,19 @@ async function measureLarge(subject: Subject, note: Note): Promise<void> {
     'a new or deleted node': (i: number) =>
       i % 2 === 0 ? admin('POST', NODES_AT, workerNode(0)) : admin('DELETE', `${NODES_AT}/${workerName(0)}`),
   }
-  for (const [what, change] of Object.entries(changes))
-    note(
-      `further CPU ms for ${what}`,
-      format(
-        (await cpuMsEach(change)).map((ms, i) => ms - (idle[i] ?? 0)),
-        1,
-      ),
-    )
-  clearInterval(sampler)
-  note('peak of memory, MiB', format(peaks))
-  await Promise.all(pair.map(stop))
+  const runs: { readonly what: string; readonly used: readonly number[] }[] = []
+  for (const i of range(0, CHANGES)) {
+    for (const [what, change] of Object.entries({ nothing: () => {}, ...changes }))
+      runs.push({ what, used: await cpuMsDuring(pair, () => Promise.all([change(i), sleep(APART_MS)])) })
+  }
+  const mediansOf = (what: string) =>
+    pair.map((_, i) => summarize(runs.flatMap((run) => (run.what === what ? (run.used[i] ?? []) : []))).p50)
+  const idle = mediansOf('nothing')
+  note('CPU ms in a second without a change', format(idle, 1))
+  for (const what of Object.keys(changes)) {
+    const further = mediansOf(what).map((ms, i) => ms - (idle[i] ?? 0))
+    note(`further CPU ms for ${what}`, format(further, 1))
+  }
 }
 
 async function awaitAnnounced(services: number): Promise<void> {
