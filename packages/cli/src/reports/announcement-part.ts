@@ -55,9 +55,10 @@ export function reportedPart(
   if (best === undefined) return { silent: notes }
   const others = rest.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
   const owner = best.addresses[0]?.owner
+  // Without an owner, only the first candidate knows why it does not answer.
   const silentOwner = states.some(({ node }) => node === owner)
     ? undefined
-    : reports.find(({ node, interfaces }) => node === owner && interfaces === undefined)
+    : reports.find(({ node, interfaces }) => node === (owner ?? node) && interfaces === undefined)
   const no = readUnanswered(silentOwner?.unanswered ?? '') ?? null
   const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
