@@ -19,8 +19,9 @@ export function findConflict(
   facts: ClusterFacts,
 ): Words | undefined {
   const remarks = facts.announced.get(service)?.find((status) => status.node === node)?.unanswered
-  const [, other, , mac] = remarks?.matchAll(REMARK).find(([, , ip]) => ip === address) ?? []
+  const [remark, other, , mac] = remarks?.matchAll(REMARK).find(([, , ip]) => ip === address) ?? []
   if (mac === undefined) return undefined
+  if (remark?.includes('is left')) return { message: remark, remedy: 'take the address out of the pool' }
   const { who, remedy } = describeConflict({ mac, interface: '', ...(other && { node: other }) })
   return { message: `${who} answers for ${address} too`, remedy }
 }
