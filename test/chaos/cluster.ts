@@ -13,7 +13,25 @@ export interface Service {
   readonly endpoints: readonly string[]
 }
 
+/** The judges ask for each address and node. */
+const knownServices = new WeakMap<Facts, readonly Service[]>()
+
 export function servicesOf(facts: Facts): readonly Service[] {
+  const services = knownServices.get(facts) ?? [...listNamedServices(facts), ...listFurtherServices(facts)]
+  knownServices.set(facts, services)
+  return services
+}
+
+const listFurtherServices = (facts: Facts): readonly Service[] =>
+  Array.from({ length: facts.has('hundred-services') ? 100 : 0 }, (_, i) => ({
+    name: `more${i}`,
+    key: `shop/more${i}`,
+    ips: [`192.0.2.${28 + i}`],
+    isLocal: false,
+    endpoints: facts.nodes,
+  }))
+
+function listNamedServices(facts: Facts): readonly Service[] {
   return facts.all('service').flatMap(([name = '', families]) => {
     if (facts.has('delete', name)) return []
     const last = (facts.has('readdress', name) ? 190 : 130) + Number(name.slice(1))
@@ -60,7 +78,7 @@ function configObjects(facts: Facts): readonly object[] {
   ]
   const stringData = { secretkey: `the key of the cluster of ${facts.nodes[0]}` }
   return [
-    { ...head, kind: 'IPAddressPool', spec: { addresses: ['192.0.2.128/25', '2001:db8:1::100-2001:db8:1::2fff'] } },
+    { ...head, kind: 'IPAddressPool', spec: { addresses: ['192.0.2.28-192.0.2.255', '2001:db8:1::100-2001:db8:1::2fff'] } },
     { ...head, kind: 'L2Advertisement', spec: { interfaces, nodeSelectors } },
     ...(facts.has('bgp') ? bgp : []),
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'memberlist', namespace: NAMESPACE }, stringData },

@@ -42,7 +42,7 @@ const EPISODES_S = [0.1, 0.2, 0.3, 0.4, 0.6, 0.8, 1, 1.2, 1.5, 2, 3, 5, 12]
 const LONG_WAIT_S = 100
 
 /**
- * A fifth of the histories have a fault that lasts. Half of the others have faults that overlap, and half have one at a time. Most speakers that
+ * A seventh of the histories have partial cuts, and a fifth a fault that lasts. Half of the others have faults that overlap, and half have one at a time. Most speakers that
  * stop or crash in two of five are replaced instead.
  */
 export function drawHistory(seed: number): History {
@@ -76,7 +76,9 @@ function drawLayer2(seed: number): History {
     ...(seed % 13 === 5 ? ['no-stand-in'] : []),
     ...(seed % 17 < 3 ? ['stay-on-cordon'] : []),
     ...(seed % 19 < 5 ? ['switch-frames'] : []),
+    ...(seed % 37 === 36 ? ['hundred-services'] : []),
   ]
+  if (seed % 29 > 24) return [...options, ...drawPartialCuts(seed)]
   if (seed % 23 < 5) return [...options, ...drawLastingFaults(seed)]
   const history = [...options, ...(seed % 8 < 4 ? drawFaults(seed) : drawSingleFaults(seed))]
   const replaced = seed % 5 === 3 ? /\b(stop|crash) / : /\b(stop|pause) /
@@ -147,6 +149,18 @@ function drawEpisode(die: Dice, { nodes, services, networks }: Cast, hit: readon
     [2, [`api-away ${hit}`, `service s${40 + (Number(service.slice(1)) % 10)} ipv4`, wait(), `end api-away ${hit}`]],
     [1, episode([`local ${service} ${others}`])],
   ])
+}
+
+/** Some nodes lose the clients and still hear a member. A heavy loss ends before the next check, whose requests it would drop. */
+function drawPartialCuts(seed: number): History {
+  const die = new Dice(seed)
+  const cast = drawCast(die, [3, 3, 4, 4, 5, 5])
+  const island = `island ${cast.nodes.slice(0, Math.min(die.pick([2, 2, 3]), cast.nodes.length - 1))}`
+  const [fault, lengthsS] = die.happens(0.7) ? [island, EPISODES_S] : [`lossy ${die.pick(cast.nodes)}`, [2, 5, 9]]
+  const lines = [...drawSetting(die, cast, seed), 'after 12s']
+  for (let left = die.pick([1, 2, 3]); left > 0; left--)
+    lines.push(fault, `after ${die.pick(lengthsS)}s`, `end ${fault}`, `after ${die.pick([1, 3, 12])}s`)
+  return [...lines, 'after 10s']
 }
 
 /** A node or the gateway is unwell for long, and another node often fails meanwhile. */
@@ -268,6 +282,7 @@ function drawFault(die: Dice, { nodes, services, networks }: Cast, hasTunnel: bo
     [2, [`cable-out ${node} ${networks.at(-1)}`, `api-away ${node}`]],
     [5, [`uplink-cut ${node} ${network}`]],
     [3, [`split ${network} ${side}`]],
+    [2, [`island ${side}`]],
     [1, ['isolated-ports']],
     [1, [`deaf ${node}`]],
     [2, [`filter multicast ${ways}`]],

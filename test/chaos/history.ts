@@ -18,6 +18,7 @@ export type History = readonly string[]
 const SETTING = [
   'seed NUMBER', // The random numbers of simulated speakers follow from it.
   'node NODE',
+  'hundred-services', // A hundred further Services have an IPv4 address each, so the holds do not fit into one heartbeat.
   'two-networks', // Gossip has a network of its own on eth0, and the LAN is on eth1.
   'off-lan NODE', // With two networks, the node has no card on the LAN.
   'spare-card NODE', // The node has a second card on the LAN, without an address.
@@ -66,6 +67,8 @@ const CHANGES = [
   'without-ip NODE', // The node drops all IP packets, and its kernel still answers ARP and NDP.
   'silent-gateway', // The router is dead, or ignores probes.
   'loss', // One of twenty frames between the nodes is lost.
+  'lossy NODE', // Nine of ten frames to the node are lost on the LAN.
+  'island NODES', // These nodes share an uplink to the LAN, which is cut. All clients and routers are outside.
   'split NETWORK NODES', // These nodes and the client c2 are on a switch of their own.
   'isolated-ports', // No frame passes from node to node on the LAN.
   'filter (heartbeats|multicast|gossip) NODES (>|<>) NODES', // A filter of multicast passes the heartbeats to one member.

@@ -7,7 +7,7 @@
  *     ClientMisled    a client was told a node that cannot serve it, and its former node has not corrected that
  */
 import { mayAnswer } from './cluster.ts'
-import type { Facts } from './history.ts'
+import { type Facts, isAmong } from './history.ts'
 import { type Breach, reaches } from './judge-answers.ts'
 import { type Card, CLIENTS, cardsOf, gatewaysOf, gossipCard, hostCard, passes, type Traffic } from './network.ts'
 import type { World } from './stages/stage.ts'
@@ -198,12 +198,12 @@ function hasNeed(spans: readonly Span[], { address, node: next, from: { node } }
   if (spans.some(({ world }) => isUnfit(world, node, address))) return true
   if (spans.some(({ world }) => isGone(world, node))) return !isStoodInFor(spans, node)
   if (lasts((world) => isPaused(world, node)) > HARMLESS_PAUSE_MS && isWorse(isPaused)) return true
-  const isSplit = (world: World) =>
-    clientsOf(world, node).length === 1 && clientsOf(world, next).join() !== clientsOf(world, node).join()
+  const hasLostClient = (world: World) =>
+    clientsOf(world, node).length > 0 && clientsOf(world, next).some((client) => !reaches(world, client, node))
   return (
-    lasts(isSplit) > 0 ||
+    lasts(hasLostClient) > 0 ||
     isWorse((world, one) => clientsOf(world, one).length === 0) ||
-    [isWithoutPods, isOffCluster].some(isWorse)
+    [isWithoutPods, isOffCluster, isLossy].some(isWorse)
   )
 }
 
@@ -220,6 +220,7 @@ const clientsOf = (world: World, node: string) => CLIENTS.filter((client) => rea
 const stateOf = ({ speakers }: World, node: string) => speakers.get(node)?.state
 const isRunning: Fault = (world, node) => stateOf(world, node) === 'running'
 const isPaused: Fault = (world, node) => stateOf(world, node) === 'paused'
+const isLossy: Fault = ({ facts }, node) => facts.has('lossy', node)
 /** A speaker that has ended has forgotten its addresses. */
 const isGone: Fault = (world, node) => !isRunning(world, node) && !isPaused(world, node)
 
@@ -236,10 +237,11 @@ function isCordoned(view: Facts, node: string, address: string): boolean {
   return view.has('cordon', node) && !view.has('stay-on-cordon') && view.nodes.some(isFree)
 }
 
-/** The node reaches none of the other running speakers over the cluster network. */
+/** The node reaches none of the other running speakers over the cluster network. Those on an island would serve no client better. */
 const isWithoutPods: Fault = (world, node) => {
   const { facts } = world
-  const others = facts.nodes.filter((other) => other !== node && isRunning(world, other))
+  const isOnIsland = (one: string) => !facts.has('two-networks') && facts.all('island').some(([side]) => isAmong(one, side))
+  const others = facts.nodes.filter((other) => other !== node && isRunning(world, other) && !isOnIsland(other))
   const ways: readonly Traffic[] = facts.has('two-networks') ? ['gossip', 'multicast'] : ['gossip']
   const isCut = (traffic: Traffic) => others.length > 0 && !others.some((other) => connects(facts, node, other, traffic))
   return facts.has('tunnel-down', node) || ways.some(isCut)

@@ -21,6 +21,7 @@ export const AS_NUMBERS = { nodes: 64_512, router: 64_500 }
 export const ETHERTYPE_HEARTBEAT = 0x88b5
 export const OVERLAY_PACKET_EVERY_MS = 2_000
 export const LOSS_PERCENT = 5
+export const HEAVY_LOSS_PERCENT = 90
 
 const HOSTS: Readonly<Record<string, number>> = { router: 1, c1: 2, c2: 3, laptop: 4, router2: 5 }
 
@@ -80,6 +81,9 @@ export function nextRoutersOf(facts: Facts, node: string): readonly string[] {
 export const hasCarrier = (facts: Facts, { machine, network }: Card): boolean =>
   !facts.has('power-off', machine) && !facts.has('cable-out', machine, network)
 
+export const lossyCards = (facts: Facts): readonly Card[] =>
+  allCards(facts).filter(({ machine, network }) => network === 'lan' && facts.has('lossy', machine))
+
 export const isTunnelDown = (facts: Facts, node: string): boolean => facts.has('tunnel') && facts.has('tunnel-down', node)
 
 /** Whether a frame that one card sends arrives at the other. */
@@ -92,6 +96,8 @@ export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'o
   if (facts.has('silent-gateway') && [a, b].includes('router')) return false
   const isSplitOff = (machine: string, side?: string) => (isNode(machine) ? isAmong(machine, side) : machine.endsWith('2'))
   if (facts.all('split', network).some(([side]) => isSplitOff(a, side) !== isSplitOff(b, side))) return false
+  const isInside = (machine: string, side?: string) => network === 'lan' && isNode(machine) && isAmong(machine, side)
+  if (facts.all('island').some(([side]) => isInside(a, side) !== isInside(b, side))) return false
   if (!isNode(a) || !isNode(b)) return true
   if (network === 'lan' && facts.has('isolated-ports')) return false
   if (traffic === 'gossip' && [a, b].some((node) => isTunnelDown(facts, node) || facts.has('without-ip', node))) return false

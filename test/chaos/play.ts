@@ -141,6 +141,7 @@ export async function* playHistory(history: History, open: OpenStage, notes = ne
       observer.note(world)
       for (let left = ms; left > 0; left -= SETTLED_AFTER_MS) {
         await stage.pass(Math.min(left, SETTLED_AFTER_MS))
+        if (stage.takeArpPeak !== undefined) notes.meter.arpPeaks.push(stage.takeArpPeak())
         if (left >= SETTLED_AFTER_MS) yield await observer.check(world)
       }
     }

@@ -4,6 +4,7 @@
  *     unserved   no node would answer the client, or it keeps the MAC of a card that cannot serve, while another node could
  *     outage     the unserved time of one client and address, until that client is served again
  *     move       the client's traffic goes to another node that can serve, which resets its connections
+ *     ARP peak   the most ARP frames that the speakers make one port send within a second
  */
 
 /** A second of outage counts for as much as a move. Both are means over the clients and addresses of a history. */
@@ -11,6 +12,7 @@ export interface Score {
   readonly unservedS: number
   readonly moves: number
   readonly longest: Outage
+  readonly arpPeak?: number
 }
 
 export interface Outage {
@@ -49,6 +51,8 @@ interface Pair {
 }
 
 export class Meter {
+  /** One for each wait of the history. */
+  readonly arpPeaks: number[] = []
   readonly #pairs = new Map<string, Pair>()
 
   sample(client: string, address: string, sample: Sample): void {
@@ -67,6 +71,7 @@ export class Meter {
       unservedS: mean(({ unservedS }) => unservedS),
       moves: mean(({ moves }) => moves),
       longest: scores.map(({ longest }) => longest).reduce(longer, NO_OUTAGE),
+      ...(this.arpPeaks.length > 0 && { arpPeak: Math.max(...this.arpPeaks) }),
     }
   }
 
@@ -105,5 +110,8 @@ function scorePair({ client, address, samples, entries }: Pair): Score {
 
 /** The promise: no outage lasts this much longer than the longest one of gossip alone in the same history. */
 export const BEYOND_GOSSIP_MS = 2_000
+
+/** ARP inspection by default shuts a port that sends more ARP frames in a second. */
+export const ARP_LIMIT = 15
 
 export const formatSeconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`

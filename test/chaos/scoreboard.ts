@@ -1,5 +1,5 @@
 /** Adds up the scores of many histories, for this code and for what it is compared with. */
-import { formatSeconds, type Score } from './score.ts'
+import { ARP_LIMIT, formatSeconds, type Score } from './score.ts'
 
 const WORST = 3
 
@@ -25,12 +25,12 @@ export class Scoreboard {
 
   *lines(): Iterable<string> {
     const players = [...(this.#rows[0]?.scores.keys() ?? [])]
-    yield `${'for each address and history'.padEnd(30)}unserved    moves  longest outage`
+    yield `${'for each address and history'.padEnd(30)}unserved    moves  longest outage  median ARP peak`
     for (const player of players) {
       const scores = this.#rows.flatMap((row) => row.scores.get(player) ?? [])
       const mean = (of: (score: Score) => number) => (scores.reduce((sum, one) => sum + of(one), 0) / scores.length).toFixed(3)
       const longest = formatSeconds(Math.max(...scores.map((score) => score.longest.ms)))
-      yield `${player.padEnd(30)}${mean((one) => one.unservedS).padStart(6)} s${mean((one) => one.moves).padStart(9)}${longest.padStart(16)}`
+      yield `${player.padEnd(30)}${mean((one) => one.unservedS).padStart(6)} s${mean((one) => one.moves).padStart(9)}${longest.padStart(16)}  ${formatArpPeaks(scores)}`
     }
     for (const player of players.filter((one) => one !== THIS_CODE)) yield `worst beside ${player}: ${this.#listWorst(player)}`
     for (const [excuse, { uses, histories }] of [...this.#excuses].sort(([, a], [, b]) => b.uses - a.uses))
@@ -48,4 +48,10 @@ export class Scoreboard {
     const named = worst.slice(0, WORST).map(({ name, loss }) => `${name} (+${loss.toFixed(2)})`)
     return named.join(', ') || 'none'
   }
+}
+
+function formatArpPeaks(scores: readonly Score[]): string {
+  const peaks = scores.flatMap(({ arpPeak }) => arpPeak ?? []).sort((a, b) => a - b)
+  if (peaks.length === 0) return 'not counted'
+  return `${peaks[peaks.length >> 1]}, above ${ARP_LIMIT} in ${peaks.filter((peak) => peak > ARP_LIMIT).length} histories`
 }

@@ -30,7 +30,7 @@ export interface Host {
 }
 
 const CHATTER_EVERY_MS = 500
-const UNUSED = '192.0.2.99'
+const UNUSED = '192.0.2.9'
 
 export function openHost(
   open: OpenPacketSocket,

@@ -20,6 +20,8 @@ import {
   isNode,
   isTunnelDown,
   LOSS_PERCENT,
+  HEAVY_LOSS_PERCENT,
+  lossyCards,
   linkLocalOf,
   macOf,
   nextRoutersOf,
@@ -29,6 +31,7 @@ import {
   ROUTE_TABLES,
   type Traffic,
 } from '../network.ts'
+import { ArpCounter } from './arp-counter.ts'
 
 const GOSSIP_LATENCY_MS = 1
 const SWITCH_FRAME_EVERY_MS = 2_000
@@ -36,6 +39,7 @@ const SWITCH_FRAME_EVERY_MS = 2_000
 const IP_PACKET = new Uint8Array(60)
 
 export class MemoryNetwork {
+  readonly arp = new ArpCounter()
   readonly #clock: Clock
   readonly #cards = new Map<string, { readonly card: Card; readonly port: MemoryPort }>()
   readonly #devices = new Map<string, readonly MemoryPort[]>()
@@ -44,13 +48,16 @@ export class MemoryNetwork {
   readonly #setting: Facts
   readonly #random: () => number
   #isLossy = false
+  #lossyMacs: readonly string[] = []
 
   constructor(setting: Facts, clock: Clock, random: () => number) {
     this.#random = random
     this.#setting = setting
     this.#clock = clock
-    const forwards = (from: Link, to: Link, frame: Uint8Array) =>
-      this.#passes(from.mac, to.mac, trafficOf(frame)) && !this.#loses(from.mac, to.mac)
+    const forwards = (from: Link, to: Link, frame: Uint8Array) => {
+      this.arp.count(from.mac, frame, clock.now())
+      return this.#passes(from.mac, to.mac, trafficOf(frame)) && !this.#loses(from.mac, to.mac)
+    }
     const switches = { lan: memoryLan(clock, forwards), cluster: memoryLan(clock, forwards) }
     for (const card of allCards(setting)) {
       const link = aLink({
@@ -81,6 +88,7 @@ export class MemoryNetwork {
 
   become(facts: Facts): void {
     this.#isLossy = facts.has('loss')
+    this.#lossyMacs = lossyCards(facts).map(({ mac }) => mac)
     const cards = allCards(facts)
     for (const from of cards) {
       const reached = (traffic: Traffic) => new Set(cards.filter((to) => passes(facts, from, to, traffic)).map(({ mac }) => mac))
@@ -132,8 +140,9 @@ export class MemoryNetwork {
     return this.#ways.get(fromMac)?.[traffic].has(toMac) === true
   }
 
-  #loses(...macs: readonly string[]): boolean {
-    if (!this.#isLossy || !macs.every((mac) => isNode(this.#cards.get(mac)?.card.machine ?? ''))) return false
+  #loses(fromMac: string, toMac: string): boolean {
+    if (this.#lossyMacs.includes(toMac)) return 100 * this.#random() < HEAVY_LOSS_PERCENT
+    if (!this.#isLossy || ![fromMac, toMac].every((mac) => isNode(this.#cards.get(mac)?.card.machine ?? ''))) return false
     return 100 * this.#random() < LOSS_PERCENT
   }
 

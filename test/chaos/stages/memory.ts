@@ -69,6 +69,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
       return clock.pass(ANSWERS_WITHIN_MS)
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
+    takeArpPeak: () => network.arp.takePeak(),
     readAnswering: (node) => nodes.get(node)?.readAnswering() ?? new Map(),
     readPaths: (router, prefix) => routers.readPaths(router, prefix),
     readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],

@@ -39,6 +39,8 @@ export interface Stage {
   ask(addresses: readonly string[]): Promise<void>
   /** Returns the claims that the client has received since the last call. */
   takeClaims(client: string): readonly HeardClaim[]
+  /** Returns the most ARP frames that one port has sent within a second since the last call. Only the simulation counts them. */
+  takeArpPeak?(): number
   /** Returns the interfaces on which the node's speaker would answer for each address now. No frame is sent. */
   readAnswering(node: string): ReadonlyMap<string, readonly string[]>
   /** Returns the paths that a router has learnt by BGP. */
