@@ -94,6 +94,22 @@ describe('the rules for the pools', { skip: whyNoLan() ?? false, timeout: 120_00
     assert.ok(reachesKernel(client, '203.0.113.18'))
   })
 
+  test('spare packets that a mark routes to the node itself, as for the Gateway of Cilium', () => {
+    ipBatch(n1.ns, ['rule add fwmark 0x200 lookup 2004', 'route add local default dev lo table 2004'])
+    loadRules(
+      n1,
+      'table ip envoy { chain in { type filter hook prerouting priority mangle; ip daddr 203.0.113.21 meta mark set 0x200; }; }',
+    )
+    assert.ok(reachesKernel(client, '203.0.113.21'))
+  })
+
+  test('let kube-proxy refuse a port without ready pods', () => {
+    const [ipv4 = '', ipv6 = ''] = ADDRESSES
+    const rules = `ip daddr ${ipv4} tcp dport 9 reject with tcp reset; ip6 daddr ${ipv6} tcp dport 9 reject with tcp reset`
+    loadRules(n1, `table inet empty { chain through { type filter hook forward priority filter; ${rules}; }; }`)
+    for (const address of ADDRESSES) assert.ok(reachesKernel(client, address))
+  })
+
   test('forget a range that the pools have lost, also the last one of its family', async () => {
     await load(ROUTED.slice(0, 1))
     assert.deepEqual(

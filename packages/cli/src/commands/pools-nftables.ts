@@ -32,11 +32,10 @@ ${renderSet('ipv6', spans)}
     ip daddr @ipv4_pools icmp type echo-request ${stray} redirect
     ip6 daddr @ipv6_pools icmpv6 type echo-request ${stray} redirect
   }
-  # A packet that kube-proxy has not translated belongs to no Service.
+  # A packet that the node forwards untranslated belongs to no Service.
   chain end_loops {
-    type filter hook prerouting priority dstnat + 5
+    type filter hook forward priority filter + 5
     ct status dnat accept
-    icmpv6 type nd-neighbor-solicit accept
     ip daddr @ipv4_pools ${stray} drop
     ip6 daddr @ipv6_pools ${stray} drop
   }
