@@ -209,15 +209,18 @@ test("router IDs are MetalLB's, unless routers refuse them", () => {
   expect(identifierOf('123456789')).toBe('38.57.244.203') // The check value of CRC-32 is CBF43926.
 })
 
-test('a session survives when its peer becomes the default gateway, and ends with the default route', async () => {
+test('a session survives when its peer becomes the default gateway, and ends 5 s after the default route', async () => {
   const { announcer, clock, neighbor } = await startAnnouncer()
   const link = aLink({ addresses: [{ ip: NODE, prefixLength: 24 }] })
-  announcer.setLinks(mapOf({ ...link, defaultRoutes: [{ ip: AT_ROUTER.local, table: 254, metric: 0 }] }))
+  const routed = mapOf({ ...link, defaultRoutes: [{ ip: AT_ROUTER.local, table: 254, metric: 0 }] })
+  announcer.setLinks(routed)
   const peer = { ...PEER, name: 'tor', at: { gateway: 'ipv4' }, ebgpMultiHop: false, bfd } as const
   announcer.handle({ announcer: 'bgp', type: 'peers', peers: [peer] })
-  await clock.pass(1_000)
-  expect([neighbor.dialledAt.length, neighbor.routes.size]).toEqual([1, 1])
-  announcer.setLinks(mapOf(link))
-  await clock.pass(10)
+  for (const links of [routed, mapOf(link), routed, mapOf(link)]) {
+    announcer.setLinks(links)
+    await clock.pass(4_000)
+    expect([neighbor.dialledAt.length, neighbor.routes.size]).toEqual([1, 1])
+  }
+  await clock.pass(1_100)
   expect(neighbor.routes.size).toBe(0)
 })

@@ -23,6 +23,8 @@ const BFD_REPLACED_WITHIN_MS = 3_000
 const LONGEST_BFD_WAIT_MS = 10_000
 /** A router whose old session ends within that wait sends at least this often. Many routers begin BFD only after BGP, and stay silent. */
 const SILENT_BFD_WAIT_MS = LONGEST_BFD_WAIT_MS / 3
+/** Network daemons remove the default route for a moment when they renew a lease. The session to the last gateway outlasts that. */
+const WITHOUT_GATEWAY_MS = 5_000
 
 export interface BgpOptions {
   readonly node: string
@@ -41,6 +43,8 @@ export interface BgpSockets {
 interface Running {
   readonly config: SessionConfig
   readonly peer: Peer
+  /** The node has no default route, so the session ends then. */
+  endsAt?: number
 }
 
 export class BgpAnnouncer implements Announcer<ToBgpWorker> {
@@ -59,6 +63,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #drops = new Map<string, number>()
   #cancelUpdate: (() => void) | undefined
   #cancelCounts = () => {}
+  #cancelEnd = () => {}
 
   constructor(options: BgpOptions, { transport, openUdp }: BgpSockets) {
     this.#options = options
@@ -113,6 +118,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#phase = 'closed'
     this.#cancelUpdate?.()
     this.#cancelCounts()
+    this.#cancelEnd()
     for (const peer of this.#peers()) peer.closeSilently()
     this.#bfd.close()
   }
@@ -143,18 +149,35 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #updatePeers(): void {
     if (this.#links === undefined || this.#phase !== 'serving') return
     const { sessions, undialled } = planSessions(this.#configs, this.#links)
-    this.#undialled = undialled
-    for (const [key, { peer }] of this.#running) {
+    const kept: Running[] = []
+    for (const [key, running] of this.#running) {
       if (sessions.has(key)) continue
-      peer.deconfigure()
-      this.#running.delete(key)
+      if (this.#keepWithoutGateway(running, undialled)) kept.push(running)
+      else {
+        running.peer.deconfigure()
+        this.#running.delete(key)
+      }
     }
+    this.#undialled = undialled.filter(({ name }) => !kept.some(({ config }) => config.name === name))
+    this.#cancelEnd()
+    if (kept.length > 0) this.#cancelEnd = this.#options.clock.after(WITHOUT_GATEWAY_MS / 10, () => this.#updatePeers())
     for (const [key, config] of sessions) {
       const known = this.#running.get(key)?.peer
       known?.configure(config)
       this.#running.set(key, { config, peer: known ?? this.#startPeer(key, config, this.#links) })
     }
     this.#updateSoon()
+  }
+
+  /** False: the session has another reason to end, or its time is up. */
+  #keepWithoutGateway(running: Running, undialled: readonly Undialled[]): boolean {
+    const { clock, report } = this.#options
+    const { name, gateway } = running.config
+    if (gateway === undefined || !undialled.some((one) => one.name === name && one.reason === 'NoGateway')) return false
+    const fields = { peer: name, gateway, forMs: WITHOUT_GATEWAY_MS }
+    if (running.endsAt === undefined) report({ type: 'log', level: 'info', msg: 'session kept without a default route', fields })
+    running.endsAt ??= clock.now() + WITHOUT_GATEWAY_MS
+    return clock.now() < running.endsAt
   }
 
   #startPeer(key: string, config: SessionConfig, links: readonly Link[]): Peer {
