@@ -120,7 +120,7 @@ export const ANNOUNCEMENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'an address that is announced again loses its place before its first frame',
     file: `${RULES}/beacons.ts`,
-    find: 'if (running.get(address)?.waitsIn === queue) return',
+    find: 'if (waitsIn === queue) return',
     replace: '',
     tests: [`${RULES}/beacons`],
   },

@@ -15,7 +15,7 @@ export const CALM_MUTANTS: readonly Mutant[] = [
   {
     name: 'a speaker that pauses loses its addresses although its kernel answers',
     file: `${RULES}/kernels.ts`,
-    find: '(hasGrace(member, now) && this.#isProber(node, now))',
+    find: '(hasGrace(member, now) && this.#countBefore(node, now) < PROBERS)',
     replace: 'false',
     tests,
   },
@@ -64,8 +64,8 @@ export const CALM_MUTANTS: readonly Mutant[] = [
   {
     name: 'a deaf node misleads the clients five times',
     file: 'packages/l2/src/rules/beacons.ts',
-    find: '(!isRepeated || mayRepeat(link))',
-    replace: '(!isRepeated || link)',
+    find: '&& !mayRepeat(link))',
+    replace: '&& !link)',
     tests: ['packages/l2/src/net/responder-questions'],
   },
   {
@@ -84,8 +84,8 @@ export const CALM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a node that is back from a cut announces beside a paused holder',
-    file: `${RULES}/announcements.ts`,
-    find: ' && !this.#link.members.hasOpenVerdicts',
+    file: `${RULES}/members.ts`,
+    find: 'this.#members.values().some(isJudgedAgain) || ',
     replace: '',
     tests: ['test/sim/explore'],
   },

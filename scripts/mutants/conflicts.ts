@@ -29,7 +29,7 @@ export const CONFLICT_MUTANTS: readonly Mutant[] = [
   {
     name: 'other speakers count as conflicts',
     file: CONFLICTS,
-    find: 'isMachine(one) && ',
+    find: '.filter(isMachine)',
     replace: '',
     tests,
   },

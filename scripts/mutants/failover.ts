@@ -56,8 +56,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clients are not informed when the other holder has stopped',
-    file: 'packages/heartbeat/src/rules/link-rules.ts',
-    find: 'else this.announcements.announce(address)',
+    file: 'packages/heartbeat/src/rules/hold-reader.ts',
+    find: 'else this.#link.announcements.announce(address, now)',
     replace: '',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
@@ -147,7 +147,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'addresses that a leaving node has handed over count as vacant',
-    file: 'packages/heartbeat/src/rules/link-rules.ts',
+    file: 'packages/heartbeat/src/rules/hold-reader.ts',
     find: 'of beat.leaving ? stopped : [])',
     replace: 'of [] as typeof stopped)',
     tests: ['packages/heartbeat/src/rules/failover'],
@@ -176,7 +176,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a node that is back announces addresses that others may have',
     file: 'packages/heartbeat/src/rules/announcements.ts',
-    find: 'const isKnown = this.#link.members.areKnown(now)',
+    find: 'const isKnown = !this.#link.members.mayHideHolds(now)',
     replace: 'const isKnown = true',
     tests: ['packages/heartbeat/src/rules/announcements'],
   },

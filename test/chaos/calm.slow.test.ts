@@ -76,7 +76,7 @@ describe('a deaf node announces once, and the holder corrects it', () => {
     await play.stage.pass(9_000)
     const claims = play.stage.takeClaims('c1')
     const wrong = claims.filter(({ mac }) => mac === macOf(THIRD, 0))
-    expect(wrong).toHaveLength(2) // One round has both forms of ARP.
+    expect(wrong).toHaveLength(1)
     expect(claims.findLast(({ at }) => at <= (wrong[0]?.at ?? 0) + 50)?.mac).toBe(macOf(FIRST, 0))
     expect(await play(5_000, `end deaf ${THIRD}`)).toEqual([])
   })

@@ -72,6 +72,7 @@ const CHANGES = [
   'split NETWORK NODES', // These nodes and the client c2 are on a switch of their own.
   'isolated-ports', // No frame passes from node to node on the LAN.
   'filter (heartbeats|multicast|gossip) NODES (>|<>) NODES', // A filter of multicast passes the heartbeats to one member.
+  'without-lists NODE', // The heartbeats to this node alone are lost, as when its socket overflows. Only the simulation passes the others.
   'bgp-via NODE (router2|both|none)', // The default route of the main table changes. Layer 2 keeps its gateway, in another table.
   'foreign SERVICE', // A laptop on the LAN has the addresses of the Service.
 ]

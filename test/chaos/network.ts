@@ -101,6 +101,7 @@ export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'o
   if (!isNode(a) || !isNode(b)) return true
   if (network === 'lan' && facts.has('isolated-ports')) return false
   if (traffic === 'gossip' && [a, b].some((node) => isTunnelDown(facts, node) || facts.has('without-ip', node))) return false
+  if (traffic === 'heartbeats' && facts.has('without-lists', b)) return false
   const filters = [...facts.all('filter', traffic), ...(traffic === 'multicast' ? facts.all('filter', 'heartbeats') : [])]
   return !filters.some(
     ([left, way, right]) => (isAmong(a, left) && isAmong(b, right)) || (way === '<>' && isAmong(b, left) && isAmong(a, right)),

@@ -14,6 +14,8 @@ import { SimulatedNode } from './machine.ts'
 
 export const STEP_MS = 20
 const BRIEF_MS = 250
+/** Nodes that lose the gateway and at least half of the nodes take nothing for this long. */
+const DOUBT_MS = 3_000
 
 /** heartbeats: Clarion. gossip-only: Clarion 3359be8. metallb: MetalLB's own speaker. */
 export type SpeakerKind = 'heartbeats' | 'gossip-only' | 'metallb'
@@ -175,13 +177,16 @@ export class FailoverWorld {
       return works && machine?.isAwake === true
     })
     const machineOf = (port: Port) => this.machines[port.node] as SimulatedNode
+    const countNodes = (ports: readonly Port[]) => new Set(ports.map(({ node }) => node)).size
+    const outside = countNodes(lan.ports) - countNodes(here)
+    const doubtMs = side === 1 && outside >= Math.max(2, countNodes(here)) ? DOUBT_MS : 0
     for (const address of this.#watched) {
       const key = ` lan ${n} side ${side} ${address}`
       const candidates = here.filter((port) => this.facts.get(address)?.has(port.node) === true)
       const able = candidates.filter((port) => machineOf(port).canServe(address))
       const connected = able.filter((port) => !machineOf(port).isIsolated)
       const answering = here.filter((port) => machineOf(port).answers(port, address))
-      this.#check('nobody', key, able.length > 0 && answering.length === 0)
+      this.#check('nobody', key, able.length > 0 && answering.length === 0, doubtMs)
       this.#check('two', key, answering.length > 1)
       const isKnown = connected.some((port) => machineOf(port).facts === this.facts)
       const isRight = answering.some((port) => candidates.includes(port) && !machineOf(port).isIsolated)
@@ -214,11 +219,11 @@ export class FailoverWorld {
     }
   }
 
-  #check(fault: Fault, key: string, is: boolean): void {
+  #check(fault: Fault, key: string, is: boolean, doubtMs = 0): void {
     const ms = this.#lasts(fault + key, is)
     this.worst[fault] = Math.max(this.worst[fault], ms)
     if (fault === 'misled' && ms === MISLED_MS) this.log(`misled${key}`)
-    const isLate = ms > (fault === 'undone' ? UNDONE_MS : BRIEF_MS) && this.now > this.changedAt + this.options.graceMs
+    const isLate = ms > (fault === 'undone' ? UNDONE_MS : BRIEF_MS) && this.now > this.changedAt + this.options.graceMs + doubtMs
     if (isLate && fault !== 'misled' && this.faults++ === 0) this.log(`FAULT ${fault}${key}`)
   }
 

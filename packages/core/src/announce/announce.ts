@@ -12,7 +12,7 @@ export interface Announcement {
   /** At least one; the first decides the order. IPv6 addresses are included: the responder decides whether it can answer for them. */
   readonly ips: readonly Ip[]
   readonly pool: string
-  /** Annotation clarion.dev/conflict of the pool; undefined: warn. */
+  /** Annotation clarion.dev/conflict of the pool; undefined: warn, and yield for a node's gateway. */
   readonly conflict?: ConflictPolicy | undefined
   /** The advertisements it is announced under. */
   readonly advertisements: readonly AdvertisementView[]

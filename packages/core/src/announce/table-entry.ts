@@ -45,7 +45,7 @@ export function sameEntry(a: TableEntry, b: TableEntry): boolean {
   return (
     a.service === b.service &&
     a.rankedBy === b.rankedBy &&
-    (a.conflict ?? 'warn') === (b.conflict ?? 'warn') &&
+    a.conflict === b.conflict &&
     sameNames(a.candidates, b.candidates) &&
     sameNames(a.preferred ?? a.candidates, b.preferred ?? b.candidates) &&
     sameNames(a.lasting ?? a.candidates, b.lasting ?? b.candidates) &&

@@ -66,7 +66,8 @@ const CASES: { readonly [W in Unanswered['why']]: Case } = {
   },
   AddressConflict: {
     fault: 'AddressConflict',
-    message: 'no node answers (a: another machine answers for the address, and the pool says that it is left to that machine)',
+    message:
+      'no node answers (a: another machine answers for the address, and keeps it because it is the default gateway or the pool says so)',
   },
   SocketClosed: { fault: 'SocketClosed', message: 'no node answers (a: its speaker cannot open a packet socket)' },
 }

@@ -102,8 +102,8 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
     'correct spec.interfaces of the L2Advertisement, or let its spec.nodeSelectors leave the node out',
   ],
   AddressConflict: [
-    'another machine answers for the address, and the pool says that it is left to that machine',
-    'give that machine another address, or change the annotation clarion.dev/conflict of the IPAddressPool',
+    'another machine answers for the address, and keeps it because it is the default gateway or the pool says so',
+    'take the address out of the pool. If that machine is no router, you can give it another address instead',
   ],
   SocketClosed: ['its speaker cannot open a packet socket', 'see LinkFault in the log of its speaker'],
 }

@@ -55,7 +55,7 @@ test('not while the other node’s addresses are unknown: they may be the same',
   pass(3_000, 'heartbeats')
   pass(2_000, 'frames')
   world.unknown = 2
-  expect(pass(900, 'heartbeats')).toEqual([])
+  expect(pass(9_900, 'heartbeats')).toEqual([])
   expect(pass(1_000, 'heartbeats').toSorted()).toEqual([IPV4, IPV6])
 })
 

@@ -27,6 +27,7 @@ interface AnnouncingLink {
   readonly intervalMs: number
   readonly holds: HoldSet
   readonly members: Members
+  readonly reception: { mayBeStale(now: number): boolean }
 }
 
 export class Announcements {
@@ -57,8 +58,9 @@ export class Announcements {
   /** The time of the address's last announcement, as far as it is remembered. */
   heardAt = (address: Ip): number => this.#announced.get(address)?.at ?? NEVER
 
-  announce(address: Ip): void {
-    this.#common.emit({ do: 'announce', link: this.#link.index, address })
+  announce(address: Ip, now: number): void {
+    if (this.#link.reception.mayBeStale(now)) this.announceAll(now)
+    else this.#common.emit({ do: 'announce', link: this.#link.index, address })
   }
 
   /** Announces all held addresses again after two intervals. The delay lets us hear a better holder first. */
@@ -92,11 +94,11 @@ export class Announcements {
   tick(now: number): void {
     const { intervalMs } = this.#link
     if (now >= this.#allAt) {
-      const isKnown = this.#link.members.areKnown(now) && !this.#link.members.hasOpenVerdicts // some of the addresses may have a better holder
+      const isKnown = !this.#link.members.mayHideHolds(now)
       this.#allAt = isKnown ? Number.POSITIVE_INFINITY : now + intervalMs / 2
       if (isKnown) this.#again = this.#link.holds.addresses()
     }
-    this.#repeat()
+    this.#repeat(now)
     for (const [address, at] of this.#defended) if (now - at >= DEFEND_AGAINST_MEMBER_EVERY_MS) this.#defended.delete(address)
     for (const [address, announced] of this.#announced) {
       if (now - announced.at < DEFEND_AFTER_INTERVALS * intervalMs) continue
@@ -104,11 +106,11 @@ export class Announcements {
     }
   }
 
-  #repeat(): void {
+  #repeat(now: number): void {
     for (let left = AT_ONCE; left > 0 && this.#again !== undefined; left--) {
       const next = this.#again.next()
       if (next.done) this.#again = undefined
-      else this.announce(next.value)
+      else this.announce(next.value, now)
     }
   }
 
@@ -119,7 +121,7 @@ export class Announcements {
     if (this.#defended.has(address)) return false
     this.#defended.set(address, now)
     if (member === undefined) this.#common.emit({ do: 'defend', link: this.#link.index, address })
-    else this.announce(address)
+    else this.announce(address, now)
     return true
   }
 }

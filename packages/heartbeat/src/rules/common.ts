@@ -51,6 +51,8 @@ export interface Common {
   /** False: this speaker sends no heartbeats, and MetalLB's rule applies to everything. */
   readonly electsByHeartbeat: boolean
   readonly probes: Probes
+  /** Whether a feature in use depends on the answers. Switches count every ARP frame, also in a cluster that uses only BGP. */
+  readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
   /** The address may have another holder. */
   readonly touched: (address: Ip) => void

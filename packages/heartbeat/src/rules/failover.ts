@@ -23,6 +23,8 @@ export interface FailoverOptions extends ElectionOptions {
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot' | 'intervalMs'>
   /** False: no heartbeats, MetalLB's rule applies to everything. */
   readonly electsByHeartbeat: boolean
+  /** Verdicts must be fast even while no address is announced. */
+  readonly reportsLostNodes?: boolean | undefined
 }
 
 export type EntryChange =
@@ -50,7 +52,7 @@ export class Failover {
   readonly #touched = new Set<Ip>()
   #effects: HeartbeatEffect[] = []
 
-  constructor({ node, heartbeat, electsByHeartbeat, ...options }: FailoverOptions) {
+  constructor({ node, heartbeat, electsByHeartbeat, reportsLostNodes = false, ...options }: FailoverOptions) {
     this.#intervalMs = heartbeat.intervalMs
     this.#common = {
       self: { node, ready: false, leaving: false, isolated: false, revision: 0n },
@@ -60,6 +62,7 @@ export class Failover {
       byGossip: this.#byGossip,
       electsByHeartbeat,
       probes: this.probes,
+      needsProbes: (purpose) => this.#table.size > 0 || reportsLostNodes || (purpose === 'isolation' && this.#links.size > 1),
       failbacks: new Failbacks(),
       touched: (address) => this.#touched.add(address),
       emit: (effect) => this.#effects.push(effect),
@@ -115,6 +118,13 @@ export class Failover {
   /** The options give other results for these addresses. */
   touch(addresses: Iterable<Ip>): readonly HeartbeatEffect[] {
     for (const address of addresses) for (const link of this.#links.values()) link.touch(address)
+    return this.#done()
+  }
+
+  /** Clients may have a wrong entry for any held address. */
+  announceHeld(now: number): readonly HeartbeatEffect[] {
+    for (const { holds, announcements } of this.#links.values())
+      for (const address of holds.addresses()) announcements.announce(address, now)
     return this.#done()
   }
 

@@ -5,19 +5,28 @@
  *
  *     0               150    190    230    270    310    350 ms
  *     last heartbeat  probe  probe  probe  probe  probe  gone      An answer starts this line again.
+ *
+ * Each answer counts against the ARP limit of the absent node's port. So all speakers share one pace: the one that has got the last answer
+ * reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
  */
 import type { Ip, Mac } from '@clarion/inet'
-import type { NodeId } from '../wire/heartbeat.ts'
+import type { Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
-import { aliveAt, hasGrace, isOverdue, kernelSilentAt, type LinkMember, type OwnLink } from './member.ts'
+import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
-import { PROBE_KERNEL_AFTER_INTERVALS, PROBE_KERNEL_AGAIN_INTERVALS, unhurried } from './timing.ts'
+import {
+  AWAIT_KERNEL_REPORT_INTERVALS,
+  PROBE_KERNEL_AFTER_INTERVALS,
+  PROBE_KERNEL_AGAIN_INTERVALS,
+  SAME_ANSWER_MS,
+  unhurried,
+} from './timing.ts'
 
 /** This many members probe a silent one. Their heartbeats vouch for it, so the others need not ask. */
 const PROBERS = 3
-/** Probes are counted, not only timed: a pause of this speaker, or a full budget, says nothing about the other node. */
-const LEAST_UNANSWERED = 2
 const MOST_UNANSWERED = 5
+/** Kernels that are silent together share this many probes, which leaves room for those of the gateway. */
+const SHARED_PROBES = 8
 
 interface ProbingLink {
   readonly index: number
@@ -31,6 +40,7 @@ export class Kernels {
   readonly #common: Common
   readonly #link: ProbingLink
   readonly #hasStandIn: (member: LinkMember) => boolean
+  #hasNewAnswer = false
 
   constructor(common: Common, link: ProbingLink, hasStandIn: (member: LinkMember) => boolean) {
     this.#common = common
@@ -41,14 +51,30 @@ export class Kernels {
   /** `source` is the Ethernet source, because a switch may answer for a dead host. False: it is no member's. */
   hearAnswer(ip: Ip, source: Mac, at: number): boolean {
     const member = [...this.#link.members.all()].find(({ mac, kernel }) => mac === source && kernel.address === ip)
-    if (member !== undefined) [member.kernel.answeredAt, member.kernel.unanswered] = [at, 0]
-    return member !== undefined
+    if (member === undefined) return false
+    const { kernel } = member
+    if (kernel.unanswered > 0) [kernel.isReported, this.#hasNewAnswer, this.wakeAt] = [false, true, at]
+    Object.assign(kernel, { answeredAt: Math.max(kernel.answeredAt, at), unanswered: 0 })
+    return true
   }
 
-  /** Updates the state of each kernel, and sends the due probes. True: this speaker vouches for other members than before. */
+  /** Of two speakers that have got an answer at the same time, the one with the lower id goes on. */
+  hearReports({ node: reporter, reports }: Heartbeat, at: number): void {
+    for (const { node, linkIndex, ageMs, arrives, suspect } of reports) {
+      if (arrives || suspect) continue
+      const kernel = this.#link.members.of(node).find((member) => member.linkIndex === linkIndex)?.kernel
+      if (kernel === undefined) continue
+      const answeredAt = at - ageMs
+      if (answeredAt > kernel.answeredAt + SAME_ANSWER_MS) Object.assign(kernel, { answeredAt, isReported: true, unanswered: 0 })
+      else if (answeredAt > kernel.answeredAt - SAME_ANSWER_MS && reporter < this.#common.self.node) kernel.isReported = true
+    }
+  }
+
+  /** Updates the state of each kernel, and sends the due probes. True: the next heartbeat has news of a kernel. */
   tick(now: number): boolean {
     const watched: LinkMember[] = []
-    let isNews = false
+    let isNews = this.#hasNewAnswer
+    this.#hasNewAnswer = false
     for (const member of this.#link.members.all()) {
       const { kernel } = member
       const state = this.#isWatched(member, now) ? this.#conclude(member, now) : undefined
@@ -57,24 +83,27 @@ export class Kernels {
       if (state !== undefined) watched.push(member)
     }
     this.wakeAt = Number.POSITIVE_INFINITY
-    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, now)
+    if (!this.#common.needsProbes('verdict')) return isNews // The verdicts then come at the end of the grace.
+    const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
+    const most = Math.min(MOST_UNANSWERED, Math.max(LEAST_UNANSWERED, share))
+    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, most, now)
     return isNews
   }
 
   #isWatched(member: LinkMember, now: number): boolean {
     const { node, kernel } = member
     if (kernel.address === undefined || node === this.#common.self.node || !isOverdue(member, now)) return false
-    return this.#hasStandIn(member) || (hasGrace(member, now) && this.#isProber(node, now))
+    return this.#hasStandIn(member) || (hasGrace(member, now) && this.#countBefore(node, now) < PROBERS)
   }
 
   /** The probers are the living nodes that follow the silent one in the order of their ids. Speakers that name no address do not probe. */
-  #isProber(silent: NodeId, now: number): boolean {
+  #countBefore(silent: NodeId, now: number): number {
     const { node: self } = this.#common.self
     const isBetween = (node: NodeId): boolean => (silent < self ? silent < node && node < self : silent < node || node < self)
     const before = new Set<NodeId>()
     for (const member of this.#link.members.all())
       if (isBetween(member.node) && member.beat.address !== undefined && !isOverdue(member, now)) before.add(member.node)
-    return before.size < PROBERS
+    return before.size
   }
 
   #conclude(member: LinkMember, now: number): 'probed' | 'answers' | 'gone' {
@@ -84,31 +113,47 @@ export class Kernels {
     return kernel.answeredAt > aliveAt(member) ? 'answers' : 'probed'
   }
 
-  #probeIfDue(member: LinkMember, now: number): void {
+  #probeAt(member: LinkMember, now: number): number {
+    const { kernel, intervalMs } = member
+    if (kernel.unanswered > 0) return kernel.probedAt + againMs(member)
+    const afterAnswer = kernel.answeredAt + PROBE_KERNEL_AFTER_INTERVALS * unhurried(intervalMs)
+    const silentFrom = Math.max(aliveAt(member), this.#link.reception.listeningSince) // After our own absence all members seem silent.
+    return Math.max(silentFrom + PROBE_KERNEL_AFTER_INTERVALS * intervalMs, afterAnswer) + this.#deferMs(member, now)
+  }
+
+  /** Returns the time for which this speaker lets others probe first. */
+  #deferMs(member: LinkMember, now: number): number {
+    const { node, kernel, intervalMs } = member
+    const before = this.#countBefore(node, now)
+    const isOurTurn = kernel.answeredAt > aliveAt(member) ? !kernel.isReported : before < PROBERS
+    return isOurTurn ? 0 : AWAIT_KERNEL_REPORT_INTERVALS * unhurried(intervalMs) * (1 + before / this.#link.members.size)
+  }
+
+  #probeIfDue(member: LinkMember, mostUnanswered: number, now: number): void {
     const { probes, emit } = this.#common
     const { index: link } = this.#link
     const { kernel, mac } = member
-    if (kernel.address !== undefined && now >= probeAt(member) && probes.take('kernel', link, now)) {
+    const dueAt = (): number => (kernel.unanswered < mostUnanswered ? this.#probeAt(member, now) : Number.POSITIVE_INFINITY)
+    if (kernel.address !== undefined && now >= dueAt() && probes.take('kernel', link, now)) {
       kernel.probedAt = now
       kernel.unanswered++
       emit({ do: 'probe-kernel', link, ip: kernel.address, mac })
     }
-    const nextProbeAt = Math.max(probeAt(member), probes.roomAt('kernel', link))
+    const nextProbeAt = Math.max(dueAt(), probes.roomAt('kernel', link))
     this.wakeAt = Math.min(this.wakeAt, nextProbeAt, goneAt(member) > now ? goneAt(member) : Number.POSITIVE_INFINITY)
   }
+}
+
+/** These reports have no flag set. Each follows the member's usual report, so speakers before 0.6 read nothing new from them. */
+export function* reportKernels(members: Iterable<LinkMember>, now: number): Iterable<MemberReport> {
+  for (const { node, linkIndex, kernel } of members)
+    if (kernel.state === 'answers' && !kernel.isReported)
+      yield { node, linkIndex, ageMs: now - kernel.answeredAt, arrives: false, heard: false, suspect: false }
 }
 
 /** A kernel that has answered is watched at a pace that the budget permits for a long time. */
 const againMs = (member: LinkMember): number =>
   PROBE_KERNEL_AGAIN_INTERVALS * (member.kernel.answeredAt > aliveAt(member) ? unhurried(member.intervalMs) : member.intervalMs)
-
-function probeAt(member: LinkMember): number {
-  const { kernel, intervalMs } = member
-  if (kernel.unanswered >= MOST_UNANSWERED) return Number.POSITIVE_INFINITY
-  if (kernel.unanswered > 0) return kernel.probedAt + againMs(member)
-  const afterAnswer = kernel.answeredAt + PROBE_KERNEL_AFTER_INTERVALS * unhurried(intervalMs)
-  return Math.max(aliveAt(member) + PROBE_KERNEL_AFTER_INTERVALS * intervalMs, afterAnswer)
-}
 
 /** The last of the needed probes gets its time for an answer too. */
 function goneAt(member: LinkMember): number {

@@ -8,6 +8,7 @@ import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import { Agenda } from './agenda.ts'
 import { Announcements } from './announcements.ts'
 import { type ByGossip, type Common, type FailoverLink, NEVER } from './common.ts'
+import { HoldReader } from './hold-reader.ts'
 import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
@@ -57,6 +58,7 @@ export class LinkRules implements LinkView {
   readonly #kernels: Kernels
   readonly #outbox: Outbox
   readonly #holders: Holders
+  readonly #reader: HoldReader
   readonly #agenda: Agenda
   readonly #waits: Waits
   readonly #requested = new Requested()
@@ -82,6 +84,7 @@ export class LinkRules implements LinkView {
     this.#waits = new Waits(this, common.failbacks)
     this.#standIns = standIns
     this.#outbox = new Outbox(common, this)
+    this.#reader = new HoldReader(this, { common, standIns, holders: this.#holders, waits: this.#waits, outbox: this.#outbox })
     this.#kernels = new Kernels(common, this, (member) => standIns.watches(index, member))
   }
 
@@ -143,8 +146,9 @@ export class LinkRules implements LinkView {
     const heard = this.members.heard(beat, from, at)
     if (heard === undefined) return
     if (beat.kind === 'ask') this.#outbox.isAsked = true
-    else if (beat.kind === 'list') this.#takePiece(heard.member, beat, at)
-    else if (beat.kind === 'beat') this.#takeHolds(heard.member, beat, at)
+    else if (beat.kind === 'list') this.#reader.readPiece(heard.member, beat, at)
+    else if (beat.kind === 'beat') this.#reader.readBeat(heard.member, beat, at, now)
+    if (beat.kind === 'beat') this.#kernels.hearReports(beat, at)
     this.#waits.noteHeard(heard.member, at)
     this.#requested.heard(beat.requested ?? [])
     if (heard.change !== undefined) this.#changed(heard.change)
@@ -224,6 +228,7 @@ export class LinkRules implements LinkView {
     const { reception, members } = this
     this.#waits.tick(now)
     if (this.#kernels.tick(now)) this.beatNow()
+    reception.countNodes(now)
     const ask = (member: LinkMember) => this.#outbox.ask(member, now)
     for (const change of members.look(reception, now, ask, this.#holders.forget)) this.#changed(change)
     const isOpen = this.#isOpen()
@@ -326,7 +331,9 @@ export class LinkRules implements LinkView {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
     if (standingOf(term) === 'Confirmed' || standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
-    return this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.hasOpenVerdicts ? 'LinkConfirmed' : undefined
+    return this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.mayHideHolds(this.#now)
+      ? 'LinkConfirmed'
+      : undefined
   }
 
   #stepWhenDue(contest: Contest, step: Step): void {
@@ -393,53 +400,6 @@ export class LinkRules implements LinkView {
     this.#common.emit({ do: 'stop', link: this.index, address, why, to })
     this.#common.touched(address)
     this.#agenda.due.add(address)
-  }
-
-  // Holds of others
-
-  #takeHolds(member: LinkMember, beat: Heartbeat, at: number): void {
-    const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
-    const { changed, stopped } = member.holds.take(beat, at)
-    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#waits.noteNew(address, at)
-    for (const { address } of beat.leaving ? stopped : [])
-      if (this.#common.table.has(address)) this.#waits.noteHandOver(address, beat, at)
-    this.#learn(member, changed)
-    for (const { address, standsInFor } of stopped)
-      if (this.holds.has(address) && standsInFor !== this.#common.self.node) this.#announceAsWinner(address)
-    for (const hold of beat.holds)
-      if (hold.stopped && hold.standsInFor === undefined) this.#standIns.hearClaim(this.index, hold.address, member.mac)
-  }
-
-  /** The other holder has stopped, and its announcement may have been the last. A speaker that listens may hear of a third holder next. */
-  #announceAsWinner(address: Ip): void {
-    if (this.#now < this.reception.listeningUntil) this.announcements.announceAll(this.#now)
-    else this.announcements.announce(address)
-  }
-
-  /** Whether the member has taken an address that no node held: for the first time, or before this speaker knew of its Service. */
-  #isNewHold(address: Ip, { holds }: LinkMember): boolean {
-    const hold = holds.get(address)
-    const wasHeld = this.holds.has(address) || this.#holders.has(address) || this.#waits.formerHolderOf(address) !== undefined
-    if (hold === undefined || wasHeld) return false
-    return this.#holders.terms.isFirst(address, hold.term) || !this.#common.failbacks.candidateSince.has(address)
-  }
-
-  /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
-  #takePiece(member: LinkMember, beat: Heartbeat, at: number): void {
-    const [about] = beat.reports
-    if (about !== undefined) {
-      const absent = this.members.relayed(beat, about, at)
-      if (absent !== undefined) this.#learn(absent, absent.holds.takePiece(beat))
-    } else if (beat.holds.length > 0) this.#learn(member, member.holds.takePiece(beat))
-    else this.#outbox.queueList(member.mac)
-  }
-
-  #learn(member: LinkMember, changed: Iterable<Ip>): void {
-    for (const address of changed) {
-      this.#holders.update(member, address)
-      this.touch(address)
-      this.#common.touched(address)
-    }
   }
 
   /** A member that only a witness has reported gets no verdict. */

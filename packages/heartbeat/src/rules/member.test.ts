@@ -27,7 +27,7 @@ describe('a silent member', () => {
   const silent = member('b', NOW - 360)
   const withKernel = (kernel: Partial<LinkMember['kernel']>, of = silent) => ({ ...of, kernel: { ...of.kernel, ...kernel } })
   const judge = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
-    judgeMember(of, witnesses, { arrivedAt, listeningSince }, now)
+    judgeMember(of, witnesses, { arrivedAt, listeningSince, side: { isOutnumbered: false, isApart: false } }, now)
   const denies = member('c', NOW - 20, report('b', false))
 
   test.each([
@@ -41,6 +41,12 @@ describe('a silent member', () => {
     ['AwaitsWitness', 'the report is too old', [member('c', NOW - 200, report('b', false))]],
     ['Lost', 'no other node is heard and frames arrive', []],
   ] as const)('is %s if %s', (verdict, _, witnesses) => expect(judge(witnesses)).toBe(verdict))
+
+  test('is lost for an outnumbered speaker after 3 s and a last request', () => {
+    const link = { arrivedAt: NOW, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
+    const after = (ms: number, askedAt: number) => judgeMember({ ...silent, askedAt }, [], link, NOW + ms)
+    expect([after(2_600, NOW), after(2_700, NOW), after(2_700, NOW + 2_695)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
+  })
 
   test('is not judged by a speaker that has only begun to listen', () => {
     expect([NOW - 340, NOW - 360].map((since) => judge([denies], NOW - 10, since))).toEqual(['Unjudged', 'Lost'])

@@ -12,6 +12,7 @@ import {
   doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
+  LONGEST_DOUBT_MS,
   OVERDUE_AFTER_INTERVALS,
   REQUEST_EVERY_INTERVALS,
   SILENT_AFTER_INTERVALS,
@@ -23,6 +24,9 @@ import {
 /** Reports in one heartbeat; with so many, a missing member may have had no room. */
 export const REPORTED = 32
 
+/** Probes are counted, not only timed: a pause of this speaker, or a full budget, says nothing about the other node. */
+export const LEAST_UNANSWERED = 2
+
 /** The probes of a member's kernel (kernels.ts). */
 export interface Kernel {
   /** The member's heartbeats have named this address of its own. */
@@ -31,12 +35,23 @@ export interface Kernel {
   state: 'probed' | 'answers' | 'gone' | undefined
   probedAt: number
   answeredAt: number
+  /** Another speaker has got that answer, and has reported it. */
+  isReported: boolean
   unanswered: number
 }
 
 /** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
-  'Heard' | 'Unjudged' | 'Vouched' | 'InGrace' | 'AwaitsKernel' | 'AwaitsWitness' | 'AwaitsProof' | 'AwaitsAnswer' | 'Lost'
+  | 'Heard'
+  | 'Unjudged'
+  | 'Vouched'
+  | 'InGrace'
+  | 'AwaitsKernel'
+  | 'AwaitsWitness'
+  | 'AwaitsProof'
+  | 'AwaitsGateway'
+  | 'AwaitsAnswer'
+  | 'Lost'
 
 /** The last report of a witness about a silent member. */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
@@ -105,12 +120,21 @@ export function nextLook(member: LinkMember, now: number, asksFrom: number): num
   return Math.min(asked, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
 }
 
+/** What this speaker knows of itself and the nodes that it hears (side.ts). */
+export interface OwnSide {
+  /** Most nodes are silent, and no gateway answers steadily. */
+  readonly isOutnumbered: boolean
+  /** Nodes are missing, and the clients seem to be with them. */
+  readonly isApart: boolean
+}
+
 /** What this speaker knows of its own link. */
 export interface OwnLink {
   /** The time of the last frame of any type. */
   readonly arrivedAt: number
   /** This speaker may have missed everything before this time. */
   readonly listeningSince: number
+  readonly side: OwnSide
 }
 
 /** A member's deadlines count from its last heartbeat, or from the end of this speaker's first interruption after it. */
@@ -122,6 +146,16 @@ export const hasGrace = (member: LinkMember, now: number): boolean =>
 
 /** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
 export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
+  const verdict = weighEvidence(member, witnesses, link, now)
+  const { isOutnumbered, isApart } = link.side
+  const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
+  if (!isAccused || !(isOutnumbered || isApart) || member.beat.leaving || hasLivingKernel(member)) return verdict
+  const deadline = aliveAt(member) + (isOutnumbered ? LONGEST_DOUBT_MS : SILENT_AFTER_INTERVALS * member.intervalMs)
+  if (now < deadline) return 'AwaitsGateway'
+  return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
+}
+
+function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
   if (now - link.listeningSince < verdictMs) return 'Unjudged'
   const said = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
@@ -143,6 +177,10 @@ export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[]
 /** Its kernel has got probes since its last heartbeat, and has answered none. */
 export const hasDeadKernel = (member: LinkMember): boolean =>
   member.kernel.probedAt > aliveAt(member) && member.kernel.answeredAt <= aliveAt(member)
+
+/** Its kernel has answered since its last heartbeat, and for as long as it got probes. */
+export const hasLivingKernel = (member: LinkMember): boolean =>
+  member.kernel.answeredAt > aliveAt(member) && member.kernel.unanswered < LEAST_UNANSWERED
 
 export const kernelSilentAt = ({ kernel, intervalMs }: LinkMember): number =>
   kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs)
@@ -208,6 +246,6 @@ export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
     askedAt: NEVER,
     listAskedAt: NEVER,
     holds: new HeardHolds(),
-    kernel: { address: undefined, state: undefined, probedAt: NEVER, answeredAt: NEVER, unanswered: 0 },
+    kernel: { address: undefined, state: undefined, probedAt: NEVER, answeredAt: NEVER, isReported: false, unanswered: 0 },
   }
 }

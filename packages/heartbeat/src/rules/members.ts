@@ -2,6 +2,7 @@
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
+import { reportKernels } from './kernels.ts'
 import {
   aliveAt,
   arrives,
@@ -21,6 +22,7 @@ import {
   type Verdict,
 } from './member.ts'
 import {
+  AWAIT_BETTER_HOLDS_MS,
   AWAIT_LIST_INTERVALS,
   FORGET_MEMBER_AFTER_MS,
   GIVE_UP_AFTER_INTERVALS,
@@ -65,6 +67,10 @@ export class Members {
   }
   of(node: NodeId): readonly LinkMember[] {
     return this.#byNode.get(node) ?? []
+  }
+  /** The members of each other node. */
+  *byOtherNode(): Iterable<readonly LinkMember[]> {
+    for (const [node, members] of this.#byNode) if (node !== this.#self.node) yield members
   }
   withMac(mac: Mac): LinkMember | undefined {
     return this.#members.values().find((member) => member.mac === mac)
@@ -143,11 +149,17 @@ export class Members {
     }
   }
 
-  /** Whether a member that was presumed lost is being judged again. It may still hold the addresses that this speaker has taken. */
-  get hasOpenVerdicts(): boolean {
-    return this.#members
-      .values()
-      .some(({ verdict, lostSince }) => lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched')
+  /** Whether a member may have better holds than ours: it was presumed lost and is being judged again, or its list is missing. */
+  mayHideHolds(now: number): boolean {
+    const isJudgedAgain = ({ verdict, lostSince }: LinkMember) =>
+      lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched'
+    return this.#members.values().some(isJudgedAgain) || this.lacksList(now)
+  }
+
+  lacksList(now: number): boolean {
+    const isAwaited = ({ verdict, arrivesSince, holds: { differsSince } }: LinkMember) =>
+      verdict !== 'Lost' && differsSince !== undefined && now - Math.max(differsSince, arrivesSince) < AWAIT_BETTER_HOLDS_MS
+    return this.#members.values().some(isAwaited)
   }
 
   /** Judges silent members. `ask`: the member is due for a request. `forget`: it has been lost for long. */
@@ -204,6 +216,8 @@ export class Members {
       if (suspect) silent.push(report)
       else others.push(report)
     }
+    for (const report of reportKernels(this.#members.values(), now))
+      if (!others.some(({ node }) => node === report.node)) silent.push(report) // It would hide that a speaker is back.
     const room = REPORTED - silent.length
     if (room <= 0) return silent.slice(0, REPORTED)
     if (others.length <= room) return [...silent, ...others]

@@ -88,7 +88,6 @@ export class Outbox {
   queueList(to: Mac, of?: LinkMember): void {
     if (this.#lists.some((list) => list.to === to && list.of === of)) return
     const { holds } = of ?? this.#link
-    if (of === undefined && holds.size === 0) return // an empty list is a request
     this.#lists.push({ to, of, holds, addresses: [...holds.addresses()] })
   }
 
@@ -109,6 +108,7 @@ export class Outbox {
       return hold === undefined ? [] : [{ address, ...hold, stopped: false }]
     })
     if (addresses.length === 0) this.#lists.shift()
+    if (named.length === 0 && of === undefined) return // An empty piece would request the receiver's list.
     const piece = { ...this.#header('list', holds), holds: named }
     this.#send(of === undefined ? piece : { ...piece, ...this.#about(of, now) }, to)
   }

@@ -9,9 +9,13 @@
  */
 import type { Announcements } from './announcements.ts'
 import { type Common, type FailoverLink, NEVER } from './common.ts'
+import { Gateway } from './gateway.ts'
 import { isOverdue, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
+import { Side } from './side.ts'
 import {
+  AWAIT_BETTER_HOLDS_MS,
+  CHECK_GATEWAY_TURN_MS,
   CONFIRMED_AFTER_INTERVALS,
   doubtMs,
   GRACE_MS,
@@ -41,6 +45,8 @@ interface ReceivingLink {
 export class Reception implements OwnLink {
   arrivedAt = NEVER
   carrierSince = NEVER
+  readonly side: Side
+  readonly #gateway: Gateway
   readonly #common: Common
   readonly #link: ReceivingLink
   /** No frame has arrived since the carrier came at this time. Spanning tree blocks a new port. */
@@ -50,9 +56,7 @@ export class Reception implements OwnLink {
   #carrierLostAt = NEVER
   /** The last heartbeat before the last gap in the frames. */
   #heardBeforeGapAt = NEVER
-  #gatewayAt = NEVER
   #kernelAt = NEVER
-  #probedAt = NEVER
   #countedAt = NEVER
   /** The last times at which the link was cut off, and at which it was not. */
   #cutOffAt = NEVER
@@ -64,6 +68,8 @@ export class Reception implements OwnLink {
   constructor(common: Common, link: ReceivingLink) {
     this.#common = common
     this.#link = link
+    this.#gateway = new Gateway(common, link)
+    this.side = new Side(this.#gateway)
   }
 
   // Results
@@ -94,15 +100,21 @@ export class Reception implements OwnLink {
   isQuiet = (now: number): boolean => now - this.arrivedAt >= this.#unansweredMs
 
   /** This speaker would have heard of a better holder, so it may repeat its announcements. */
-  mayRepeat = (now: number): boolean => !this.isQuiet(now) && now >= this.listeningUntil
+  mayRepeat = (now: number): boolean =>
+    !this.isQuiet(now) && now >= Math.max(this.listeningUntil, this.side.apartAt + this.#listeningMs) && !this.mayBeStale(now)
+
+  /** This speaker is just back, and lacks the list of a member that may have taken its addresses. */
+  mayBeStale = (now: number): boolean =>
+    now - Math.max(this.#cutOffAt, this.listeningSince) < AWAIT_BETTER_HOLDS_MS && this.#link.members.lacksList(now)
 
   /** Neither another node nor the gateway is heard. */
-  isIsland = (now: number): boolean => !this.#link.members.hearsOthers(now) && now - this.#gatewayAt >= this.#unansweredMs
+  isIsland = (now: number): boolean =>
+    !this.#link.members.hearsOthers(now) && now - this.#gateway.answeredAt >= this.#unansweredMs
 
   /** The link is an island by the best evidence that it has. Without a gateway, only a lack of all frames shows that. */
   isCutOff(now: number): boolean {
     const hasNoEcho = this.#link.facts.hasGateway === true ? now - this.#kernelAt >= this.#unansweredMs : this.isQuiet(now)
-    return hasNoEcho && this.isIsland(now)
+    return this.side.isApart || (hasNoEcho && this.isIsland(now))
   }
 
   // Events
@@ -138,7 +150,7 @@ export class Reception implements OwnLink {
 
   gatewayAnswered(at: number, now: number): void {
     if (this.isIsland(at)) this.#link.announcements.afterSilence(now)
-    this.#gatewayAt = Math.max(this.#gatewayAt, at)
+    this.#gateway.hearAnswer(at)
     this.arrived(at, now)
   }
 
@@ -148,6 +160,12 @@ export class Reception implements OwnLink {
   }
 
   // Time
+
+  /** The verdicts of this tick read the result. */
+  countNodes(now: number): void {
+    const { members, facts, intervalMs } = this.#link
+    this.side.update(members.byOtherNode(), facts.hasGateway === true, intervalMs, now)
+  }
 
   /** `isAwaited`: a decision about an address waits for news of the link. */
   tick(isAwaited: boolean, now: number): void {
@@ -161,9 +179,15 @@ export class Reception implements OwnLink {
     if (regular.length > 0 || expected.length === 0) this.#paceMs = regular.length > 0 ? Math.min(...regular) : undefined
     const others = expected.filter(({ node }) => node !== this.#common.self.node)
     this.#wakeAt = Number.POSITIVE_INFINITY
-    if (!others.every((member) => isOverdue(member, now))) return
+    const hearsNobody = others.every((member) => isOverdue(member, now))
     const isUnanswered = ({ kernel }: LinkMember) => kernel.state !== 'answers' || kernel.unanswered > 1
-    this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
+    const isMeetingAgain = now < this.listeningUntil && now - members.heardAt < this.#link.intervalMs // They will report us soon.
+    if (hearsNobody && !isMeetingAgain) this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
+    if (!hearsNobody && this.side.isCalm) this.#gateway.rest()
+    if (!hasGateway || !this.#common.needsProbes('verdict')) return
+    if (this.side.needsGateway) this.#wakeAt = Math.min(this.#wakeAt, this.#gateway.probe(this.#link.intervalMs, now))
+    else if (!hearsNobody && this.side.isCalm)
+      this.#gateway.check(() => CHECK_GATEWAY_TURN_MS * others.filter(({ node }) => node < this.#common.self.node).length, now)
   }
 
   get wakeAt(): number {
@@ -183,7 +207,7 @@ export class Reception implements OwnLink {
 
   #examineLink(isUrgent: boolean, now: number): void {
     const { index: link, intervalMs, facts } = this.#link
-    const { probes, emit } = this.#common
+    const { needsProbes, emit } = this.#common
     const urgentMs = this.#paceMs ?? unhurried(intervalMs)
     const everyMs = isUrgent ? urgentMs : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(intervalMs)
     if (now >= this.#countedAt + everyMs) {
@@ -191,9 +215,7 @@ export class Reception implements OwnLink {
       emit({ do: 'count-frames', link })
     }
     if (isUrgent) this.#wakeAt = this.#countedAt + urgentMs
-    if (facts.hasGateway !== true || now < this.#probedAt + everyMs || !probes.take('gateway', link, now)) return
-    this.#probedAt = now
-    emit({ do: 'probe-gateway', link })
+    if (facts.hasGateway === true && needsProbes('isolation')) this.#gateway.probe(everyMs, now)
   }
 
   /**

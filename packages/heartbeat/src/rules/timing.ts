@@ -44,7 +44,9 @@ export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
  * Every doubt of this speaker about its own link ends after this time, and before gossip could give its verdict. A link without any frame
  * is then taken for a quiet LAN. It counts as cut off by then, so its takeovers are blind.
  */
-export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), 3_000)
+export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), LONGEST_DOUBT_MS)
+/** A speaker that misses most nodes at once, and gets no steady answers from a gateway, judges none of them for this long. */
+export const LONGEST_DOUBT_MS = 3_000
 /** A member that is back after a longer silence was not paused; its cable was out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000
@@ -59,6 +61,11 @@ export const PAUSED_AFTER_INTERVALS = 1
 export const SILENCE_INTERVALS = 2
 /** The gateway gets a probe this often while no member is heard, and in each interval while a decision waits for its answer. */
 export const PROBE_GATEWAY_EVERY_INTERVALS = 5
+/** A probe of the gateway and its repetition are without an answer after this time, which is before the verdict. */
+export const GATEWAY_ANSWERS_WITHIN_INTERVALS = 1.5
+/** While all is well the gateway gets a probe this often, which shows whether it answers at all. The nodes begin one after the other. */
+export const CHECK_GATEWAY_EVERY_MS = 60_000
+export const CHECK_GATEWAY_TURN_MS = 200
 /** Gossip meets a node within this time after its heartbeats are back. Only then does a speaker that stays alone count as isolated. */
 export const GOSSIP_MEETS_WITHIN_MS = 5_000
 /** The link has worked for this long, and no better hold was heard, so our holds are not in doubt any more. */
@@ -70,6 +77,10 @@ export const CONFIRMED_AFTER_INTERVALS = 15
 export const PROBE_KERNEL_AFTER_INTERVALS = 1.5
 /** A probe without an answer is repeated this soon, so that five fit in before the verdict. */
 export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
+/** One speaker probes a kernel that answers. The others begin if its report is this late, and are spread over as much time again. */
+export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
+/** Answers to two speakers that are this close together count as simultaneous. */
+export const SAME_ANSWER_MS = 30
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
 /** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */
@@ -90,8 +101,10 @@ export const BETWEEN_BURSTS_MS = 5
 /** A digest that still differs in the second heartbeat shows that we missed a change, so we request the member's list. */
 export const REQUEST_LIST_AFTER_INTERVALS = 1.5
 export const REQUEST_LIST_EVERY_INTERVALS = 5
-/** We wait this long for the list of a living member before we take or announce any address. */
+/** We wait this long for the list of a living member before we take any address. */
 export const AWAIT_LIST_INTERVALS = 10
+/** We wait this long for it before we confirm a hold or announce it again: the list may have a better one. We answer meanwhile. */
+export const AWAIT_BETTER_HOLDS_MS = 10_000
 /** A witness repeats the holds of a member that we cannot hear in each interval, so one repetition may be lost. */
 export const RELAY_LASTS_INTERVALS = 2
 
@@ -139,6 +152,8 @@ export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 
 /** Switches count ARP frames over this time. */
 export const PROBE_WINDOW_MS = 1_000
+/** After this time without an announcement the next one goes before routine probes. */
+export const LATE_ANNOUNCEMENT_MS = 500
 /** Each probe delays the next of its kind by this time. New addresses share 1,000 frames a second with their first announcements. */
 export const PROBE_SPACING_MS = { new: 1, contested: 2, taken: 20, routine: 125 } as const
 

@@ -31,7 +31,8 @@ export class LanStage {
   readonly cordoned = new Set<string>()
   counted = new Set<Mac>()
   candidates: readonly string[] = ['a']
-  policy: ConflictPolicy = 'warn'
+  policy: ConflictPolicy | undefined = 'warn'
+  gateway: Ip | undefined
   hasStrangers = false
   knowsSpeakers = true
   readonly held = new Set<Ip>()
@@ -66,6 +67,7 @@ export class LanStage {
         links: {
           at: () => ({ mac: OWN }),
           isOurs: (mac) => mac === OWN,
+          isGateway: (address) => address === this.gateway,
           lacksIpv6: () => false,
           isInSubnet: () => true,
           rank: () => 0,

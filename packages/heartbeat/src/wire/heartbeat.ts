@@ -67,6 +67,7 @@ export interface IgnoredAnnouncement {
   readonly times: number
 }
 
+/** A report without any flag is about the member's kernel: it has answered a probe of the sender `ageMs` ago. */
 export interface MemberReport {
   readonly node: NodeId
   readonly linkIndex: number

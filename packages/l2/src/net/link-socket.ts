@@ -38,7 +38,7 @@ export interface LinkSocketOptions {
   readonly open: OpenPacketSocket
   readonly clock: Clock
   readonly match: (link: string) => FrameMatch
-  readonly onFrame: (socket: LinkSocket, bytes: Uint8Array) => void
+  readonly onFrame: (socket: LinkSocket, bytes: Uint8Array, ageMs: number) => void
   readonly onDrop: (why: FrameDrop, count: number) => void
   /** There is no socket any more, or none could be opened. */
   readonly onFault: (link: string, why: string) => void
@@ -77,7 +77,7 @@ export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkS
     try {
       socket = options.open(link, {
         etherType: options.etherType,
-        onFrame: (frame) => options.onFrame(self, frame.bytes),
+        onFrame: (frame) => options.onFrame(self, frame.bytes, frame.ageMicros / 1_000),
         onDrop: options.onDrop,
         onClosed: lost,
         onJoined: (_, fault) => fault && options.onGroupRefused(link.name, fault.message),

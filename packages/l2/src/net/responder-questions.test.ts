@@ -96,15 +96,15 @@ test('a request never comes from the requested address, which an interface of th
   expect(Object(decodeNdpFrame(sockets.on('eth0', ETHERTYPE_IPV6).sent[0] ?? new Uint8Array())).source).toBe('fe80::1')
 })
 
-test('a link that may not repeat gets the first round of an announcement, and of each correction', () => {
+test('a link that may not repeat gets the first frame of an announcement, and of each correction', () => {
   const { responder, clock, announced } = testResponder({ mayRepeat: () => false })
   responder.setLinks([eth0])
   responder.announce(IPV4, 'all')
   clock.advance(2_000)
-  expect(announced).toHaveLength(2)
+  expect(announced).toHaveLength(1)
   responder.announceOnce(IPV4)
   clock.advance(10_000)
-  expect(announced).toHaveLength(4)
+  expect(announced).toHaveLength(2)
 })
 
 describe('refreshing', () => {

@@ -251,3 +251,28 @@ test('a machine that announces unasked is no proxy, for however many Services it
   expect(on.reported.map((effect) => effect.do)).toEqual(FIVE.map(() => 'report-conflict'))
   expect(FIVE.some((address) => mayRepeat(on, address))).toBe(false)
 })
+
+describe('the address of the default gateway', () => {
+  const besideGateway = (facts: Partial<LanStage>): LanStage => Object.assign(stage(), { policy: undefined, gateway: VIP }, facts)
+
+  test.each([{}, { knowsSpeakers: false }])('is never announced, even if it is old and the router is a proxy: %j', (facts) => {
+    const on = besideGateway(facts)
+    on.add(FIVE, OLD)
+    expect(FIVE.map((address) => on.take(address, { mayBeNew: false }))).toEqual([false, true, true, true, true])
+    expect(on.watch(30_000)).toEqual(['BeingChecked', 'AddressConflict'])
+  })
+  test('is answered only while the router is away', () => {
+    const on = besideGateway({ answerersOfAll: [] })
+    on.add([VIP])
+    on.take(VIP)
+    expect(on.watch(20_000)).toEqual(['BeingChecked', 'Answers'])
+    on.answerersOfAll = [PRINTER]
+    expect(on.watch(6_000).at(-1)).toBe('AddressConflict')
+  })
+  test('follows a policy that the pool names', () => {
+    const on = besideGateway({ policy: 'warn' })
+    on.add([VIP])
+    on.take(VIP)
+    expect(on.watch(20_000)).toEqual(['BeingChecked', 'Answers'])
+  })
+})

@@ -1,7 +1,7 @@
 /**
  * Other machines that answer for an address of this cluster: a printer, a host with a fixed address, a node that has it on an interface. An
  * address that no speaker has answered for is checked before it is announced, all others afterwards. The pool decides what follows
- * (annotation clarion.dev/conflict).
+ * (annotation clarion.dev/conflict). Without that annotation the node's own gateway keeps its address, because the whole LAN depends on it.
  *
  *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again, while another machine answers
  *       └───── had before ──▶ announced ── 5 s ──▶ probed
@@ -43,7 +43,8 @@ export class ConflictCheck {
 
   /** The pool of the address may have another policy. */
   applyEntry(address: Ip, now: number): void {
-    if (this.#conflicts.has(address)) this.#probe('claimed', address, now)
+    const isHeldGateway = this.#yieldsToGateway(address) && this.#parts.election.holdsOn(address).length > 0
+    if (this.#conflicts.has(address) || isHeldGateway) this.#probe('claimed', address, now)
   }
 
   /** This speaker has taken the address. `isLeft`: its last holder left it to another machine. */
@@ -51,7 +52,8 @@ export class ConflictCheck {
     const { silences, knowsSpeakers } = this.#parts
     if (silences.in('all').has(address)) return
     const isFirst = mayBeNew && !this.before.has(address, now)
-    const mustWait = knowsSpeakers() && (isFirst || (isLeft && this.#policyOf(address) === 'yield'))
+    const mustWait =
+      this.#yieldsToGateway(address) || (knowsSpeakers() && (isFirst || (isLeft && this.#policyOf(address) === 'yield')))
     const until = this.#probe(mustWait ? 'new' : 'taken', address, now)
     if (mustWait) silences.renew(address, 'all', { why: 'BeingChecked', until })
   }
@@ -81,20 +83,23 @@ export class ConflictCheck {
   }
 
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
-    const { election, answerers, knowsSpeakers } = this.#parts
+    const { election, answerers } = this.#parts
     for (const address of probe.addresses) {
       const links = election.holdsOn(address)
       if (links.length === 0) continue
       const wasCounted = ({ mac }: Answerer): boolean => this.#counted.get(probe)?.get(address)?.has(mac) === true
-      const others = answerers.identifyAll(address, answers, now).filter((one) => isMachine(one) && !wasCounted(one))
-      const onOurLinks = knowsSpeakers() ? others.filter(({ link }) => links.includes(link)) : []
-      const machine = this.#chooseMachine(onOurLinks, address, now)
+      const others = answerers.identifyAll(address, answers, now).filter((one) => links.includes(one.link) && !wasCounted(one))
+      const machine = this.#chooseMachine(others, address, now)
       if (machine === undefined) this.#noteFree(address, now)
       else this.#noteConflict(address, machine, now)
     }
   }
 
-  #policyOf = (address: Ip): ConflictPolicy => this.#parts.table.get(address)?.conflict ?? 'warn'
+  #policyOf = (address: Ip): ConflictPolicy =>
+    this.#parts.table.get(address)?.conflict ?? (this.#parts.links.isGateway(address) ? 'yield' : 'warn')
+
+  /** Such an address is checked before each takeover and for as long as it is held, also beside MetalLB or a router with proxy ARP. */
+  #yieldsToGateway = (address: Ip): boolean => this.#parts.links.isGateway(address) && this.#policyOf(address) === 'yield'
 
   /** Returns the time by which the answers are certainly there. */
   #probe(check: Check, address: Ip, now: number): number {
@@ -105,11 +110,13 @@ export class ConflictCheck {
   }
 
   /** A node of this cluster counts only if no other machine answers. Several may answer each time, in any order: the known one stays. */
-  #chooseMachine(machines: readonly Answerer[], address: Ip, now: number): Answerer | undefined {
+  #chooseMachine(others: readonly Answerer[], address: Ip, now: number): Answerer | undefined {
     const known = this.#conflicts.get(address)?.mac
     const order = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
-    const ordered = machines.toSorted((a, b) => order(a) - order(b))
-    return ordered.find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
+    const ordered = others.toSorted((a, b) => order(a) - order(b))
+    if (this.#yieldsToGateway(address)) return ordered.find((one) => one.node === undefined || one.kind === 'Node')
+    const machines = this.#parts.knowsSpeakers() ? ordered.filter(isMachine) : []
+    return machines.find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
   }
 
   /** Counts the answer, and returns whether its machine answers for every address. */
@@ -118,7 +125,8 @@ export class ConflictCheck {
     const addresses = answerers.proxies.noteAnswer(mac, table.get(address)?.service ?? '', address, now)
     if (addresses !== undefined) {
       emit({ do: 'report-proxy', mac, link, addresses })
-      for (const [known, conflict] of this.#conflicts) if (conflict.mac === mac) this.#end(known, now)
+      for (const [known, conflict] of this.#conflicts)
+        if (conflict.mac === mac && !this.#yieldsToGateway(known)) this.#end(known, now)
     }
     return answerers.proxies.has(mac, now)
   }
@@ -128,6 +136,7 @@ export class ConflictCheck {
     const conflict = this.#conflicts.get(address)
     if (conflict === undefined || conflict.isMissed) this.#end(address, now)
     else this.#keepConflict(address, { ...conflict, isMissed: true }, now)
+    if (this.#yieldsToGateway(address)) this.#probe('conflict', address, now) // The router may be rebooting.
   }
 
   #noteConflict(address: Ip, { mac, link, node }: Answerer, now: number): void {

@@ -34,6 +34,8 @@ export interface KnownSpeakers {
 export interface OwnLinks {
   at(link: number): { readonly mac: Mac } | undefined
   isOurs(mac: Mac): boolean
+  /** A default route of this node leads to the address. */
+  isGateway(address: Ip): boolean
   lacksIpv6(link: number): boolean
   isInSubnet(link: number, address: Ip): boolean
   /** Among links on one LAN the lowest value answers. */

@@ -80,8 +80,8 @@ export class Lan {
     }
   }
 
-  /** Clients may send to another node. Without a link, on any link. */
-  correctClients(address: Ip, link: number | undefined): void {
+  /** Clients may send to another node. */
+  correctClients(address: Ip, link: number): void {
     this.#parts.repeats.correct(address, link, 'all')
   }
 

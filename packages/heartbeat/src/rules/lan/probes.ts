@@ -1,14 +1,20 @@
 /**
- * The one queue of this speaker's ARP and NDP probes, with one budget for each link. Switches commonly shut a port that sends 15 ARP frames
- * in a second, so a link carries at most 12 probes in any second. The kernel of a silent member may use all of them, the gateway eleven, and
- * routine probes nine: a verdict never waits behind routine.
+ * The one queue of this speaker's ARP and NDP probes, and the one budget of each link. Switches commonly shut a port that sends more than 15
+ * ARP frames in a second. Frames that can wait leave room for those that cannot, and for the port's answers to other speakers:
  *
- * Only an address that is new, contested or just taken may exceed the budget, as its announcements do. While a kernel is under watch,
- * which takes up to a minute in each update, the checks of taken addresses count as routine too.
+ *     frame                                                    waits while the last second has
+ *     the first announcement of a taken or claimed address     never
+ *     a probe of a new or contested address                    never
+ *     a probe of a kernel or the gateway                       12 probes
+ *     a reminder: an address of ours is announced again        11 frames
+ *     a routine probe                                          9 frames
+ *     a repetition of an announcement                          8 frames
+ *
+ * Two announcements a second pass in spite of probes. After a takeover that has exceeded the limit anyway, nothing waits for this budget.
  */
 import type { Ip } from '@clarion/inet'
 import { NEVER } from '../common.ts'
-import { PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
+import { LATE_ANNOUNCEMENT_MS, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
 
 /** The index of a link, or all links. */
 export type Scope = number | 'all'
@@ -30,7 +36,10 @@ type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
-const MOST_IN_WINDOW = { kernel: 12, gateway: 11, routine: 9 } as const
+const MOST_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8 } as const
+const MOST_BEFORE_LATE_ANNOUNCEMENT = 13
+/** The frames of more addresses exceed the limit anyway. */
+const FEW = 15
 
 export interface Probe {
   readonly purpose: Purpose
@@ -48,13 +57,13 @@ interface Lane {
 
 interface Sent {
   readonly scope: Scope
-  readonly kind: keyof typeof MOST_IN_WINDOW
+  readonly kind: 'kernel' | 'gateway' | 'routine' | 'urgent' | 'announcement'
   readonly at: number
 }
 
 export class Probes {
   #lanes: readonly Lane[] = []
-  /** The probes of the last second that count against a budget, the oldest first. */
+  /** The frames of the last second that count against a budget, the oldest first. */
   #sent: readonly Sent[] = []
 
   /** An address that waits already keeps its place. */
@@ -79,11 +88,17 @@ export class Probes {
     return true
   }
 
-  roomAt(kind: Sent['kind'], scope: Scope): number {
-    const scopes = scope === 'all' ? new Set(this.#sent.map((sent) => sent.scope)) : [scope]
-    const fullSince = (one: Scope): number =>
-      this.#sent.filter((sent) => sent.scope === one || sent.scope === 'all').at(-MOST_IN_WINDOW[kind])?.at ?? NEVER
-    return Math.max(NEVER, ...Array.from(scopes, fullSince)) + PROBE_WINDOW_MS
+  countAnnouncement(link: number, now: number): void {
+    this.#count({ scope: link, kind: 'announcement', at: now })
+  }
+
+  roomAt(kind: keyof typeof MOST_IN_WINDOW, scope: Scope): number {
+    const isForVerdict = kind === 'kernel' || kind === 'gateway'
+    const frames = isForVerdict ? this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent') : this.#sent
+    const at = findRoom(frames, scope, MOST_IN_WINDOW[kind])
+    if (isForVerdict || kind === 'routine') return at
+    const lateAt = this.#lastSentAt('announcement', scope) + LATE_ANNOUNCEMENT_MS
+    return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MOST_BEFORE_LATE_ANNOUNCEMENT)))
   }
 
   /** Returns the probes to send now. They count as sent. */
@@ -114,12 +129,14 @@ export class Probes {
     }
     if (pace === 'routine') this.#count({ scope, kind: 'routine', at: now })
     else lane.nextAt = now + addresses.length * PROBE_SPACING_MS[pace]
+    if (pace !== 'routine' && addresses.length <= FEW) for (const _ of addresses) this.#count({ scope, kind: 'urgent', at: now })
     return { purpose, scope, addresses }
   }
 
-  #paceOf({ purpose, scope }: Lane, now: number): Pace {
+  #paceOf({ purpose, scope, waiting }: Lane, now: number): Pace {
     const pace = PACES[purpose]
-    return pace === 'taken' && now - this.#lastSentAt('kernel', scope) < PROBE_WINDOW_MS ? 'routine' : pace
+    if (pace !== 'taken') return pace
+    return waiting.size <= FEW || now - this.#lastSentAt('kernel', scope) < PROBE_WINDOW_MS ? 'routine' : pace
   }
 
   #lastSentAt(kind: Sent['kind'], scope: Scope): number {
@@ -128,7 +145,8 @@ export class Probes {
   }
 
   #count(sent: Sent): void {
-    this.#sent = [...this.#sent.filter(({ at }) => sent.at - at < PROBE_WINDOW_MS), sent]
+    const isSurplus = sent.kind === 'urgent' && findRoom(this.#sent, sent.scope, FEW) > sent.at
+    if (!isSurplus) this.#sent = [...this.#sent.filter(({ at }) => sent.at - at < PROBE_WINDOW_MS), sent]
   }
 
   #findLane(purpose: Purpose, scope: Scope): Lane | undefined {
@@ -140,4 +158,12 @@ export class Probes {
     this.#lanes = [...this.#lanes, lane].sort((a, b) => PURPOSES.indexOf(a.purpose) - PURPOSES.indexOf(b.purpose))
     return lane
   }
+}
+
+/** Returns the time from which each link of the scope has fewer than `most` of the frames in its last second. */
+function findRoom(frames: readonly Sent[], scope: Scope, most: number): number {
+  const scopes = scope === 'all' ? new Set(frames.map((sent) => sent.scope)) : [scope]
+  const fullSince = (one: Scope): number =>
+    frames.filter((sent) => sent.scope === one || sent.scope === 'all').at(-most)?.at ?? NEVER
+  return Math.max(NEVER, ...Array.from(scopes, fullSince)) + PROBE_WINDOW_MS
 }

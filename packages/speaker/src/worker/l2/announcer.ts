@@ -116,6 +116,10 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       beforeAnswer: () => this.#heartbeats?.drain(),
       refreshMs: refreshMs === 0 ? undefined : refreshMs,
       mayRepeat: (link) => this.#fast.mayRepeat(link),
+      port: {
+        roomAt: (link, frame) => this.#fast.port.roomAt(link, frame),
+        count: (link, now) => this.#fast.port.count(link, now),
+      },
       onDrop: this.#tally.drop,
       onAnswered: (address, link) => {
         this.#tally.answered(address)

@@ -12,14 +12,13 @@ import {
   Lan,
   type NodeId,
   type Probe,
-  type StopCause,
-  type TakeCause,
 } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
 import type { Foreign } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
 import type { Because, FromWorker } from '../../protocol.ts'
 import type { Speakers } from '../gossip/speakers.ts'
+import { type Cause, causeOf, HEARD } from './causes.ts'
 import type { FrameListener, Heartbeats } from './heartbeats.ts'
 import { type LanEffectParts, performLanEffect, sendProbe } from './lan-effects.ts'
 import type { Lifecycle } from './lifecycle.ts'
@@ -27,18 +26,6 @@ import type { LinkChange, Links } from './links.ts'
 import { NodeIds } from './node-ids.ts'
 
 const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
-
-/** Why an address has another holder. The fields are those of OwnerChange. */
-export interface Cause {
-  readonly because: Because
-  readonly member?: string | undefined
-  readonly link?: string | undefined
-  readonly silentMs?: number | undefined
-  readonly waitedFor?: string | undefined
-}
-
-/** The cause of all that other nodes decide. */
-const HEARD: Cause = { because: 'AnotherHolds' }
 
 const PREFERENCES_IGNORED: FromWorker = {
   type: 'log',
@@ -88,7 +75,7 @@ export class Election {
 
   constructor(parts: ElectionParts) {
     const { node, heartbeats, links, speakers, lifecycle, random } = parts
-    const { intervalMs = 100, returnAfterMs = 0, standsIn, staysOnCordon } = heartbeats?.timing ?? {}
+    const { intervalMs = 100, returnAfterMs = 0, standsIn, staysOnCordon, reportsLostNodes } = heartbeats?.timing ?? {}
     const boot = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
     this.#parts = parts
     this.#followsPreferences = speakers.allKnowPreferences
@@ -105,6 +92,7 @@ export class Election {
       standsIn,
       isRestarting: () => standsIn === true && speakers.pods.isReplaced(),
       staysOnCordon,
+      reportsLostNodes,
       needsCheck: (link, address, mayHaveMissed) => this.#lan.needsCheck(address, link, mayHaveMissed, this.#now()),
       silenceOn: (link, address) => this.silences.in(link).get(address),
     })
@@ -178,8 +166,7 @@ export class Election {
 
   /** Another speaker could not hear this one, and may have announced its addresses. */
   correctAllClients(): void {
-    for (const address of this.#table.keys()) if (this.linksOf(address).length > 0) this.#lan.correctClients(address, undefined)
-    this.#apply([], HEARD)
+    this.#apply(this.#rules.announceHeld(this.#now()), HEARD)
   }
 
   leave(): void {
@@ -229,7 +216,10 @@ export class Election {
       else this.#rules.arrived(link, at, this.#now())
       this.#scheduleTick()
     },
-    onKernel: (link, ip, source, at) => this.#rules.kernelAnswered(link, ip, source, at, this.#now()),
+    onKernel: (link, ip, source, at) => {
+      this.#rules.kernelAnswered(link, ip, source, at, this.#now())
+      this.#scheduleTick()
+    },
   }
 
   hearAnnouncement(link: number, address: Ip, by: Mac): void {
@@ -253,6 +243,10 @@ export class Election {
 
   get table(): ReadonlyMap<Ip, TableEntry> {
     return this.#table
+  }
+
+  get probes(): Failover['probes'] {
+    return this.#rules.probes
   }
 
   get silences(): Lan['silences'] {
@@ -363,7 +357,7 @@ export class Election {
   #performOne(effect: Exclude<HeartbeatEffect, { readonly do: 'send' }>, event: Cause): void {
     const { heartbeats, links, onStep, onChange, report } = this.#parts
     if (effect.do === 'take' || effect.do === 'stop') {
-      const cause = this.#causeOf(effect, event)
+      const cause = causeOf(effect, event, links.nameOf(effect.link), this.#ids)
       onStep(effect.address, cause)
       if (effect.do === 'take') this.#checkTaken(effect.address, effect.link, cause.because, effect.needsCheck)
       else this.#lan.forgetStopped(effect.address, effect.link, this.#now())
@@ -398,31 +392,4 @@ export class Election {
     this.#lan.hearAnswers(probe, answers, this.#now())
     this.#apply([], HEARD)
   }
-
-  #causeOf(effect: Extract<HeartbeatEffect, { readonly do: 'take' | 'stop' }>, event: Cause): Cause {
-    const link = this.#parts.links.nameOf(effect.link)
-    if (effect.why === 'FirstByGossip') return { ...event, link }
-    const because = BECAUSE[effect.why]
-    if (effect.do === 'stop') return { because, link, member: this.#nameOf(effect.to) }
-    return { because, link, member: this.#nameOf(effect.from), silentMs: effect.silentMs, waitedFor: effect.waitedFor }
-  }
-}
-
-const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, Because>> = {
-  Vacant: 'Vacant',
-  HolderLost: 'MemberLost',
-  HolderLeaving: 'MemberLeft',
-  HolderUnfit: 'HolderUnfit',
-  WorseLink: 'HolderUnfit',
-  BetterCandidate: 'BetterCandidate',
-  StandsIn: 'StandsIn',
-  SpeakerBack: 'SpeakerBack',
-  StandInTimeUp: 'StandInTimeUp',
-  StandInIgnored: 'StandInIgnored',
-  AddressClaimed: 'AddressClaimed',
-  AnotherHolds: 'AnotherHolds',
-  SuccessorHeard: 'SuccessorHeard',
-  NoCandidate: 'TableChanged',
-  NotAnnounced: 'TableChanged',
-  CarrierLost: 'LinksCut',
 }

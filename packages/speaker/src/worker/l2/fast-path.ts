@@ -10,7 +10,7 @@
  */
 import type { TableDelta } from '@clarion/core'
 import type { Ip, Mac } from '@clarion/inet'
-import type { Foreign, Responder } from '@clarion/l2'
+import type { Foreign, PortBudget, Responder } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
 import type { Counters, FromWorker } from '../../protocol.ts'
 import { Speakers } from '../gossip/speakers.ts'
@@ -167,6 +167,12 @@ export class FastPath {
   noteAnnounced = (address: Ip, link: string): void => this.#outages.noteAnnounced(address, link)
 
   mayRepeat = (name: string): boolean => this.#election.mayRepeat(this.#links.named(name)?.index)
+
+  /** Announcements share the budget of the probes. */
+  readonly port: PortBudget = {
+    roomAt: (name, frame) => this.#election.probes.roomAt(frame, this.#links.named(name)?.index ?? 0),
+    count: (name, now) => this.#election.probes.countAnnouncement(this.#links.named(name)?.index ?? 0, now),
+  }
 
   readCounters(): Pick<Counters, 'heardNodes' | 'unheard' | 'slowInterfaces' | 'corrections'> {
     const corrections = this.#answers.readCorrections()

@@ -9,7 +9,7 @@ import type { FromWorker } from '../../protocol.ts'
 import type { Gossip } from '../gossip/gossip.ts'
 import { createRejoin, type Rejoin } from '../gossip/rejoin.ts'
 import type { Speakers } from '../gossip/speakers.ts'
-import type { Cause } from './election.ts'
+import type { Cause } from './causes.ts'
 import type { LinkChange, Links } from './links.ts'
 import { ANNOUNCE_AGAIN_MS, JOIN_MS, LEAVE_MS, REJOIN_MS, SERVE_AFTER_MS } from './timing.ts'
 

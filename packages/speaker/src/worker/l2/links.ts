@@ -123,6 +123,8 @@ export class Links {
   /** A bond answers with the MACs of its ports. */
   isOurs = (mac: Mac): boolean => [...this.announcing, ...this.#ports].some((link) => link.mac === mac)
 
+  isGateway = (address: Ip): boolean => this.announcing.some(({ gateways }) => gateways.includes(address))
+
   get hasCarrier(): boolean {
     return this.announcing.some(({ carrier }) => carrier)
   }

@@ -2,7 +2,7 @@ import type { Ip } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import type { FromWorker } from '../../protocol.ts'
-import type { Cause } from './election.ts'
+import type { Cause } from './causes.ts'
 import { Outages } from './outages.ts'
 
 const VIP = '192.0.2.40' as Ip

@@ -2,7 +2,7 @@
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
-import type { Cause } from './election.ts'
+import type { Cause } from './causes.ts'
 import { REPORT_OUTAGES_AFTER_MS } from './timing.ts'
 
 export class Outages {

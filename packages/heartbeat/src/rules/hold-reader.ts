@@ -1,0 +1,79 @@
+/** Reads the holds in the heartbeats and lists of one link's members, and passes each change to the rules that depend on it. */
+import type { Ip } from '@clarion/inet'
+import type { Heartbeat } from '../wire/heartbeat.ts'
+import type { Common } from './common.ts'
+import type { Holders } from './holders.ts'
+import type { LinkRules } from './link-rules.ts'
+import type { LinkMember } from './member.ts'
+import type { Outbox } from './outbox.ts'
+import type { StandIns } from './stand-ins.ts'
+import { standingOf } from './standing.ts'
+import type { Waits } from './waits.ts'
+
+type ReadingLink = Pick<LinkRules, 'index' | 'holds' | 'members' | 'announcements' | 'reception' | 'touch'>
+
+interface ReaderParts {
+  readonly common: Common
+  readonly holders: Holders
+  readonly waits: Waits
+  readonly standIns: StandIns
+  readonly outbox: Outbox
+}
+
+export class HoldReader {
+  readonly #link: ReadingLink
+  readonly #parts: ReaderParts
+
+  constructor(link: ReadingLink, parts: ReaderParts) {
+    this.#link = link
+    this.#parts = parts
+  }
+
+  readBeat(member: LinkMember, beat: Heartbeat, at: number, now: number): void {
+    const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
+    const { changed, stopped } = member.holds.take(beat, at)
+    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#parts.waits.noteNew(address, at)
+    for (const { address } of beat.leaving ? stopped : [])
+      if (this.#parts.common.table.has(address)) this.#parts.waits.noteHandOver(address, beat, at)
+    this.#learn(member, changed)
+    for (const { address, standsInFor } of stopped)
+      if (this.#link.holds.has(address) && standsInFor !== this.#parts.common.self.node) this.#announceAsWinner(address, now)
+    for (const hold of beat.holds)
+      if (hold.stopped && hold.standsInFor === undefined)
+        this.#parts.standIns.hearClaim(this.#link.index, hold.address, member.mac)
+  }
+
+  /** The other holder has stopped, and its announcement may have been the last. A speaker that listens or was blind may hear of a third holder next. */
+  #announceAsWinner(address: Ip, now: number): void {
+    const isUnused = standingOf(this.#link.holds.get(address)?.term ?? 0) === 'Unused'
+    if (isUnused || now < this.#link.reception.listeningUntil) this.#link.announcements.announceAll(now)
+    else this.#link.announcements.announce(address, now)
+  }
+
+  /** Whether the member has taken an address that no node held: for the first time, or before this speaker knew of its Service. */
+  #isNewHold(address: Ip, { holds }: LinkMember): boolean {
+    const hold = holds.get(address)
+    const wasHeld =
+      this.#link.holds.has(address) || this.#parts.holders.has(address) || this.#parts.waits.formerHolderOf(address) !== undefined
+    if (hold === undefined || wasHeld) return false
+    return this.#parts.holders.terms.isFirst(address, hold.term) || !this.#parts.common.failbacks.candidateSince.has(address)
+  }
+
+  /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
+  readPiece(member: LinkMember, beat: Heartbeat, at: number): void {
+    const [about] = beat.reports
+    if (about !== undefined) {
+      const absent = this.#link.members.relayed(beat, about, at)
+      if (absent !== undefined) this.#learn(absent, absent.holds.takePiece(beat))
+    } else if (beat.holds.length > 0) this.#learn(member, member.holds.takePiece(beat))
+    else this.#parts.outbox.queueList(member.mac)
+  }
+
+  #learn(member: LinkMember, changed: Iterable<Ip>): void {
+    for (const address of changed) {
+      this.#parts.holders.update(member, address)
+      this.#link.touch(address)
+      this.#parts.common.touched(address)
+    }
+  }
+}

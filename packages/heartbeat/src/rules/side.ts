@@ -1,0 +1,80 @@
+/**
+ * When nodes are silent, either they have failed, or this node has lost them together with the clients. Two guests of one hypervisor still
+ * hear each other after its uplink has failed, so a witness proves nothing. The gateway tells the two sides apart, and without one the
+ * larger side is right.
+ */
+import { NEVER } from './common.ts'
+import type { Gateway } from './gateway.ts'
+import { hasLivingKernel, type LinkMember, type OwnSide } from './member.ts'
+import { GATEWAY_ANSWERS_WITHIN_INTERVALS, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
+
+/** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
+const MISSING_ONE_OF = 5
+
+/** Counts of the other nodes of a link. Those that have left with notice are in none of them. */
+interface Census {
+  heard: number
+  /** They send no heartbeats, and have no sure verdict yet. */
+  silent: number
+  /** They send no heartbeats, and their kernel does not answer either. */
+  missing: number
+  all: number
+}
+
+export class Side implements OwnSide {
+  isOutnumbered = false
+  isApart = false
+  /** The last time at which this node was apart from nodes that it remembers. */
+  apartAt = NEVER
+  needsGateway = false
+  readonly #gateway: Gateway
+  #census: Census = { heard: 0, silent: 0, missing: 0, all: 0 }
+  /** A further node became silent at this time. Older answers of the gateway may be from before a cut. */
+  #shrunkAt = NEVER
+
+  constructor(gateway: Gateway) {
+    this.#gateway = gateway
+  }
+
+  get isCalm(): boolean {
+    return this.#census.silent === 0 && !this.needsGateway
+  }
+
+  /** `nodes` has the members of each other node. */
+  update(nodes: Iterable<readonly LinkMember[]>, hasGateway: boolean, intervalMs: number, now: number): void {
+    const [gateway, before] = [this.#gateway, this.#census]
+    this.#census = countNodes(nodes, now)
+    const { heard, silent, missing, all } = this.#census
+    if (silent > before.silent || missing > before.missing) this.#shrunkAt = now
+    const trustsGateway = hasGateway && gateway.isReliable
+    const hasAnswer = gateway.answeredAt >= this.#shrunkAt
+    const ours = heard + 1
+
+    const isSmaller = silent > ours || (silent === ours && ours > 1 && trustsGateway)
+    this.isOutnumbered = isSmaller && !(hasAnswer && gateway.isSteady)
+
+    const staysApart = this.isApart && trustsGateway && heard <= before.heard // Lost members are forgotten after a minute.
+    const mayBeApart = trustsGateway ? MISSING_ONE_OF * missing > all : heard > 0 && 2 * missing > all + 1
+    const lacksAnswer = (mayBeApart || staysApart) && !hasAnswer
+    const isOverdue = now - gateway.unansweredSince >= GATEWAY_ANSWERS_WITHIN_INTERVALS * intervalMs
+    this.isApart = lacksAnswer && (isOverdue || !hasGateway)
+    this.needsGateway = lacksAnswer || (this.isOutnumbered && missing > 0)
+    if (this.isApart && missing > 0) this.apartAt = now
+  }
+}
+
+function countNodes(nodes: Iterable<readonly LinkMember[]>, now: number): Census {
+  const census = { heard: 0, silent: 0, missing: 0, all: 0 }
+  const isOnTime = ({ frameAt, intervalMs, relayedUntil }: LinkMember): boolean =>
+    now < Math.max(relayedUntil, frameAt + PROBE_KERNEL_AFTER_INTERVALS * intervalMs)
+  for (const members of nodes) {
+    if (members.every(({ beat }) => beat.leaving)) continue
+    census.all++
+    if (members.some(isOnTime)) census.heard++
+    else {
+      if (members.some(({ verdict, isPresumedLost }) => verdict !== 'Lost' || isPresumedLost)) census.silent++
+      if (!members.some(hasLivingKernel)) census.missing++
+    }
+  }
+  return census
+}
