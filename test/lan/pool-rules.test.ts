@@ -98,7 +98,10 @@ describe('the rules for the pools', { skip: whyNoLan() ?? false, timeout: 120_00
     ipBatch(n1.ns, ['rule add fwmark 0x200 lookup 2004', 'route add local default dev lo table 2004'])
     loadRules(
       n1,
-      'table ip envoy { chain in { type filter hook prerouting priority mangle; ip daddr 203.0.113.21 meta mark set 0x200; }; }',
+      `table ip envoy {
+        chain in { type filter hook prerouting priority mangle; ip daddr 203.0.113.21 meta mark set 0x200; }
+        chain serve { type filter hook input priority filter; meta mark 0x200 tcp dport 9 reject with tcp reset; }
+      }`,
     )
     assert.ok(reachesKernel(client, '203.0.113.21'))
   })

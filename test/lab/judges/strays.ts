@@ -33,6 +33,6 @@ export function countCrossings(client: Place, router: Place, address: string): n
 
 /** A kernel refuses a connection to the closed port, so the packets have passed in both directions. */
 export function reachesKernel({ ns }: Place, address: string): boolean {
-  const words = ['netns', 'exec', ns, 'timeout', '3', 'bash', '-c', `: > /dev/tcp/${address}/${CLOSED_PORT}`]
+  const words = ['netns', 'exec', ns, 'timeout', '3', 'bash', '--norc', '-c', `: > /dev/tcp/${address}/${CLOSED_PORT}`]
   return spawnSync('ip', words, { encoding: 'utf8', env: SYSTEM_ENV }).stderr.includes('Connection refused')
 }
