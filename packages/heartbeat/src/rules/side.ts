@@ -55,8 +55,9 @@ export class Side implements OwnSide {
 
     const staysApart = this.isApart && trustsGateway && heard <= before.heard // Lost members are forgotten after a minute.
     const mayBeApart = trustsGateway ? MISSING_ONE_OF * missing > all : heard > 0 && 2 * missing > all + 1
-    const lacksAnswer = (mayBeApart || staysApart) && !hasAnswer
     const isOverdue = now - gateway.unansweredSince >= GATEWAY_ANSWERS_WITHIN_INTERVALS * intervalMs
+    const hasStopped = this.isOutnumbered && isOverdue // One answer may have come between two faults.
+    const lacksAnswer = (mayBeApart || staysApart) && (!hasAnswer || hasStopped)
     this.isApart = lacksAnswer && (isOverdue || !hasGateway)
     this.needsGateway = lacksAnswer || (this.isOutnumbered && missing > 0)
     if (this.isApart && missing > 0) this.apartAt = now
