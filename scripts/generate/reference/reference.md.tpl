@@ -265,8 +265,8 @@ The tag must be `v` and the version of `package.json`. The workflow runs `npm te
 
 | what | where |
 | --- | --- |
-| the image for amd64 and arm64 | `ghcr.io/OWNER/REPOSITORY`, in lower case |
-| both charts | `oci://ghcr.io/OWNER/REPOSITORY/charts` |
+| the image for amd64 and arm64 | `OWNER/REPOSITORY` in GitHub's registry, in lower case |
+| both charts | `OWNER/REPOSITORY/charts` there |
 | the files of `release/` | GitHub's release, without folders. The files for krew and npm get the prefixes `krew-` and `npm-`. |
 
 GitHub can create the three packages as private ones. For an image in another registry, set the repository's variable `IMAGE` to `REGISTRY/PATH`, and the
