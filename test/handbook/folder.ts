@@ -56,7 +56,7 @@ export function openPageFolder(
       new Promise((resolve, reject) => {
         const bash = spawn(
           'timeout',
-          [`${withinMs / 1_000}`, ...inside, 'bash', '-e', '-u', '-o', 'pipefail', '-c', `exec 2>&1\n${script}`],
+          [`${withinMs / 1_000}`, ...inside, 'bash', '--norc', '-e', '-u', '-o', 'pipefail', '-c', `exec 2>&1\n${script}`],
           {
             cwd: folder,
             env,

@@ -68,7 +68,7 @@ export const curl = (host: Pick<Host, 'ns'>, url: string, ...more: readonly stri
 /** Sends a word to port 7 or another and returns the answer: the word, and the node's name. Empty without an answer. */
 export const echo = (host: Pick<Host, 'ns'>, protocol: 'tcp' | 'udp', address: string, port: number): Promise<string> => {
   const script = `exec 3<>/dev/${protocol}/${address}/${port} && echo -n hello >&3 && timeout 2 dd bs=512 count=1 <&3 2>/dev/null`
-  return outputOf('ip', ['netns', 'exec', host.ns, 'timeout', '4', 'bash', '-c', script]).catch(() => '')
+  return outputOf('ip', ['netns', 'exec', host.ns, 'timeout', '4', 'bash', '--norc', '-c', script]).catch(() => '')
 }
 
 /** Nodes that answer ARP on the LAN for the address, in no order. */

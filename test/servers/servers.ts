@@ -80,7 +80,7 @@ export function askLan({ client }: Lan): readonly string[] {
 
 /** Nothing listens there, so a refusal shows that a segment has reached a node's kernel and that its answer has come back. */
 export const reachesByTcp = ({ client }: Lan): boolean =>
-  judge(client, 'timeout', ['2', 'bash', '-c', `exec 3<>/dev/tcp/${ADDRESS}/80`]).output.includes('refused')
+  judge(client, 'timeout', ['2', 'bash', '--norc', '-c', `exec 3<>/dev/tcp/${ADDRESS}/80`]).output.includes('refused')
 
 /** Waits until one card of one of these nodes answers, and TCP arrives. All MACs of a node end with the same byte. */
 export async function untilOneAnswers(lan: Lan, nodes = lan.nodes): Promise<Host> {

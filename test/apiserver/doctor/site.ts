@@ -213,7 +213,7 @@ export async function openSite() {
       const ip = stage.address(service)
       if (ip === undefined) return false
       faults.forgetNeighbours(lan.client)
-      return (await runIn(lan.client, 'timeout', ['4', 'bash', '-c', `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}`])).code === 0
+      return (await runIn(lan.client, 'timeout', ['4', 'bash', '--norc', '-c', `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}`])).code === 0
     },
     clarion(place: Place, ...words: readonly string[]): Promise<Said> {
       faults.forgetNeighbours(lan.watcher)

@@ -25,7 +25,7 @@ export function countCrossings(client: Place, router: Place, address: string): n
     router,
     `table inet crossings { chain count { type filter hook forward priority 0; udp dport ${CLOSED_PORT} counter; }; }`,
   )
-  run('ip', ['netns', 'exec', client.ns, 'bash', '-c', `echo > /dev/udp/${address}/${CLOSED_PORT}`])
+  run('ip', ['netns', 'exec', client.ns, 'bash', '--norc', '-c', `echo > /dev/udp/${address}/${CLOSED_PORT}`])
   const counted = runNft(router, 'list table inet crossings')
   runNft(router, 'delete table inet crossings')
   return Number(/packets (\d+)/.exec(counted)?.[1])
