@@ -33,6 +33,12 @@ test('no pair of a short pause of the holder and a cut of the next node has a br
   expect(listBreaches(CASES.filter(isChosen))).toEqual([])
 }, 60_000)
 
+test('a node that hears for a moment between two faults takes nothing', () => {
+  const cases = [...listCases([2_640])].filter(({ faults }) => faults.every(({ kind }) => kind === 'deaf'))
+  expect(cases).not.toHaveLength(0)
+  expect(listBreaches(cases)).toEqual([])
+}, 60_000)
+
 test('a case is a history for whole speakers, with the same order of candidates', () => {
   const history = parseHistory(CASES.slice(-1).flatMap(historyOf).join('\n'))
   const [address = ''] = servicesOf(new Facts(history)).flatMap(({ ips }) => ips)

@@ -388,7 +388,7 @@ export class LinkRules implements LinkView {
     const { self, options } = this.#common
     const isFromLiving = last !== undefined && this.lives(last)
     const isSilent = needsCheck || options.silenceOn?.(this.index, address) !== undefined
-    if (isFromLiving || !(isSilent || this.reception.isCutOff(this.#now))) return 'Taken'
+    if (isFromLiving || !(isSilent || this.reception.mayBeCutOff(this.#now))) return 'Taken'
     return this.#waits.formerHolderOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
   }
 

@@ -117,6 +117,11 @@ export class Reception implements OwnLink {
     return this.side.isApart || (hasNoEcho && this.isIsland(now))
   }
 
+  /** A link that was cut off a moment ago, and misses most nodes again, has probably failed again. */
+  mayBeCutOff(now: number): boolean {
+    return this.isCutOff(now) || (this.side.isOutnumbered && this.stateAt(now).reach !== 'Confirmed')
+  }
+
   // Events
 
   /** After a long loss the whole switch may be just back, so nothing that was heard before counts. */
