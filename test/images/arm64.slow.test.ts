@@ -8,6 +8,7 @@ import { after, before, describe, test } from 'node:test'
 import { bundle } from '../../scripts/build.ts'
 import { type BuiltImage, buildImage } from '../../scripts/image/build-image.ts'
 import { unpackImage } from '../lab/containers/unpack-image.ts'
+import { ensure } from '../lab/machine/requirements.ts'
 
 const QEMU = 'qemu-aarch64-static'
 const WITHIN = 120_000 // ms; a start takes some 5 s under emulation
@@ -15,10 +16,7 @@ const WITHIN = 120_000 // ms; a start takes some 5 s under emulation
 /** Installed if possible; else why there is no emulator. */
 function whyNoEmulator(): string | undefined {
   if (process.arch === 'arm64') return 'this machine is an arm64 itself'
-  if (spawnSync(QEMU, ['--version']).status === 0) return undefined
-  if (process.getuid?.() !== 0) return 'qemu-user-static is missing, and installing it needs root'
-  spawnSync('sh', ['-c', 'apt-get update -qq && apt-get install -y -qq qemu-user-static'], { stdio: 'ignore' })
-  return spawnSync(QEMU, ['--version']).status === 0 ? undefined : 'qemu-user-static could not be installed'
+  return ensure([{ command: QEMU, apt: 'qemu-user-static' }], console.log)
 }
 
 describe('the image for arm64', { skip: whyNoEmulator() ?? false, timeout: 600_000 }, () => {
