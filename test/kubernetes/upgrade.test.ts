@@ -41,6 +41,7 @@ describe(`from ${RELEASED} to this release and back`, { skip, timeout: 600_000 }
     )
     assert.notEqual(await images(), before, 'other images')
     assertMovedAlone(cost)
+    assert.deepEqual([cost.tcp.heldLost, cost.tcp.failed], [0, {}], 'open connections survive')
     await use.ownerAnswers(BACK_WITHIN)
     assert.equal(await waitForAddress(kubectl, 'echo'), use.echo.address)
     await kubectl(`create service loadbalancer ${another} --tcp=80`)
