@@ -9,7 +9,14 @@
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import { NEVER } from '../common.ts'
-import { CHECK_MS, LINK_CONCLUSION_LASTS_MS, PATIENCE_STEP_MS, SAMPLE_EVERY_MS, SILENCE_SLACK_MS } from '../timing.ts'
+import {
+  CHECK_MS,
+  LINK_CONCLUSION_LASTS_MS,
+  PATIENCE_STEP_MS,
+  PROBE_SPACING_MS,
+  SAMPLE_EVERY_MS,
+  SILENCE_SLACK_MS,
+} from '../timing.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanParts, ProbeAnswers } from './facts.ts'
 import { InTurn } from './in-turn.ts'
@@ -261,9 +268,12 @@ export class RivalPolicy {
     if (rivals.some((rival) => Number.isFinite(this.#patienceMs(address, rival)))) this.#probe(address, now)
   }
 
-  /** One address with a rival suggests more. `wasAnswered`: this node had not known of it, so all of its addresses get a probe. */
+  /**
+   * One address with a rival suggests more, so each check gets the time for the probes of all, also for those that are under way.
+   * `wasAnswered`: this node had not known of the rival, so all of its addresses get a probe.
+   */
   #noteRivals(wasAnswered: boolean, now: number): void {
-    if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#backlogMs)
+    if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#silences.size * PROBE_SPACING_MS.contested)
     this.#hasRivalsUntil = now + LINK_CONCLUSION_LASTS_MS
     if (!wasAnswered || now < this.#sweptUntil) return
     for (const address of this.#parts.election.heldOn(this.#link)) if (!this.#silences.has(address)) this.#probe(address, now)
