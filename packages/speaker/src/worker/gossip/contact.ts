@@ -2,7 +2,7 @@
  * Finds out whether this node still reaches any member. A failed probe leaves open which of two nodes has the fault, and gossip's verdicts
  * about all members take many seconds. So the members are dialled in turn until one answers.
  *
- *     InTouch ── a probe fails ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch         Any answer leads back, also to a probe.
+ *     InTouch ── a probe fails or is overdue ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch     Any answer leads back, also to a probe.
  */
 import type { Clock } from '@clarion/program'
 import type { Member } from 'memberlist-ts'
@@ -11,6 +11,8 @@ export type ContactState = 'InTouch' | 'InDoubt' | 'OutOfTouch'
 
 /** The probes of all nodes fail within one interval. So after a fault of all, each is in doubt before the first is out of touch. */
 const DOUBT_INTERVALS = 1.5
+/** The next probe has failed this long after an answer. A node that was suspected probes more slowly, and must not doubt later for that. */
+const OVERDUE_INTERVALS = 2
 /**
  * A node dials each member at most twice a second, and at most ten members. It does not slow down when it is out of touch: after a fault of
  * all, a node that is back later than the others would lose its addresses.
@@ -29,7 +31,7 @@ export interface ContactOptions {
 export class Contact {
   readonly #options: ContactOptions
   #doubtsSince: number | undefined
-  #cancelDial = (): void => {}
+  #cancelTimer = (): void => {}
 
   constructor(options: ContactOptions) {
     this.#options = options
@@ -48,12 +50,18 @@ export class Contact {
   }
 
   endDoubt(): void {
+    const { others, probeIntervalMs } = this.#options
     this.#doubtsSince = undefined
-    this.#cancelDial()
+    this.#setTimer(OVERDUE_INTERVALS * probeIntervalMs, () => others().length > 0 && this.noteFailedProbe())
   }
 
   #dialAfter(ms: number, turn: number): void {
-    this.#cancelDial = this.#options.clock.after(ms, () => this.#dial(turn))
+    this.#setTimer(ms, () => this.#dial(turn))
+  }
+
+  #setTimer(ms: number, run: () => void): void {
+    this.#cancelTimer()
+    this.#cancelTimer = this.#options.clock.after(ms, run)
   }
 
   /** Suspects come last. Without any member, the list of members says all. */
