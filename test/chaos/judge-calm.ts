@@ -153,8 +153,9 @@ export class CalmJudge {
       clientsOf(world, one).length === 0 || (isPaused(world, one) && until - from > HARMLESS_PAUSE_MS)
     const last = this.#spans.findLastIndex((span) => span.from <= at && span.until > at - CAUSE_LASTS_MS && isAway(span, node))
     const before = this.#spans.slice(0, last + 1).findLast((span) => !isAway(span, node))
-    if (before === undefined || before.until - before.from <= ALIKE_WITHIN_MS) return false
-    return isAway(before, next) || !isRunning(before.world, next)
+    if (before === undefined) return false
+    const earlier = this.#spans.filter(({ from, until }) => from < before.until && until >= before.until - ALIKE_WITHIN_MS)
+    return earlier.every((span) => !isAway(span, node) && (isAway(span, next) || !isRunning(span.world, next)))
   }
 
   /** The next node was paused from the start of the holder's speaker until this moment, and answers a request that has waited. */
