@@ -148,8 +148,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'addresses that a leaving node has handed over count as vacant',
     file: 'packages/heartbeat/src/rules/hold-reader.ts',
-    find: 'of beat.leaving ? stopped : [])',
-    replace: 'of [] as typeof stopped)',
+    find: 'return leaving || reports',
+    replace: 'return reports',
     tests: ['packages/heartbeat/src/rules/failover'],
   },
   {

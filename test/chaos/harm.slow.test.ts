@@ -52,6 +52,12 @@ describe('nodes that clients still reach lose no address', () => {
     expect(['', 'n3']).toContain((await play(20_000, 'lossy n3')).losers)
   })
 
+  test('to the other one of two, which has noticed that it loses them', async () => {
+    const play = await begin(2, [GATEWAY, 'chatter'])
+    await play(2_000, 'lossy n2')
+    expect(['', 'n2']).toContain((await play(30_000)).losers)
+  })
+
   test('to a returning node that waits for their list', async () => {
     const play = await begin(2, [GATEWAY, 'hundred-services'])
     expect((await play(4_000, 'uplink-cut n1 lan')).losers).toBe('n1')
@@ -62,16 +68,26 @@ describe('nodes that clients still reach lose no address', () => {
 
 test.each([
   [550, [GATEWAY]],
-  [3_100, [GATEWAY, 'silent-gateway']],
-  [3_100, []],
+  [1_800, [GATEWAY, 'silent-gateway']],
+  [1_800, []],
 ])('the only survivor of three takes over within %i ms with %j', async (ms, setting) => {
   const play = await begin(3, setting)
   expect((await play(ms, 'power-off n1', 'power-off n2')).losers).toBe('n1,n2')
 })
 
-test('one dead node of three fails over at once, even if the gateway dies with it', async () => {
-  const play = await begin(3, [GATEWAY])
-  expect((await play(400, 'power-off n1', 'silent-gateway')).losers).toBe('n1')
+test.each([
+  [3, 400],
+  [2, 1_500],
+])('one dead node of %i fails over within %i ms, even if the gateway dies with it', async (count, ms) => {
+  const play = await begin(count, [GATEWAY])
+  expect((await play(ms, 'power-off n1', 'silent-gateway')).losers).toBe('n1')
+})
+
+test('one dead node of two fails over at once, even if the other one has just lost frames', async () => {
+  const play = await begin(2, [GATEWAY])
+  await play(1_000, 'deaf n2')
+  await play(3_000, 'end deaf n2')
+  expect((await play(400, 'power-off n1')).losers).toBe('n1')
 })
 
 describe('no port exceeds the limit of ARP inspection', () => {

@@ -15,7 +15,7 @@ import { SimulatedNode } from './machine.ts'
 export const STEP_MS = 20
 const BRIEF_MS = 250
 /** Nodes that lose the gateway and at least half of the nodes take nothing for this long. */
-const DOUBT_MS = 3_000
+const DOUBT_MS = 1_700
 
 /** heartbeats: Clarion. gossip-only: Clarion 3359be8. metallb: MetalLB's own speaker. */
 export type SpeakerKind = 'heartbeats' | 'gossip-only' | 'metallb'

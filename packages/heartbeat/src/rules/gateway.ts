@@ -18,6 +18,8 @@ export class Gateway {
   isReliable = false
   /** The time of the oldest probe without an answer. */
   unansweredSince = Number.POSITIVE_INFINITY
+  /** Probes were lost, and at this time the gateway or a member was heard again. A dead gateway never looks like that. */
+  lossEndedAt = NEVER
   readonly #common: Common
   readonly #link: GatewayLink
   #probedAt = NEVER
@@ -38,7 +40,7 @@ export class Gateway {
     if (this.#unanswered > 0) this.#answersInRow++
     this.answeredAt = Math.max(this.answeredAt, at)
     this.isReliable = true
-    this.#forgetProbes()
+    this.#forgetProbes(at)
   }
 
   /** Sends a probe if one is due, and returns the time of the next. */
@@ -55,9 +57,9 @@ export class Gateway {
   }
 
   /** No decision needs the gateway, so earlier probes say nothing about the next silence. */
-  rest(): void {
+  rest(now: number): void {
     this.#answersInRow = 0
-    this.#forgetProbes()
+    this.#forgetProbes(now)
   }
 
   /** Finds out now and then whether the gateway answers while all is well. The nodes of a link take turns. */
@@ -68,7 +70,8 @@ export class Gateway {
     this.isReliable = false
   }
 
-  #forgetProbes(): void {
+  #forgetProbes(now: number): void {
+    if (this.#unanswered > 1) this.lossEndedAt = now
     this.#unanswered = 0
     this.unansweredSince = Number.POSITIVE_INFINITY
   }

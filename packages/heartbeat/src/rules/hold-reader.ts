@@ -1,6 +1,6 @@
 /** Reads the holds in the heartbeats and lists of one link's members, and passes each change to the rules that depend on it. */
 import type { Ip } from '@clarion/inet'
-import type { Heartbeat } from '../wire/heartbeat.ts'
+import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
 import type { Holders } from './holders.ts'
 import type { LinkRules } from './link-rules.ts'
@@ -10,7 +10,7 @@ import type { StandIns } from './stand-ins.ts'
 import { standingOf } from './standing.ts'
 import type { Waits } from './waits.ts'
 
-type ReadingLink = Pick<LinkRules, 'index' | 'holds' | 'members' | 'announcements' | 'reception' | 'touch'>
+type ReadingLink = Pick<LinkRules, 'index' | 'holds' | 'members' | 'announcements' | 'reception' | 'heardOf' | 'touch'>
 
 interface ReaderParts {
   readonly common: Common
@@ -33,7 +33,7 @@ export class HoldReader {
     const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
     for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#parts.waits.noteNew(address, at)
-    for (const { address } of beat.leaving ? stopped : [])
+    for (const { address } of stopped.length > 0 && this.#mayHideSuccessor(beat) ? stopped : [])
       if (this.#parts.common.table.has(address)) this.#parts.waits.noteHandOver(address, beat, at)
     this.#learn(member, changed)
     for (const { address, standsInFor } of stopped)
@@ -41,6 +41,13 @@ export class HoldReader {
     for (const hold of beat.holds)
       if (hold.stopped && hold.standsInFor === undefined)
         this.#parts.standIns.hearClaim(this.#link.index, hold.address, member.mac)
+  }
+
+  /** The successor of a leaving member may send no heartbeats. Another member may have given way to a node that only it has heard so far. */
+  #mayHideSuccessor({ leaving, reports }: Heartbeat): boolean {
+    const isStranger = ({ node, arrives }: MemberReport): boolean =>
+      arrives && node !== this.#parts.common.self.node && this.#link.heardOf(node).length === 0
+    return leaving || reports.some(isStranger)
   }
 
   /** The other holder has stopped, and its announcement may have been the last. A speaker that listens or was blind may hear of a third holder next. */

@@ -330,10 +330,16 @@ export class LinkRules implements LinkView {
   #findEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
-    if (standingOf(term) === 'Confirmed' || standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
+    if (standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
+    if (standingOf(term) === 'Confirmed') return this.#isSettledAway(address) ? 'LinkAway' : undefined
     return this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.mayHideHolds(this.#now)
       ? 'LinkConfirmed'
       : undefined
+  }
+
+  /** A move between nodes that are cut off together needs a term. Once the former holder has stopped, that term must not beat the clients' side. */
+  #isSettledAway(address: Ip): boolean {
+    return this.#state?.reach === 'Away' && ![...this.#holders.of(address)].some(this.lives)
   }
 
   #stepWhenDue(contest: Contest, step: Step): void {

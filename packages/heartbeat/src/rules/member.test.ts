@@ -42,10 +42,10 @@ describe('a silent member', () => {
     ['Lost', 'no other node is heard and frames arrive', []],
   ] as const)('is %s if %s', (verdict, _, witnesses) => expect(judge(witnesses)).toBe(verdict))
 
-  test('is lost for an outnumbered speaker after 3 s and a last request', () => {
+  test('is lost for an outnumbered speaker after 1.7 s and a last request', () => {
     const link = { arrivedAt: NOW, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
     const after = (ms: number, askedAt: number) => judgeMember({ ...silent, askedAt }, [], link, NOW + ms)
-    expect([after(2_600, NOW), after(2_700, NOW), after(2_700, NOW + 2_695)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
+    expect([after(1_300, NOW), after(1_400, NOW), after(1_400, NOW + 1_395)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
   })
 
   test('is not judged by a speaker that has only begun to listen', () => {

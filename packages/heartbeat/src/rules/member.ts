@@ -12,8 +12,8 @@ import {
   doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
-  LONGEST_DOUBT_MS,
   OVERDUE_AFTER_INTERVALS,
+  outnumberedMs,
   REQUEST_EVERY_INTERVALS,
   SILENT_AFTER_INTERVALS,
   unhurried,
@@ -150,7 +150,8 @@ export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[]
   const { isOutnumbered, isApart } = link.side
   const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
   if (!isAccused || !(isOutnumbered || isApart) || member.beat.leaving || hasLivingKernel(member)) return verdict
-  const deadline = aliveAt(member) + (isOutnumbered ? LONGEST_DOUBT_MS : SILENT_AFTER_INTERVALS * member.intervalMs)
+  const deadline =
+    aliveAt(member) + (isOutnumbered ? outnumberedMs(member.intervalMs) : SILENT_AFTER_INTERVALS * member.intervalMs)
   if (now < deadline) return 'AwaitsGateway'
   return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
 }

@@ -186,7 +186,7 @@ export class Members {
         const change = this.#judge(member, judgeMember(member, witnesses, link, now), now)
         if (change !== undefined) changes.push(change)
       }
-      if (isAskDue(member, now) && needsAsk(member, now)) due.push(member)
+      if (isAskDue(member, now) && needsAsk(member, link, now)) due.push(member)
     }
     for (const member of this.#mayAsk(due, now)) {
       member.askedAt = now
@@ -300,11 +300,10 @@ export class Members {
 }
 
 /** A cut that has just ended looks like a quiet LAN until the next heartbeat, so a last request comes right before the verdict. */
-function needsAsk({ verdict, frameAt, intervalMs }: LinkMember, now: number): boolean {
+function needsAsk({ verdict, frameAt, intervalMs }: LinkMember, { side }: OwnLink, now: number): boolean {
   const silent = (now - frameAt) / intervalMs
-  return (
-    verdict === 'AwaitsAnswer' || (verdict !== 'Lost' && silent >= OVERDUE_AFTER_INTERVALS && silent < GIVE_UP_AFTER_INTERVALS)
-  )
+  const isGivenUp = verdict === 'Lost' || (silent >= GIVE_UP_AFTER_INTERVALS && !side.isOutnumbered)
+  return verdict === 'AwaitsAnswer' || (silent >= OVERDUE_AFTER_INTERVALS && !isGivenUp)
 }
 
 /** It has not heard the other for as long as a verdict takes. */

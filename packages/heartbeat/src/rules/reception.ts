@@ -188,7 +188,7 @@ export class Reception implements OwnLink {
     const isUnanswered = ({ kernel }: LinkMember) => kernel.state !== 'answers' || kernel.unanswered > 1
     const isMeetingAgain = now < this.listeningUntil && now - members.heardAt < this.#link.intervalMs // They will report us soon.
     if (hearsNobody && !isMeetingAgain) this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
-    if (!hearsNobody && this.side.isCalm) this.#gateway.rest()
+    if (!hearsNobody && this.side.isCalm) this.#gateway.rest(now)
     if (!hasGateway || !this.#common.needsProbes('verdict')) return
     if (this.side.needsGateway) this.#wakeAt = Math.min(this.#wakeAt, this.#gateway.probe(this.#link.intervalMs, now))
     else if (!hearsNobody && this.side.isCalm)

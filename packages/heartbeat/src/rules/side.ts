@@ -6,7 +6,7 @@
 import { NEVER } from './common.ts'
 import type { Gateway } from './gateway.ts'
 import { hasLivingKernel, type LinkMember, type OwnSide } from './member.ts'
-import { GATEWAY_ANSWERS_WITHIN_INTERVALS, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
+import { GATEWAY_ANSWERS_WITHIN_INTERVALS, LOSSY_FOR_MS, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
 
 /** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
 const MISSING_ONE_OF = 5
@@ -50,7 +50,8 @@ export class Side implements OwnSide {
     const hasAnswer = gateway.answeredAt >= this.#shrunkAt
     const ours = heard + 1
 
-    const isSmaller = silent > ours || (silent === ours && ours > 1 && trustsGateway)
+    const isLossy = now - gateway.lossEndedAt < LOSSY_FOR_MS // One of two nodes doubts itself only then, or each failover would wait.
+    const isSmaller = silent > ours || (silent === ours && trustsGateway && (ours > 1 || isLossy))
     this.isOutnumbered = isSmaller && !(hasAnswer && gateway.isSteady)
 
     const staysApart = this.isApart && trustsGateway && heard <= before.heard // Lost members are forgotten after a minute.

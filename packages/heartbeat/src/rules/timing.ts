@@ -32,7 +32,7 @@ export const REQUEST_NEXT_AFTER_MS = 10
 export const SILENT_AFTER_INTERVALS = 3.5
 /** Witnesses report a loss about as soon as we notice it, so we look for their reports more often until then. */
 export const VERDICT_EXPECTED_INTERVALS = 5
-/** A member that is silent for this long gets no more requests, and our heartbeats stop reporting it. */
+/** A member that is silent for this long gets no more requests, unless we are outnumbered, and our heartbeats stop reporting it. */
 export const GIVE_UP_AFTER_INTERVALS = 10
 /** A member does not hear us if its reports leave us out for this long. */
 export const LEFT_OUT_INTERVALS = 2
@@ -45,8 +45,12 @@ export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
  * is then taken for a quiet LAN. It counts as cut off by then, so its takeovers are blind.
  */
 export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), LONGEST_DOUBT_MS)
-/** A speaker that misses most nodes at once, and gets no steady answers from a gateway, judges none of them for this long. */
-export const LONGEST_DOUBT_MS = 3_000
+const LONGEST_DOUBT_MS = 3_000
+/**
+ * A speaker that misses most nodes at once, and gets no steady answers from a gateway, judges none of them for this long. It keeps sending
+ * requests, so a link that loses nine of ten frames gets an answer in time. With a longer wait an outage could exceed gossip's by over 2 s.
+ */
+export const outnumberedMs = (intervalMs: number): number => Math.min(17 * unhurried(intervalMs), LONGEST_DOUBT_MS)
 /** A member that is back after a longer silence was not paused; its cable was out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000
@@ -63,6 +67,8 @@ export const SILENCE_INTERVALS = 2
 export const PROBE_GATEWAY_EVERY_INTERVALS = 5
 /** A probe of the gateway and its repetition are without an answer after this time, which is before the verdict. */
 export const GATEWAY_ANSWERS_WITHIN_INTERVALS = 1.5
+/** A link counts as lossy for this long after it has lost probes of the gateway. */
+export const LOSSY_FOR_MS = 10_000
 /** While all is well the gateway gets a probe this often, which shows whether it answers at all. The nodes begin one after the other. */
 export const CHECK_GATEWAY_EVERY_MS = 60_000
 export const CHECK_GATEWAY_TURN_MS = 200
@@ -110,7 +116,7 @@ export const RELAY_LASTS_INTERVALS = 2
 
 // Moves
 
-/** A leaving node has stopped answering, and its successor may send no heartbeats. The address is not vacant for this long. */
+/** A node has stopped answering, and we may not hear its successor. The address is not vacant for this long. */
 export const AWAIT_SUCCESSOR_INTERVALS = 10
 /** The ports of a switch return one by one. We wait for an address's former holder this long after our port or any member is back. */
 export const AWAIT_PORTS_INTERVALS = 7

@@ -63,7 +63,7 @@ export class Waits {
   readonly #failbacks: Failbacks
   /** Until when each new address may be corrected, in the order of time. */
   readonly #newUntil = new Map<Ip, number>()
-  /** Until when each address of a leaving node waits for a successor that may send no heartbeats. */
+  /** Until when each address that a member has given up waits for a successor that we may not hear. */
   readonly #successorUntil = new Map<Ip, number>()
   /** The holders from before the carrier went, mostly with its whole switch, and the time of that. */
   readonly #formerHolders = new Map<Ip, NodeId>()
@@ -115,7 +115,7 @@ export class Waits {
     this.#newUntil.delete(address)
   }
 
-  /** The sender of the heartbeat is leaving, and has stopped answering for the address. */
+  /** The sender of the heartbeat has stopped answering for the address, and we may not hear its successor. */
   noteHandOver(address: Ip, { intervalMs }: Heartbeat, at: number): void {
     this.#successorUntil.set(address, at + AWAIT_SUCCESSOR_INTERVALS * unhurried(intervalMs))
   }
