@@ -118,6 +118,12 @@ describe.each([
     ])
   })
 
+  test('a speaker that starts during a pause of the holder takes nothing', async () => {
+    const play = await begin(...setting, `crash ${SECOND}`)
+    const during = await play(1_800, `pause ${FIRST}`, `end crash ${SECOND}`)
+    expect([during, await play(10_000, `end pause ${FIRST}`)]).toEqual([[], []])
+  })
+
   test('a node that dies during the grace is replaced within a second', async () => {
     const play = await begin(...setting, 'gateway ipv4')
     await play(700, `pause ${FIRST}`)
@@ -172,6 +178,15 @@ test('the address stays on a node whose spare card has taken it during a loss of
   const play = await begin(...TWO, `spare-card ${FIRST}`)
   const lost = 'filter multicast all <> all'
   expect([await play(600, lost), await play(10_000, `end ${lost}`)]).toEqual([[], []])
+})
+
+test.each([
+  ['pause', 2_100],
+  ['power-off', 1_300],
+  ['crash', 1_300],
+])('a speaker that starts beside a lasting %s of the only other one answers within %d ms', async (fault, ms) => {
+  const play = await begin(...TWO, `crash ${SECOND}`)
+  expect(await play(ms, `${fault} ${FIRST}`, `end crash ${SECOND}`)).toEqual([SECOND])
 })
 
 test('a speaker answers no waiting request after a pause in which an unknown one has announced the address', async () => {

@@ -112,19 +112,21 @@ export class MemoryNetwork {
     }
   }
 
-  /** `deliver` runs the arrival of a packet at a node: a paused speaker gets it later. */
+  /** `deliver` runs the arrival of a packet at a node: a paused speaker gets it later, but its kernel accepts connections. */
   openGossip(deliver: (node: string, arrive: () => void) => void): TransportFactory {
     const setting = this.#setting
     const cards = new Map(setting.nodes.map((node) => [gossipAddress(setting, node), gossipCard(setting, node)]))
     const network = memoryNetwork({ clock: this.#clock, random: this.#random })
-    network.lan.carry = (kind, source, destination, arrive) =>
+    network.lan.carry = (kind, source, destination, arrive, isHandshake) =>
       this.#clock.after(GOSSIP_LATENCY_MS, () => {
         const [from, to] = [cards.get(source.address), cards.get(destination.address)]
         if (from === undefined || to === undefined || !this.#passes(from.mac, to.mac, 'gossip')) return
         if (kind === 'packet' && this.#loses(from.mac, to.mac)) return
         this.#cards.get(to.mac)?.port.arrive(IP_PACKET)
         if (setting.has('tunnel')) this.#devices.get(to.machine)?.at(-1)?.arrive(IP_PACKET)
-        if (kind === 'packet' || this.#passes(to.mac, from.mac, 'gossip')) deliver(to.machine, arrive)
+        if (kind === 'stream' && !this.#passes(to.mac, from.mac, 'gossip')) return
+        if (isHandshake) arrive()
+        else deliver(to.machine, arrive)
       })
     return memoryTransport(network)
   }

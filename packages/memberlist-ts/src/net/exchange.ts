@@ -17,6 +17,8 @@ export interface Patience {
   readonly ms: number
   /** Whether the wait for the answer is as long again as that for the connection. */
   readonly renewed: boolean
+  /** The wait for the connection has ended, and that for the answer begins. */
+  readonly onConnected?: (() => void) | undefined
 }
 
 export type StreamAnswer = { readonly message: StreamMessage } | { readonly failed: string }
@@ -54,6 +56,7 @@ export function exchange(
         stopWaiting()
         stopWaiting = clock.after(patience.ms, late)
       }
+      if (patience.onConnected !== undefined) safely('onConnected', patience.onConnected)
       const reader = new StreamReader(sealing, false)
       opened.listen({
         data: (bytes) =>

@@ -6,6 +6,7 @@ export interface JoinRules {
   readonly defaultPort: number
   readonly requireNodeNames: boolean
   readonly failed: (address: string, reason: string) => void
+  readonly onConnected: (() => void) | undefined
 }
 
 /** The caller's text, and once its host is resolved, one of its addresses. */
@@ -38,11 +39,12 @@ export function join(exchanges: Exchanges, texts: readonly string[], rules: Join
       if (place === undefined) finish()
       else if (place.to === undefined) lookUp(place.text)
       else {
-        cancel = exchanges.pushPull(place.to, true, (reason) => {
+        const onEnd = (reason: string | undefined): void => {
           if (reason === undefined) merged++
           else fail(place.text, reason)
           next()
-        })
+        }
+        cancel = exchanges.pushPull(place.to, true, onEnd, rules.onConnected)
       }
     }
     const lookUp = (text: string) => {

@@ -18,7 +18,7 @@ export interface MemoryNetworkInside {
   readonly bound: Map<string, TransportEvents>
   freePort(): number
   /** Runs when it has arrived; never if it is lost. */
-  carry(kind: 'packet' | 'stream', from: SocketAddress, to: SocketAddress, arrived: () => void): void
+  carry(kind: 'packet' | 'stream', from: SocketAddress, to: SocketAddress, arrived: () => void, isHandshake?: boolean): void
 }
 
 const FIRST_FREE_PORT = 49_152

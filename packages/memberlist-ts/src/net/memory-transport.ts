@@ -31,7 +31,7 @@ function transportAt(local: SocketAddress, lan: MemoryNetworkInside): Transport 
     },
     dial(to, on) {
       let isWanted = true
-      lan.carry('stream', local, to, () => {
+      const accept = (): void => {
         if (!isWanted || isClosed) return
         const there = lan.bound.get(keyOf(to))
         if (there === undefined) {
@@ -42,7 +42,8 @@ function transportAt(local: SocketAddress, lan: MemoryNetworkInside): Transport 
         ends.add(here)
         there.stream(here.otherEnd(), local)
         on.open(here)
-      })
+      }
+      lan.carry('stream', local, to, accept, true)
       return () => {
         isWanted = false
       }

@@ -43,6 +43,7 @@ test.each([
       memberlist: () => list,
       peers: () => peers.addresses,
       onOtherKey: () => {},
+      onGrace: () => {},
     })
     void gossip.open(undefined).then((opened) => {
       list = opened

@@ -21,6 +21,8 @@ interface RejoinOptions {
   readonly peers: () => readonly string[]
   /** Addresses of speakers that answer with a gossip key which this one does not have. On change. */
   readonly onOtherKey: (addresses: readonly string[]) => void
+  /** This speaker waits longer for the peers at these addresses. */
+  readonly onGrace: (addresses: readonly string[]) => void
 }
 
 export interface Rejoin {
@@ -31,9 +33,10 @@ export interface Rejoin {
   /**
    * Exchanges states with every peer. Resolves as soon as one of them counts this speaker as alive: from that moment on the former owners
    * let go, and only this speaker can answer. A dead node is not waited for. Exchanges may take `limitMs`, and continue after `waitMs`
-   * without an answer, when this resolves. It returns the number of peers that have answered.
+   * without an answer, when this resolves. A peer that has accepted the connection by then may only be paused, and gets `graceMs` more.
+   * It returns the number of peers that have answered.
    */
-  now(limitMs: number, waitMs: number): Promise<number>
+  now(limitMs: number, waitMs: number, graceMs?: number): Promise<number>
   /** A speaker with another gossip key exists, and is not known as a member through others either. */
   hasStrangers(): boolean
 }
@@ -41,19 +44,24 @@ export interface Rejoin {
 /** The end of an exchange with one address. refused: a host exists, and no speaker listens on it. */
 type Outcome = 'joined' | 'refused' | 'other-key' | 'silent'
 
-export function createRejoin({ node, clock, random, memberlist, peers, onOtherKey }: RejoinOptions): Rejoin {
+export function createRejoin({ node, clock, random, memberlist, peers, onOtherKey, onGrace }: RejoinOptions): Rejoin {
   let cancel = () => {}
   let stopped = false
   let isLooking = false
   const otherKey = new Set<string>()
+  /** The kernels at these addresses have accepted a connection, and their speakers have not answered yet. */
+  const connected = new Set<string>()
 
   const joinOne = async (address: string, limit: AbortSignal): Promise<Outcome> => {
     const gossip = memberlist()
     if (gossip === undefined) return 'silent'
-    const outcome = await gossip.join([address], limit).then(
-      (): Outcome => 'joined',
-      (error): Outcome => (isOtherKey(error) ? 'other-key' : String(error).includes('ECONNREFUSED') ? 'refused' : 'silent'),
-    )
+    const outcome = await gossip
+      .join([address], limit, () => connected.add(address))
+      .then(
+        (): Outcome => 'joined',
+        (error): Outcome => (isOtherKey(error) ? 'other-key' : String(error).includes('ECONNREFUSED') ? 'refused' : 'silent'),
+      )
+    connected.delete(address)
     setOtherKey(address, outcome === 'other-key')
     return outcome
   }
@@ -125,7 +133,7 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
       const there = memberAddresses()
       return [...otherKey].some((address) => !there.has(address))
     },
-    async now(limitMs, waitMs) {
+    async now(limitMs, waitMs, graceMs) {
       const known = Promise.withResolvers<void>()
       const own = self()?.address // another node may have had it, and be listed there still
       const addresses = pick(peers().filter((address) => address !== own))
@@ -148,7 +156,11 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
         known.resolve()
       }
       const all = within(limitMs, (limit) => Promise.all(addresses.map((address) => greet(address, limit))))
-      const cancelWait = clock.after(waitMs, known.resolve)
+      let cancelWait = clock.after(waitMs, () => {
+        if (graceMs === undefined || connected.size === 0 || answered > 0) return known.resolve()
+        onGrace([...connected])
+        cancelWait = clock.after(graceMs, known.resolve)
+      })
       await Promise.race([known.promise, all])
       cancelWait()
       return answered

@@ -1,7 +1,7 @@
 /**
  * The life of this speaker in the gossip cluster, with one method for each transition.
  *
- *     waiting ── the table is complete ──▶ joining ── a member knows us, or 150 ms ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
+ *     waiting ── the table is complete ──▶ joining ── a member knows us, or a deadline ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
  */
 import type { Clock } from '@clarion/program'
 import type { Member, MemberEvent, Memberlist } from 'memberlist-ts'
@@ -11,7 +11,7 @@ import { createRejoin, type Rejoin } from '../gossip/rejoin.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import type { Cause } from './causes.ts'
 import type { LinkChange, Links } from './links.ts'
-import { ANNOUNCE_AGAIN_MS, JOIN_MS, LEAVE_MS, REJOIN_MS, SERVE_AFTER_MS } from './timing.ts'
+import { ANNOUNCE_AGAIN_MS, AWAIT_PAUSED_PEER_MS, JOIN_MS, LEAVE_MS, REJOIN_MS, SERVE_AFTER_MS } from './timing.ts'
 
 /** Names of lost members come from outside. */
 const MOST_LOST = 1_000
@@ -59,6 +59,8 @@ export class Lifecycle {
       memberlist: () => this.#memberlist,
       peers: () => options.speakers.listed.addresses,
       onOtherKey: (addresses) => options.report({ type: 'other-key', addresses }),
+      onGrace: (addresses) =>
+        options.report({ type: 'log', level: 'info', msg: 'waiting for slow peers', fields: { addresses } }),
     })
   }
 
@@ -81,7 +83,8 @@ export class Lifecycle {
     this.#memberlist?.on((event) => this.#hearMember(event))
     onBound()
     this.rejoin.start()
-    const contacted = await this.rejoin.now(JOIN_MS, SERVE_AFTER_MS)
+    const graceMs = this.#options.sendsHeartbeats ? AWAIT_PAUSED_PEER_MS : undefined
+    const contacted = await this.rejoin.now(JOIN_MS, SERVE_AFTER_MS, graceMs)
     if (this.phase === 'joining') this.#becomeServing(contacted, 'Started')
   }
 

@@ -5,6 +5,8 @@
 /** A new speaker gives its peers this time to answer, and serves after the shorter one: an owner may be missing. */
 export const JOIN_MS = 2_000
 export const SERVE_AFTER_MS = 150
+/** A paused peer gets this time more. With the check for rivals that follows, it keeps its addresses for the usual 2 s. */
+export const AWAIT_PAUSED_PEER_MS = 1_450
 /** Others serve when a link is back, so there is time: a kernel may need a second to find its neighbours again. */
 export const REJOIN_MS = 2_500
 /** A leaving speaker waits no longer than this for its successors: MetalLB gives its leave message the same time. */
