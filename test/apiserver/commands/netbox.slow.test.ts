@@ -125,7 +125,7 @@ describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, 
 
   test('has the same objects in the chart and in the component, and none without values', async () => {
     assert.deepEqual(await render({}), [])
-    const controller = { securityContext: { fsGroup: null } }
+    const controller = { image: { repository: 'localhost/clarion' }, securityContext: { fsGroup: null } }
     const chart = await render({
       controller,
       networkpolicies: { enabled: true },
