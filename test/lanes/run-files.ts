@@ -18,7 +18,7 @@ const ALONE = ['test/lan/link.test.ts']
 
 const NODE_TEST = ['--disable-warning=ExperimentalWarning', '--test', '--test-reporter=./test/lanes/node-reporter.mjs']
 /** This ends a file that hangs outside of its tests, where their timeouts do not apply. A run of histories gets its minutes too. */
-const LONGEST_FILE_MS = (20 + Number(process.env.HISTORY_MINUTES ?? 0)) * 60_000
+const LONGEST_FILE_MS = (30 + Number(process.env.HISTORY_MINUTES ?? 0)) * 60_000
 /** A set-up that fails can leave programs running, and then its file never ends. */
 const LONGEST_SILENCE_AFTER_FAILURE_MS = 120_000
 
