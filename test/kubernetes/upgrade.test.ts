@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test'
 import { earlierRelease, imageOf, RELEASED, type Release, whyNoRelease } from '../lab/cluster/release.ts'
 import { assertMovedAlone, timed } from '../lab/judges/stream.ts'
 import { applyClarion, POOL_MANIFEST, rolledOut, waitForAddress } from './clarion.ts'
+import { startTraffic } from './connections/traffic.ts'
 import { importImages } from './containerd.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import type { Kubectl } from './kubectl.ts'
@@ -12,7 +13,7 @@ import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const skip = whyNoKubelets() ?? whyNoRelease() ?? false
 
-describe(`from ${RELEASED} to this release and back`, { skip, timeout: 600_000 }, () => {
+describe(`from ${RELEASED} to this release and back`, { skip, timeout: 900_000 }, () => {
   let use: InUse
   let earlier: Release
   const applyEarlier = (kubectl: Kubectl) => kubectl(`apply -f ${join(earlier.folder, 'manifests', 'clarion.yaml')}`)
@@ -29,19 +30,18 @@ describe(`from ${RELEASED} to this release and back`, { skip, timeout: 600_000 }
   })
   after(() => use?.cluster.end())
 
-  const moves = async (what: string, apply: typeof applyClarion, another: string) => {
+  const rollOut = async (apply: typeof applyClarion) => {
     const { kubectl } = use.cluster
     const images = () => kubectl('-n metallb-system get pods -o jsonpath={.items[*].spec.containers[*].image}')
     const before = await images()
-    const cost = await use.stream.during(what, () =>
-      timed(async () => {
-        await apply(kubectl)
-        await rolledOut(kubectl)
-      }),
-    )
+    await apply(kubectl)
+    await rolledOut(kubectl)
     assert.notEqual(await images(), before, 'other images')
-    assertMovedAlone(cost)
-    assert.deepEqual([cost.tcp.heldLost, cost.tcp.failed], [0, {}], 'open connections survive')
+  }
+
+  const moves = async (what: string, apply: typeof applyClarion, another: string) => {
+    const { kubectl } = use.cluster
+    assertMovedAlone(await use.stream.during(what, () => timed(() => rollOut(apply))))
     await use.ownerAnswers(BACK_WITHIN)
     assert.equal(await waitForAddress(kubectl, 'echo'), use.echo.address)
     await kubectl(`create service loadbalancer ${another} --tcp=80`)
@@ -50,4 +50,13 @@ describe(`from ${RELEASED} to this release and back`, { skip, timeout: 600_000 }
 
   test('to this release', () => moves('upgrade', applyClarion, 'later'))
   test('and back', () => moves('roll back', applyEarlier, 'last'))
+
+  test('open connections survive both ways', async () => {
+    await use.stream.watch.program.kill() // Its requests every 20 ms end each stand-in with `StandInIgnored`, so the address moves.
+    const traffic = startTraffic(use.cluster, [use.echo.address])
+    for (const apply of [applyClarion, applyEarlier]) {
+      const { broken, failed } = await traffic.measureHarm(() => rollOut(apply))
+      assert.deepEqual({ broken, failed }, { broken: 0, failed: 0 }, apply.name)
+    }
+  })
 })
