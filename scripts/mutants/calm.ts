@@ -101,7 +101,7 @@ export const CALM_MUTANTS: readonly Mutant[] = [
     file: 'packages/memberlist-ts/src/net/node.ts',
     find: "effect.what === 'ProbeFailed'",
     replace: 'false',
-    tests,
+    tests: ['packages/speaker/src/worker/gossip/gossip'],
   },
   {
     name: 'a spare card gives the address to another node, although it hears the card with the route',

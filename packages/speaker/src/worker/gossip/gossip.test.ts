@@ -78,6 +78,15 @@ describe('the contact with the members', () => {
     return { network, watch }
   }
 
+  test('also ends if the cut comes before the first probe', async () => {
+    const { gossip, network, other, pass } = stage()
+    await other('b', '10.0.0.2')
+    await Promise.all([(await gossip.open(undefined)).join(['10.0.0.2']), pass(100)])
+    network.cut('10.0.0.1', '10.0.0.2')
+    await pass(4_000)
+    expect(gossip.contact()).toBe('OutOfTouch')
+  })
+
   test('ends within 3.5 s after a cut, and is back a second after it', async () => {
     const { network, watch } = await begin()
     for (const member of ['10.0.0.2', '10.0.0.3']) network.cut('10.0.0.1', member)
