@@ -127,7 +127,8 @@ describe('reading', { timeout: 180_000 }, () => {
     assert.equal(facts.endpoints.size, 0)
     await lane.admin('PATCH', `${SERVICES_AT}/inner`, { spec: { type: 'LoadBalancer' } }, MERGE)
     await until('its slice', () => facts.endpoints.get('default/inner')?.[0]?.servingNodes[0] === 'n1')
-    const names = Array.from({ length: 12 }, (_, i) => `late-${i}`)
+    // Up to ten are read one by one. The events can arrive in two batches, and one of them must be larger.
+    const names = Array.from({ length: 21 }, (_, i) => `late-${i}`)
     for (const name of names) await lane.admin('POST', SERVICES_AT, serviceObject(name, { type: 'ClusterIP' }))
     for (const name of names) await lane.admin('POST', SLICES_AT, slice(name, name, ['n1']))
     const lists = () => lane.proxy.seen.filter((one) => isList(one) && one.path.includes('endpointslices')).length
