@@ -234,7 +234,10 @@ export function addressIn(
   const { service, reservation, own, inherited, now } = request
   const { reserved } = index.restraints
   const isHere = (ip: Ip) => familyOf(ip) === family && index.poolAt(ip) === pool
-  const mine = [...own, ...inherited].find((ip) => isHere(ip) && (reservation === undefined || reservationHas(reservation, ip)))
+  // Where reservations overlap, a Service keeps any listed address, but gains only those that count for this reservation.
+  const mine =
+    own.find((ip) => isHere(ip) && (reservation === undefined || reservationHas(reservation, ip))) ??
+    inherited.find((ip) => isHere(ip) && (reservation === undefined || reserved.of(ip) === reservation))
   if (mine !== undefined) return mine
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
   const mayHold = (ip: Ip) => mayGain(ip) && index.whyNotHold(ip, service) === undefined

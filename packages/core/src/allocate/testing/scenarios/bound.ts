@@ -82,6 +82,17 @@ export const BOUND = inP4AndHold4([
     expect: { a: '198.51.100.0 from p4' },
     events: [assigned('a', RESERVED_VIP)],
   },
+  {
+    given: 'a recreated Service is bound, and an older reservation has its former address: it gets a bound one',
+    services: [{ name: 'a' }],
+    reservationsLater: [
+      reservation('router', { addresses: [RESERVED_VIP], allow: [{ namespaces: ['shop'] }] }),
+      reservation('vip', { addresses: [RESERVED_VIP, '198.51.100.1'], autoBindNamespaces: ['shop'] }, { created: 1 }),
+    ],
+    later: (store) => store.edit('shop/a', { uid: 'another', ips: [], allocatedFromPool: undefined }),
+    expect: { a: '198.51.100.1 from p4' },
+    events: [assigned('a', RESERVED_VIP), assigned('a', '198.51.100.1')],
+  },
 ])
 
 function storedAs(store: Parameters<NonNullable<Scenario['later']>>[0], key: string) {
