@@ -10,9 +10,7 @@ metadata:
   labels:
     {{- include "clarion.workloadLabels" (list . "speaker") | nindent 4 }}
 spec:
-  {{- if $speaker.standInDuringUpdates }}
   minReadySeconds: 2
-  {{- end }}
   updateStrategy:
     type: {{ $speaker.updateStrategy.type | default "RollingUpdate" | quote }}
     {{- if ne (toString $speaker.updateStrategy.type) "OnDelete" }}

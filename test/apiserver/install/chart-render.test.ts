@@ -37,6 +37,11 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
       assert.deepEqual(describeWorkload(findKind(objects, kind)), describeWorkload(findKind(MANIFEST, kind)))
   })
 
+  test('gives a new speaker time to listen before the next one stops, also without stand-ins', async () => {
+    const speakers = findKind(await render({ speaker: { standInDuringUpdates: false } }), 'DaemonSet')
+    assert.equal(at(speakers, 'spec', 'minReadySeconds'), 2)
+  })
+
   test('passes timing and extra flags to the programs, and an extra flag wins', async () => {
     const objects = await render({
       controller: { extraArgs: ['--log-level=debug'] },
