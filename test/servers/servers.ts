@@ -15,8 +15,11 @@ import { buildLan, type Host, type Lan, setSysctl } from '../lab/network/topolog
 
 export const ADDRESS = '192.0.2.128'
 export const PATIENCE_MS = 90_000
-/** All nodes share the guest's one CPU, as on an overloaded hypervisor. */
-const FLAGS = ['--failover-profile', 'steady']
+/**
+ * All nodes share the guest's one CPU, as on an overloaded hypervisor. So the first candidate may start too late for the address, and its
+ * failback must come well within PATIENCE_MS.
+ */
+const FLAGS = ['--failover-profile', 'steady', '--failover-return-after', '10']
 /** With this profile a silent node has lost its addresses well before. */
 const CALM_FOR_MS = 4_000
 
