@@ -2,17 +2,32 @@
  * A cluster in use moves from an earlier release to this one and back, node by node, like an update of a DaemonSet. One node is off at
  * first, and comes back between the two.
  */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { assertMovedAlone, openStream, type TrafficStream, timed } from '../judges/stream.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseAllDocuments } from 'yaml'
+import { assertAnsweredAlone, assertMovedAlone, openStream, type TrafficStream, timed } from '../judges/stream.ts'
 import { openLifetime } from '../machine/lifetime.ts'
 import { whyNoLan } from '../network/lane.ts'
 import { type LanCluster, openLanCluster } from './lan-cluster.ts'
 import { DIST } from './programs.ts'
 import { earlierRelease, whyNoRelease } from './release.ts'
 
+/** The winner of a tie announces again at once. Its regular repetition would come after 1.1 s. */
+const CORRECTED_WITHIN_MS = 500
+
 export function upgradeSuite(release: string): void {
   const skip = whyNoLan() ?? whyNoRelease(release) ?? false
   describe(`from ${release} to this release and back`, { skip, timeout: 240_000 }, () => testUpgrade(release))
+}
+
+/** Kubernetes waits this long after a speaker of the release is ready, before it stops the next one. */
+function minReadyMsOf(dist: string): number {
+  const manifest = parseAllDocuments(readFileSync(join(dist, '..', 'manifests', 'clarion.yaml'), 'utf8'))
+  const speakers = manifest.find((object) => object.get('kind') === 'DaemonSet')
+  return 1_000 * Number(speakers?.getIn(['spec', 'minReadySeconds']) ?? 0)
 }
 
 function testUpgrade(release: string): void {
@@ -28,24 +43,34 @@ function testUpgrade(release: string): void {
   })
   after(() => lifetime.end())
 
-  const moves = async (what: string, dist: string, nodes = cluster.lan.nodes) => {
-    const cost = await stream.during(what, () =>
+  const rollOut = (what: string, dist: string, { nodes = cluster.lan.nodes, minReadyMs = minReadyMsOf(dist) } = {}) =>
+    stream.during(what, () =>
       timed(async () => {
         await cluster.startController(dist)
         for (const node of nodes) {
+          if (node !== nodes[0]) await sleep(minReadyMs)
           await cluster.speaker(node).stop()
           await cluster.start(node, dist)
         }
       }),
     )
-    assertMovedAlone(cost)
-  }
 
-  test('to this release', () => moves('upgrade', DIST, cluster.lan.nodes.slice(0, -1)))
+  test('to this release', async () => assertMovedAlone(await rollOut('upgrade', DIST, { nodes: cluster.lan.nodes.slice(0, -1) })))
   test('the node that was off returns with it', async () => {
     const last = cluster.lan.node('n4')
     cluster.faults.plugCable(last)
     assertMovedAlone(await stream.during('a node comes back', () => timed(() => cluster.start(last, DIST))))
   })
-  test('and back', () => moves('roll back', earlier))
+  test('and back', async () => assertMovedAlone(await rollOut('roll back', earlier)))
+
+  // A new speaker still listens when the next one stops, so it and a worse candidate may take the address at the same moment.
+  test('without a wait between the nodes nothing is lost, and a tie is corrected', async () => {
+    const cost = await rollOut('upgrade without a wait', DIST, { minReadyMs: 0 })
+    assertAnsweredAlone(cost)
+    const announcements = stream.watch.records().filter(({ ip, kind }) => ip === stream.address && kind === 'gratuitous')
+    for (const stray of cost.history.strays) {
+      const last = announcements.findLast(({ at }) => at <= stray.at + CORRECTED_WITHIN_MS)
+      assert.notEqual(last?.mac, stray.mac, 'clients were left with a node that does not answer')
+    }
+  })
 }

@@ -113,12 +113,17 @@ export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false
 }
 
 /** Nothing lost, and only one node answered ARP for the address, all the time. */
-export function assertMovedAlone(cost: Cost): void {
+export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
-  const { both, silence, strays } = cost.history
+  const { both, silence } = cost.history
   assert.ok(both <= MOST_BOTH, `two nodes answered for ${both} ms`)
   assert.ok(silence <= MOST_SILENCE, `nobody answered for ${silence} ms`)
-  assert.deepEqual(strays, [], 'announcements by nodes that do not answer')
+}
+
+/** The same, and no other node announced the address. */
+export function assertMovedAlone(cost: Cost): void {
+  assertAnsweredAlone(cost)
+  assert.deepEqual(cost.history.strays, [], 'announcements by nodes that do not answer')
 }
 
 /** How long it takes. */
