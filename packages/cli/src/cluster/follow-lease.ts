@@ -1,6 +1,7 @@
 /**
  * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
- * silent as one of a calm cluster.
+ * silent as one of a calm cluster. Over HTTP/1.1 the proof has a gap: if other requests have taken the dead idle connections, the read
+ * succeeds on a new one. The facts then count as live until TCP keepalive or the time limit of those requests ends the watches.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
