@@ -9,7 +9,8 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { formatTally } from '../../test/lanes/tally.ts'
 import { findRecentFiles } from '../changed-files.ts'
-import { MUTANTS, type Mutant } from './mutants.ts'
+import type { Mutant } from './mutant.ts'
+import { findStaleMutants, MUTANTS } from './mutants.ts'
 import { copyTree, findFalseAlarms, plantBug } from './run/plant.ts'
 
 const MOST_COPIES = 4
@@ -23,8 +24,10 @@ if (!(budgetMs > 0)) throw new Error(`--seconds must be a positive number, not "
 const named = MUTANTS.filter(({ name, file }) => parts.length === 0 || parts.some((part) => `${file} ${name}`.includes(part)))
 if (named.length === 0) throw new Error(`no bug has ${parts.join(' or ')} in its name or path`)
 
-const waiting = values.recent ? findRecentFiles().flatMap((path) => named.filter(({ file }) => file === path)) : named
-const failures: string[] = []
+const stale = findStaleMutants()
+const chosen = values.recent ? findRecentFiles().flatMap((path) => named.filter(({ file }) => file === path)) : named
+const waiting = chosen.filter((mutant) => !stale.has(mutant))
+const failures = named.flatMap((mutant) => stale.get(mutant) ?? [])
 let passed = 0
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
 console.log(`${waiting.length} of ${MUTANTS.length} bugs are chosen`)

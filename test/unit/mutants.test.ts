@@ -1,20 +1,14 @@
-/** The planted bugs quote source text and paths. These tests show at once which entry a change has outdated. */
-import { existsSync, globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+/** Only `npm run test:mutants` checks the real entries, so that a harmless edit fails no unit test. */
 import { expect, test } from '@jest/globals'
-import { MUTANTS } from '../../scripts/mutants/mutants.ts'
-import { ROOT } from '../../scripts/tools.ts'
+import { findStaleMutants } from '../../scripts/mutants/mutants.ts'
 
-test('the text of each planted bug occurs once in its file', () => {
-  const outdated = MUTANTS.filter(({ file, find }) => {
-    const path = join(ROOT, file)
-    return !existsSync(path) || readFileSync(path, 'utf8').split(find).length !== 2
-  })
-  expect(outdated.map(({ name, file }) => `${file}: ${name}`)).toEqual([])
-})
+const FRESH = { name: 'a bug', file: 'package.json', find: '"test:mutants"', replace: '', tests: ['test/unit/mutants'] }
 
-test('each planted bug names tests that exist', () => {
-  const files = globSync(['packages/*/src/**/*.test.ts', 'test/**/*.test.ts'], { cwd: ROOT }).join('\n')
-  const patterns = new Set(MUTANTS.flatMap(({ tests }) => tests))
-  expect([...patterns].filter((pattern) => !new RegExp(pattern, 'm').test(files))).toEqual([])
+test('a stale entry names its list and the remedy', () => {
+  const entries = [FRESH, { ...FRESH, file: 'gone.ts' }, { ...FRESH, find: 'no such text' }, { ...FRESH, tests: ['test/gone'] }]
+  expect([...findStaleMutants({ 'list.ts': entries }).values()]).toEqual([
+    'scripts/mutants/list.ts: "a bug" names gone.ts, which is gone. Update "file", or delete the entry.',
+    'scripts/mutants/list.ts: "a bug" quotes text that occurs 0 times in package.json. Update "find" and "replace", or delete the entry.',
+    'scripts/mutants/list.ts: "a bug" names the test test/gone, which is gone. Update "tests", or delete the entry.',
+  ])
 })

@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { collectTally, TIMED_OUT } from '../../../test/lanes/tally.ts'
 import { JEST_ENV, ROOT, TOOL_ENV } from '../../tools.ts'
-import type { Mutant } from '../mutants.ts'
+import type { Mutant } from '../mutant.ts'
 
 const COPIED = ['packages', 'test', 'scripts', 'docs', 'charts', 'kustomize', 'package.json', 'jest.config.mjs']
 const LEFT_OUT: ReadonlySet<string> = new Set(['lan', 'apiserver'].map((name) => join(ROOT, 'test', name)))
 const LONGEST_RUN_MS = 300_000
-/** The run without a bug covers the tests of hundreds of bugs. */
+/** The run without a bug covers the tests of all bugs. */
 const LONGEST_CONTROL_RUN_MS = 1_800_000
 const UNTIL_FIRST_FAILURE = [
   '--bail',
