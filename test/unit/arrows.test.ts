@@ -77,6 +77,30 @@ const importsOf = (source: string): string[] => [...source.matchAll(IMPORT)].map
 const sources = (pattern: string): string[] =>
   globSync(pattern, { cwd: ROOT }).filter((file) => !file.endsWith('.test.ts') && !file.includes('/testing/'))
 
+/** Returns a chain of imports for each cycle that a depth-first walk meets. */
+function findCycles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  const visited = new Set<string>()
+  const visit = (file: string, chain: readonly string[]): readonly string[] => {
+    if (chain.includes(file)) return [[...chain.slice(chain.indexOf(file)), file].join(' → ')]
+    if (visited.has(file)) return []
+    visited.add(file)
+    return (imports.get(file) ?? []).flatMap((next) => visit(next, [...chain, file]))
+  }
+  return [...imports.keys()].flatMap((file) => visit(file, []))
+}
+
+describe('cycles', () => {
+  test('no files import each other, not even for types: move what they share into a file below both', () => {
+    const importedFiles = (file: string) =>
+      importsOf(readFileSync(join(ROOT, file), 'utf8')).map((name) => join(dirname(file), name))
+    expect(findCycles(new Map(sources('packages/*/src/**/*.{ts,tsx}').map((file) => [file, importedFiles(file)])))).toEqual([])
+  })
+
+  test('a cycle is found, and two ways to one file are none', () => {
+    expect(findCycles(new Map(Object.entries({ a: ['b', 'c'], b: ['c'], c: ['d'], d: ['c'] })))).toEqual(['c → d → c'])
+  })
+})
+
 describe('arrows', () => {
   test.each(BANS)('%s never imports %s: %s', (from, ban) => {
     const files = sources(from)

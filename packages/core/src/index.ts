@@ -23,6 +23,7 @@ export {
   type Stretch,
 } from './addresses/address-plan.ts'
 export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
+export { CLAIM_WAITS_MS, claimRestsUntil } from './addresses/restored-claims.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './allocate/claim-rules.ts'
 export { whyNotKeep } from './allocate/decide.ts'
@@ -51,7 +52,7 @@ export {
   type WrittenStatus,
 } from './allocate/other-allocator.ts'
 export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
-export { CLAIM_WAITS_MS, claimRestsUntil, nextEndOfWait } from './allocate/restore.ts'
+export { nextEndOfWait } from './allocate/restore.ts'
 export { type Announcement, announce, interfacesOn, type NotAnnounced } from './announce/announce.ts'
 export { keepsServing, poolOfAll } from './announce/announceable.ts'
 export { answers, conditionStep, isUncovered, peersInCondition } from './announce/announced-condition.ts'

@@ -2,18 +2,7 @@
  * A route says what the page shows: `namespace=shop&state=pending&page=2&service=shop/web`. It is the fragment of the page's address, so
  * that links, reloading and the Back button work. The page sends it to the server, and `clarion ui --view` opens it.
  */
-import { SERVICE_COLUMNS, SERVICE_STATES, type ServiceColumn, type ServiceState, SUBJECT_KINDS, type Subject } from './view.ts'
-
-/** A Service must pass all filters. An empty text passes every Service. */
-export interface ServiceFilter {
-  /** A part of the name or of an external IP. */
-  readonly text: string
-  readonly namespace: string
-  readonly inPool: string
-  readonly state: ServiceState | ''
-  /** `443`, or `53/UDP`. */
-  readonly port: string
-}
+import { SERVICE_COLUMNS, SERVICE_STATES, type ServiceColumn, type ServiceFilter, SUBJECT_KINDS, type Subject } from './view.ts'
 
 export interface Route extends ServiceFilter {
   readonly sort: ServiceColumn

@@ -1,5 +1,4 @@
 /** The data that the server sends to the page. Both are in one program, so these types may change freely. Times are in RFC 3339. */
-import type { ServiceFilter } from './route.ts'
 
 /** The stream `events` has a ping this often. */
 export const PING_EVERY_MS = 5_000
@@ -194,4 +193,15 @@ export interface Details {
   readonly tables: readonly PagedTable[]
   /** The command that prints the same in a terminal. */
   readonly command: string | null
+}
+
+/** A Service must pass all filters. An empty text passes every Service. */
+export interface ServiceFilter {
+  /** A part of the name or of an external IP. */
+  readonly text: string
+  readonly namespace: string
+  readonly inPool: string
+  readonly state: ServiceState | ''
+  /** `443`, or `53/UDP`. */
+  readonly port: string
 }

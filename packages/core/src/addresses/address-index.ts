@@ -7,7 +7,6 @@
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AllocationRequest, Refusal } from '../allocate/decision.ts'
-import { isRestoredFor } from '../allocate/restore.ts'
 import {
   type ClaimView,
   type Configuration,
@@ -23,11 +22,13 @@ import { compareIps } from '../pools/sorted.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import type { Reservation } from '../reserve/reservations.ts'
 import { Restraints } from '../reserve/restraints.ts'
-import { type AddressRecord, AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
+import { AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
 import { findReplaced, findStayingNamespaces, type Uses } from './moves.ts'
 import { Namespaces, type PinnedPools } from './namespaces.ts'
 import { type RestingAddresses, whyKept } from './resting.ts'
+import { isRestoredFor } from './restored-claims.ts'
 import {
+  type AddressRecord,
   isHeldBy,
   isRecorded,
   occupancyOf,

@@ -1,4 +1,5 @@
 /** The uses of each address. Pools, shared and resting addresses follow each change. */
+
 import { familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts.ts'
 import { type PoolPosition, Pools } from '../pools/pools.ts'
@@ -6,18 +7,7 @@ import { compareIps } from '../pools/sorted.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { namespaceOf, type Restraints } from '../reserve/restraints.ts'
 import { RestingAddresses } from './resting.ts'
-import { type Occupancy, occupancyOf, SharedAddresses } from './sharing.ts'
-
-/** An address without any of these is free. */
-export interface AddressRecord {
-  readonly claim: ClaimView | undefined
-  /** Services whose status shows it, the oldest first. */
-  readonly shownBy: readonly ServiceKey[]
-  /** Services that will have it, and hold no claim of it yet. */
-  readonly plannedFor: readonly ServiceKey[]
-  /** The API server has a claim that is not among the facts. */
-  readonly hidden: boolean
-}
+import { type AddressRecord, type Occupancy, occupancyOf, SharedAddresses } from './sharing.ts'
 
 const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hidden: false }
 

@@ -7,7 +7,6 @@ import type { Refusal } from '../allocate/decision.ts'
 import type { ClaimView, Rest, RestRule, ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
 import { compareIps, placeIn } from '../pools/sorted.ts'
-import type { AddressIndex } from './address-index.ts'
 import { groupOfClaim, sharingGroup } from './sharing.ts'
 
 export interface RestingAddress {
@@ -15,6 +14,12 @@ export interface RestingAddress {
   readonly rest: Rest
   /** Undefined: no pool has it. */
   readonly pool: Pool | undefined
+}
+
+/** The part of the address index that ends rests. */
+interface RestingIndex {
+  readonly resting: Pick<RestingAddresses, 'all'>
+  mayRest(ip: Ip): boolean
 }
 
 const NONE: readonly Ip[] = []
@@ -139,7 +144,7 @@ export interface RestsToEnd {
  * Rests to end: those that are over, those in no pool with a cool-down, and the first released if a pool has too many. `inDoubt`: a pool
  * may be missing for the moment only, so its addresses rest until their time is over. O(addresses that rest)
  */
-export function restsToEnd(index: AddressIndex, now: number, inDoubt: boolean, most = MOST_RESTING): RestsToEnd {
+export function restsToEnd(index: RestingIndex, now: number, inDoubt: boolean, most = MOST_RESTING): RestsToEnd {
   const isOver = ({ claim, rest }: RestingAddress) => rest.until <= now || (!inDoubt && !index.mayRest(claim.address))
   const { over = [], young = [] } = Object.groupBy(index.resting.all(), (one) => (isOver(one) ? 'over' : 'young'))
   const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((its) =>

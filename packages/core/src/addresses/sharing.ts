@@ -7,7 +7,6 @@ import { isSameSharing, MOST_HOLDERS } from '../allocate/claim-rules.ts'
 import type { Refusal } from '../allocate/decision.ts'
 import type { ClaimView, Holder, PortText, ServiceKey, ServiceView, Sharing } from '../facts.ts'
 import { compareIps, placeIn } from '../pools/sorted.ts'
-import type { AddressRecord } from './address-record.ts'
 
 /** The terms of a Service in its claim. One that shares with nobody has no ports there: they concern no other Service. */
 export function claimTerms({ sharingKey, backendKey, ports }: ServiceView): {
@@ -28,6 +27,17 @@ export function groupOfClaim(sharing: Sharing | undefined): string | undefined {
 
 export function sharesAlike(a: ServiceView, b: ServiceView): boolean {
   return a.sharingKey === b.sharingKey && a.backendKey === b.backendKey && a.ports.join() === b.ports.join()
+}
+
+/** The uses of one address. An address without any of these is free. */
+export interface AddressRecord {
+  readonly claim: ClaimView | undefined
+  /** Services whose status shows it, the oldest first. */
+  readonly shownBy: readonly ServiceKey[]
+  /** Services that will have it, and hold no claim of it yet. */
+  readonly plannedFor: readonly ServiceKey[]
+  /** The API server has a claim that is not among the facts. */
+  readonly hidden: boolean
 }
 
 export interface Occupancy {

@@ -5,13 +5,13 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
+import { claimRestsUntil, claimWaitsUntil } from '../addresses/restored-claims.ts'
 import { claimTerms, isRecorded } from '../addresses/sharing.ts'
 import { isSaid } from '../conditions.ts'
 import type { DeleteClaim, Effect, Freeing, JoinClaim, LeaveClaim, MarkReleasing, RestClaim, WriteStatus } from '../effects.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision, Held } from './decision.ts'
 import type { AssignedCondition } from './messages.ts'
-import { claimRestsUntil, claimWaitsUntil } from './restore.ts'
 
 export interface ServiceEffects {
   readonly effects: readonly Effect[]

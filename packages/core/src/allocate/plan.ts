@@ -21,13 +21,14 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressFacts, AddressIndex } from '../addresses/address-index.ts'
+import { claimWaitsUntil } from '../addresses/restored-claims.ts'
 import type { Effect } from '../effects.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 import { decide, waitsFor } from './decide.ts'
 import type { Decision, Refused, Withheld } from './decision.ts'
 import { effectsFor, releaseClaims, type ServiceEffects } from './effects.ts'
 import { messagesFor, type ServiceEvent } from './messages.ts'
-import { claimWaitsUntil, findObstacle } from './restore.ts'
+import { findObstacle } from './restore.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
   /** Follows the events of these facts. `plan` changes only this: it notes each new address here, for the next Service to see. */

@@ -2,9 +2,10 @@ import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { rebuildAddressIndex } from '../addresses/address-index.ts'
 import { restsToEnd } from '../addresses/resting.ts'
+import { CLAIM_RESTS_MS, CLAIM_WAITS_MS } from '../addresses/restored-claims.ts'
 import type { ClaimView, PoolView, ServiceView } from '../facts.ts'
 import { allKeys, plan } from './plan.ts'
-import { CLAIM_RESTS_MS, CLAIM_WAITS_MS, nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
+import { nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
 import { claim, pinned, pool, service } from './testing/views.ts'
 
 const AT = 1_000_000_000

@@ -7,36 +7,14 @@
  * backup. For five minutes no other Service can get the address. Then it rests until the day is over, as in a cool-down: it goes to another
  * Service only if that one requests it or finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
  */
+
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
+import { CLAIM_WAITS_MS, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision } from './decision.ts'
 
-export const CLAIM_WAITS_MS = 300_000
-export const CLAIM_RESTS_MS = 86_400_000
 export const SERVICE_WAITS_MS = 20_000
-
-/** The API server's clock made `since`. A wait that begins far in the future does not count, so a wrong clock cannot make it last. */
-function endOfWait(since: number | undefined, ms: number, now: number): number | undefined {
-  return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined
-}
-
-/** Until then the claim keeps holders that do not exist. */
-export function claimWaitsUntil({ restoredAt, sharing }: ClaimView, now: number): number | undefined {
-  return endOfWait(restoredAt, sharing === undefined ? CLAIM_WAITS_MS : CLAIM_RESTS_MS, now)
-}
-
-export function claimRestsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
-  return endOfWait(restoredAt, CLAIM_RESTS_MS, now)
-}
-
-/** Whether the claim came from a backup, and awaits this Service. */
-export function isRestoredFor(claim: ClaimView | undefined, { key, uid }: ServiceView, now: number): boolean {
-  if (claim === undefined) return false
-  const { rest, holders } = claim
-  if (rest !== undefined) return rest.isRestored === true && rest.for === key && now < rest.until
-  return claimRestsUntil(claim, now) !== undefined && holders.some((holder) => holder.service === key && holder.uid !== uid)
-}
 
 /** Holders of a restored claim with which a Service cannot share. Those that do not exist give way after five minutes. */
 export interface Obstacle {

@@ -3,7 +3,7 @@
  * alone changes the result too.
  */
 import type { Ip } from '@clarion/inet'
-import type { Step } from './settle.ts'
+import type { Step } from './contest.ts'
 import { SETTLE_ROUND_MS } from './timing.ts'
 
 /** The limit of addresses that one tick settles. */

@@ -4,7 +4,7 @@
  */
 
 import type { Ip, Mac } from '@clarion/inet'
-import { type Common, NEVER } from './common.ts'
+import type { Common } from './common.ts'
 import type { HoldSet } from './holds.ts'
 import type { Members } from './members.ts'
 import {
@@ -13,6 +13,7 @@ import {
   ANNOUNCE_AGAIN_AFTER_INTERVALS,
   DEFEND_AFTER_INTERVALS,
   DEFEND_AGAINST_MEMBER_EVERY_MS,
+  NEVER,
 } from './timing.ts'
 
 const AT_ONCE = 50

@@ -1,11 +1,9 @@
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
+import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
+import type { Failbacks } from './failbacks.ts'
 import type { Probes } from './lan/probes.ts'
-import type { AddressCandidates, ElectionOptions, Speaker } from './settle.ts'
-import type { Failbacks } from './waits.ts'
-
-export const NEVER = Number.NEGATIVE_INFINITY
 
 /** An address that belongs to a speaker without heartbeats, by MetalLB's rule. */
 export interface ByGossip {

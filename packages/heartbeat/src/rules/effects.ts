@@ -1,7 +1,6 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
-import type { StopCause, TakeCause } from './settle.ts'
-import type { WaitReason } from './waits.ts'
+import type { StopCause, TakeCause, WaitReason } from './contest.ts'
 
 /** The effects of the rules. `link` is an index. */
 export type HeartbeatEffect =

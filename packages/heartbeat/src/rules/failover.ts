@@ -7,15 +7,16 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
-import { type ByGossip, type Common, type FailoverLink, type GossipMembers, NEVER } from './common.ts'
+import type { ByGossip, Common, FailoverLink, GossipMembers } from './common.ts'
+import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
+import { Failbacks } from './failbacks.ts'
 import { chooseIntervals, type LinkLoad, type SlowLink } from './intervals.ts'
 import { hasWayBeside, isIsolated, listHeard, type Surroundings } from './isolation.ts'
 import { Probes } from './lan/probes.ts'
 import { LinkRules } from './link-rules.ts'
-import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './settle.ts'
 import { StandIns } from './stand-ins.ts'
-import { Failbacks } from './waits.ts'
+import { NEVER } from './timing.ts'
 
 export interface FailoverOptions extends ElectionOptions {
   readonly node: NodeId

@@ -1,6 +1,6 @@
 /** The probes of one link's gateway. Its answers show that this node is on the side of the clients. */
-import { type Common, NEVER } from './common.ts'
-import { CHECK_GATEWAY_EVERY_MS, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
+import type { Common } from './common.ts'
+import { CHECK_GATEWAY_EVERY_MS, NEVER, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
 
 /** A link that loses nine of ten frames gets so many answers in a row once in a thousand tries. */
 const STEADY_ANSWERS = 3

@@ -1,16 +1,25 @@
 /** Reads the holds in the heartbeats and lists of one link's members, and passes each change to the rules that depend on it. */
+
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
+import type { Announcements } from './announcements.ts'
 import type { Common } from './common.ts'
+import type { LinkView } from './contest.ts'
 import type { Holders } from './holders.ts'
-import type { LinkRules } from './link-rules.ts'
 import type { LinkMember } from './member.ts'
+import type { Members } from './members.ts'
 import type { Outbox } from './outbox.ts'
+import type { Reception } from './reception.ts'
 import type { StandIns } from './stand-ins.ts'
 import { standingOf } from './standing.ts'
 import type { Waits } from './waits.ts'
 
-type ReadingLink = Pick<LinkRules, 'index' | 'holds' | 'members' | 'announcements' | 'reception' | 'heardOf' | 'touch'>
+interface ReadingLink extends Pick<LinkView, 'index' | 'holds' | 'heardOf'> {
+  readonly members: Members
+  readonly announcements: Announcements
+  readonly reception: Reception
+  touch(address: Ip): void
+}
 
 interface ReaderParts {
   readonly common: Common

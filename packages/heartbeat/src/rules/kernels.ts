@@ -9,8 +9,9 @@
  * Each answer counts against the ARP limit of the absent node's port. So all speakers share one pace: the one that has got the last answer
  * reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
  */
+
 import type { Ip, Mac } from '@clarion/inet'
-import type { Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
+import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
 import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
@@ -142,13 +143,6 @@ export class Kernels {
     const nextProbeAt = Math.max(dueAt(), probes.roomAt('kernel', link))
     this.wakeAt = Math.min(this.wakeAt, nextProbeAt, goneAt(member) > now ? goneAt(member) : Number.POSITIVE_INFINITY)
   }
-}
-
-/** These reports have no flag set. Each follows the member's usual report, so speakers before 0.6 read nothing new from them. */
-export function* reportKernels(members: Iterable<LinkMember>, now: number): Iterable<MemberReport> {
-  for (const { node, linkIndex, kernel } of members)
-    if (kernel.state === 'answers' && !kernel.isReported)
-      yield { node, linkIndex, ageMs: now - kernel.answeredAt, arrives: false, heard: false, suspect: false }
 }
 
 /** A kernel that has answered is watched at a pace that the budget permits for a long time. */

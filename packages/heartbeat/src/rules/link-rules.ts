@@ -7,7 +7,17 @@ import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import { Agenda } from './agenda.ts'
 import { Announcements } from './announcements.ts'
-import { type ByGossip, type Common, type FailoverLink, NEVER } from './common.ts'
+import type { ByGossip, Common, FailoverLink } from './common.ts'
+import {
+  type AddressCandidates,
+  type Contest,
+  isSameState,
+  type LinkView,
+  type Step,
+  type StopCause,
+  type TakeCause,
+  type WaitReason,
+} from './contest.ts'
 import { HoldReader } from './hold-reader.ts'
 import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
@@ -18,19 +28,7 @@ import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
 import { type LinkState, Reception } from './reception.ts'
 import { Requested } from './requested.ts'
-import {
-  type AddressCandidates,
-  type Contest,
-  declines,
-  isSameState,
-  type LinkView,
-  mayStandIn,
-  type Step,
-  type StopCause,
-  settle,
-  type TakeCause,
-  winnerOf,
-} from './settle.ts'
+import { declines, mayStandIn, settle, winnerOf } from './settle.ts'
 import type { StandInEnd, StandIns } from './stand-ins.ts'
 import { type HoldEvent, standingOf } from './standing.ts'
 import {
@@ -39,11 +37,12 @@ import {
   GRACE_MS,
   HAND_OVER_MS,
   LOOK_MS_PER_MEMBER,
+  NEVER,
   PAUSED_AFTER_INTERVALS,
   SILENT_AFTER_INTERVALS,
   unhurried,
 } from './timing.ts'
-import { type WaitReason, Waits } from './waits.ts'
+import { Waits } from './waits.ts'
 
 export class LinkRules implements LinkView {
   readonly index: number

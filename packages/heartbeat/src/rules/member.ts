@@ -5,13 +5,13 @@
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
-import { NEVER } from './common.ts'
 import { HeardHolds } from './holds.ts'
 import {
   ARRIVAL_PROVES_AFTER_INTERVALS,
   doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
+  NEVER,
   OVERDUE_AFTER_INTERVALS,
   outnumberedMs,
   REQUEST_EVERY_INTERVALS,
@@ -249,4 +249,11 @@ export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
     holds: new HeardHolds(),
     kernel: { address: undefined, state: undefined, probedAt: NEVER, answeredAt: NEVER, isReported: false, unanswered: 0 },
   }
+}
+
+/** These reports have no flag set. Each follows the member's usual report, so speakers before 0.6 read nothing new from them. */
+export function* reportKernels(members: Iterable<LinkMember>, now: number): Iterable<MemberReport> {
+  for (const { node, linkIndex, kernel } of members)
+    if (kernel.state === 'answers' && !kernel.isReported)
+      yield { node, linkIndex, ageMs: now - kernel.answeredAt, arrives: false, heard: false, suspect: false }
 }

@@ -2,7 +2,6 @@
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
-import { reportKernels } from './kernels.ts'
 import {
   aliveAt,
   arrives,
@@ -18,6 +17,7 @@ import {
   nextLook,
   type OwnLink,
   REPORTED,
+  reportKernels,
   reportOf,
   type Verdict,
 } from './member.ts'

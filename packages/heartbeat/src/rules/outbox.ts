@@ -2,12 +2,18 @@
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, HeartbeatKind } from '../wire/heartbeat.ts'
-import { type Common, type FailoverLink, NEVER } from './common.ts'
+import type { Common, FailoverLink } from './common.ts'
 import { type HoldSet, NAMED, type OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
-import { BEAT_LATE_INTERVALS, BETWEEN_BURSTS_MS, REQUEST_LIST_AFTER_INTERVALS, REQUEST_LIST_EVERY_INTERVALS } from './timing.ts'
+import {
+  BEAT_LATE_INTERVALS,
+  BETWEEN_BURSTS_MS,
+  NEVER,
+  REQUEST_LIST_AFTER_INTERVALS,
+  REQUEST_LIST_EVERY_INTERVALS,
+} from './timing.ts'
 
 /** Frames beside the regular heartbeat at once, and until the next: a socket's queue has room for some hundred. */
 const AT_ONCE = 10

@@ -1,8 +1,8 @@
 /** Orders the candidates for one address on one link: by the operator's objects, by what their links can serve, and then by MetalLB's order. */
 import { familyOf } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
+import type { AddressCandidates, Contest, Speaker } from './contest.ts'
 import type { LinkMember } from './member.ts'
-import type { AddressCandidates, Contest, Speaker } from './settle.ts'
 
 /**
  * Whether replies to the clients on this link leave by another one. Take a node with two cards on one switch, whose first card loses its cable.

@@ -8,7 +8,7 @@
  * While members are overdue, the gateway and the link's counter show whether frames arrive.
  */
 import type { Announcements } from './announcements.ts'
-import { type Common, type FailoverLink, NEVER } from './common.ts'
+import type { Common, FailoverLink } from './common.ts'
 import { Gateway } from './gateway.ts'
 import { isOverdue, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
@@ -19,6 +19,7 @@ import {
   CONFIRMED_AFTER_INTERVALS,
   doubtMs,
   GRACE_MS,
+  NEVER,
   PROBE_GATEWAY_EVERY_INTERVALS,
   SILENCE_INTERVALS,
   SILENT_AFTER_INTERVALS,

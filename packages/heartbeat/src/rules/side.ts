@@ -3,10 +3,10 @@
  * hear each other after its uplink has failed, so a witness proves nothing. The gateway tells the two sides apart, and without one the
  * larger side is right.
  */
-import { NEVER } from './common.ts'
+
 import type { Gateway } from './gateway.ts'
 import { hasLivingKernel, type LinkMember, type OwnSide } from './member.ts'
-import { GATEWAY_ANSWERS_WITHIN_INTERVALS, LOSSY_FOR_MS, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
+import { GATEWAY_ANSWERS_WITHIN_INTERVALS, LOSSY_FOR_MS, NEVER, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
 
 /** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
 const MISSING_ONE_OF = 5

@@ -1,11 +1,12 @@
 /** When a step of settle.ts is due on one link. Each wait has a name, and the latest one counts. */
+
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
-import { NEVER } from './common.ts'
+import type { Contest, Step, WaitReason } from './contest.ts'
+import type { Failbacks } from './failbacks.ts'
 import type { LinkMember } from './member.ts'
 import { betterCandidatesMs, lacksRoute } from './ranking.ts'
 import type { Reception } from './reception.ts'
-import type { Contest, Step } from './settle.ts'
 import {
   AWAIT_FORMER_HOLDER_INTERVALS,
   AWAIT_NEWER_HOLDER_INTERVALS,
@@ -13,44 +14,20 @@ import {
   AWAIT_PROXY_MS,
   AWAIT_ROUTE_MS,
   AWAIT_SUCCESSOR_INTERVALS,
-  BETWEEN_RETURNS_MS,
   CORRECT_WITHIN_MS,
   doubtMs,
   FORMER_HOLD_LASTS_MS,
   HAND_OVER_MS,
+  NEVER,
   SILENT_AFTER_INTERVALS,
   STAND_IN_AFTER_MS,
   unhurried,
 } from './timing.ts'
 
-export type WaitReason =
-  'BetterCandidates' | 'WorseLink' | 'Proxy' | 'Route' | 'ShortPause' | 'Successor' | 'FormerHolder' | 'Failback'
-
 export interface Wait {
   readonly at: number
   /** undefined: the step has no wait. */
   readonly because: WaitReason | undefined
-}
-
-const RETURNS_AT_ONCE = 25
-
-/** All links of the node share these facts for a failback. A loose cable or a flapping pod must move an address only once. */
-export class Failbacks {
-  /** Since when this node is an uncordoned candidate for each address, and has not lost it to another holder. */
-  readonly candidateSince = new Map<Ip, number>()
-  isolatedAt = NEVER
-  #portion = { at: NEVER, count: 0 }
-
-  noteCandidate(address: Ip, isCandidate: boolean, now: number): void {
-    if (!isCandidate) this.candidateSince.delete(address)
-    else if (!this.candidateSince.has(address)) this.candidateSince.set(address, now)
-  }
-
-  /** Counts one more address against the present portion. False: that portion is full. */
-  takeTurn(now: number): boolean {
-    if (now - this.#portion.at >= BETWEEN_RETURNS_MS) this.#portion = { at: now, count: 0 }
-    return ++this.#portion.count <= RETURNS_AT_ONCE
-  }
 }
 
 interface WaitingLink {

@@ -2,7 +2,7 @@ import { type FSWatcher, watch } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '../error-of.ts'
-import type { FolderLog } from './open-folder.ts'
+import type { FolderLog } from './folder-options.ts'
 
 /** Waits until some paths have been quiet for `quiet`, but not longer than `patience`, then reports all at once. In ms. */
 export interface Pace {

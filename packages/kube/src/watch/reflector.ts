@@ -6,7 +6,7 @@ import { fromJson } from '../client/json.ts'
 import type { StaleReason } from '../cluster.ts'
 import { type Collection, withQuery } from '../kinds/kinds.ts'
 import { at, textAt } from '../kinds/plain.ts'
-import { isNewer } from './store.ts'
+import { isNewer, type Sink } from './store.ts'
 
 /** A page is in memory as bytes, text and objects at once, and a Node is ten times as large as a Service. */
 const PAGE_CHARACTERS = 600_000
@@ -301,17 +301,6 @@ export class Reflector {
 
 function fitPage(charactersEach: number): number {
   return Math.max(PAGE_OBJECTS.least, Math.min(PAGE_OBJECTS.most, Math.floor(PAGE_CHARACTERS / charactersEach)))
-}
-
-/** The receiver of a reflector: all of a list, then each change. Objects are unchanged. */
-export interface Sink {
-  /** `rewound`: the server's versions are older than earlier ones. */
-  begin(rewound: boolean): void
-  /** `listedAt`: the version of the list that has it, or one that was known before it was read. */
-  put(object: unknown, listedAt?: string): void
-  /** Objects without a `put` since `begin` are gone. */
-  end(version: string): void
-  remove(object: unknown): void
 }
 
 /** It will not change by itself: no permission, no such kind. */

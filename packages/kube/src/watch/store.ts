@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
 import { textAt } from '../kinds/plain.ts'
-import type { Sink } from './reflector.ts'
 
 /** The result for an object: a view, nothing of interest, or its faults. */
 export type Projection<V> = { readonly view: V | undefined } | { readonly invalid: string }
@@ -195,4 +194,15 @@ export function isNewer(version: string, than: string): boolean {
 
 function nextAfter(version: string): string {
   return /^\d+$/.test(version) ? String(BigInt(version) + 1n) : version
+}
+
+/** The receiver of a reflector: all of a list, then each change. Objects are unchanged. */
+export interface Sink {
+  /** `rewound`: the server's versions are older than earlier ones. */
+  begin(rewound: boolean): void
+  /** `listedAt`: the version of the list that has it, or one that was known before it was read. */
+  put(object: unknown, listedAt?: string): void
+  /** Objects without a `put` since `begin` are gone. */
+  end(version: string): void
+  remove(object: unknown): void
 }

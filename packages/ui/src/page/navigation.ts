@@ -1,6 +1,6 @@
 /** The address of the page is the only place of its route. main.tsx draws the page again when it changes. */
-import { fragmentOf, NO_FILTER, type Route, readRoute, type ServiceFilter } from '../route.ts'
-import type { Subject } from '../view.ts'
+import { fragmentOf, NO_FILTER, type Route, readRoute } from '../route.ts'
+import type { ServiceFilter, Subject } from '../view.ts'
 
 export const presentRoute = (): Route => readRoute(location.hash)
 

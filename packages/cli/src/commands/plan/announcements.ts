@@ -3,7 +3,7 @@ import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, 
 import { BITS, type Cidr, cidrContains, cidrOf } from '@clarion/inet'
 import { BGP_KINDS, type ClusterFacts } from '@clarion/kube'
 import type { Reason } from '../../reports/explanation.ts'
-import type { ComparisonOptions } from './compare.ts'
+import type { ComparisonOptions } from './comparison-options.ts'
 import { type Announced, electorOn, type InForce } from './elector.ts'
 
 /** Undefined: the Service is new, or the configuration in force is not known. */

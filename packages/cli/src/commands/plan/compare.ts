@@ -1,4 +1,5 @@
 /** The cluster before and after, decided by the same rules, Service by Service. */
+
 import { isDeepStrictEqual } from 'node:util'
 import {
   blockedSentence,
@@ -12,28 +13,13 @@ import {
   type ServiceView,
 } from '@clarion/core'
 import type { ClusterFacts } from '@clarion/kube'
-import type { ClusterConnection } from '../../cluster/connection.ts'
 import { judgeable } from '../../cluster/decide.ts'
 import { addressesOf, type Prediction, predict } from '../../predict/predict.ts'
 import type { Ending } from '../../predict/rehearsal.ts'
 import { decisionReason, lossReason, reasonOf, type Surroundings } from '../../reports/decision-part.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
-import type { ElectorOptions } from './elector.ts'
+import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
-
-export interface ComparisonOptions extends ElectorOptions {
-  readonly cluster: string
-  /** Clarion's. */
-  readonly namespace: string
-  /** Null: no manifests, and the question is the result of Clarion instead of MetalLB. */
-  readonly folder: string | null
-  /** Unreadable objects of the cluster. */
-  readonly unread: ClusterConnection['unread']
-  /** The speakers run with --bgp=false. */
-  readonly isBgpOff?: boolean
-  /** Milliseconds since the epoch; the default is the present. */
-  readonly now?: number
-}
 
 /** `before` undefined: the folder alone, with everything new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {

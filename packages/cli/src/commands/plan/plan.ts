@@ -28,7 +28,8 @@ import {
   warnOfOtherNamespaces,
   warnOfPoolOrder,
 } from './caveats.ts'
-import { type ComparisonOptions, compareClusters } from './compare.ts'
+import { compareClusters } from './compare.ts'
+import type { ComparisonOptions } from './comparison-options.ts'
 import { checkBgpMode } from './move/bgp-modes.ts'
 import { warnOfDroppedFlags } from './move/dropped-flags.ts'
 import { findMigration } from './move/migration.ts'

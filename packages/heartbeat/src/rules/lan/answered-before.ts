@@ -1,7 +1,6 @@
 /** The addresses that a speaker has answered for since their Service has them. A Service without endpoints for a while keeps its address. */
 import type { Ip } from '@clarion/inet'
-import { NEVER } from '../common.ts'
-import { CORRECT_WITHIN_MS } from '../timing.ts'
+import { CORRECT_WITHIN_MS, NEVER } from '../timing.ts'
 
 /** The limit of remembered addresses without an entry in the table. */
 const MOST_GONE = 10_000

@@ -10,7 +10,8 @@ import type { Ip, Mac } from '@clarion/inet'
 import { CHECK_CLAIMED_AFTER_MS, CHECK_CONFLICT_EVERY_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
 import { AnsweredBefore } from './answered-before.ts'
 import type { Answerer } from './answerers.ts'
-import type { ConflictPolicy, LanParts, Machine, ProbeAnswers } from './facts.ts'
+import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
+import type { LanParts } from './parts.ts'
 import type { Probe } from './probes.ts'
 
 const WAITS_MS = {

@@ -2,11 +2,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { NodeId } from '../../wire/heartbeat.ts'
 import type { Failover } from '../failover.ts'
-import type { Answerers } from './answerers.ts'
-import type { LeftAddresses } from './left-addresses.ts'
-import type { Probe, Probes } from './probes.ts'
-import type { Repeats } from './repeats.ts'
-import type { Silences } from './silences.ts'
+import type { Probe } from './probes.ts'
 
 export type ConflictPolicy = 'warn' | 'yield' | 'defend'
 
@@ -105,13 +101,3 @@ export type LanEffect =
     }
 
 export type Emit = (effect: LanEffect) => void
-
-/** The facts, and the parts that all policies share. */
-export interface LanParts extends LanFacts {
-  readonly answerers: Answerers
-  readonly probes: Probes
-  readonly silences: Silences
-  readonly repeats: Repeats
-  readonly left: LeftAddresses
-  readonly emit: Emit
-}

@@ -13,8 +13,7 @@
  * Two announcements a second pass in spite of probes. After a takeover that has exceeded the limit anyway, nothing waits for this budget.
  */
 import type { Ip } from '@clarion/inet'
-import { NEVER } from '../common.ts'
-import { LATE_ANNOUNCEMENT_MS, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
+import { LATE_ANNOUNCEMENT_MS, NEVER, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
 
 /** The index of a link, or all links. */
 export type Scope = number | 'all'

@@ -8,18 +8,19 @@
  *                                no answer └── OtherSpeakerAnswers ◀───────────── after our patience ────────┘
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
-import { NEVER } from '../common.ts'
 import {
   CHECK_MS,
   LINK_CONCLUSION_LASTS_MS,
+  NEVER,
   PATIENCE_STEP_MS,
   PROBE_SPACING_MS,
   SAMPLE_EVERY_MS,
   SILENCE_SLACK_MS,
 } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
-import type { LanParts, ProbeAnswers } from './facts.ts'
+import type { ProbeAnswers } from './facts.ts'
 import { InTurn } from './in-turn.ts'
+import type { LanParts } from './parts.ts'
 import { PROBES_AT_ONCE, type Probe } from './probes.ts'
 import type { Silence } from './silences.ts'
 

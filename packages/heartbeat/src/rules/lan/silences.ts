@@ -1,7 +1,6 @@
 /** The reasons for which this node does not answer for an address that it holds. Each expires unless fresh evidence renews it. */
 import type { Ip, Mac } from '@clarion/inet'
-import { NEVER } from '../common.ts'
-import { BETWEEN_CHANGES_MS, BETWEEN_SEARCHES_MS } from '../timing.ts'
+import { BETWEEN_CHANGES_MS, BETWEEN_SEARCHES_MS, NEVER } from '../timing.ts'
 import type { Scope } from './probes.ts'
 
 const CHANGES_AT_ONCE = 20

@@ -7,7 +7,8 @@ import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
 import { MOST_IN_PART } from '../../wire/parts.ts'
 import { VERIFY_AFTER_MS, VERIFY_AGAIN_MS } from '../timing.ts'
-import type { LanParts, ProbeAnswers } from './facts.ts'
+import type { ProbeAnswers } from './facts.ts'
+import type { LanParts } from './parts.ts'
 import type { Probe } from './probes.ts'
 
 /** After this many failed checks the holder reports the announcement as ignored. */

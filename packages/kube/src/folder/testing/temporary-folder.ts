@@ -2,7 +2,8 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:f
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import type { Change, Cluster } from '../../cluster.ts'
-import { type FolderOptions, openFolder } from '../open-folder.ts'
+import type { FolderOptions } from '../folder-options.ts'
+import { openFolder } from '../open-folder.ts'
 
 export const NAMESPACE = 'metallb-system'
 

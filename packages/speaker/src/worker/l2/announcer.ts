@@ -1,10 +1,11 @@
 /** Layer 2 as an announcer of the fast worker: opens the sockets of responder, gossip and heartbeats for fast-path.ts, and reports their counts. */
+
 import type { Ip } from '@clarion/inet'
 import { createResponder, type Responder } from '@clarion/l2'
 import { countingLinks, countsByName, type IgnoredLink, type Link, type NamePattern } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
 import type { TransportFactory } from 'memberlist-ts'
-import type { FromWorker, ToWorker, WorkerOptions } from '../../protocol.ts'
+import type { FromWorker, Layer2Message, WorkerOptions } from '../../protocol.ts'
 import type { Announcer } from '../announcer.ts'
 import { createGossip, type Gossip } from '../gossip/gossip.ts'
 import { cardsOf, encodeMeta } from '../gossip/meta.ts'
@@ -12,8 +13,6 @@ import { FastPath } from './fast-path.ts'
 import { type HeartbeatSockets, Heartbeats } from './heartbeats.ts'
 import { createTally } from './tally.ts'
 import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS } from './timing.ts'
-
-export type Layer2Message = Exclude<ToWorker, { readonly type: 'leave' } | { readonly announcer: string }>
 
 export interface Layer2Ground extends HeartbeatSockets {
   readonly clock: Clock

@@ -1,0 +1,16 @@
+import type { Answerers } from './answerers.ts'
+import type { Emit, LanFacts } from './facts.ts'
+import type { LeftAddresses } from './left-addresses.ts'
+import type { Probes } from './probes.ts'
+import type { Repeats } from './repeats.ts'
+import type { Silences } from './silences.ts'
+
+/** The facts, and the parts that all policies share. */
+export interface LanParts extends LanFacts {
+  readonly answerers: Answerers
+  readonly probes: Probes
+  readonly silences: Silences
+  readonly repeats: Repeats
+  readonly left: LeftAddresses
+  readonly emit: Emit
+}
