@@ -2597,7 +2597,7 @@ data:
       - ^nodelocaldns.*
       - ^lxc.*
 ---
-# Admission (docs/reference.md#webhooks). The controller writes the caBundles and the certificate; names and paths are MetalLB's.
+# Admission (docs/reference/configuration-faults.md#webhooks). The controller writes the caBundles and the certificate; names and paths are MetalLB's.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,5 +1,5 @@
 # Names, defaults and meaning are those of MetalLB's chart. Values that only Clarion has are marked. An empty value has its default.
-# The comments become the table in docs/reference.md, which also explains the repeated fields of probes and alerts.
+# The comments become the table in docs/reference/chart-values.md, which also explains the repeated fields of probes and alerts.
 
 # Secrets with the login for your registry, as a list of `{name: NAME}`.
 imagePullSecrets: []

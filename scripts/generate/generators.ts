@@ -7,7 +7,7 @@ import { CHART, chartFiles } from './chart/render-chart.ts'
 import { PICTURE, renderDashboard } from './dashboard/render-dashboard.ts'
 import { renderManifests } from './manifests.ts'
 import { OUTAGES, renderOutages } from './outages.ts'
-import { REFERENCE_PAGE, renderReference } from './reference/render-reference.ts'
+import { REFERENCE, renderReference } from './reference/render-reference.ts'
 
 interface Generator {
   readonly about: string
@@ -26,8 +26,8 @@ export const GENERATORS: ReadonlyMap<string, Generator> = new Map<string, Genera
   [
     'reference',
     {
-      about: 'docs/reference.md, from the code and scripts/generate/reference',
-      files: () => within('', new Map([[REFERENCE_PAGE, renderReference()]])),
+      about: 'parts of docs/reference, from the code and scripts/generate/reference',
+      files: () => within(REFERENCE, renderReference()),
     },
   ],
   [

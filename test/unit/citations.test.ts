@@ -28,7 +28,8 @@ const anchorOf = (heading: string) =>
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
     .trim()
     .replaceAll(/\s/g, '-')
-const anchorsOf = (page: string) => new Set([...read(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading)))
+const anchorsOf = (page: string) =>
+  new Set([...read(page).matchAll(/^#+ (.+)$|<a id="([^"]+)">/gm)].map(([, heading = '', id]) => id ?? anchorOf(heading)))
 
 /** Comments, messages and alerts cite a page below docs/, or any page and a heading, joined by #. Pages link to them. */
 function citationsIn(path: string): readonly Citation[] {

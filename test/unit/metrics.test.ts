@@ -81,7 +81,7 @@ describe.each(alertRules().map((rule) => [String(rule.alert), rule] as const))('
 })
 
 test('the reference has every metric, and no unknown one', () => {
-  const reference = readFileSync(join(ROOT, 'docs', 'reference.md'), 'utf8')
+  const reference = readFileSync(join(ROOT, 'docs', 'reference', 'metrics.md'), 'utf8')
   const named = new Set([...reference.matchAll(/`((?:metallb|clarion)_[a-z0-9_]+)[`{]/g)].map(([, name]) => name))
   const own = [...exported].filter((name) => /^(metallb|clarion)_/.test(name))
   expect(own.length).toBeGreaterThan(20)

@@ -10,7 +10,7 @@ import { ROOT } from '../../scripts/tools.ts'
 
 test('it has every flag', () => {
   const names = Object.entries({ ...CONTROLLER, ...SPEAKER }).flatMap(([name, flag]) => ('onlyEnv' in flag ? [] : name))
-  const there = renderReference()
+  const there = renderReference().get('flags.md')
   expect(names.length).toBeGreaterThan(30)
   for (const name of names) expect(there).toContain(`| \`--${name}\` |`)
 })
@@ -21,9 +21,19 @@ test('it has every annotation that the code names', () => {
   )
   const text = sources.map((file) => readFileSync(join(ROOT, file), 'utf8')).join()
   const names = new Set(text.match(/(?<=')(status\.)?clarion\.dev\/[a-z-]+(?=')/g))
-  const there = renderReference()
+  const there = renderReference().get('annotations.md') ?? ''
   expect(names.size).toBeGreaterThan(12)
   expect([...names].filter((name) => !there.includes(`| \`${name}\` |`))).toEqual([])
+})
+
+test('it has the fields of the stored version of each kind, also nested ones, but not those of selectors', () => {
+  const there = renderReference().get('resources.md')
+  expect(there).toContain('`apiVersion: metallb.io/v1beta2`')
+  expect(there).toContain('| `addresses` | list of strings, required |')
+  expect(there).toContain('| `autoAssign` | boolean, default `true` |')
+  expect(there).toContain('| `serviceAllocation.serviceSelectors` | list of selectors |')
+  expect(there).toContain('| `communities[].value` | string |')
+  expect(there).not.toContain('.matchLabels')
 })
 
 test('a value without a comment is refused', () => {

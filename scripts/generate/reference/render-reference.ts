@@ -1,11 +1,11 @@
-/** Writes docs/reference.md. Its prose is in reference.md.tpl, where each line `{{name}}` stands for a table that is made from the code. */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { parse } from 'yaml'
+/**
+ * Writes the pages of docs/reference that have tables from the code. Their prose is in pages/, where each line `{{name}}` stands for
+ * such a table. The other pages of that folder are written by hand.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { CONTROLLER_FLAGS as CONTROLLER } from '../../../packages/controller/src/flags.ts'
 import { controllerMetrics } from '../../../packages/controller/src/metrics.ts'
-import { crdFiles } from '../../../packages/kube/src/crd/crd-object.ts'
-import { at, textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { COMMON_FLAGS } from '../../../packages/program/src/process/common-flags.ts'
 import type { Flag } from '../../../packages/program/src/process/flags.ts'
 import { SPEAKER_FLAGS as SPEAKER } from '../../../packages/speaker/src/flags.ts'
@@ -13,31 +13,41 @@ import { speakerMetrics } from '../../../packages/speaker/src/main/metrics.ts'
 import { ROOT } from '../../tools.ts'
 import { annotationTables } from './annotations.ts'
 import { faultTable } from './faults.ts'
+import { fieldTables } from './fields.ts'
 import { reasonTables } from './reasons.ts'
 import { code, type Row, sentence, table } from './table.ts'
 import { valueTables } from './values-table.ts'
 
-export const REFERENCE_PAGE = join(ROOT, 'docs', 'reference.md')
+export const REFERENCE = join(ROOT, 'docs', 'reference')
+const TEMPLATES = join(import.meta.dirname, 'pages')
+/** Links in the tables' sources start at docs/, as citations in all other code do. */
+const LINK_FROM_DOCS = /\]\((?=[\w/-]+\.md)/g
 
 type Flags = Readonly<Record<string, Flag<unknown>>>
 type Tables = Readonly<Record<string, string>>
 
-export function renderReference(): string {
+/** The pages by their file names. */
+export function renderReference(): ReadonlyMap<string, string> {
   const tables: Tables = {
     ...annotationTables(),
     ...reasonTables(),
+    ...fieldTables(),
     ...flagTables(),
     ...metricTables(),
     faults: faultTable(),
     values: valueTables(readFileSync(join(ROOT, 'charts', 'clarion', 'values.yaml'), 'utf8')),
-    AddressReservation: fieldTable('AddressReservation'),
-    AddressQuota: fieldTable('AddressQuota'),
   }
-  return readFileSync(join(import.meta.dirname, 'reference.md.tpl'), 'utf8').replace(/^\{\{(.+)\}\}$/gm, (_, name: string) => {
+  return new Map(readdirSync(TEMPLATES).map((template) => [basename(template, '.tpl'), renderPage(template, tables)]))
+}
+
+function renderPage(template: string, tables: Tables): string {
+  const notice = `<!-- \`npm run generate\` writes this page from the code and from scripts/generate/reference/pages/${template}. -->`
+  const page = readFileSync(join(TEMPLATES, template), 'utf8').replace(/^\{\{(.+)\}\}$/gm, (_, name: string) => {
     const text = tables[name]
     if (text === undefined) throw new Error(`the reference has no table "${name}"`)
-    return text
+    return text.replaceAll(LINK_FROM_DOCS, '](../')
   })
+  return `${notice}\n\n${page}`
 }
 
 function flagTables(): Tables {
@@ -85,14 +95,4 @@ function metricTables(): Tables {
     'controller metrics': tableOf(controller.filter((row) => !isCommon(row))),
     'speaker metrics': tableOf(speaker.filter((row) => !isCommon(row))),
   }
-}
-
-/** The fields of a kind's spec, as its CRD describes them. */
-function fieldTable(kind: string): string {
-  const crd = [...crdFiles().values()].map((text) => parse(text)).find((one) => textAt(one, 'spec', 'names', 'kind') === kind)
-  const fields = at(crd.spec.versions[0], 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties')
-  return table(
-    ['field', 'meaning'],
-    Object.entries(Object(fields)).map(([name, field]) => [code(name), textAt(field, 'description') ?? '']),
-  )
 }

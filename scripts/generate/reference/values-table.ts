@@ -34,7 +34,7 @@ export function valueTables(text: string): string {
         about || describeRepeated(path),
       ])
       const heading = section === undefined ? 'General values' : `Values under ${section}`
-      return `### ${heading}\n\n${table(['value', 'default', 'meaning'], rows)}`
+      return `## ${heading}\n\n${table(['value', 'default', 'meaning'], rows)}`
     })
     .join('\n\n')
 }

@@ -61,8 +61,8 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
   })
 
   test('with the values of the reference is a second release, which has only ordinary pools', async () => {
-    const reference = readFileSync(`${ROOT}/docs/reference.md`, 'utf8')
-    const objects = await render(parse(/### Pools in the values.*?```yaml(.*?)```/s.exec(reference)?.[1] ?? ''), ALL_SERVED)
+    const reference = readFileSync(`${ROOT}/docs/reference/chart-values.md`, 'utf8')
+    const objects = await render(parse(/## Pools in the values.*?```yaml(.*?)```/s.exec(reference)?.[1] ?? ''), ALL_SERVED)
     assert.deepEqual(
       objects.map(({ kind }) => kind),
       ['IPAddressPool', 'L2Advertisement'],

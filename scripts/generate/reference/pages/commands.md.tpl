@@ -1,0 +1,40 @@
+# Command line
+
+| exit code | meaning |
+| --- | --- |
+| 0 | The command succeeded. |
+| 1 | `plan`, `doctor`, `explain --connect` or `convert` found a problem, `addresses --free` found too few IPs, or `restore` or `leave` could not do everything. |
+| 2 | The cluster cannot be read, or the command is wrong. |
+| 141 | The reader of a pipe stopped early, as `head` does. |
+
+- The commands read the namespace, the class and the speakers' flags from the installed pods. With several installations, or with `plan --offline`, give
+  `--namespace`, `--lb-class` and `--ignore-exclude-lb` yourself.
+- If `-n` names a namespace without Clarion, `explain`, `owners` and `addresses` take it as the namespace of the Services.
+- `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
+  `deprecated`. NetBox permits duplicates of the role `vip`, so a second import doubles every record. [`clarion netbox`](../netbox.md) keeps records current.
+- `netbox` ends with 1 after a conflict, and with 2 after a failure. It fails if an answer takes more than 30 s or has more than 16 MiB, or if a tag is on
+  more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next pass. It uses no proxy.
+- `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
+  Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
+- `restore` also reads the output of `kubectl get -o yaml`, and folders of such files. It leaves out an object that would make the configuration invalid, such
+  as a pool that was renamed since. Its results are `Has`, `Gets`, `Awaited`, `HasOther`, `NotClaimed`, `NotOurs`, and the reasons why a Service has no IP.
+  `Awaited` assumes the Service's former manifest. `restore` moves no running Service: if two have swapped their IPs, request both, which interrupts them.
+- `netbox` reports `NotAdopted` if this cluster holds IPs that another cluster has recorded with the same tag. Its action `keep` takes an IP with a person's
+  data out of automatic assignment. A reservation of that single IP counts as a request. Journal entries and a changed tenant do not count as such data.
+- `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
+- A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
+- If you may list objects but not watch them, `ui` refreshes every 10 s. If your login expires, the page turns grey until you log in again.
+
+## Output of clarion plan
+
+{{changes}}
+
+With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
+
+- It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse.
+- A Service that is already pending does not count as affected.
+- It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
+- A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.
+- It does not check your rights, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
+- It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow.
+- A file can have 16 MiB and 100,000 objects, and an object 64 levels and about 50,000 lines.

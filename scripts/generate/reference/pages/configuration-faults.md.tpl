@@ -1,0 +1,24 @@
+# Configuration faults
+
+The ConfigurationStates and the log field `fault` name these faults, and `clarion plan` finds them before you apply a change. In the messages, … stands
+for names and values of your objects.
+
+| effect | meaning |
+| --- | --- |
+| refused | The webhook refuses the object. If a faulty pool or L2Advertisement is stored anyway, the last valid configuration stays in force. |
+| BGP refused | The same, but only for the BGP objects, and only on the nodes that use the faulty one. Changes to pools and L2Advertisements still take effect. |
+| blocks changes | The object is accepted, but the last valid configuration stays in force until you fix it. |
+| warning | The configuration is in force, but it may not do what you want. |
+
+{{faults}}
+
+## Webhooks
+
+The controller validates pools, advertisements, BGP objects, reservations and quotas, but not Services. It reports all faults at once, also with
+`--dry-run=server`.
+
+- Pools, advertisements and BGP objects must be in Clarion's namespace.
+- Faults that existed before an edit do not count, so you can fix objects one by one.
+- A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
+- While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
+- If two controllers accept two overlapping pools at the same moment, the last valid configuration stays in force.
