@@ -64,6 +64,7 @@ const CHANGES = [
   'tunnel-down NODE', // No gossip passes. A simulated device also loses its carrier.
   'uplink-cut NODE NETWORK', // The carrier stays, and no frame passes.
   'deaf NODE', // The node sends on the LAN, and receives nothing there.
+  'deaf-client c[12]', // The client receives nothing, as on Wi-Fi for a moment. Only written histories have this line.
   'without-ip NODE', // The node drops all IP packets, and its kernel still answers ARP and NDP.
   'silent-gateway', // The router is dead, or ignores probes.
   'loss', // One of twenty frames between the nodes is lost.

@@ -6,7 +6,13 @@
 
 import type { Gateway } from './gateway.ts'
 import { hasLivingKernel, type LinkMember, type OwnSide } from './member.ts'
-import { GATEWAY_ANSWERS_WITHIN_INTERVALS, LOSSY_FOR_MS, NEVER, PROBE_KERNEL_AFTER_INTERVALS } from './timing.ts'
+import {
+  GATEWAY_ANSWERS_WITHIN_INTERVALS,
+  LOSSY_FOR_MS,
+  NEVER,
+  PROBE_KERNEL_AFTER_INTERVALS,
+  QUIET_WHILE_APART_MS,
+} from './timing.ts'
 
 /** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
 const MISSING_ONE_OF = 5
@@ -24,7 +30,7 @@ interface Census {
 export class Side implements OwnSide {
   isOutnumbered = false
   isApart = false
-  /** The last time at which this node was apart from nodes that it remembers. */
+  /** The last time at which this node was apart from nodes that it has just lost. */
   apartAt = NEVER
   needsGateway = false
   readonly #gateway: Gateway
@@ -61,7 +67,7 @@ export class Side implements OwnSide {
     const lacksAnswer = (mayBeApart || staysApart) && (!hasAnswer || hasStopped)
     this.isApart = lacksAnswer && (isOverdue || !hasGateway)
     this.needsGateway = lacksAnswer || (this.isOutnumbered && missing > 0)
-    if (this.isApart && missing > 0) this.apartAt = now
+    if (this.isApart && missing > 0 && now - this.#shrunkAt < QUIET_WHILE_APART_MS) this.apartAt = now
   }
 }
 

@@ -71,6 +71,11 @@ export const PROBE_GATEWAY_EVERY_INTERVALS = 5
 export const GATEWAY_ANSWERS_WITHIN_INTERVALS = 1.5
 /** A link counts as lossy for this long after it has lost probes of the gateway. */
 export const LOSSY_FOR_MS = 10_000
+/**
+ * A node that is apart repeats no announcement for this long, because a short cut may end meanwhile. After that it must repeat them: it may
+ * be the survivor of a node that died together with the router, and a client may have missed its first frame.
+ */
+export const QUIET_WHILE_APART_MS = 3_000
 /** While all is well the gateway gets a probe this often, which shows whether it answers at all. The nodes begin one after the other. */
 export const CHECK_GATEWAY_EVERY_MS = 60_000
 export const CHECK_GATEWAY_TURN_MS = 200
