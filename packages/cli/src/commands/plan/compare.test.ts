@@ -132,6 +132,25 @@ The addresses of these Services depend on the order of events: shop/new
     ])
   })
 
+  const ON_N2 = 'nodeSelectors: [{matchLabels: {kubernetes.io/hostname: n2}}]'
+  const RESTRICTED = LAN + advertisementYaml('dmz', `interfaces: [eth1], ${ON_N2}`) + NODES + WEB
+
+  test.each([
+    ['', 'on more interfaces (all of them) and by more nodes (n1).'],
+    ['interfaces: [eth1]', 'by more nodes (n1).'],
+    [`interfaces: [eth1, eth2], ${ON_N2}`, 'on more interfaces (eth2).'],
+  ])('a second advertisement with {%s} undoes a restriction', async (spec, places) => {
+    expect(await planned(RESTRICTED, advertisementYaml('pin', spec))).toMatchObject({
+      changes: [{ change: 'Widened', problem: null }],
+      warnings: [expect.stringContaining(`the IP of shop/web can then be announced ${places}`)],
+    })
+  })
+
+  test('a repeated or a new restriction widens nothing', async () => {
+    const same = advertisementYaml('all', `interfaces: [eth1], ${ON_N2}`)
+    for (const live of [RESTRICTED, LIVE]) expect(await planned(live, same)).toMatchObject({ changes: [], warnings: [] })
+  })
+
   test('an address that was not announced before is no problem of the change', async () => {
     expect((await planned(LAN + NODES + WEB, serviceYaml('new'))).changes).toMatchObject([
       { service: 'shop/new', change: 'Given', problem: 'NobodyAnnounces' },

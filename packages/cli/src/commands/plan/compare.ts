@@ -20,6 +20,7 @@ import { decisionReason, lossReason, reasonOf, type Surroundings } from '../../r
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
+import { findWidenings, warnOfWidenings } from './widenings.ts'
 
 /** `before` undefined: the folder alone, with everything new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {
@@ -37,7 +38,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
   const hold = then.blocked === undefined || lacksPools ? null : blockedSentence(then.blocked)
   const around = { namespace, nodes: after.nodes }
-  const { facts, announcements, changes: found, unchanged } = compareServices(before, after, then, options)
+  const { facts, announcements, widenings, changes: found, unchanged } = compareServices(before, after, then, options)
   const noPools = reasonOf({ why: 'NoPools' }, around)
   const changes = found.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
   const afterConfirmation = hold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
@@ -48,6 +49,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...warnOfUnmetRequests(before, after, then, around),
     ...warnOfExclusions(before, facts),
     ...warnOfLostProtocols(announcements, facts, read.config),
+    ...warnOfWidenings(widenings),
     ...dependsOnOrder.filter(({ worse }) => worse).map(orderWarning),
   ]
   return { ...about, warnings, changes, unchanged, hold, afterConfirmation, dependsOnOrder }
@@ -57,6 +59,7 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
   const { namespace, lbClass } = options
   const facts = withAddresses(after, ending)
   const announcements = compareAnnouncements(before, facts, options)
+  const widenings = findWidenings(announcements, [...after.nodes.values()])
   const changes: ServiceChange[] = []
   const around = { namespace, nodes: after.nodes }
   let unchanged = 0
@@ -65,11 +68,12 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
     const was = before?.services.get(key)
     const wasOurs = was !== undefined && isOurs(was, lbClass) && was.ips.length > 0
     if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue // another load balancer's
-    const change = changeOf(view, decision, announcements.get(key) ?? [undefined, undefined], was === undefined, around)
+    const traits = { isNew: was === undefined, isWidened: widenings.has(key) }
+    const change = changeOf(view, decision, announcements.get(key) ?? [undefined, undefined], traits, around)
     if (change === undefined) unchanged++
     else changes.push(change)
   }
-  return { facts, announcements, changes: changes.sort(byWorth), unchanged }
+  return { facts, announcements, widenings, changes: changes.sort(byWorth), unchanged }
 }
 
 /** `after` has the predicted addresses. */
@@ -140,14 +144,14 @@ function changeOf(
   view: ServiceView,
   decision: Decision,
   [was, will]: AnnouncedPair,
-  isNew: boolean,
+  { isNew, isWidened }: Pick<Case, 'isNew' | 'isWidened'>,
   around: Surroundings,
 ): ServiceChange | undefined {
   const [from, to] = [[...view.ips], [...addressesOf(decision)]]
   const no = decisionReason(decision, around) ?? lossReason(decision, around)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
   const silenced = to.length > 0 && will !== undefined && will.no !== null && (isNew || was === undefined || was.no === null)
-  const change = changeWord({ from, to, no, node, silenced, isNew })
+  const change = changeWord({ from, to, no, node, silenced, isNew, isWidened })
   if (change === undefined) return undefined
   const why = silenced && (no === null || change === 'Silenced') ? will.no : no
   const routed = { from: was?.routed === true, to: will?.routed === true }
@@ -157,16 +161,18 @@ function changeOf(
 interface Case extends Pick<ServiceChange, 'from' | 'to' | 'no' | 'node'> {
   readonly silenced: boolean
   readonly isNew: boolean
+  readonly isWidened: boolean
 }
 
-function changeWord({ from, to, no, node, silenced, isNew }: Case): ChangeWord | undefined {
+function changeWord({ from, to, no, node, silenced, isNew, isWidened }: Case): ChangeWord | undefined {
   if (no?.why === 'MassReleaseHeld') return 'Held'
   if (from.length > 0 && to.length === 0) return 'Lost'
   if (from.length > 0 && from.some((ip) => !to.includes(ip))) return 'Moved'
   if (to.length > from.length) return 'Given'
   if (to.length === 0) return isNew ? 'Refused' : undefined
   if (silenced) return 'Silenced'
-  return node.from !== null && node.to !== null && node.from !== node.to ? 'Handed' : undefined
+  if (node.from !== null && node.to !== null && node.from !== node.to) return 'Handed'
+  return isWidened ? 'Widened' : undefined
 }
 
 /** A request in a Service's own manifest is its owner's wish, and no problem. */

@@ -1,5 +1,6 @@
 /** How a Service is announced, on the LAN and by BGP, by the speakers' rules on these facts. */
 import {
+  type Announcement,
   announce,
   bgpWords,
   type Configuration,
@@ -18,6 +19,8 @@ import { asIfServed } from './overlay.ts'
 export interface Announced {
   /** The node that answers on the LAN; null: none, or unknown. */
   readonly node: string | null
+  /** The L2Advertisements that cover it. */
+  readonly advertisements: Announcement['advertisements']
   /** A node has a route for a peer. Whether the session is up is not known. */
   readonly routed: boolean
   /** Why neither protocol announces it; null if a node may, whether its speaker runs or not. */
@@ -43,17 +46,22 @@ export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: InForce
   const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: asIfServed(cluster), config }
   const alive = new Set([...cluster.speakers.values()].map(({ node }) => node))
   return (key) => {
-    const { node, no } = electOnLan(facts, key, alive)
-    if (!hasBgpAdvertisement(facts, key)) return { node, routed: false, no }
+    const decided = announce(facts, key, rank)
+    const { node, no } = electOnLan(facts, decided, alive)
+    const onLan = { node, advertisements: 'why' in decided ? [] : decided.advertisements }
+    if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
-    if (why === undefined) return { node, routed: true, no: null }
-    return { node, routed: false, no: no?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : no }
+    if (why === undefined) return { ...onLan, routed: true, no: null }
+    return { ...onLan, routed: false, no: no?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : no }
   }
 }
 
 /** Without nodes only the advertisements can be checked. */
-function electOnLan(facts: Facts, key: ServiceKey, alive: ReadonlySet<string>): Omit<Announced, 'routed'> {
-  const decided = announce(facts, key, rank)
+function electOnLan(
+  facts: Facts,
+  decided: ReturnType<typeof announce>,
+  alive: ReadonlySet<string>,
+): Pick<Announced, 'node' | 'no'> {
   const no = unanswered(decided, alive) ?? null
   if ('why' in decided) return { node: null, no }
   if (facts.nodes.size === 0) return { node: null, no: null }

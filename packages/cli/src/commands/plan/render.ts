@@ -4,6 +4,8 @@ import type { PlanReport, ServiceChange } from './report.ts'
 
 const MOST_REASONS = 20
 const MOST_NAMES = 5
+const CORDON_ADVICE =
+  'Set the Helm value speaker.moveOnCordon to false, or CLARION_MOVE_ON_CORDON=false on the speakers, so that IPs stay on a cordoned node as with MetalLB.'
 
 export function renderPlan(report: PlanReport, paint: Paint): string {
   return renderMigration(report) + renderEffects(report, paint)
@@ -13,7 +15,7 @@ function renderMigration({ migration }: PlanReport): string {
   if (migration === undefined) return ''
   const { version, manager, manual } = migration
   const found = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
-  return `The cluster runs ${found}. To migrate, follow ${manual}\n`
+  return `The cluster runs ${found}. To migrate, follow ${manual}\n${CORDON_ADVICE}\n`
 }
 
 function renderEffects(report: PlanReport, paint: Paint): string {

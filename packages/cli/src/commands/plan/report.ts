@@ -63,8 +63,8 @@ export interface ServiceChange {
 
 /**
  * Given: it had no address. Moved: it gets another. Lost: it has none afterwards. Refused: it gets none. Handed: the same address,
- * announced by another node.
+ * announced by another node. Widened: more interfaces or nodes may announce it.
  */
-export type ChangeWord = 'Given' | 'Moved' | 'Lost' | 'Held' | 'Refused' | 'Handed' | 'Silenced'
+export type ChangeWord = 'Given' | 'Moved' | 'Lost' | 'Held' | 'Refused' | 'Handed' | 'Widened' | 'Silenced'
 
 export type Problem = 'LosesAddress' | 'GetsNoAddress' | 'NobodyAnnounces'
