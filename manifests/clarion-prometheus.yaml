@@ -3140,13 +3140,21 @@ spec:
             description: 'MetalLB’s controller, or another one for this class, is running. Clarion assigns no addresses until it is quiet.'
             runbook_url: docs/monitoring.md#clarionotherallocatoractive
         - alert: ClarionClusterNotRead
-          expr: max by (namespace, pod, job, kind) (clarion_kube_stale) == 1
+          expr: count by (namespace) (max by (namespace, pod) (clarion_kube_stale) == 1)
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: '{{ $labels.pod }} has a stale watch of {{ $labels.kind }}'
-            description: 'The API server cannot be reached, or refuses to list them.'
+            summary: 'Pods of Clarion that cannot read the cluster: {{ $value }}'
+            description: 'The API server cannot be reached, or refuses to list some objects. The metric clarion_kube_stale names the pods and the kinds.'
             runbook_url: docs/monitoring.md#clarionclusternotread
+        - alert: ClarionMetricsAbsent
+          expr: absent(clarion_build_info)
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'Prometheus reaches no pod of Clarion'
+            description: 'The controller and all speakers are down, or cannot be scraped. No other alert of Clarion can fire.'
+            runbook_url: docs/monitoring.md#clarionmetricsabsent
         - alert: MetalLBBGPSessionDown
           expr: max by (namespace, pod, job, peer, vrf) (metallb_bgp_session_up) == 0
           for: 1m

@@ -170,6 +170,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    metricsAbsent:
+      enabled: true
+      labels:
+        severity: warning
     clusterNotRead:
       enabled: true
       labels:

@@ -4,7 +4,9 @@ export interface AlertCase {
   /** Series with constant values. */
   readonly beside?: readonly (readonly [series: string, value: number])[]
   readonly series: string
-  readonly while: number
+  /** Further series with the same values. They must cause no further alert. */
+  readonly alike?: readonly string[]
+  readonly while: number | 'absent'
   readonly after: number
   /** The subject of the alert: its labels except for the severity. */
   readonly labels: Readonly<Record<string, string>>
@@ -183,9 +185,22 @@ export const CASES: readonly AlertCase[] = [
     series: `clarion_kube_stale${at('kind="Service"')}`,
     while: 1,
     after: 0,
-    labels: { ...pod, kind: 'Service' },
+    alike: [
+      `clarion_kube_stale${at('kind="Node"')}`,
+      'clarion_kube_stale{namespace="metallb-system",job="other",pod="controller",kind="Node"}',
+    ],
+    labels: { namespace: 'metallb-system' },
     severity: 'warning',
-    summary: 'speaker-1 has a stale watch of Service',
+    summary: 'Pods of Clarion that cannot read the cluster: 2',
+  },
+  {
+    alert: 'ClarionMetricsAbsent',
+    series: `clarion_build_info${at()}`,
+    while: 'absent',
+    after: 1,
+    labels: {},
+    severity: 'warning',
+    summary: 'Prometheus reaches no pod of Clarion',
   },
   {
     alert: 'MetalLBBGPSessionDown',

@@ -195,16 +195,29 @@
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.clusterNotRead.enabled }}
 - alert: ClarionClusterNotRead
-  expr: max by (namespace, pod, job, kind) (clarion_kube_stale) == 1
+  expr: count by (namespace) (max by (namespace, pod) (clarion_kube_stale) == 1)
   for: 5m
   {{- with .Values.prometheus.prometheusRule.clusterNotRead.labels }}
   labels:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   annotations:
-    summary: "{{ "{{" }} $labels.pod }} has a stale watch of {{ "{{" }} $labels.kind }}"
-    description: The API server cannot be reached, or refuses to list them.
+    summary: "Pods of Clarion that cannot read the cluster: {{ "{{" }} $value }}"
+    description: The API server cannot be reached, or refuses to list some objects. The metric clarion_kube_stale names the pods and the kinds.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionclusternotread
+{{- end }}
+{{- if .Values.prometheus.prometheusRule.metricsAbsent.enabled }}
+- alert: ClarionMetricsAbsent
+  expr: absent(clarion_build_info)
+  for: 5m
+  {{- with .Values.prometheus.prometheusRule.metricsAbsent.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  annotations:
+    summary: Prometheus reaches no pod of Clarion
+    description: The controller and all speakers are down, or cannot be scraped. No other alert of Clarion can fire.
+    runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionmetricsabsent
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.bgpSessionDown.enabled }}
 - alert: MetalLBBGPSessionDown

@@ -126,6 +126,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    metricsAbsent:
+      enabled: true
+      labels:
+        severity: warning
     clusterNotRead:
       enabled: true
       labels:
@@ -387,6 +391,9 @@ prometheus:
       enabled:
       labels:
     clusterNotRead:
+      enabled:
+      labels:
+    metricsAbsent:
       enabled:
       labels:
     bgpSessionDown:

@@ -116,10 +116,16 @@ const annotationsOf = (rule: unknown, summary: string) => ({
   runbook_url: at(rule, 'annotations', 'runbook_url'),
 })
 
+function valuesOf({ while: bad, after: good, counts }: AlertCase): string {
+  if (bad === 'absent') return `${good}x5 stale _x10 ${good}x30`
+  return counts ? `0+${good}x5 ${good}+${bad}x10 ${bad * 11}+${good}x30` : `${good}x5 ${bad}x10 ${good}x30`
+}
+
 /** Quiet for five minutes, then ten in which it fires at the end, then thirty in which it is quiet at the end. */
-function promtoolTest({ alert, beside = [], series, while: bad, after: good, counts, labels, severity, summary }: AlertCase) {
+function promtoolTest(alertCase: AlertCase) {
+  const { alert, beside = [], series, alike = [], while: bad, labels, severity, summary } = alertCase
   const rule = alertRules().find((one) => one.alert === alert)
-  const values = counts ? `0+${good}x5 ${good}+${bad}x10 ${bad * 11}+${good}x30` : `${good}x5 ${bad}x10 ${good}x30`
+  const changing = [series, ...alike].map((name) => ({ series: name, values: valuesOf(alertCase) }))
   const none = { alertname: alert, exp_alerts: [] }
   const description = String(at(rule, 'annotations', 'description'))
     .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '')
@@ -131,7 +137,7 @@ function promtoolTest({ alert, beside = [], series, while: bad, after: good, cou
     tests: [
       {
         interval: '1m',
-        input_series: [{ series, values }, ...beside.map(([name, value]) => ({ series: name, values: `${value}x60` }))],
+        input_series: [...changing, ...beside.map(([name, value]) => ({ series: name, values: `${value}x60` }))],
         alert_rule_test: [
           { eval_time: '5m', ...none },
           {
