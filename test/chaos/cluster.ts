@@ -49,6 +49,16 @@ export function mayAnswer(facts: Facts, node: string, address: string): boolean 
   return service.endpoints.includes(node)
 }
 
+const isTerminating = (facts: Facts, name: string, node: string): boolean =>
+  facts.all('terminating', name).some(([nodes]) => isAmong(node, nodes))
+
+/** Returns the nodes with a ready pod to which this node should leave the address, because its own pods terminate. */
+export function readyInsteadOf(facts: Facts, node: string, address: string): readonly string[] {
+  const { name = '', isLocal } = servicesOf(facts).find(({ ips }) => ips.includes(address)) ?? {}
+  if (!isLocal || facts.has('stay-on-termination', name) || !isTerminating(facts, name, node)) return []
+  return facts.nodes.filter((other) => mayAnswer(facts, other, address) && !isTerminating(facts, name, other))
+}
+
 export const foreignAddresses = (facts: Facts): readonly string[] =>
   servicesOf(facts).flatMap(({ name, ips }) => (facts.has('foreign', name) ? ips : []))
 
@@ -59,7 +69,7 @@ export function manifestsOf(facts: Facts): ReadonlyMap<string, string> {
   return new Map([
     file('config', configObjects(facts)),
     ...facts.nodes.map((node) => file(node, [nodeObject(facts, node), ...(hasPod(facts, node) ? [podObject(facts, node)] : [])])),
-    ...servicesOf(facts).map((service) => file(service.name, serviceObjects(service))),
+    ...servicesOf(facts).map((service) => file(service.name, serviceObjects(facts, service))),
   ])
 }
 
@@ -110,15 +120,18 @@ const podObject = (facts: Facts, node: string): object => ({
   },
 })
 
-function serviceObjects({ name, ips, isLocal, endpoints }: Service): readonly object[] {
+function serviceObjects(facts: Facts, { name, ips, isLocal, endpoints }: Service): readonly object[] {
   const ipFamilies = ips.map((ip) => (ip.includes(':') ? 'IPv6' : 'IPv4'))
   const ipFamilyPolicy = ips.length > 1 ? 'RequireDualStack' : 'SingleStack'
   const externalTrafficPolicy = isLocal ? 'Local' : 'Cluster'
+  const annotations = facts.has('stay-on-termination', name) ? { 'clarion.dev/move-on-termination': 'false' } : {}
+  const conditionsOn = (node: string) =>
+    isTerminating(facts, name, node) ? { ready: false, serving: true, terminating: true } : { ready: true }
   return [
     {
       apiVersion: 'v1',
       kind: 'Service',
-      metadata: { name, namespace: 'shop' },
+      metadata: { name, namespace: 'shop', annotations },
       spec: { type: 'LoadBalancer', ports: [{ port: 80 }], ipFamilies, ipFamilyPolicy, externalTrafficPolicy },
       status: { loadBalancer: { ingress: ips.map((ip) => ({ ip })) } },
     },
@@ -127,7 +140,11 @@ function serviceObjects({ name, ips, isLocal, endpoints }: Service): readonly ob
       kind: 'EndpointSlice',
       metadata: { name, namespace: 'shop', labels: { 'kubernetes.io/service-name': name } },
       addressType: 'IPv4',
-      endpoints: endpoints.map((nodeName, i) => ({ addresses: [`10.1.0.${i + 1}`], nodeName, conditions: { ready: true } })),
+      endpoints: endpoints.map((nodeName, i) => ({
+        addresses: [`10.1.0.${i + 1}`],
+        nodeName,
+        conditions: conditionsOn(nodeName),
+      })),
     },
   ]
 }

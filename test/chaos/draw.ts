@@ -100,6 +100,21 @@ export function drawMixedHistory(seed: number): History {
   return mixed
 }
 
+/** The first Service gets the policy Local, and its pods terminate and return at the moments of other changes. */
+export function addRollouts(history: History, seed: number): History {
+  const die = new Dice(seed + 3)
+  const facts = new Facts(history)
+  const [service] = facts.all('service').flat()
+  let open: string | undefined
+  const lines = history.flatMap((line) => {
+    if (!line.startsWith('after ') || !die.happens(0.5)) return line
+    const ends = open === undefined ? [] : [`end ${open}`]
+    open = die.happens(0.8) ? `terminating ${service} ${die.some(facts.nodes)}` : undefined
+    return [...ends, ...(open === undefined ? [] : [open]), line]
+  })
+  return [`local ${service} all`, ...(die.happens(0.1) ? [`stay-on-termination ${service}`] : []), ...lines]
+}
+
 function drawCast(die: Dice, sizes: readonly number[]): Cast {
   const first = die.pick([0, 5, 10, 15, 20, 25, 30, 35]) // Other addresses give other orders of candidates.
   return {

@@ -1,7 +1,7 @@
 /** `npm run test:histories -- --seed N` shrinks a history that fails here, and `-- FILE --log` replays one. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { drawHistory } from './draw.ts'
+import { addRollouts, drawHistory } from './draw.ts'
 import { parseHistory } from './history.ts'
 import { findBreach } from './play.ts'
 
@@ -14,4 +14,8 @@ test.each(readdirSync(FOLDER))('%s keeps the promises', async (file) => {
 
 test.each(SEEDS)('the history of seed %i keeps the promises', async (seed) => {
   expect(await findBreach(drawHistory(seed))).toBeUndefined()
+})
+
+test.each([21, 22, 24, 27])('the history of seed %i keeps the promises during rollouts', async (seed) => {
+  expect(await findBreach(addRollouts(drawHistory(seed), seed))).toBeUndefined()
 })

@@ -45,6 +45,8 @@ const SETTING = [
 const CHANGES = [
   'service SERVICE (ipv4|ipv6|dual)',
   'local SERVICE NODES', // The traffic policy is Local, and these nodes have endpoints.
+  'terminating SERVICE NODES', // The endpoints on these nodes terminate, and still serve.
+  'stay-on-termination SERVICE', // The Service has the annotation that keeps its addresses with such endpoints.
   'no-endpoints SERVICE',
   'readdress SERVICE',
   'delete SERVICE',

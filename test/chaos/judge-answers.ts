@@ -1,6 +1,6 @@
 /** Judges what a client sees. It knows the network and the operator's objects, and nothing about elections, gossip or heartbeats. */
-import { foreignAddresses, mayAnswer } from './cluster.ts'
-import { type Card, cardsOf, gatewaysOf, hostCard, passes } from './network.ts'
+import { foreignAddresses, mayAnswer, readyInsteadOf } from './cluster.ts'
+import { type Card, cardsOf, gatewaysOf, gossipCard, hostCard, lanCard, passes } from './network.ts'
 import type { World } from './stages/stage.ts'
 
 /** The result of one request of one client. */
@@ -60,9 +60,21 @@ export function judgeAnswers(world: World, sight: Sight, excuses: string[]): Bre
   const isNoCardBetter = address.includes(':') && world.facts.has('without-ipv6', answer.machine)
   if (named === undefined || (named.ips.length === 0 && !isNoCardBetter)) return breach('WrongCard')
   if (named !== answer && !mayStandIn(world, sight, answer, named)) return breach('WrongStandIn')
+  if (allowed.some((node) => shouldRelieve(world, node, named.machine, address))) return breach('ReadyPodUnused')
   const isAllowed = (node: string) => viewsOf(world).some((view) => mayAnswer(view, node, address))
   const mustLetGo = allowed.length > 0 || !world.facts.nodes.some(isAllowed)
   return !isAllowed(answer.machine) && mustLetGo ? breach('WrongNode') : undefined
+}
+
+/** A node with a ready pod relieves one whose pods terminate, if nothing is wrong between the two and all speakers know this rule. */
+function shouldRelieve(world: World, ready: string, holder: string, address: string): boolean {
+  const { facts } = world
+  if (!viewsOf(world).every((view) => readyInsteadOf(view, holder, address).includes(ready))) return false
+  if (facts.has('without-heartbeats') || facts.all('released').length > 0) return false
+  const sendsTo = (a: string, b: string) =>
+    passes(facts, gossipCard(facts, a), gossipCard(facts, b), 'gossip') &&
+    passes(facts, lanCard(facts, a), lanCard(facts, b), 'multicast')
+  return sendsTo(ready, holder) && sendsTo(holder, ready) && !(address.includes(':') && facts.has('without-ipv6', ready))
 }
 
 /** Traffic to the named card must arrive at a node that may have it. A new speaker there takes over, if it can learn of its stand-in. */

@@ -6,7 +6,7 @@
  *     Restless        one cause has moved an address more than once and back, or it has moved although nothing had changed
  *     ClientMisled    a client was told a node that cannot serve it, and its former node has not corrected that
  */
-import { mayAnswer } from './cluster.ts'
+import { mayAnswer, readyInsteadOf } from './cluster.ts'
 import { type Facts, isAmong } from './history.ts'
 import { type Breach, reaches } from './judge-answers.ts'
 import { type Card, CLIENTS, cardsOf, gatewaysOf, gossipCard, hostCard, passes, type Traffic } from './network.ts'
@@ -230,11 +230,17 @@ const isUnfit = ({ facts, speakers }: World, node: string, address: string): boo
   [facts, ...speakers.values().map(({ view }) => view)].some((view) => isUnwanted(view, node, address))
 
 const isUnwanted = (view: Facts, node: string, address: string): boolean =>
-  !mayAnswer(view, node, address) || isCordoned(view, node, address) || (address.includes(':') && view.has('without-ipv6', node))
+  !mayAnswer(view, node, address) ||
+  isCordoned(view, node, address) ||
+  isTerminating(view, node, address) ||
+  (address.includes(':') && view.has('without-ipv6', node))
 
-/** A cordon counts against a node only while another one without a cordon may answer. */
+const isTerminating = (view: Facts, node: string, address: string): boolean => readyInsteadOf(view, node, address).length > 0
+
+/** A cordon counts against a node only while another one without a cordon may answer, and its pods are no worse. */
 function isCordoned(view: Facts, node: string, address: string): boolean {
-  const isFree = (other: string) => !view.has('cordon', other) && mayAnswer(view, other, address)
+  const isFree = (other: string) =>
+    !view.has('cordon', other) && mayAnswer(view, other, address) && !isTerminating(view, other, address)
   return view.has('cordon', node) && !view.has('stay-on-cordon') && view.nodes.some(isFree)
 }
 

@@ -7,7 +7,7 @@ import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { DIST } from '../lab/cluster/programs.ts'
 import { earlierRelease, RELEASED, whyNoRelease } from '../lab/cluster/release.ts'
 import { continueIsolated } from '../lab/network/isolation.ts'
-import { drawHistory, drawMixedHistory } from './draw.ts'
+import { addRollouts, drawHistory, drawMixedHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { listBreaches, Notes, playByGossip, playByRelease } from './play.ts'
@@ -27,6 +27,7 @@ const { values, positionals: files } = parseArgs({
     shrink: { type: 'string', default: '1' },
     namespaces: { type: 'boolean', default: false },
     mixed: { type: 'boolean', default: false },
+    rollouts: { type: 'boolean', default: false },
     beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
@@ -47,7 +48,8 @@ function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | und
 function* drawHistories(): Iterable<readonly [name: string, history: History]> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
-  const draw = values.mixed ? drawMixedHistory : drawHistory
+  const drawFaults = values.mixed ? drawMixedHistory : drawHistory
+  const draw = (seed: number): History => (values.rollouts ? addRollouts(drawFaults(seed), seed) : drawFaults(seed))
   const until = performance.now() + 60_000 * (minutes ?? Infinity)
   for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed)]
 }

@@ -46,6 +46,8 @@ export interface ServiceView {
   readonly request: AddressRequest
   /** externalTrafficPolicy: Local */
   readonly onlyLocalEndpoints: boolean
+  /** Annotation clarion.dev/move-on-termination is false: in layer 2, a terminating pod counts like a ready one. */
+  readonly staysOnTermination?: true
   /** The proxy of each node tells on this port whether it has a local endpoint. */
   readonly healthCheckNodePort?: number
   /** spec.ports, each once and sorted. */

@@ -8,7 +8,7 @@ import type { ToWorker } from './protocol.ts'
 
 type Message = ToWorker | ToBgpWorker
 type Table = Extract<ToWorker, { type: 'table' }>
-type NodeList = 'candidates' | 'preferred' | 'lasting' | 'unavailable'
+type NodeList = 'candidates' | 'preferred' | 'lasting' | 'unavailable' | 'terminating'
 type Entry<List> = Omit<TableEntry, NodeList> & { readonly candidates: List } & { readonly [K in NodeList]?: List | undefined }
 type Delta<List> = Extract<TableDelta, { do: 'delete' }> | { readonly do: 'set'; readonly entry: Entry<List> }
 
@@ -53,13 +53,14 @@ export function unpackMessage(message: PackedMessage): Message {
 
 function mapLists<From, To>(delta: Delta<From>, convert: (list: From) => To): Delta<To> {
   if (delta.do === 'delete') return delta
-  const { candidates, preferred, lasting, unavailable, ...rest } = delta.entry
+  const { candidates, preferred, lasting, unavailable, terminating, ...rest } = delta.entry
   const entry = {
     candidates: convert(candidates),
     ...rest,
     ...(preferred !== undefined && { preferred: convert(preferred) }),
     ...(lasting !== undefined && { lasting: convert(lasting) }),
     ...(unavailable !== undefined && { unavailable: convert(unavailable) }),
+    ...(terminating !== undefined && { terminating: convert(terminating) }),
   }
   return { do: 'set', entry }
 }

@@ -19,6 +19,11 @@ const SET_BY_USERS: readonly Row[] = [
     'Requests an IP of this AddressReservation. If the reservation is refused, the Service keeps its current IP.',
   ],
   [
+    'clarion.dev/move-on-termination',
+    'Service',
+    '`"false"` lets the IP of a `Local` Service [stay with a terminating pod](layer2.md#update-the-pods-of-a-local-service) in layer 2, although another node has a ready one.',
+  ],
+  [
     'clarion.dev/rest-released',
     'IPAddressPool',
     'Gives released IPs a [cool-down](pools.md#give-a-recreated-service-its-ip-back) from `1s` to `8784h`. With `,strict` after it, no other Service can get the IP, so users can block more IPs than their quota. A pool keeps at most 10,000 IPs in cool-down, and no reserved ones.',

@@ -63,6 +63,7 @@ const MOVES: Readonly<Record<Because, string>> = {
   MemberLeft: 'The former owner’s speaker shut down.',
   MemberJoined: 'A speaker joined whose node ranks higher.',
   HolderUnfit: 'The former owner is cordoned, has lost its pod network or its route to the clients, or is no longer eligible.',
+  PodsTerminating: 'All pods of a `Local` Service on the former owner are terminating, and the new owner has a ready one.',
   BetterCandidate: 'The IP failed back to a node that ranks higher.',
   Vacant: 'No node announced the IP.',
   TableChanged: 'A Service, its endpoints, a node or an advertisement changed.',
@@ -106,6 +107,7 @@ const CHANGES: Readonly<Record<ChangeWord, string>> = {
   Held: 'The Service keeps its IP until you confirm a mass release. A second table shows the result of confirming.',
   Refused: 'A Service in your files gets no IP.',
   Handed: 'Another node announces the IP.',
+  Widened: 'More interfaces or nodes can announce the IP in layer 2. A warning names them.',
   Silenced: 'The Service keeps its IP, but no node announces it.',
 }
 

@@ -1,7 +1,7 @@
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
 import { checkService, type NotAnnounceable } from './announceable.ts'
-import { advertisementsOf, judgeNodes, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
+import { advertisementsOf, findTerminating, judgeNodes, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
 import { updateElectionOrder } from './elect.ts'
 import type { AnnounceFacts } from './facts.ts'
 import type { Rank } from './rank.ts'
@@ -24,6 +24,8 @@ export interface Announcement {
   readonly lasting?: readonly string[] | undefined
   /** Candidates with the condition NetworkUnavailable. MetalLB leaves them out, so they come last in each order. undefined: none. */
   readonly unavailable?: readonly string[] | undefined
+  /** Candidates whose pods all terminate, while another one has a ready pod. They keep their place in each order. undefined: none. */
+  readonly terminating?: readonly string[] | undefined
   /** The other nodes of the cluster, by name. */
   readonly outOfTheRunning: readonly { readonly node: string; readonly why: OutOfTheRunning }[]
 }
@@ -68,6 +70,7 @@ export function announce(
   const uncordoned = without(available, cordoned)
   const lasting = uncordoned.length > 0 ? uncordoned : available
   const isSome = lasting.length > 0 && lasting.length < inOrder.length
+  const terminating = findTerminating(service, inOrder, facts)
   return {
     service: key,
     ips: service.ips,
@@ -78,8 +81,20 @@ export function announce(
     ...(hasPreferences && { byHash }),
     ...(isSome && { lasting }),
     ...(unavailable.length > 0 && { unavailable }),
+    ...(terminating && { terminating }),
     outOfTheRunning: compact(outOfTheRunning.sort((a, b) => (a.node < b.node ? -1 : 1))),
   }
+}
+
+/** The candidates against which nothing counts. If only cordoned or unavailable nodes have a ready pod, that does not count against them. */
+export function listWanted(
+  lists: Pick<Announcement, 'candidates' | 'lasting' | 'unavailable' | 'terminating'>,
+): readonly string[] {
+  const { candidates, lasting = candidates, unavailable, terminating } = lists
+  if (terminating === undefined) return lasting
+  const ending = new Set(terminating)
+  const ready = without(candidates, ending)
+  return [without(lasting, ending), without(ready, new Set(unavailable))].find(({ length }) => length > 0) ?? ready
 }
 
 const without = (names: readonly string[], others: ReadonlySet<string>): readonly string[] =>
@@ -106,7 +121,7 @@ function byScore(
 export type Interfaces = 'all' | readonly string[]
 
 /** The union over the advertisements that select the node; an advertisement that names no interface means all of them. Names ascending. */
-export function interfacesOn(announcement: Announcement, node: NodeView): Interfaces {
+export function interfacesOn(announcement: Pick<Announcement, 'advertisements'>, node: NodeView): Interfaces {
   const names = new Set<string>()
   for (const ad of announcement.advertisements) {
     if (!selectsNode(ad, node)) continue

@@ -77,6 +77,22 @@ export function anybodyServes(slices: readonly EndpointView[]): boolean {
   return slices.some((slice) => slice.servingElsewhere || slice.servingNodes.length > 0)
 }
 
+/**
+ * The candidates on which all pods of a Local Service terminate. A stopping server closes its port long before its endpoint stops serving,
+ * so these nodes come late. Returns undefined if all candidates are alike.
+ */
+export function findTerminating(
+  service: ServiceView,
+  candidates: readonly string[],
+  facts: AnnounceFacts,
+): readonly string[] | undefined {
+  if (!service.onlyLocalEndpoints || service.staysOnTermination) return undefined
+  const slices = facts.endpoints.get(service.key) ?? []
+  const ready = new Set(slices.flatMap(({ servingNodes, readyCounts }) => servingNodes.filter((_, i) => readyCounts?.[i] !== 0)))
+  const terminating = candidates.filter((node) => !ready.has(node))
+  return terminating.length > 0 && terminating.length < candidates.length ? terminating : undefined
+}
+
 function servingNodes(slices: readonly EndpointView[]): ReadonlySet<string> {
   return new Set(slices.flatMap((slice) => slice.servingNodes))
 }

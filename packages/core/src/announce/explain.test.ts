@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { announce } from './announce.ts'
-import { explain } from './explain.ts'
+import { expectedOwner, explain } from './explain.ts'
 import { node, rank, sampleFacts } from './testing/sample-facts.ts'
 
 test('every node gets its standing', () => {
@@ -21,4 +21,11 @@ test('every node gets its standing', () => {
     { node: second, standing: 'Owner' },
     { node: third, standing: 'NotOwner' },
   ])
+})
+
+test('a ready pod is expected to have the address, also on a cordoned node, and else a terminating one', () => {
+  const decision = announce(sampleFacts(), 'web/shop', rank)
+  if ('why' in decision) throw new Error(decision.why)
+  const rollout = { ...decision, candidates: ['a', 'b', 'c'], lasting: ['a', 'c'], terminating: ['a'] }
+  expect(['abc', 'ab', 'a'].map((alive) => expectedOwner(rollout, new Set(alive)))).toEqual(['c', 'b', 'a'])
 })

@@ -1,6 +1,5 @@
-import type { Announcement } from './announce.ts'
+import { type Announcement, listWanted } from './announce.ts'
 import type { OutOfTheRunning } from './candidates.ts'
-import { elect } from './elect.ts'
 
 /** The standing of a node for a Service. */
 export type Standing =
@@ -8,19 +7,18 @@ export type Standing =
   | 'NotOwner' // it could announce, but a better candidate is alive
   | 'Cordoned' // it could announce, and leaves the address to nodes that are not cordoned
   | 'NodeNetworkUnavailable' // it answers only if no other node can
+  | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
   | 'Returning' // it comes before the owner, and takes the address when it has been heard for long enough
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
   | OutOfTheRunning
 
-/** The node that has the address when all is calm. A cordoned node has it only if no other is alive. */
-export function expectedOwner({ candidates, lasting }: Announcement, alive: ReadonlySet<string>): string | undefined {
-  return (
-    elect(
-      candidates.filter((node) => lasting?.includes(node)),
-      alive,
-    ) ?? elect(candidates, alive)
-  )
+/** The node that has the address when all is calm. A cordoned node comes late, and one whose pods all terminate comes last. */
+export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>): string | undefined {
+  const { candidates, terminating } = announcement
+  const wanted = new Set(listWanted(announcement))
+  const living = candidates.filter((node) => alive.has(node))
+  return living.find((node) => wanted.has(node)) ?? living.find((node) => !terminating?.includes(node)) ?? living[0]
 }
 
 /** Every node with its standing: first the candidates in election order, then the others by name. `owner`: the node that answers; null: none does. */
@@ -34,6 +32,7 @@ export function explain(
   const standing = (node: string, at: number): Standing => {
     if (node === owner) return 'Owner'
     if (!alive.has(node)) return 'NoSpeaker'
+    if (announcement.terminating?.includes(node)) return 'PodsTerminating'
     if (announcement.unavailable?.includes(node)) return 'NodeNetworkUnavailable'
     if (announcement.lasting?.includes(node) === false) return 'Cordoned'
     return at < ownerAt ? 'Returning' : 'NotOwner'

@@ -17,6 +17,8 @@ export interface TableEntry {
   readonly lasting?: readonly string[] | undefined
   /** The last candidates, which have the condition NetworkUnavailable; undefined: none. */
   readonly unavailable?: readonly string[] | undefined
+  /** Candidates whose pods all terminate, while another one has a ready pod; undefined: none. */
+  readonly terminating?: readonly string[] | undefined
   /** The address whose hash gives the order: the first of the Service. */
   readonly rankedBy: Ip
   /** On this node; none: no advertisement selects it. */
@@ -29,12 +31,13 @@ export type TableDelta = { readonly do: 'set'; readonly entry: TableEntry } | { 
 
 /** The fields that come from the Service that decides about an address. */
 export function tableEntry(announcement: Announcement, address: Ip, self: NodeView): TableEntry {
-  const { service, candidates, byHash, lasting, unavailable, ips, conflict } = announcement
+  const { service, candidates, byHash, lasting, unavailable, terminating, ips, conflict } = announcement
   const interfaces = interfacesOn(announcement, self)
   const optional = {
     ...(byHash && { preferred: candidates }),
     ...(lasting && { lasting }),
     ...(unavailable && { unavailable }),
+    ...(terminating && { terminating }),
     ...(conflict && { conflict }),
   }
   return { address, service, candidates: byHash ?? candidates, rankedBy: ips[0] ?? address, interfaces, ...optional }
@@ -50,6 +53,7 @@ export function sameEntry(a: TableEntry, b: TableEntry): boolean {
     sameNames(a.preferred ?? a.candidates, b.preferred ?? b.candidates) &&
     sameNames(a.lasting ?? a.candidates, b.lasting ?? b.candidates) &&
     sameNames(a.unavailable, b.unavailable) &&
+    sameNames(a.terminating, b.terminating) &&
     sameInterfaces(a.interfaces, b.interfaces)
   )
 }

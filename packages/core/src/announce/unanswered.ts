@@ -61,6 +61,10 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
 export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
   Owner: ['it answers', ''],
   Cordoned: ['the node is cordoned', 'kubectl uncordon it: until then it answers only if no other node can'],
+  PodsTerminating: [
+    'all pods of the Service on the node are terminating',
+    'nothing: it answers only if no node with a ready pod can',
+  ],
   NotOwner: ['another node comes first', 'nothing: it takes over when the nodes before it are gone'],
   Returning: [
     'it comes before the owner',

@@ -15,6 +15,8 @@ export interface AddressCandidates {
   readonly uncordoned: readonly NodeId[]
   /** The last candidates, which have the condition NetworkUnavailable. */
   readonly unavailable?: readonly NodeId[] | undefined
+  /** These candidates have only terminating pods, while another one has a ready pod. */
+  readonly terminating?: readonly NodeId[] | undefined
   /** The address that gives the order of the nodes: the first of its Service. */
   readonly rankedBy: Ip
   /** Indexes of this node's links for the address. */
@@ -58,6 +60,7 @@ export type TakeCause =
   | 'HolderLost'
   | 'HolderLeaving'
   | 'HolderUnfit' // cordoned, unavailable, without a route, or no candidate any more
+  | 'PodsTerminating'
   | 'WorseLink' // isolated, without IPv6, or a worse card of this node
   | 'BetterCandidate' // first in the order, and steady for long enough
   | 'FirstByGossip' // MetalLB's rule, beside speakers without heartbeats

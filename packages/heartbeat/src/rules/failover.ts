@@ -250,15 +250,17 @@ export class Failover {
     return shared.map(({ index, interval: { ms, why } }) => ({ link: index, ms, why }))
   }
 
-  /** Whether a cordon counts against the node. Only heartbeats know of cordons. */
-  isCordoned(address: Ip, node: NodeId): boolean {
+  /** Whether a cordon or the end of its pods counts against the node. Only heartbeats know of these. */
+  comesLate(address: Ip, node: NodeId): boolean {
     const { electsByHeartbeat, options } = this.#common
-    return electsByHeartbeat && options.staysOnCordon !== true && this.#table.get(address)?.uncordoned.includes(node) === false
+    const entry = this.#table.get(address)
+    const isCordoned = options.staysOnCordon !== true && entry?.uncordoned.includes(node) === false
+    return electsByHeartbeat && (isCordoned || entry?.terminating?.includes(node) === true)
   }
 
   /** The candidates that come before this node, or all of them if it is none. */
   betterCandidates(address: Ip): readonly NodeId[] {
-    const lateness = (node: NodeId): number => Number(this.isCordoned(address, node))
+    const lateness = (node: NodeId): number => Number(this.comesLate(address, node))
     const order = this.#table.get(address)?.candidates.toSorted((a, b) => lateness(a) - lateness(b)) ?? []
     const own = order.indexOf(this.#common.self.node)
     return own === -1 ? order : order.slice(0, own)

@@ -19,11 +19,12 @@ export const isServing = ({ ready, leaving }: Speaker): boolean => ready && !lea
 
 /** Whether a node that comes late keeps the addresses that it has. Only that node itself times its condition NetworkUnavailable. */
 export function mayStay({ me, entry, options }: Contest, node: NodeId): boolean {
+  if (entry.terminating?.includes(node)) return false
   if (entry.unavailable?.includes(node)) return node !== me.node || options.staysUnavailable?.() !== true
   return options.staysOnCordon === true && entry.candidates.includes(node)
 }
 
-/** Whether the node is a candidate, and neither a cordon nor its condition counts against it. */
+/** Whether the node is a candidate, and neither a cordon, its condition nor the end of its pods counts against it. */
 export function isWanted(contest: Contest, node: NodeId): boolean {
   const { me, entry, link } = contest
   if (entry.uncordoned.includes(node)) return true
@@ -38,15 +39,16 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
   })
 }
 
-const [CORDONED, UNAVAILABLE, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 4, 8, 16]
+const [CORDONED, UNAVAILABLE, TERMINATING, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 3, 4, 8, 16]
 
 /** Preferences order the candidates and never remove one: cordoned nodes come late, and nodes that cannot serve come last. */
 export const tierOf = (contest: Contest, speaker: Speaker): number =>
   Math.min(NO_CANDIDATE, dislikeOf(contest, speaker.node) + handicapOf(contest.entry, speaker))
 
 export function dislikeOf(contest: Contest, node: NodeId): number {
-  const { candidates, unavailable } = contest.entry
+  const { candidates, unavailable, terminating } = contest.entry
   if (isWanted(contest, node)) return 0
+  if (terminating?.includes(node)) return TERMINATING
   if (unavailable?.includes(node)) return UNAVAILABLE
   return candidates.includes(node) ? CORDONED : NO_CANDIDATE
 }

@@ -73,7 +73,7 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   if (absent === me.node) return 'SpeakerBack'
   if (!isServing(beat)) return 'HolderLeaving'
   if (options.awaitsProxy?.(entry.address) || (lacksRoute(contest) && entry.candidates.includes(node))) return undefined
-  if (isUnwanted(contest, holder)) return 'HolderUnfit'
+  if (isUnwanted(contest, holder)) return entry.terminating?.includes(node) ? 'PodsTerminating' : 'HolderUnfit'
   if (hasWorseLink(contest, holder)) return 'WorseLink'
   const staysForNow = absent !== undefined || entry.unavailable?.includes(node)
   const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0

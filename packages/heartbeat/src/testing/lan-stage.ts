@@ -83,7 +83,7 @@ export class LanStage {
           mayAnswer: () => this.counted,
           mayRepeat: () => true,
           betterCandidates: () => this.candidates.slice(0, this.candidates.indexOf(node)),
-          isCordoned: (_, name) => this.cordoned.has(name),
+          comesLate: (_, name) => this.cordoned.has(name),
           targetsOf: (address) => [this.#targets.get(address) ?? []].flat().map((name) => [LINK, name] as const),
         },
       },

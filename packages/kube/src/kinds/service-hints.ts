@@ -25,6 +25,16 @@ const MOST_HINTS = 10
 /** A template writes an empty value as text: Go, JSON and Python do. */
 const EMPTY_AS_TEXT = /^(nil|null|none)$/i
 
+export const MOVE_ON_TERMINATION = 'clarion.dev/move-on-termination'
+
+/** Returns undefined for a value that is neither true nor false. */
+export function readMoveOnTermination(annotations: Readonly<Record<string, unknown>>): boolean | undefined {
+  const word = String(annotations[MOVE_ON_TERMINATION] ?? true)
+    .trim()
+    .toLowerCase()
+  return word === 'true' || word === 'false' ? word === 'true' : undefined
+}
+
 interface Written {
   readonly type: unknown
   readonly externalIPs?: unknown
@@ -44,6 +54,8 @@ export function serviceHints(
     hints.push('field spec.externalIPs requests no address of a pool: annotation metallb.io/loadBalancerIPs does')
   if (typeof loadBalancerClass === 'string' && EMPTY_AS_TEXT.test(loadBalancerClass))
     hints.push(`spec.loadBalancerClass is the text ${loadBalancerClass}, which is a class too: remove the field for no class`)
+  if (isPlainObject(annotations) && readMoveOnTermination(annotations) === undefined)
+    hints.push(`annotation ${MOVE_ON_TERMINATION} has no effect: its value must be "true" or "false"`)
   for (const name of isPlainObject(annotations) ? Object.keys(annotations) : []) {
     const own = OF_OTHERS.get(name)
     if (own !== undefined && !requests(own)) hints.push(`annotation ${name} has no effect: Clarion reads metallb.io/${own}`)

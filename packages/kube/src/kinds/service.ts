@@ -21,7 +21,7 @@ import * as z from 'zod'
 import type { V1Service, Written } from './core-types.ts'
 import { dnsLabel, namespacedMeta, stringMap } from './fields.ts'
 import { isPlainObject, type Plain, type PlainObject, seconds } from './plain.ts'
-import { type RequestName, serviceHints } from './service-hints.ts'
+import { type RequestName, readMoveOnTermination, serviceHints } from './service-hints.ts'
 import { MOST_NAMED, unknownAnnotations } from './unknown-names.ts'
 
 /** metav1.Condition as other writers may leave it; the server checks no condition of a Service. */
@@ -110,6 +110,7 @@ export function viewService(service: ServiceObject): ServiceView {
     allocatedFromPool: nameIn(metadata.annotations[ALLOCATED_FROM_POOL]),
     request,
     onlyLocalEndpoints: spec.externalTrafficPolicy === 'Local',
+    ...(readMoveOnTermination(annotations) === false && { staysOnTermination: true }),
     ...(spec.healthCheckNodePort === undefined ? {} : { healthCheckNodePort: spec.healthCheckNodePort }),
     ...viewSharing(service),
     deprecatedAnnotations: deprecatedKeys(metadata.annotations),

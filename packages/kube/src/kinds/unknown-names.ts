@@ -2,6 +2,7 @@
 import { BGP_ANNOTATIONS, POOL_ANNOTATIONS } from '@clarion/core'
 import { printable } from '@clarion/program/printable'
 import { BACKUP } from './backup.ts'
+import { MOVE_ON_TERMINATION } from './service-hints.ts'
 
 /** Mistyped groups count too: metalb.io, metallb.universe.io. */
 const OURS = /^(metal+b(\.universe)?\.(io|tf|org)|clarion\.dev)\//i
@@ -13,6 +14,7 @@ const ANNOTATIONS: readonly string[] = [
   ...METALLB.map((name) => `metallb.universe.tf/${name}`),
   ...POOL_ANNOTATIONS,
   'clarion.dev/reservation',
+  MOVE_ON_TERMINATION,
   'clarion.dev/released-at',
   'clarion.dev/confirm-release',
   'clarion.dev/last-move',

@@ -49,6 +49,7 @@ const body = z.object({
       preferred: names.optional(),
       lasting: names.optional(),
       unavailable: names.optional(),
+      terminating: names.optional(),
       rankedBy: address,
       interfaces: z.union([z.literal('all'), names]),
       conflict: z.enum(['warn', 'yield', 'defend']).optional().catch(undefined),

@@ -3,7 +3,7 @@ import type { NodeLosses, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { type CommonMetrics, commonMetrics, seriesOf } from '@clarion/program'
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client'
-import type { Counters } from '../protocol.ts'
+import { type Counters, MOVE_REASONS } from '../protocol.ts'
 import { registerSessionMetrics } from './bgp/metrics.ts'
 import type { Session } from './bgp/session-report.ts'
 
@@ -112,7 +112,6 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     labelNames: ['verdict'],
     registers,
   })
-  for (const verdict of ['lost', 'back', 'paused']) verdicts.inc({ verdict }, 0) // the first one increases from 0
   const losses = new Gauge({
     name: 'clarion_failover_recent_losses',
     help: 'How often the heartbeats of another node were lost in the last ten minutes, without notice.',
@@ -137,6 +136,9 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     labelNames: ['reason'],
     registers,
   })
+  // Prometheus sees no increase in a series that begins with its first event.
+  for (const verdict of ['lost', 'back', 'paused']) verdicts.inc({ verdict }, 0)
+  for (const reason of MOVE_REASONS) moves.inc({ reason }, 0)
   const lateness = new Histogram({
     name: 'clarion_failover_timer_lateness_seconds',
     help: 'Worst lateness of the heartbeat timer in each second. Above half an interval the speaker lacks CPU time.',

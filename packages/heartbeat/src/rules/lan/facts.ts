@@ -47,7 +47,7 @@ type Elected =
   | 'mayAnswer'
   | 'mayRepeat'
   | 'betterCandidates'
-  | 'isCordoned'
+  | 'comesLate'
   | 'targetsOf'
 
 export interface LanFacts {

@@ -199,11 +199,11 @@ export class RivalPolicy {
     return (isBetter ? besideBetter : besideWorse) * (PATIENCE_STEP_MS + this.#backlogMs)
   }
 
-  /** The clients are with the rival. Only a cordon, or a sign that it has no way to the pods, is worth their connections. */
+  /** The clients are with the rival. Only a cordon, the end of its pods, or a sign that it has no way to the pods, is worth their connections. */
   #mayServeBetter(address: Ip, { node }: Answerer): boolean {
     const { speakers, election, ids } = this.#parts
     if (node === undefined || speakers.isAlone) return false
-    return !speakers.isAlive(node) || election.isCordoned(address, ids.idOf(node))
+    return !speakers.isAlive(node) || election.comesLate(address, ids.idOf(node))
   }
 
   // Probes

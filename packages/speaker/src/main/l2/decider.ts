@@ -112,6 +112,7 @@ function sameDecision(a: AnnouncementDecision, b: AnnouncementDecision): boolean
     sameNames(a.candidates, b.candidates) &&
     sameNames(a.lasting, b.lasting) &&
     sameNames(a.unavailable, b.unavailable) &&
+    sameNames(a.terminating, b.terminating) &&
     sameNames(namesOfAdvertisements(a), namesOfAdvertisements(b)) &&
     a.outOfTheRunning.length === others.length &&
     a.outOfTheRunning.every(({ node, why }, i) => node === others[i]?.node && why === others[i].why)

@@ -82,13 +82,19 @@ export function createReporter({
     here.hold(address, true)
   }
 
-  const lost = ({ address, service, owner, silent, because, member }: OwnerChange) => {
+  /** The worker sees only that the address is gone, or that another node has it. The decision about the Service may know why. */
+  const whyWithdrawn = (service: ServiceKey, seen: string): string => {
     const decision = decisions().get(service)
+    if (decision !== undefined && 'why' in decision) return decision.why
+    return seen === 'AnotherHolds' && decision?.terminating?.includes(node) ? 'PodsTerminating' : seen
+  }
+
+  const lost = ({ address, service, owner, silent, because, member }: OwnerChange) => {
     log.info('withdrawn', {
       op: 'withdraw',
       ip: address,
       service,
-      reason: decision !== undefined && 'why' in decision ? decision.why : (silent ?? because),
+      reason: whyWithdrawn(service, silent ?? because),
       ...(member === undefined ? {} : { member }),
       newOwner: silent === undefined ? owner : undefined,
     })

@@ -7,7 +7,13 @@ const MOST_LOST = 1_000
 /** An address that was without an owner for longer has not moved: it is announced anew. */
 const LONGEST_VACANCY_MS = 30_000
 /** With these reasons, the member of a change is the former holder. */
-const NAMES_HOLDER: ReadonlySet<Because> = new Set(['MemberLost', 'MemberLeft', 'HolderUnfit', 'BetterCandidate'])
+const NAMES_HOLDER: ReadonlySet<Because> = new Set([
+  'MemberLost',
+  'MemberLeft',
+  'HolderUnfit',
+  'PodsTerminating',
+  'BetterCandidate',
+])
 
 /** Times are milliseconds since the epoch. */
 export interface KeptMove {

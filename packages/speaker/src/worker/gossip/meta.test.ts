@@ -14,13 +14,18 @@ test.each([
   ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [{ ...CARD, lacksIpv6: true }]],
   ['a count without its cards', '01ff020000000011f102', true, []],
 ])('reads the metadata of %s', (_, hex, sendsHeartbeats, cards) => {
-  expect(decodeMeta(Buffer.from(hex, 'hex'))).toEqual({ sendsHeartbeats, knowsPreferences: cards.length > 0, cards })
+  expect(decodeMeta(Buffer.from(hex, 'hex'))).toEqual({
+    sendsHeartbeats,
+    knowsPreferences: cards.length > 0,
+    knowsTerminating: hex.startsWith('07'),
+    cards,
+  })
 })
 
 test('writes the lowest bit as release 0.2 reads it', () => {
   const cards = [CARD, { ...CARD, lacksIpv6: true }]
   const hex = Buffer.from(encodeMeta({ sendsHeartbeats: true, cards })).toString('hex')
-  expect(hex).toBe('0302020000000011f1020304020000000011f10203040002')
+  expect(hex).toBe('0702020000000011f1020304020000000011f10203040002')
 })
 
 test('a hundred devices of pods neither hide the card of the LAN nor exceed the 512 bytes of gossip', () => {

@@ -11,6 +11,7 @@ import { type Link, lacksIpv6 } from '@clarion/link/rules'
 
 const SENDS_HEARTBEATS = 1
 const KNOWS_PREFERENCES = 2
+const KNOWS_TERMINATING = 4
 const HEADER = 2
 const CARD = MAC_LENGTH + 4
 const BITS = 2
@@ -21,6 +22,8 @@ export interface SpeakerMeta {
   readonly sendsHeartbeats: boolean
   /** It follows preferredNodeSelectors while all members do. */
   readonly knowsPreferences: boolean
+  /** It prefers nodes with a ready pod while all members with heartbeats do. */
+  readonly knowsTerminating: boolean
   readonly cards: readonly Card[]
 }
 
@@ -33,9 +36,9 @@ export interface Card {
   readonly lacksIpv6: boolean
 }
 
-export function encodeMeta({ sendsHeartbeats, cards }: Omit<SpeakerMeta, 'knowsPreferences'>): Uint8Array {
+export function encodeMeta({ sendsHeartbeats, cards }: Pick<SpeakerMeta, 'sendsHeartbeats' | 'cards'>): Uint8Array {
   const b = new Uint8Array(HEADER + cards.length * CARD + BITS)
-  b.set([KNOWS_PREFERENCES | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), cards.length])
+  b.set([KNOWS_PREFERENCES | KNOWS_TERMINATING | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), cards.length])
   for (const [i, { mac, subnet }] of cards.entries()) {
     b.set(macBytes(mac), HEADER + i * CARD)
     putU32(b, HEADER + i * CARD + MAC_LENGTH, subnet)
@@ -51,7 +54,12 @@ export function decodeMeta(b: Uint8Array): SpeakerMeta {
   const bits = u16(b, HEADER + count * CARD)
   for (let at = HEADER; cards.length < count && at + CARD <= b.length; at += CARD)
     cards.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH), lacksIpv6: ((bits >> cards.length) & 1) === 1 })
-  return { sendsHeartbeats: (flags & SENDS_HEARTBEATS) !== 0, knowsPreferences: (flags & KNOWS_PREFERENCES) !== 0, cards }
+  return {
+    sendsHeartbeats: (flags & SENDS_HEARTBEATS) !== 0,
+    knowsPreferences: (flags & KNOWS_PREFERENCES) !== 0,
+    knowsTerminating: (flags & KNOWS_TERMINATING) !== 0,
+    cards,
+  }
 }
 
 /** Links with an address come first: the others may be devices of pods, which come and go. */

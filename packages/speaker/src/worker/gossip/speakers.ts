@@ -79,6 +79,11 @@ export class Speakers {
     return this.hasGossip && this.#members.values().every(({ knowsPreferences }) => knowsPreferences)
   }
 
+  /** An earlier release would take an address back to its terminating pod. Speakers without heartbeats take none from a living holder. */
+  get allKnowTerminating(): boolean {
+    return this.#members.values().every(({ sendsHeartbeats, knowsTerminating }) => knowsTerminating || !sendsHeartbeats)
+  }
+
   /** Gossip reaches no other speaker. */
   get isAlone(): boolean {
     return this.hasGossip && this.#members.size === 0

@@ -3,7 +3,7 @@
  * `Failover` decides which node holds an address on a link, and `Lan` whether the holder must be silent. decide-answer.ts reads both.
  */
 import { createHash } from 'node:crypto'
-import { NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
+import { listWanted, NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
 import {
   type AddressCandidates,
   type EntryChange,
@@ -66,6 +66,7 @@ export class Election {
   readonly #allLinks = { has: (index: number): boolean => this.#parts.links.permits('all', index) }
   #proxy: ProxyReadiness = { isReady: true, waitsFor: new Set() }
   #followsPreferences: boolean
+  #prefersReady: boolean
   #cancelTick = (): void => {}
   #tickAt = Number.POSITIVE_INFINITY
   /** Since when this node has the condition NetworkUnavailable. */
@@ -79,6 +80,7 @@ export class Election {
     const boot = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
     this.#parts = parts
     this.#followsPreferences = speakers.allKnowPreferences
+    this.#prefersReady = speakers.allKnowTerminating
     this.#rules = new Failover({
       node: this.#ids.idOf(node),
       electsByHeartbeat: heartbeats !== undefined,
@@ -145,7 +147,7 @@ export class Election {
     }
     if (cause.member !== undefined && !speakers.isAlive(cause.member) && lifecycle.isHeartbeatsOnly)
       this.#lan.correctClientsOf(cause.member, this.#now())
-    this.#followPreferences(speakers.allKnowPreferences)
+    this.#rankLikeOthers(speakers)
     this.#apply(this.#rules.gossip(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
     this.#apply(this.#rules.speaker({ ready: isServing }), cause)
     this.reviewRivals()
@@ -180,10 +182,14 @@ export class Election {
     else if (candidates.includes(node)) this.#unavailableSince = undefined
   }
 
-  #followPreferences(follows: boolean): void {
-    if (follows === this.#followsPreferences) return
-    this.#followsPreferences = follows
-    this.applyTable([...this.#table.values()].flatMap((entry) => (entry.preferred ? { do: 'set', entry } : [])))
+  /** A rule of ranking applies only while the other speakers know it too. */
+  #rankLikeOthers({ allKnowPreferences, allKnowTerminating }: Speakers): void {
+    if (allKnowPreferences === this.#followsPreferences && allKnowTerminating === this.#prefersReady) return
+    this.#followsPreferences = allKnowPreferences
+    this.#prefersReady = allKnowTerminating
+    this.applyTable(
+      [...this.#table.values()].flatMap((entry) => (entry.preferred || entry.terminating ? { do: 'set', entry } : [])),
+    )
   }
 
   setSpeaker(news: { readonly leaving?: boolean; readonly revision?: bigint }): void {
@@ -318,12 +324,15 @@ export class Election {
     const { address, lasting, unavailable, rankedBy, interfaces } = entry
     const idOf = (node: string): NodeId => this.#ids.idOf(node)
     const ids = this.#orderOf(entry).map(idOf)
+    const terminating = this.#prefersReady ? entry.terminating : undefined
+    const wanted = terminating === undefined ? lasting : listWanted(entry)
     const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#parts.links.permits(interfaces, index) }
     return {
       address,
       candidates: ids,
-      uncordoned: lasting?.map(idOf) ?? ids,
+      uncordoned: wanted?.map(idOf) ?? ids,
       unavailable: unavailable?.map(idOf),
+      terminating: terminating?.map(idOf),
       rankedBy,
       links,
     }

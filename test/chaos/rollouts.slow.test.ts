@@ -1,0 +1,61 @@
+/** The pods of a Local Service terminate. These cases are about the node that gets its address, and about the reason that operators see. */
+import { inElectionOrder } from '@clarion/core'
+import { describe, expect, test } from '@jest/globals'
+import { ipOf, rank } from '../sim/speaker.ts'
+import { Facts } from './history.ts'
+import { macOf } from './network.ts'
+import { nextWorld } from './play.ts'
+import { openMemoryStage } from './stages/memory.ts'
+import type { World } from './stages/stage.ts'
+
+const NODES = ['n1', 'n2', 'n3']
+const [OLD = '', , READY = ''] = inElectionOrder(ipOf('192.0.2.131'), NODES, rank)
+const SETTING = [...NODES.map((node) => `node ${node}`), 'service s1 ipv4', 'gateway ipv4', `local s1 ${OLD},${READY}`]
+const TERMINATE = `terminating s1 ${OLD}`
+
+/** `play` makes changes, lets time pass, and returns the nodes that have announced the address meanwhile. */
+async function begin(options: readonly string[], facts: readonly string[]) {
+  let world: World = { facts: new Facts([...SETTING, ...options]), speakers: new Map() }
+  const stage = await openMemoryStage(world.facts)
+  const play = async (ms: number, ...changes: readonly string[]) => {
+    world = nextWorld({ ...world, facts: changes.reduce((all, line) => all.with(line), world.facts) }, ms)
+    await stage.become(world)
+    await stage.pass(ms)
+    return [...new Set(stage.takeClaims('c1').map(({ mac }) => NODES.find((node) => macOf(node, 0) === mac)))]
+  }
+  await play(2_000)
+  await play(6_000, ...facts)
+  return { play, stage }
+}
+
+describe.each([[[]], [['stay-on-cordon']]])('with the options %j', (options) => {
+  test.each([[[]], [[`cordon ${OLD}`, `cordon ${READY}`]], [[`cordon ${READY}`]], [[`network-unavailable ${READY}`]]])(
+    'the address goes to the ready pod at once, and returns when its node dies, beside %j',
+    async (facts) => {
+      const { play } = await begin(options, facts)
+      expect(await play(250, TERMINATE)).toEqual([READY])
+      expect(await play(3_000)).not.toContain(OLD)
+      expect(await play(1_000, `power-off ${READY}`)).toEqual([OLD])
+    },
+  )
+
+  test.each([`power-off ${READY}`, `exclude ${READY}`, `stop ${READY}`, `terminating s1 ${READY}`, 'stay-on-termination s1'])(
+    'the address stays until the end of "%s"',
+    async (fact) => {
+      const { play, stage } = await begin(options, [fact])
+      expect(await play(3_000, TERMINATE)).not.toContain(READY)
+      expect(stage.readAnswering(OLD).size).toBe(1)
+      expect((await play(3_000, `end ${fact}`)).at(-1)).toBe(READY)
+    },
+  )
+})
+
+test('the logs of both nodes and explain name the reason, and nothing warns', async () => {
+  const { play, stage } = await begin([], [])
+  await play(1_000, TERMINATE)
+  const [old, ready] = await Promise.all([OLD, READY].map((node) => stage.readReports(node, ['shop/s1'])))
+  expect(old?.log).toContainEqual(expect.objectContaining({ msg: 'withdrawn', reason: 'PodsTerminating' }))
+  expect(ready?.log).toContainEqual(expect.objectContaining({ msg: 'took over', because: 'PodsTerminating', from: OLD }))
+  expect(ready?.explained[0]?.candidates.items).toContainEqual({ node: OLD, rank: 1, standing: 'PodsTerminating' })
+  expect(JSON.stringify([old?.log, ready?.log])).not.toContain('preferredNodeSelectors')
+})
