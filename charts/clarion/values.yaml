@@ -31,7 +31,7 @@ prometheus:
   scrapeAnnotations: false
   # The HTTPS port on which both programs serve their metrics.
   metricsPort: 9120
-  # Give Prometheus the rights to find the pods and to read their metrics. This needs the next two values.
+  # Give Prometheus the RBAC permissions to find the pods and to read their metrics. This needs the next two values.
   rbacPrometheus: true
   # The ServiceAccount of your Prometheus.
   serviceAccount: ''
@@ -304,7 +304,7 @@ speaker:
   # Only in Clarion. More flags, such as `--wait-for-proxy=false`. They override those that the chart sets.
   extraArgs: []
   excludeInterfaces:
-    # Do not announce on the interfaces of container networks.
+    # Do not announce on the interfaces of the CNI.
     enabled: true
   # Also announce from nodes with the label `node.kubernetes.io/exclude-from-external-load-balancers`.
   ignoreExcludeLB: false
@@ -407,7 +407,7 @@ netbox:
   labels: {}
 
 bgp:
-  # Only in Clarion. Turn BGP off, so that speakers connect to no BGPPeer and get no rights for BGP.
+  # Only in Clarion. Turn BGP off, so that speakers connect to no BGPPeer and get no RBAC permissions for BGP.
   ignore: false
   # Only in Clarion. The Secrets that speakers may read for BGP passwords. `[]` allows none, and by default they may read all in the namespace.
   passwordSecrets:

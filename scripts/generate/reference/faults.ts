@@ -245,7 +245,7 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
   GracefulRestartWithoutBFD: [
     'warning',
     ['with graceful restart and no BFD, the router may keep the routes of a rebooting node for the restart time'],
-    'Drain nodes before a reboot. A `bfdProfile` helps with [some routers](bgp.md#detect-failures-with-bfd).',
+    'Set `holdTime` to 10s or less, or drain nodes before a reboot. A `bfdProfile` helps with [some routers](bgp.md#detect-failures-with-bfd).',
   ],
   RouterIDShared: [
     'warning',
@@ -266,7 +266,7 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
 
 export const faultTable = (): string =>
   table(
-    ['fault', 'effect', 'message or cause', 'remedy'],
+    ['fault', 'effect', 'message or cause', 'fix'],
     Object.entries(FAULTS).map(([word, [effect, messages, remedy]]) => [
       code(word),
       effect,

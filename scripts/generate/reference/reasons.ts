@@ -133,7 +133,7 @@ const meanings = (name: string, texts: Readonly<Record<string, string>>): string
 
 const remedies = (words: Words): string =>
   table(
-    ['reason', 'meaning', 'remedy'],
+    ['reason', 'meaning', 'fix'],
     Object.entries(words).map(([reason, texts]) => [code(reason), ...texts.map((text) => sentence(text || 'nothing to do'))]),
   )
 

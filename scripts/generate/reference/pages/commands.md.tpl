@@ -35,6 +35,6 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 - A Service that is already pending does not count as affected.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
 - A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.
-- It does not check your rights, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
+- It does not check your RBAC permissions, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
 - It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow.
 - A file can have 16 MiB and 100,000 objects, and an object 64 levels and about 50,000 lines.

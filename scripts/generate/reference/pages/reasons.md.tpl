@@ -1,6 +1,6 @@
 # Reasons
 
-Events, conditions, logs, metrics and the command line use the same reasons. `clarion explain` adds a remedy that fits your case.
+Events, conditions, logs, metrics and the command line use the same reasons. `clarion explain` adds a fix that fits your case.
 
 ## Why a Service has no IP
 
