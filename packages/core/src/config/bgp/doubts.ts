@@ -5,6 +5,9 @@ import { annotationField, PREPEND } from './annotations.ts'
 import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
 
+/** A node that is back within the hold time resets its old connection, which looks like a graceful restart. Few boot faster than this. */
+const FASTEST_REBOOT_MS = 10_000
+
 export function findDoubts({ peers, advertisements }: BgpConfig, placement: Placement): readonly ConfigFault[] {
   return [
     ...peers.flatMap((peer) => [...doubtPeer(peer, placement)]),
@@ -25,7 +28,8 @@ function* doubtPeer(
       'with a hold time of 0 and no BFD, the router keeps the routes of a dead node',
     )
   }
-  if (gracefulRestart && bfdProfile === undefined) {
+  const endsBeforeReboot = timers.hold !== undefined && timers.hold > 0 && timers.hold <= FASTEST_REBOOT_MS
+  if (gracefulRestart && bfdProfile === undefined && !endsBeforeReboot) {
     yield faultAt(
       at('spec.enableGracefulRestart'),
       'GracefulRestartWithoutBFD',

@@ -67,6 +67,12 @@ export const ROWS_OF_PEERS: readonly FaultRow[] = [
     written: one({ enableGracefulRestart: true }),
     found: ['GracefulRestartWithoutBFD BGPPeer/x spec.enableGracefulRestart true'],
   },
+  {
+    when: 'graceful restart with a hold time that outlasts a reboot',
+    written: one({ enableGracefulRestart: true, holdTime: '11s' }),
+    found: ['GracefulRestartWithoutBFD BGPPeer/x spec.enableGracefulRestart true'],
+  },
+  { when: 'graceful restart with a short hold time', written: one({ enableGracefulRestart: true, holdTime: '10s' }), found: [] },
   { when: 'graceful restart with BFD', written: one({ enableGracefulRestart: true, bfdProfile: 'fast' }), found: [] },
   { when: 'an invalid hold time', written: one({ holdTime: '90' }), found: ['TimerInvalid BGPPeer/x spec.holdTime 90'] },
   {
