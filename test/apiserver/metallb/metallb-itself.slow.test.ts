@@ -20,7 +20,7 @@ import { askKubectl, type RunKubectl } from '../kubernetes/ask-kubectl.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { clarion } from '../support/clarion.ts'
 import { freePorts } from '../support/free-port.ts'
-import { type ApiServerLane, CLAIMS_AT, eventually, openLane, SERVICES_AT, serviceObject } from '../support/lane.ts'
+import { type ApiServerLane, CLAIMS_AT, eventually, MERGE, openLane, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import { type LoadBalancers, loadBalancers } from '../support/load-balancers.ts'
 import { makeNode, makeServed } from '../support/nodes.ts'
 import { type ApiPrograms, openApiPrograms } from '../support/programs.ts'
@@ -87,8 +87,8 @@ describe('from MetalLB itself, and back', {
     const kubeconfig = lane.server.kubeconfig('speaker')
     speakers.set(node.name, metallbSpeaker({ module, kubeconfig, lifetime }, node, join(lane.server.folder, 'key')))
   }
-  const startOurSpeaker = async (node: Host) => {
-    const program = programs.speaker(node, lane.server.kubeconfig('speaker'), ['--failover-return-after=1'])
+  const startOurSpeaker = async (node: Host, ...flags: readonly string[]) => {
+    const program = programs.speaker(node, lane.server.kubeconfig('speaker'), ['--failover-return-after=1', ...flags])
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
   }
@@ -203,6 +203,26 @@ describe('from MetalLB itself, and back', {
     await answeredInOrder(READY_MS)
   })
 
+  for (const movesOnCordon of [true, false])
+    test(`pods terminate beside MetalLB’s last speaker: one node answers, with moveOnCordon ${movesOnCordon}`, async () => {
+      const theirs = lan.node('n3')
+      const ours = lan.nodes.filter((node) => node !== theirs)
+      for (const node of ours) await replace(node, `--move-on-cordon=${movesOnCordon}`)
+      for (const name of SERVICES)
+        await lane.admin('PATCH', `${SERVICES_AT}/${name}`, { spec: { externalTrafficPolicy: 'Local' } }, MERGE)
+      const since = epoch()
+      for (const ready of lan.nodes) {
+        await terminateAllBut([ready])
+        for (const ip of shown.values()) {
+          const [first] = inOrder(ip)
+          await answeredOnlyBy(first === theirs || ready === theirs ? first : ready, ip)
+        }
+      }
+      await terminateAllBut(lan.nodes)
+      await answeredInOrder(READY_MS)
+      judge('pods terminate', since)
+    })
+
   test('the last one replaced: every address has its former owner', async () => {
     const since = epoch()
     await replace(lan.node('n3'))
@@ -231,9 +251,25 @@ describe('from MetalLB itself, and back', {
     assert.ok(seen.now().every((one) => !JSON.stringify(at(one, 'status', 'conditions') ?? []).includes('clarion.dev')))
   })
 
-  async function replace(node: Host): Promise<void> {
+  async function terminateAllBut(ready: readonly Host[]): Promise<void> {
+    const endpoints = lan.nodes.map((node) => ({
+      addresses: [node.ip],
+      nodeName: node.name,
+      conditions: { ready: ready.includes(node), serving: true, terminating: !ready.includes(node) },
+    }))
+    for (const name of SERVICES)
+      await lane.admin('PATCH', `/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/${name}-1`, { endpoints }, MERGE)
+  }
+  async function answeredOnlyBy(owner: Host | undefined, ip: string): Promise<void> {
+    const since = epoch()
+    await eventually(`only ${owner?.name} to answer for ${ip}`, async () => {
+      const macs = watch.records().flatMap((one) => (one.kind === 'answer' && one.ip === ip && one.at > since ? one.mac : []))
+      return macs.length >= 10 && macs.slice(-10).every((mac) => mac === owner?.mac)
+    })
+  }
+  async function replace(node: Host, ...flags: readonly string[]): Promise<void> {
     await stopSpeaker(node)
-    await startOurSpeaker(node)
+    await startOurSpeaker(node, ...flags)
     await answeredInOrder(READY_MS)
   }
   const serve = (name: string) =>
