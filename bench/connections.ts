@@ -1,15 +1,18 @@
 /**
- * `npm run bench -- connections [on|off|metallb…] [update|drain|death…] [--runs 3] [--json]` counts a client's failed and broken connections
+ * `npm run bench -- connections [SUBJECT…] [EVENT…|week] [--runs 3] [--json]` counts a client's failed and broken connections
  * on three kubelets; bench/results/connections.md describes the method. With `--json` the last line has all runs, and the worst run of the
  * subject `on` as `lastFailureSeconds` and `brokenByUpdate`.
  */
 import { parseArgs } from 'node:util'
 import type { KubeCluster } from '../test/kubernetes/cluster.ts'
-import { exposeEchoes } from '../test/kubernetes/connections/site.ts'
+import { measureIngress } from '../test/kubernetes/connections/ingress.ts'
+import { exposeEchoes, LAN_POOL, waitForPods } from '../test/kubernetes/connections/site.ts'
 import { type Harm, startTraffic } from '../test/kubernetes/connections/traffic.ts'
 import { EVENTS } from './connections/events.ts'
 import { keepRow } from './connections/results.ts'
 import { measureSubjects, SUBJECTS } from './connections/subjects.ts'
+import { prepareTraefik, TRAEFIK } from './connections/traefik.ts'
+import { WEEK } from './connections/week.ts'
 
 type RunsByEvent = Record<string, readonly Harm[]>
 
@@ -17,38 +20,58 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { runs: { type: 'string', default: '3' }, json: { type: 'boolean' } },
 })
-const names = Object.keys({ ...SUBJECTS, ...EVENTS })
+const names = [...Object.keys({ ...SUBJECTS, ...EVENTS, ...WEEK }), 'week']
 if (positionals.some((name) => !names.includes(name))) throw new Error(`the subjects and events are ${names.join(', ')}`)
 if (!/^[1-9]\d*$/.test(values.runs)) throw new Error('--runs takes a positive whole number')
 
+const week = positionals.includes('week') ? Object.entries(WEEK) : selectNamed(WEEK, [])
+const events = selectNamed(EVENTS, week.length > 0 ? [] : Object.keys(EVENTS))
+const subjects = selectNamed(SUBJECTS, events.length > 0 ? ['on', 'off', 'metallb'] : ['stay', 'bgp', 'released', 'metallb'])
+if (events.length > 0 && positionals.includes('bgp')) throw new Error('the subject bgp has only the events of the week')
+
 const runs: Record<string, RunsByEvent> = {}
-await measureSubjects(selectNamed(SUBJECTS), async (cluster, subject) => {
-  runs[subject] = await measureEvents(cluster, subject)
+await measureSubjects(subjects, async (cluster, subject) => {
+  runs[subject] = { ...(await measureWeek(cluster, subject)), ...(await measureEvents(cluster, subject)) }
 })
 const { death, update } = runs.on ?? {}
 const lastFailureSeconds = death && Math.max(...death.map(({ lastFailureMs }) => lastFailureMs / 1_000))
 const brokenByUpdate = update && Math.max(...update.map(({ broken }) => broken))
 if (values.json && Object.keys(runs).length > 0) console.log(JSON.stringify({ lastFailureSeconds, brokenByUpdate, runs }))
 
-/** Returns the entries that the command line names, or all if it names none of them. */
-function selectNamed<T>(table: Readonly<Record<string, T>>): readonly (readonly [string, T])[] {
-  const named = Object.entries(table).filter(([name]) => positionals.includes(name))
-  return named.length > 0 ? named : Object.entries(table)
+/** Returns the entries that the command line names, or the defaults if it names none of them. */
+function selectNamed<T>(table: Readonly<Record<string, T>>, defaults: readonly string[]): readonly (readonly [string, T])[] {
+  const wanted = positionals.some((name) => name in table) ? positionals : defaults
+  return Object.entries(table).filter(([name]) => wanted.includes(name))
+}
+
+async function measureWeek(cluster: KubeCluster, subject: string): Promise<RunsByEvent> {
+  if (week.length === 0) return {}
+  if (subject !== 'bgp') await cluster.kubectl.apply(LAN_POOL)
+  await prepareTraefik(cluster)
+  await waitForPods(cluster)
+  const byEvent: RunsByEvent = {}
+  for (const [event, [ingress, act]] of week)
+    byEvent[event] = await repeat(event, subject, () => measureIngress(cluster, TRAEFIK, ingress, act))
+  return byEvent
 }
 
 async function measureEvents(cluster: KubeCluster, subject: string): Promise<RunsByEvent> {
+  if (events.length === 0) return {}
   const addresses = await exposeEchoes(cluster)
   const traffic = startTraffic(cluster, addresses)
   const byEvent: RunsByEvent = {}
-  for (const [event, measure] of selectNamed(EVENTS)) {
-    const runs: Harm[] = []
-    while (runs.length < Number(values.runs)) {
-      runs.push(await measure({ cluster, addresses, traffic }))
-      console.log(`${subject}, ${event}, run ${runs.length}:`, runs.at(-1))
-    }
-    keepRow(event, subject, runs)
-    byEvent[event] = runs
-  }
+  for (const [event, measure] of events)
+    byEvent[event] = await repeat(event, subject, () => measure({ cluster, addresses, traffic }))
   await traffic.stop()
   return byEvent
+}
+
+async function repeat(event: string, subject: string, measure: () => Promise<Harm>): Promise<readonly Harm[]> {
+  const harms: Harm[] = []
+  while (harms.length < Number(values.runs)) {
+    harms.push(await measure())
+    console.log(`${subject}, ${event}, run ${harms.length}: ${JSON.stringify(harms.at(-1))}`)
+  }
+  keepRow(event, subject, harms)
+  return harms
 }

@@ -2,7 +2,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
+import { RELEASED } from '../../test/lab/cluster/release.ts'
 import { measuredOn } from '../results/measured-on.ts'
+import { TRAEFIK_VERSION } from './traefik.ts'
+import { WEEK } from './week.ts'
 
 const FILE = join(import.meta.dirname, '..', 'results', 'connections.md')
 const HEAD = `# Connections
@@ -13,6 +16,7 @@ holds ${HELD_PER_ADDRESS} connections, and opens ${NEW_PER_SECOND} new ones a se
 soon reuses the port of a failed attempt can fail again later than the table says.
 
 - Subjects: \`on\` is Clarion with early marking and no return. \`off\` has the chart's defaults. \`metallb\` is MetalLB's chart without FRR.
+  \`stay\` has \`moveOnCordon: false\`, and \`released\` is ${RELEASED} with that value. \`bgp\` is the example of docs/bgp.md, with BIRD as the router.
 - \`death\`: the node that owns the addresses loses power.
 - \`drain\`: that node is drained and uncordoned. It is not rebooted, and its echo pod stays.
 - \`update\`: the speakers are replaced one by one.
@@ -20,8 +24,18 @@ soon reuses the port of a failed attempt can fail again later than the table say
 A run is watched for 60 s. If a drain or an update has moved addresses, it is also watched until they return, for up to 100 s after its end.
 Cells have one figure for each run. The goal for \`on\`: the last failed connection starts ≤ 3 s after a death. The goal for both: an update breaks none.
 
-| event | subject | new connections failed, worst address | last one started after (s) | open connections broken | times each, at most | measured |
-|---|---|---|---|---|---|---|
+The word \`week\` names the events below. Their client uses one IPv4 address of Traefik ${TRAEFIK_VERSION}, with policy Local. It speaks HTTP, and also starts four
+transfers of 3 s each second. A held connection that Traefik closes between two requests counts as no break. The benchmark builds Traefik's workload from
+the values in docs/recipes.md, with the readiness probe of its chart. A run ends with its event, so it can miss a later failback.
+
+- \`recipe\`: the DaemonSet of the manual is updated.
+- \`one-replica\`, \`two-replicas\`: a Deployment is updated, and each new pod starts on another node. \`scale-down\`: the owner's pod of two is removed.
+  With \`-abrupt\` the pods have no preStop sleep.
+- \`speakers\`: the speakers are updated. \`cordon\`: the owner is cordoned and uncordoned.
+- \`reboots\`: each node in turn is drained, all its processes get SIGTERM, and after 5 s it is off for 10 s.
+
+| event | subject | new connections failed, worst address | last one started after (s) | open connections broken | times each, at most | transfers cut | measured |
+|---|---|---|---|---|---|---|---|
 `
 
 export function keepRow(event: string, subject: string, runs: readonly Harm[]): void {
@@ -31,6 +45,7 @@ export function keepRow(event: string, subject: string, runs: readonly Harm[]): 
     runs.map(({ failed, lastFailureMs }) => (failed === 0 ? '–' : (lastFailureMs / 1_000).toFixed(1))),
     runs.map(({ broken }) => broken),
     runs.map(({ breaksEach }) => breaksEach),
+    event in WEEK ? runs.map(({ cut }) => cut) : ['–'],
   ]
   const row = `${key} ${columns.map((figures) => figures.join(', ')).join(' | ')} | ${measuredOn()} |`
   const lines = existsSync(FILE) ? readFileSync(FILE, 'utf8').split('\n') : []

@@ -3,48 +3,64 @@ import { bundle } from '../../scripts/build.ts'
 import { metallbModule, whyNoMetalLB } from '../../test/apiserver/metallb/module.ts'
 import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
 import { installChart, OPTIONS_ON, openSite } from '../../test/kubernetes/connections/site.ts'
-import { openClusterHelm } from '../../test/kubernetes/helm.ts'
+import { importImages } from '../../test/kubernetes/containerd.ts'
 import { buildImages } from '../../test/kubernetes/images.ts'
 import { installMetalLBsChart } from '../../test/kubernetes/metallb.ts'
+import { openShell, readExample } from '../../test/kubernetes/shell.ts'
 import { whyNoKubelets } from '../../test/kubernetes/why-no-kubelets.ts'
-import { NAMESPACE } from '../../test/lab/cluster/manifests.ts'
+import { startRouter, whyNoRouter } from '../../test/lab/bgp/routers.ts'
+import { earlierRelease, imageOf, whyNoRelease } from '../../test/lab/cluster/release.ts'
+
+const STAY_ON_CORDON = { speaker: { moveOnCordon: false } }
 
 export const SUBJECTS = {
   on: (cluster: KubeCluster): Promise<void> => installChart(cluster, OPTIONS_ON),
   off: (cluster: KubeCluster): Promise<void> => installChart(cluster, {}),
+  stay: (cluster: KubeCluster): Promise<void> => installChart(cluster, STAY_ON_CORDON),
+  bgp: installWithBgp,
+  released: installRelease,
   metallb: async (cluster: KubeCluster): Promise<void> => installMetalLBsChart(cluster, await metallbModule(console.log)),
 }
 
+const WHY_NOT = new Map([
+  [SUBJECTS.bgp, () => whyNoRouter('bird')],
+  [SUBJECTS.released, () => whyNoRelease()],
+  [SUBJECTS.metallb, whyNoMetalLB],
+])
+
 type Subject = readonly [name: string, install: (cluster: KubeCluster) => Promise<void>]
 
-/** Installs each subject in one cluster, and measures it. A machine that cannot run them prints why. */
+/** Installs each subject in a cluster of its own, and measures it. A machine that cannot run them prints why. */
 export async function measureSubjects(
   subjects: readonly Subject[],
   measure: (cluster: KubeCluster, subject: string) => Promise<void>,
 ): Promise<void> {
-  const missing = whyNoKubelets() ?? (subjects.some(([, install]) => install === SUBJECTS.metallb) ? whyNoMetalLB() : undefined)
+  const missing = whyNoKubelets() ?? subjects.map(([, install]) => WHY_NOT.get(install)?.()).find(Boolean)
   if (missing !== undefined) return console.log(`skipped: ${missing}`)
   await bundle()
   await buildImages()
-  const cluster = await openSite('iptables')
-  try {
-    for (const [index, [subject, install]] of subjects.entries()) {
-      if (index > 0) await resetCluster(cluster)
+  for (const [subject, install] of subjects) {
+    const cluster = await openSite('iptables')
+    try {
       await install(cluster)
       await measure(cluster, subject)
+    } finally {
+      await cluster.end()
     }
-  } finally {
-    await cluster.end()
   }
 }
 
-/** Removes the load balancer, and the remains of broken connections in pods and nodes: the next client uses the same source ports. */
-async function resetCluster(cluster: KubeCluster): Promise<void> {
-  const helm = openClusterHelm(cluster, NAMESPACE)
-  await cluster.kubectl('delete service -l app=echo --timeout=60s')
-  await helm(`uninstall ${(await helm('list --short')).trim()} --wait`)
-  await cluster.kubectl('delete customresourcedefinitions --all --timeout=60s')
-  await cluster.kubectl(`delete namespace ${NAMESPACE} --timeout=120s`)
-  await cluster.kubectl('delete pods -l app=echo --timeout=60s')
-  for (const { machine } of cluster.nodes) await machine.run('conntrack', ['--flush'])
+async function installRelease(cluster: KubeCluster): Promise<void> {
+  const release = earlierRelease(console.log)
+  const image = imageOf(release)
+  await Promise.all(cluster.nodes.map(({ machine }) => importImages(machine, image)))
+  await installChart(cluster, STAY_ON_CORDON, release.folder)
+}
+
+/** The client's router becomes the peer of the manual's example. */
+async function installWithBgp(cluster: KubeCluster): Promise<void> {
+  const { kubectl, lan, lifetime } = cluster
+  await installChart(cluster, {})
+  await kubectl.apply(readExample('docs/bgp.md', 'bgp.yaml').replace(/(?<=peerAddress: )[\d.]+/, lan.watcher.ip))
+  await startRouter('bird', lan.watcher, await openShell(cluster)('clarion peers --router-config bird'), lifetime)
 }

@@ -1,5 +1,5 @@
 /** A cgroup of its own in every hierarchy (cgroup v1), for a machine and all that runs on it. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lifetime } from '../lab/machine/lifetime.ts'
 
@@ -17,6 +17,8 @@ export interface Cgroup {
   readonly files: readonly string[]
   /** Bytes of its processes, without caches. */
   memory(): number
+  /** The ids of its processes, with those of containers. */
+  listProcesses(): readonly number[]
   /** Suspends all of its processes. */
   freeze(): void
   thaw(): void
@@ -47,6 +49,13 @@ export function makeCgroup(name: string, lifetime: Lifetime): Cgroup {
     path: `/${name}`,
     files: folders.map((folder) => join(folder, 'cgroup.procs')),
     memory: () => Number(/^total_rss (\d+)$/m.exec(readFileSync(join(MOUNTS, 'memory', name, 'memory.stat'), 'utf8'))?.[1]),
+    listProcesses: () =>
+      globSync(join(MOUNTS, 'pids', name, '**', 'cgroup.procs')).flatMap(
+        (file) =>
+          readFileSync(file, 'utf8')
+            .match(/[1-9]\d*/g)
+            ?.map(Number) ?? [],
+      ),
     freeze: () => freezer('FROZEN'),
     thaw: () => freezer('THAWED'),
   }

@@ -26,7 +26,7 @@ import {
   updateSpeakers,
   waitForPods,
 } from './connections/site.ts'
-import { type Harm, HELD_PER_ADDRESS, startTraffic, type Traffic } from './connections/traffic.ts'
+import { type Harm, HELD_PER_ADDRESS, NO_HARM, startTraffic, type Traffic } from './connections/traffic.ts'
 import { type MarkWatch, watchMarks, watchNeighbours } from './connections/witnesses.ts'
 import { POD_RANGE } from './containerd.ts'
 import type { ProxyMode } from './kube-proxy.ts'
@@ -45,7 +45,6 @@ const OUTAGE_MS = 4_000
 /** A stand-in gives up when one client asks three times in 10 s. */
 const EXPIRE_EVERY_MS = 8_000
 
-const NO_HARM: Harm = { broken: 0, breaksEach: 0, failed: 0, lastFailureMs: 0 }
 const ONE_MOVE: Harm = { ...NO_HARM, broken: 3 * HELD_PER_ADDRESS, breaksEach: 1 }
 /** Updates go faster with this probe, and leave a new speaker less time before the next one stops. */
 const readinessProbe = { initialDelaySeconds: 1, periodSeconds: 1 }

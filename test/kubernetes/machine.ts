@@ -2,6 +2,7 @@
  * The machine of a node: processes, mounts, host name and cgroups of its own, in the network namespace of a host of the LAN. It sees the
  * programs of this machine and writes only into a folder of its own: nothing outside of its namespaces is changed.
  */
+import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lifetime } from '../lab/machine/lifetime.ts'
@@ -21,6 +22,8 @@ export interface NodeMachine {
   readonly inside: readonly string[]
   /** A command, run to its end: returns its output. */
   run(command: string, args: readonly string[]): Promise<string>
+  /** Sends SIGTERM to each process in its cgroup but the first, as a shutdown does. */
+  terminateAll(): void
   /** Ends everything on it at once. Its kernel still works (ARP for its own address, forwarding), so the cable must be pulled too. */
   powerOff(): Promise<void>
 }
@@ -84,6 +87,10 @@ export async function startMachine({ host, home, cgroup, init }: MachineOptions,
       return throughParent(start({ ...program, inside: [...inside, ...more] }, lifetime))
     },
     run: (command, args) => outputOf(inside[0], [...inside.slice(1), command, ...args]),
+    terminateAll() {
+      const others = cgroup.listProcesses().filter((pid) => pid !== first)
+      spawnSync('kill', ['-TERM', ...others.map(String)]) // It skips those that have ended meanwhile.
+    },
     async powerOff() {
       if (on) process.kill(first, 'SIGKILL')
       await shell.ended

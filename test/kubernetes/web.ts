@@ -1,6 +1,7 @@
 /**
  * A workload, alone in its container: HTTP on 80 answers `NAME CLIENT`, its own name and the address of the client; UDP and TCP on 7 echo
  * the data, followed by the name. `/unread` has the number of datagrams that the kernel dropped because it was too slow.
+ * HTTP on 8000 keeps connections alive, needs 3 s for `/transfer`, and stops as Traefik does.
  */
 import { createSocket } from 'node:dgram'
 import { createServer } from 'node:http'
@@ -27,5 +28,19 @@ createTcpServer((socket) => {
   socket.on('data', (piece) => socket.write(`${piece.toString().trimEnd()} ${name}\n`))
 }).listen(7)
 
-// Process 1 of a container ignores signals without a handler.
-process.on('SIGTERM', () => process.exit(0))
+const TRANSFER_MS = 3_000
+const GRACE_MS = 10_000
+const ingress = createServer(({ url }, response) => {
+  if (!ingress.listening) response.setHeader('connection', 'close')
+  if (url !== '/transfer') return void response.end('end\n')
+  response.setHeader('content-length', 'begin end\n'.length).write('begin ')
+  setTimeout(() => response.end('end\n'), TRANSFER_MS)
+})
+ingress.keepAliveTimeout = 0
+ingress.listen(8000)
+
+// The port closes at once, and open requests get time to finish. Process 1 of a container ignores signals without a handler.
+process.on('SIGTERM', () => {
+  ingress.close(() => process.exit(0))
+  setTimeout(() => process.exit(0), GRACE_MS)
+})

@@ -16,7 +16,8 @@ import { WEB_IMAGE } from '../images.ts'
 import type { ProxyMode } from '../kube-proxy.ts'
 
 const POOL6 = '2001:db8:1:0:8000::/80'
-export const ROUTED_POOL = '203.0.113.16/28'
+export const ROUTED_POOL = '203.0.113.0/24'
+export const LAN_POOL = `${POOL_MANIFEST.replace(POOL, `${POOL}', '${POOL6}`)}spec: {ipAddressPools: [lan]}`
 export const SPEAKERS = `-n ${NAMESPACE} -l app.kubernetes.io/component=speaker`
 
 /** The Helm values that keep connections. */
@@ -60,9 +61,12 @@ function putClientBehindRouter({ client, watcher: router, nodes }: Lan): void {
   for (const { ns } of nodes) ipBatch(ns, [`route add ${v4}0/24 via ${router.ip}`, `route add ${v6}/64 via ${router.ip6}`])
 }
 
-export async function installChart(cluster: KubeCluster, values: object): Promise<void> {
+export async function installChart(cluster: KubeCluster, values: object, checkout = ROOT): Promise<void> {
   const helm = openClusterHelm(cluster, NAMESPACE)
-  await helm(`install clarion ${ROOT}/charts/clarion --create-namespace --wait --timeout 180s --values -`, JSON.stringify(values))
+  await helm(
+    `install clarion ${checkout}/charts/clarion --create-namespace --wait --timeout 180s --values -`,
+    JSON.stringify(values),
+  )
 }
 
 export const renderService = (name: string, address: string, spec: object = {}): string =>
@@ -83,7 +87,7 @@ export async function exposeEchoes(cluster: KubeCluster): Promise<readonly strin
   const [[ipv4, local], [ipv6]] = [listAddresses('192.0.2.'), listAddresses('2001:db8:1:0:8000::')]
   assert.ok(ipv4 !== undefined && ipv6 !== undefined && local !== undefined)
   await waitForPods(cluster)
-  await kubectl.apply(`${POOL_MANIFEST.replace(POOL, `${POOL}', '${POOL6}`)}spec: {ipAddressPools: [lan]}`)
+  await kubectl.apply(LAN_POOL)
   await kubectl.apply(
     renderService('ipv4', ipv4) +
       renderService('ipv6', ipv6, { ipFamilies: ['IPv6'] }) +

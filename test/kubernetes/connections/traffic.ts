@@ -19,9 +19,13 @@ export interface Harm {
   readonly breaksEach: number
   /** The number of new connections that failed at the most affected address. */
   readonly failed: number
+  /** The number of transfers that did not finish. Only HTTP has them. */
+  readonly cut: number
   /** The time from the start of the action to the start of the last new connection that failed, or 0. */
   readonly lastFailureMs: number
 }
+
+export const NO_HARM: Harm = { broken: 0, breaksEach: 0, failed: 0, cut: 0, lastFailureMs: 0 }
 
 export interface Traffic {
   /** Resolves when no connection has failed or broken for three seconds from now. */
@@ -57,12 +61,13 @@ export function startTraffic({ lan, lifetime }: KubeCluster, addresses: readonly
 }
 
 function countHarm(lines: readonly LogLine[], startedAt: number): Harm {
-  const { failed = [], broken = [] } = Object.groupBy(lines, ({ fields }) => String(fields.msg))
+  const { failed = [], broken = [], cut = [] } = Object.groupBy(lines, ({ fields }) => String(fields.msg))
   const breaks = countBy(broken, 'slot')
   return {
     broken: breaks.length,
     breaksEach: Math.max(0, ...breaks),
     failed: Math.max(0, ...countBy(failed, 'address')),
+    cut: cut.length,
     lastFailureMs: Math.max(0, ...failed.map(({ fields }) => Math.round(Number(fields.at) - startedAt))),
   }
 }
