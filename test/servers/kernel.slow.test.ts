@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { readExample } from '../handbook/example.ts'
 import { startRouter } from '../lab/bgp/routers.ts'
 import { eventually } from '../lab/machine/eventually.ts'
 import type { Lifetime } from '../lab/machine/lifetime.ts'
@@ -54,8 +55,9 @@ describe('kernels of servers', { timeout: 800_000 }, () => {
   })
 
   test('a router in a VRF gets a route from each node that it reaches', skipWithout('bird'), async (t) => {
-    const peer = { myASN: 64_512, peerASN: 64_500, peerAddress: '192.0.2.10', vrf: 'red', holdTime: '9s' }
-    const advertisement = resource('BGPAdvertisement', {}) + resource('BGPPeer', peer, 'v1beta2')
+    const advertisement = `---\n${readExample('docs/bgp.md', 'vrf.yaml')}`
+      .replace('peerAddress: 198.51.100.1', 'peerAddress: 192.0.2.10')
+      .replace('ipAddressPools: [red]', 'ipAddressPools: [lan]')
     const { lan, lifetime } = await openServers(t, { wire: moveIntoVrf, members: addClusterNetwork, advertisement })
     const sessions = lan.nodes.map(
       ({ name, ip }) =>
