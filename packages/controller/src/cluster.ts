@@ -63,8 +63,12 @@ export async function connectCluster(flags: ControllerFlags, namespace: string, 
     if (now === undefined) log.info('lease reached again', { op: 'leaderElection', lease: name })
     else log.warn('lease not reached', { op: 'leaderElection', lease: name, error: now })
   }
+  const onWriteTrouble = (error: string | undefined) => {
+    if (error === undefined) log.info('lease can be written again', { op: 'leaderElection', lease: name })
+    else log.warn('cannot renew or take the lease', { op: 'leaderElection', lease: name, error })
+  }
   const leader = startLeader({
-    requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: Date.now, onTrouble }),
+    requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: Date.now, onTrouble, onWriteTrouble }),
     me: `${flags['pod-name'] || hostname()}_${randomUUID()}`,
     clock: systemClock,
     random: Math.random,

@@ -12,6 +12,7 @@ const METADATA = { name: 'lead', namespace: 'lb', resourceVersion: '7' }
 function stage(...answers: readonly ApiAnswer[]) {
   const asked: ApiRequest[] = []
   const onTrouble: (string | undefined)[] = []
+  const ofWrites: (string | undefined)[] = []
   const left = [...answers]
   const ask = leasePort({
     client: {
@@ -24,8 +25,9 @@ function stage(...answers: readonly ApiAnswer[]) {
     name: 'lead',
     wallNow: () => NOW,
     onTrouble: (trouble) => onTrouble.push(trouble),
+    onWriteTrouble: (trouble) => ofWrites.push(trouble),
   })
-  return { ask, asked, onTrouble }
+  return { ask, asked, onTrouble, ofWrites }
 }
 
 const whole = (spec: Readonly<Record<string, unknown>>): ApiAnswer => ({ ok: true, body: { metadata: METADATA, spec } })
@@ -116,4 +118,13 @@ test('lost means no answer, no right, no namespace or nonsense; it is reported w
   await ask(write, 1)
   await ask(write, 1)
   expect(onTrouble).toEqual(['no namespace', undefined])
+})
+
+test('renewals that fail are reported once, although the reads between them work', async () => {
+  const full = [answered(500, { message: 'database space exceeded' }, undefined), whole(mine)]
+  const { ask, onTrouble, ofWrites } = stage(...full, ...full, ...full, ...full, whole(mine))
+  for (let i = 0; i < 4; i++) await ask(write, 1).then(() => ask({ do: 'read' }, 1))
+  expect(ofWrites).toEqual(['database space exceeded'])
+  await ask(write, 1)
+  expect([ofWrites, onTrouble]).toEqual([['database space exceeded', undefined], []])
 })

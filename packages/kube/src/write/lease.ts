@@ -10,6 +10,8 @@ export interface LeaseOptions extends LeasePlace {
   readonly wallNow: () => number
   /** Why it cannot be reached; undefined: it can again. */
   readonly onTrouble: (trouble: string | undefined) => void
+  /** Why it cannot be written. Reads may work meanwhile, for example when etcd is full. */
+  readonly onWriteTrouble?: (trouble: string | undefined) => void
 }
 
 const UNLUCKY = 3 // lost requests in a row: fewer are not reported
@@ -17,19 +19,26 @@ const UNLUCKY = 3 // lost requests in a row: fewer are not reported
 /** One Lease at the API server. Each request is answered within `within` milliseconds, unless the server's clock stands still. */
 export type LeasePort = (request: LeaseRequest, within: number) => Promise<LeaseAnswer>
 
-export function leasePort({ client, namespace, name, wallNow, onTrouble }: LeaseOptions): LeasePort {
-  const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
+/** Returns a function that takes the trouble of each request, and reports the start and the end of a series. */
+function reportSeries(report: LeaseOptions['onTrouble']): LeaseOptions['onTrouble'] {
   let lost = 0
+  return (trouble) => {
+    if (trouble === undefined && lost >= UNLUCKY) report(undefined)
+    lost = trouble === undefined ? 0 : lost + 1
+    if (lost === UNLUCKY) report(trouble)
+  }
+}
+
+export function leasePort({ client, namespace, name, wallNow, onTrouble, onWriteTrouble = () => {} }: LeaseOptions): LeasePort {
+  const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
+  const [noteRequest, noteWrite] = [reportSeries(onTrouble), reportSeries(onWriteTrouble)]
   return async (request, within) => {
     const answer = await client.request({ ...httpOf(request), within: () => within })
     const read = readAnswer(request, answer)
-    if ('trouble' in read) {
-      if (++lost === UNLUCKY) onTrouble(read.trouble)
-      return { no: 'lost' }
-    }
-    if (lost >= UNLUCKY) onTrouble(undefined)
-    lost = 0
-    return read
+    const trouble = 'trouble' in read ? read.trouble : undefined
+    noteRequest(trouble)
+    if (request.do !== 'read') noteWrite(trouble)
+    return 'trouble' in read ? { no: 'lost' } : read
   }
 
   function httpOf(request: LeaseRequest): ApiRequest {
