@@ -5,12 +5,15 @@ import type { ApiClient } from '../client/client.ts'
 import { answered } from '../client/failure.ts'
 import type { Change, ClusterFacts } from '../cluster.ts'
 import { collectionOf, isBgpKind, OPTIONAL_KINDS, type WatchedKind } from '../kinds/kinds.ts'
-import { Reflector, TIMING } from '../watch/reflector.ts'
+import { Reflector, type Timing } from '../watch/reflector.ts'
 import { ApiFacts } from './api-facts.ts'
 import { SliceLookUps } from './look-ups.ts'
 import type { ReadApiOptions, Unread } from './read-api.ts'
 
 const LIST_EVERY_MS = 10_000
+/** The server ends each watch after 30 to 33 s, so a longer silence proves that the watch is dead, even behind a proxy that answers pings. */
+const TIMING: Timing = { watchSeconds: 30, silence: 40_000 }
+const DEAD_WATCH = { why: 'Unavailable', message: 'a watch has stopped delivering changes' } as const
 
 export interface FollowedFacts {
   readonly facts: ClusterFacts
@@ -60,7 +63,11 @@ export async function followApi(options: ReadApiOptions, changed: (change: Chang
   const follow = (kind: WatchedKind) =>
     new Promise<void>((tried) => {
       const reflector = new Reflector({
-        client: pollIfForbidden(client, (isPolled) => notePolled(kind, isPolled)),
+        client: relistIfWatchFails(
+          client,
+          (isPolled) => notePolled(kind, isPolled),
+          () => noteTrouble(kind, DEAD_WATCH),
+        ),
         collection: collectionOf(kind, { namespace, speakerSelector, secretName: '' }),
         sink: facts.stores[kind],
         clock,
@@ -99,8 +106,12 @@ export async function followApi(options: ReadApiOptions, changed: (change: Chang
   }
 }
 
-/** A forbidden watch lasts for a while and then expires, which makes the reflector list again. */
-function pollIfForbidden(client: ApiClient, note: (isPolled: boolean) => void): Pick<ApiClient, 'request' | 'watch'> {
+/** A dead watch expires at once, and a forbidden one after a while. That makes the reflector list again. */
+function relistIfWatchFails(
+  client: ApiClient,
+  note: (isPolled: boolean) => void,
+  noteDead: () => void,
+): Pick<ApiClient, 'request' | 'watch'> {
   return {
     request: (request) => client.request(request),
     async watch(request) {
@@ -108,7 +119,12 @@ function pollIfForbidden(client: ApiClient, note: (isPolled: boolean) => void): 
         note(false)
         request.opened()
       }
+      const begun = clock.now()
       const end = await client.watch({ ...request, opened })
+      if (!end.ok && !request.signal.aborted && clock.now() - begun >= TIMING.silence) {
+        noteDead()
+        return answered(410, undefined, undefined)
+      }
       if (end.ok || end.status !== 403) return end
       note(true)
       await pause(LIST_EVERY_MS, clock, request.signal)
