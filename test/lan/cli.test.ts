@@ -58,10 +58,10 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     assert.match(output, new RegExp(`keeps ${ADDRESS} of pool lan`))
     assert.match(
       output,
-      new RegExp(`as the speakers reported at .*\\n {2}${ADDRESS} by ${owner().name} on eth0 with ARP, since \\d+s`),
+      new RegExp(`as the speakers reported at .*\\n {2}${owner().name} has announced ${ADDRESS} on eth0 with ARP for \\d+s`),
     )
-    assert.match(output, new RegExp(`1 +${owner().name} +Owner`))
-    assert.match(output, new RegExp(`2 +${heir().name} +NotOwner`))
+    assert.match(output, new RegExp(`1 +${owner().name} +announces it`))
+    assert.match(output, new RegExp(`2 +${heir().name} +standby`))
   })
 
   test('names the same node without a reachable speaker, by its status', () => {
@@ -69,7 +69,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     assert.equal(code, 0, output)
     assert.match(
       output,
-      new RegExp(`as ServiceL2Status objects reported at .*\\n {2}${ADDRESS} by ${owner().name} on eth0 with ARP\\n`),
+      new RegExp(`as ServiceL2Status objects reported at .*\\n {2}${owner().name} announces ${ADDRESS} on eth0 with ARP\\n`),
     )
     assert.match(output, /127\.0\.0\.1:17472 did not answer: no speaker listens there/)
   })
@@ -92,18 +92,18 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       ['netlink', 'links can be listed and watched'],
     ])
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
-    assert.deepEqual([well.code, /^No problem was found\..*\n$/m.test(well.output)], [0, true], well.output)
+    assert.deepEqual([well.code, /^Clarion itself looks healthy\..*\n$/m.test(well.output)], [0, true], well.output)
     run('ip', ['-n', lan.client.ns, 'address', 'add', `${ADDRESS}/32`, 'dev', 'eth0'])
     const ill = clarion(heir(), 'doctor', '-owide', ADDRESS)
     const atHome = clarion(owner(), 'doctor', '-owide', ADDRESS)
     run('ip', ['-n', lan.client.ns, 'address', 'del', `${ADDRESS}/32`, 'dev', 'eth0'])
-    assert.match(ill.output, new RegExp(`PROBLEM +arp +${ADDRESS} is answered by \\S+ and \\S+ on eth0\n +what helps: `))
+    assert.match(ill.output, new RegExp(`PROBLEM +arp +${ADDRESS} is answered by \\S+ and \\S+ on eth0\n +Fix: `))
     assert.match(atHome.output, new RegExp(`PROBLEM +arp +${ADDRESS} is answered by this node and ${lan.client.mac} on eth0`))
     assert.deepEqual([ill.code, atHome.code], [1, 1])
     assert.match(clarion(owner(), 'doctor', '-owide', ADDRESS).output, /is answered by this node alone on eth0/)
     assert.match(
       clarion(heir(), 'doctor', '-owide', '192.0.2.250').output,
-      /PROBLEM +arp +no machine answers for 192\.0\.2\.250 on eth0/,
+      /PROBLEM +arp +no machine answers ARP for 192\.0\.2\.250 on eth0/,
     )
   })
 
@@ -114,7 +114,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       assert.match(output, new RegExp(`ok +route +${own} answers ICMP echo by the kernel’s routing\\n`))
     assert.match(
       output,
-      /PROBLEM +route +the kernel sends nothing to 198\.51\.100\.1: Network is unreachable\n +what helps: add a route/,
+      /PROBLEM +route +the kernel sends nothing to 198\.51\.100\.1: Network is unreachable\n +Fix: add a route/,
     )
     assert.equal(code, 1)
   })

@@ -204,7 +204,7 @@ describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout:
       assert.equal(await asked.ended, 'ended with code 0')
       assert.match(
         asked.log.lines.map(({ text }) => text).join('\n'),
-        new RegExp(`${web} by ${owner.name} on eth0 with ARP, since \\d+s`),
+        new RegExp(`${owner.name} has announced ${web} on eth0 with ARP for \\d+s`),
       )
     }
   })

@@ -9,6 +9,7 @@ test.each(commands.map((command) => [command.name(), command] as const))(
   async (name, command) => {
     const help = command.helpInformation()
     expect(help.match(/^[\w ]*options:$/gim)?.[0]).toBe('Options:')
+    expect(help).toMatch(/^Exit codes:\n {2}0 /m)
     const words = /^Example: clarion (.*)\n\n/m.exec(help)?.[1]?.split(' ') ?? []
     const ran: string[] = []
     command.exitOverride().action(() => void ran.push(name))
@@ -16,3 +17,9 @@ test.each(commands.map((command) => [command.name(), command] as const))(
     expect(ran).toEqual([name])
   },
 )
+
+test('the list of commands is grouped, and has one line for each', () => {
+  const [, ...groups] = program.helpInformation().split(/^\w+ Commands:\n/m)
+  expect(groups).toHaveLength(5)
+  expect(groups.join('').match(/^ .*/gm)).toHaveLength([...commands, 'help'].length)
+})

@@ -88,7 +88,7 @@ ADDRESS                   COUNT   POOL   STATE      SERVICE         NOTE
 describe('the habits of kubectl', () => {
   test.each(['explain web -n shop', '-n shop explain svc/web', '--namespace=shop explain service web', 'explain 192.0.2.128'])(
     '%s',
-    async (line) => expect(await say(line, CLUSTER)).toMatch(/^Service shop\/web\n.*keeps 192.0.2.128 of pool lan/s),
+    async (line) => expect(await say(line, CLUSTER)).toMatch(/\nService shop\/web\n.*keeps 192.0.2.128 of pool lan/s),
   )
 
   test('an address without a Service is explained by the address plan', async () => {

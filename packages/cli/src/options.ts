@@ -1,4 +1,6 @@
 /** Options that every command has. */
+
+import { parseDuration } from '@clarion/core'
 import { type ClusterLocation, clusterLocation, FlagRefused } from '@clarion/program'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { FORMATS, type Format } from './output/answer.ts'
@@ -19,6 +21,7 @@ export interface CommonOptions extends Settings {
   readonly output: Format
   /** The command only reads the present state, so -n may name the namespace of Services, as for kubectl. */
   readonly acceptsServiceNamespace?: boolean
+  readonly allNamespaces?: boolean
   readonly cluster: ClusterLocation
   readonly kubeconfig?: string
   readonly context?: string
@@ -59,6 +62,12 @@ export const numberOf =
     return n
   }
 
+export function duration(text: string): number {
+  const ms = parseDuration(text)
+  if (ms === undefined || ms < 0) throw new FlagRefused('must be a duration, such as 90s or 5m')
+  return ms
+}
+
 export const USUAL_NAMESPACE = 'metallb-system'
 export const DEFAULT_HEALTH_PORT = 17_472
 
@@ -80,6 +89,8 @@ export function addClusterOptions(command: Command): Command {
     new Option('--context <name>', 'context of the kubeconfig'),
     new Option('-n, --namespace <name>', namespaceHelp).default(USUAL_NAMESPACE),
   ]
+  if (command.getOptionValue('acceptsServiceNamespace'))
+    usual.push(new Option('-A, --all-namespaces', 'the Services of all namespaces, even with -n'))
   const rare = [
     new Option('--lb-class <name>', 'the --lb-class of the controller and the speakers'),
     new Option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb').default(false),

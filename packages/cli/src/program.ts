@@ -12,18 +12,15 @@ import {
   renderAddresses,
   reportAddresses,
   SHEET_FORMATS,
-  tabulateAddresses,
 } from './commands/addresses.ts'
 import { type BackupOptions, backUp, renderBackup } from './commands/backup/backup.ts'
 import { isRestored, type RestoreOptions, renderRestore, restore } from './commands/backup/restore.ts'
 import { completion, listNames, NAME_KINDS, type NameKind, SHELLS, type Shell } from './commands/completion.ts'
 import { convert, renderConversion } from './commands/convert/convert.ts'
 import { type DiagnoseOptions, diagnose, renderDiagnosis } from './commands/diagnose/diagnose.ts'
-import { examine } from './commands/doctor/doctor.ts'
-import { renderFindings } from './commands/doctor/finding.ts'
-import { explainAndConnect, explainService } from './commands/explain/explain-service.ts'
-import { findSubject } from './commands/explain/find-subject.ts'
-import { renderExplanation } from './commands/explain/render.ts'
+import { type DoctorOptions, runDoctor } from './commands/doctor/doctor.ts'
+import { isProblem, renderFindings } from './commands/doctor/finding.ts'
+import { runExplain } from './commands/explain/explain.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
 import { type NetBoxOptions, parseClusterId, renderPass, runNetBox } from './commands/netbox/netbox.ts'
 import { renderOwners } from './commands/owners.ts'
@@ -42,13 +39,14 @@ import {
   addClusterOptions,
   addCommonOptions,
   type CommonOptions,
-  type ConnectOptions,
+  duration,
   listenPort,
   numberOf,
   parsed,
 } from './options.ts'
 import { type Answer, CommandRefused, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
+import { MOST_PORTS } from './reports/connect/try-services.ts'
 import { ownerReports } from './reports/owners.ts'
 import { peerReports } from './reports/peers.ts'
 import { surveyPools } from './reports/survey-pools.ts'
@@ -70,18 +68,13 @@ interface PeersOptions extends CommonOptions {
 
 const WITH_BGP: KindsToRead = { also: [...BGP_KINDS, 'ConfigurationState'] }
 
-const EXIT_CODES = `
-Exit codes: 0 success; 1 a problem was found (plan, doctor, explain --connect, convert, netbox), too few addresses are free,
-or restore or leave could not do everything; 2 there is no answer: the cluster cannot be read, or the command is wrong.`
+type Print = (text: string) => void
 
-/** `say` prints text that is no answer. */
-export function makeProgram(take: Take, say: (text: string) => void = () => {}): Command {
+/** `say` prints text that is no answer, and `warn` reports progress on standard error. */
+export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () => {}): Command {
   const program = new Command('clarion')
-    .description(
-      'Shows which Service has which address and which node answers for it, finds faults, and predicts what a change does. Only restore, leave and netbox change the cluster.',
-    )
+    .description('Inspects and troubleshoots the Clarion load balancer. Only restore, leave and netbox change the cluster.')
     .version(VERSION, '--version')
-    .addHelpText('after', EXIT_CODES)
 
   const reading = (name: string) => acceptServiceNamespace(program.command(name))
 
@@ -115,20 +108,9 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
       .description('show why a Service has its address or none, and which node answers')
       .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS')
       .argument('<service...>', 'a Service, or an address')
-      .option('--connect', 'open one TCP connection to it; exit code 1 if that fails', false),
-    async (connection, options: ConnectOptions, words) => {
-      const subject = findSubject(words, connection, options)
-      if ('address' in subject) return { value: subject, text: () => tabulateAddresses([subject.address]), code: 0 }
-      const found = await (options.connect ? explainAndConnect : explainService)(
-        subject.key,
-        connection,
-        announceOptions(options),
-      )
-      const explanation = { ...found, notes: [...subject.sharers.map((key) => `${key} has this address too`), ...found.notes] }
-      const code = found.connection?.result === 'Failed' ? 1 : 0
-      return { value: explanation, text: (paint) => renderExplanation(explanation, paint), code }
-    },
-    WITH_BGP,
+      .option('--connect', `open a connection to each of its TCP ports, at most the lowest ${MOST_PORTS}`, false),
+    runExplain,
+    { ...WITH_BGP, mayBeForbidden: true },
   )
   answering(
     reading('pools')
@@ -177,7 +159,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
     })
   answering(
     reading('peers')
-      .description('show the BGP sessions of each node, why one is down and what helps')
+      .description('show the BGP sessions of each node, why one is down and how to fix it')
       .argument('[name...]', 'only these BGPPeers')
       .addOption(
         new Option('--router-config <router>', 'print the configuration for the router of these peers').choices(['frr', 'bird']),
@@ -192,30 +174,24 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
     },
     WITH_BGP,
   )
-  answering(
-    reading('doctor')
-      .description(
-        'check the cluster and this machine, and connect to Services; -o wide: all findings; exit code 1 if there is a problem',
-      )
-      .argument('[address...]', 'addresses to test by ARP (IPv4), ping and TCP (default: those of the cluster)')
-      .option('--no-connect', 'open no connection to Services, because some servers count empty ones'),
-    async (connection, options: ConnectOptions, addresses) => {
-      const examination = await examine(connection, options, addresses)
-      const isWell = !examination.findings.some(({ level }) => level === 'problem')
-      return {
-        value: examination,
-        text: (paint) => renderFindings(examination, options.output === 'wide', paint),
-        code: isWell ? 0 : 1,
-      }
-    },
-    { ...WITH_BGP, mayBeForbidden: true },
-  )
+  addCommonOptions(reading('doctor').alias('status'))
+    .description('check the cluster and this machine, and connect to Services; -o wide shows all findings')
+    .argument('[address...]', 'addresses to test by ARP (IPv4), ping and TCP (default: those of the cluster)')
+    .option('--no-connect', 'open no connection to Services, because some servers count empty ones')
+    .option(
+      '--wait <duration>',
+      'repeat the checks until they find no problem, at most for this time, such as 5m',
+      parsed(duration),
+    )
+    .action(async (addresses: readonly string[], options: DoctorOptions) => {
+      const examination = await runDoctor(addresses, options, warn)
+      const code = examination.findings.some(isProblem) ? 1 : 0
+      take({ value: examination, text: (paint) => renderFindings(examination, options.output === 'wide', paint), code }, options)
+    })
   addCommonOptions(
     program
       .command('plan')
-      .description(
-        'show what manifests would change, or without any what Clarion would change in place of MetalLB; exit code 1 if a Service is affected negatively',
-      ),
+      .description('show what manifests would change, or without any what Clarion would change in place of MetalLB'),
   )
     .option(
       '-f, --filename <path>',
@@ -245,9 +221,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   answering(
     program
       .command('restore')
-      .description(
-        'create the objects of a backup that are missing; exit code 1 if one is refused or left out, or a Service cannot have its address',
-      )
+      .description('create the objects of a backup that are missing')
       .argument('<file>', 'a backup, the output of kubectl get -o yaml, a folder of such files, or - for standard input')
       .option('--dry-run', 'show who would get which address, and change nothing', false),
     async (connection, options: RestoreOptions, [file = '']) => {
@@ -282,7 +256,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   addCommonOptions(
     program
       .command('netbox')
-      .description('exclude the addresses that NetBox closes, and record the used ones there; exit code 1 if there is a conflict')
+      .description('exclude the addresses that NetBox closes, and record the used ones there')
       .argument('[pool...]', 'only these pools (default: all with the annotation clarion.dev/netbox-tag)')
       .addOption(new Option('--url <url>', 'the address of NetBox').env('NETBOX_URL').makeOptionMandatory())
       .option('--token-file <file>', 'the file with the API token (default: the variable NETBOX_TOKEN has the token)')
@@ -298,9 +272,7 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   })
   program
     .command('convert')
-    .description(
-      'convert pools and BGP peers of other load balancers to objects of metallb.io; exit code 1 if one has no equivalent',
-    )
+    .description('convert pools and BGP peers of other load balancers to objects of metallb.io')
     .requiredOption('-f, --filename <path>', 'their objects: file, folder, or - for standard input; repeatable', several)
     .addOption(new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'))
     .option('-n, --namespace <name>', 'Clarion’s namespace', 'metallb-system')
@@ -319,15 +291,8 @@ export function makeProgram(take: Take, say: (text: string) => void = () => {}):
   ).action(async (kind: NameKind, options: CommonOptions) => say(await listNames(kind, options)))
   addClusterOptions(program.command('version').description('print the version of this command')).action(() => say(`${VERSION}\n`))
   listPrograms(program)
-  program.showHelpAfterError('(clarion --help lists the commands)')
-  for (const command of program.commands) arrangeHelp(command)
+  arrangeHelp(program)
   return program
 }
 
 const several = (path: string, before: readonly string[] = []): readonly string[] => [...before, path]
-
-const announceOptions = ({ lbClass, ignoreExcludeLb }: CommonOptions) => ({
-  lbClass,
-  ignoreExcludeLB: ignoreExcludeLb,
-  at: new Date().toISOString(),
-})

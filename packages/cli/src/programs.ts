@@ -10,13 +10,13 @@ interface OtherProgram {
 }
 
 const PROGRAMS: ReadonlyMap<string, OtherProgram> = new Map([
-  ['controller', { file: 'controller.mjs', about: 'run the controller, on a cluster or a folder of manifests' }],
-  ['speaker', { file: 'speaker.mjs', about: 'run the speaker of one node' }],
+  ['controller', { file: 'controller.mjs', about: 'Run the controller' }],
+  ['speaker', { file: 'speaker.mjs', about: 'Run the speaker of one node' }],
   [
     'demo',
     {
       file: 'demo/main.mjs',
-      about: 'show a failover between network namespaces on this machine',
+      about: 'Show a failover on this machine',
     },
   ],
 ])

@@ -46,3 +46,9 @@ test.each([
   const { code, out, complaints } = await run(...words)
   expect([code, out, complaints.split('\n').slice(1)]).toEqual([2, '', [hint, '']])
 })
+
+test('-A is accepted as in kubectl, and finds a Service in any namespace', async () => {
+  const cluster = ['-A', '--cluster', `folder:${folder}`]
+  for (const command of ['pools', 'addresses']) expect((await run(command, ...cluster)).code).toBe(0)
+  expect((await run('explain', 'web', ...cluster)).out).toMatch(/^shop\/web has no external IP: there are no address pools\.\n/)
+})

@@ -20,6 +20,7 @@ export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv
       out.write(printed(answer, output, paintFor(stdout.isTTY === true, env)))
     },
     (text) => out.write(text),
+    (text) => complaints.write(text),
   )
   forAll(program, (command) =>
     command.exitOverride().configureOutput({ writeOut: (text) => out.write(text), writeErr: (text) => complaints.write(text) }),

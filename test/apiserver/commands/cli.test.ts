@@ -110,7 +110,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     assert.deepEqual([code, printed], [2, ''])
     assert.match(
       complained,
-      /^clarion: You may not list \w+ objects: kustomize\/base\/rbac-view\.yaml has the role that may .*\n$/,
+      /^clarion: You may not list \w+ objects: the role clarion-view in kustomize\/base\/rbac-view\.yaml allows it .*\n$/,
     )
   })
 
@@ -139,7 +139,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     assert.equal(code, 0)
     assert.match(
       printed,
-      new RegExp(`as the speakers reported at .*\\n {2}${ADDRESS} by n1 on eth0 with ARP, since \\d+s \\(Started\\)\\n`),
+      new RegExp(`as the speakers reported at .*\\n {2}n1 has announced ${ADDRESS} on eth0 with ARP for \\d+s\\n`),
     )
     assert.match(printed, new RegExp(`n2 did not answer: nothing listens on port ${HEALTH_PORT}`))
     assert.deepEqual([...new Set(carrier.asked)].sort(), [`${NAMESPACE}/speaker-n1`, `${NAMESPACE}/speaker-n2`])

@@ -42,6 +42,7 @@ export async function assertAgreement(site: Site, { service = 'web', is, allSay 
 
   const attempt = isDown ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)
   assert.deepEqual([explained.connection?.result, explained.connection?.place], [attempt?.result, attempt?.place], said.explain)
+  if (isDown) assert.equal(explained.verdict.outcome, 'Fails', said.explain)
   for (const reason of ofCluster.flatMap(({ message }) => /^[^(]*\((\w+)\): /.exec(message)?.[1] ?? []))
     assert.ok(said.explain.includes(reason), `${reason}: ${said.explain}`)
 

@@ -29,10 +29,24 @@ async function addShopBehind(site: Site, verdict: string, spec: PlainObject = {}
   )
 }
 
+const policy = (name: string, spec: PlainObject): PlainObject => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name, namespace: 'default' },
+  spec,
+})
+
+/** The nodes listen only on HTTP_PORT. */
+async function addGateway(site: Site, ...numbers: readonly number[]): Promise<undefined> {
+  const ports = numbers.map((port) => ({ name: `tcp-${port}`, port }))
+  await site.apply({ ...endpoints('shop'), ports })
+  await site.apply(service('shop', { loadBalancerIP: IP, ports }))
+}
+
 const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   {
     name: 'the pool is outside the subnet of the nodes',
-    says: /connect +default\/shop: .*the way to the node: the IP is in no subnet of the nodes.*ip route get 198\.51\.100\.8/s,
+    says: /connect +default\/shop: .*the network path to the node: the IP is in no subnet of the nodes.*ip route get 198\.51\.100\.8/s,
     async arrange(site) {
       await site.apply(pool('example', { addresses: ['198.51.100.8/29'], autoAssign: false }))
       await site.apply(advertisement('example', { ipAddressPools: ['example'] }))
@@ -58,12 +72,12 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   },
   {
     name: 'the firewall of the nodes drops what they should forward',
-    says: /connect +default\/shop: .*times out\. Look at the node’s proxy or firewall.*iptables -vnL FORWARD/s,
+    says: /connect +default\/shop: .*times out\. Look at the node or the pod network.*iptables -vnL FORWARD/s,
     arrange: (site) => addShopBehind(site, 'drop'),
   },
   {
     name: 'the firewall of the nodes lets clients reach only the kubelet',
-    says: /connect +default\/shop: .*the node’s proxy or firewall.*Likewise: default\/web/,
+    says: /connect +default\/shop: .*the node or the pod network.*Likewise: default\/web/,
     async arrange(site) {
       const { client, watcher } = site.lan
       await addShop(site)
@@ -72,12 +86,12 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   },
   {
     name: 'kube-proxy knows its node by another name, so it finds no local pod',
-    says: /connect +default\/shop: .*the node’s proxy or firewall.*--hostname-override/s,
+    says: /connect +default\/shop: .*the node or the pod network.*--hostname-override/s,
     arrange: (site) => addShopBehind(site, 'drop', { externalTrafficPolicy: 'Local' }),
   },
   {
     name: 'the hypervisor drops packets from the IP, and passes ARP',
-    says: /connect +default\/shop: .*the way to the node: .*node port 30080 works.*hypervisor/s,
+    says: /connect +default\/shop: .*the network path to the node: .*node port 30080 of n\d works.*hypervisor/s,
     async arrange(site) {
       await addShop(site, shopTo(HTTP_PORT))
       site.faults.drop(`ip saddr ${IP}`)
@@ -85,42 +99,91 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
       return () => [heal(), site.faults.mendAll()]
     },
   },
+  {
+    name: 'the pod network loses the packets between the nodes',
+    says: /connect +default\/shop: .*the pod network \(CNI\) from n\d to n\d, n\d/s,
+    arrange: (site) => addShopBehind(site, 'dnat to 10.244.9.2'),
+  },
+  {
+    name: 'the nodes drop packets to the IP and serve the node port, as with asymmetric routes',
+    says: /connect +default\/shop: .*If n\d has several interfaces, run clarion doctor there: a strict rp_filter/s,
+    async arrange(site) {
+      await addShop(site, shopTo(HTTP_PORT))
+      return setRules(site, [`ip daddr ${IP} drop`, `tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`])
+    },
+  },
+  {
+    name: 'the pods refuse, and another application has a NetworkPolicy',
+    says: /connect +default\/shop: .*is refused\. Look at the pod’s port/,
+    async arrange(site) {
+      const metadata = { name: 'shop', namespace: 'default', labels: { app: 'shop' } }
+      await site.apply({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'shop', image: 'shop' }] } })
+      await site.apply(policy('redis', { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'redis' } } }))
+      return addShopBehind(site, 'redirect to 8080', { selector: metadata.labels })
+    },
+  },
 ]
 
-/** The client is let in, and the machine of `doctor` is not. */
+const BLOCKED: readonly Omit<Row, 'is'>[] = [
+  {
+    name: 'a NetworkPolicy admits nobody',
+    says: /looks healthy\. default\/shop accepts no connection to port 80; NetworkPolicy deny may block this machine/,
+    async arrange(site) {
+      await site.apply(policy('deny', { podSelector: {} }))
+      return addShopBehind(site, 'drop')
+    },
+  },
+  {
+    name: 'a gateway serves only its status port',
+    says: /port 80 is refused, and to port 15021 works.*the pod’s port.*default\/shop accepts no connection to port 80/s,
+    async arrange(site) {
+      await addGateway(site, 15_021, HTTP_PORT)
+      return setRules(site, [`tcp dport 15021 redirect to ${HTTP_PORT}`, `${BOTH_WAYS[0]} redirect to 8080`])
+    },
+  },
+]
+
+/** The client gets what it needs, although something else is closed. */
 const RESTRICTED: readonly Omit<Row, 'is'>[] = [
   {
     name: 'the source ranges have only the client',
-    says: /skipped +connect +default\/shop: .*loadBalancerSourceRanges.*1 Service was reached, 0 failed, and 1 could not/s,
+    says: /WARNING +connect +default\/shop: .*loadBalancerSourceRanges.*1 reachable, 1 failed/s,
     arrange: (site) =>
       addShopBehind(site, `ip saddr != ${site.lan.client.ip} drop`, { loadBalancerSourceRanges: [`${site.lan.client.ip}/32`] }),
   },
   {
     name: 'a NetworkPolicy admits only the client',
-    says: /skipped +connect +default\/shop: .*NetworkPolicy only-client may exclude this machine/,
+    says: /WARNING +connect +default\/shop: .*NetworkPolicy only-client may block this machine/,
     async arrange(site) {
       const { ip } = site.lan.client
       const spec = { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: `${ip}/32` } }] }] }
-      await site.apply({
-        apiVersion: 'networking.k8s.io/v1',
-        kind: 'NetworkPolicy',
-        metadata: { name: 'only-client', namespace: 'default' },
-        spec,
-      })
+      await site.apply(policy('only-client', spec))
       return addShopBehind(site, `ip saddr != ${ip} reject`)
     },
+  },
+  ...[
+    [HTTP_PORT, 443],
+    [25, HTTP_PORT],
+  ].map((ports) => ({
+    name: `a gateway lists the ports ${ports.join(' and ')}, and uses one`,
+    says: /WARNING +connect +default\/shop: .*If clients need port (25|443), look at the pod’s port/,
+    arrange: (site: Site) => addGateway(site, ...ports),
+  })),
+  {
+    name: 'a Service has no node ports',
+    says: /No problem was found\. Announced Services: 2 reachable/,
+    arrange: async (site) => void (await addShop(site, { allocateLoadBalancerNodePorts: false })),
   },
   {
     name: 'a Service has only UDP',
     service: 'web',
-    says: /1 Service was reached, 0 failed, and 1 could not be tried/,
+    says: /1 reachable, 1 not tested/,
     arrange: async (site) => void (await addShop(site, { ports: [{ port: 53, protocol: 'UDP' }] })),
   },
 ]
 
 export const CONNECTION_ROWS: readonly Row[] = [
   ...UNREACHABLE.map((row): Row => ({ is: 'unreachable', service: 'shop', onLaptop: 'connect', ...row })),
-  ...RESTRICTED.map(
-    (row): Row => ({ is: 'healthy', service: 'shop', onLaptop: /0 Services were reached, 0 failed, and 2 could/, ...row }),
-  ),
+  ...BLOCKED.map((row): Row => ({ is: 'blocked', service: 'shop', onLaptop: 'connect', ...row })),
+  ...RESTRICTED.map((row): Row => ({ is: 'healthy', service: 'shop', onLaptop: /does not reach the node either/, ...row })),
 ]

@@ -4,7 +4,7 @@ import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { run } from '../../lab/machine/run.ts'
 import { listOf } from '../support/stage.ts'
-import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED } from './row.ts'
+import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED, workload } from './row.ts'
 import { NODES } from './site.ts'
 
 export const ADVERTISEMENT = advertisement('web', { ipAddressPools: ['web'] })
@@ -35,6 +35,18 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       await Promise.all([labelNodes(site, ['n1'], { [EXCLUDED]: '' }), cordon(true)])
       await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n2'])
       return () => Promise.all([labelNodes(site, ['n1'], { [EXCLUDED]: null }), cordon(false)])
+    },
+  },
+  {
+    name: 'a Deployment is scaled to zero',
+    says: /note +services +default\/shop is not announced, because Deployment shop is scaled to zero/,
+    async arrange(site) {
+      const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'workloads', namespace: 'default' } }
+      const roleRef = { kind: 'ClusterRole', name: 'system:aggregate-to-view' }
+      await site.apply({ ...rbac, kind: 'RoleBinding', roleRef, subjects: [{ kind: 'User', name: 'viewer' }] })
+      await site.apply(workload('Deployment', 'shop', { app: 'shop' }, { replicas: 0 }))
+      await addShop(site, { selector: { app: 'shop' } }, {}, [])
+      return undefined
     },
   },
   {

@@ -11,7 +11,7 @@ import type { Host } from '../../lab/network/topology.ts'
 import { MERGE, SERVICES_AT } from '../support/lane.ts'
 import { inManifest } from '../support/manifest.ts'
 import { WEBHOOK_CONFIGURATION, webhooksOf } from '../webhooks/webhook-stage.ts'
-import { addShop, type Heal, type Row } from './row.ts'
+import { addShop, type Heal, type Row, workload } from './row.ts'
 import { NODES, type Site } from './site.ts'
 
 const HEARTBEATS = 0x88b5
@@ -22,6 +22,20 @@ function deny({ ns }: Host, match: string): Heal {
   const nft = (script: string) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script)
   nft(`table ip deny {\n chain out {\n type filter hook output priority 0\n ${match} drop\n }\n}\n`)
   return () => nft('delete table ip deny\n')
+}
+
+async function refuseUpdates(site: Site, group: string, resource: string): Promise<Heal> {
+  const about = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'frozen' } }
+  const resourceRules = [{ apiGroups: [group], apiVersions: ['v1'], operations: ['UPDATE'], resources: [resource] }]
+  const validations = [{ expression: 'false', message: 'ask the platform team' }]
+  const binding = {
+    ...about,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    spec: { policyName: 'frozen', validationActions: ['Deny'] },
+  }
+  await site.apply({ ...about, kind: 'ValidatingAdmissionPolicy', spec: { matchConstraints: { resourceRules }, validations } })
+  await site.apply(binding)
+  return () => site.remove(binding)
 }
 
 const crashAll = (reason: string, exitCode: number): Row['arrange'] =>
@@ -43,21 +57,21 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     name: 'the controller is scaled to 0',
     is: 'down',
     service: 'shop',
-    says: /controller +Controller: absent: no controller leads.* It has no pod.*Deployment/s,
-    explains: /no controller leads.* It has no pod/,
+    says: /controller +no controller leads.* The controller has no pod.*Deployment/s,
+    explains: /no controller leads.* The controller has no pod/,
     arrange: withoutController((site) => site.deletePod('controller')),
   },
   {
     name: 'the controller has died, its Lease stays, and its new image cannot be pulled',
     is: 'down',
     service: 'shop',
-    says: /controller +Controller: absent: .*image cannot be pulled.*imagePullSecrets/s,
+    says: /controller +no controller .*image cannot be pulled.*imagePullSecrets/s,
     arrange: withoutController((site) => site.crash('controller', 'ImagePullBackOff')),
   },
   {
     name: 'a default-deny policy keeps the controller from the API server, so there is no gossip key',
     is: 'down',
-    says: /controller +Controller: absent: .*does not reach the API server.*networkpolicies\.enabled=true/s,
+    says: /controller +no controller .*does not reach the API server.*networkpolicies\.enabled=true/s,
     async arrange(site) {
       await Promise.all(['controller', ...NODES].map(site.deletePod))
       await site.remove({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'memberlist', namespace: NAMESPACE } })
@@ -69,27 +83,34 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     },
   },
   {
+    name: 'the controller reads its Lease, and cannot renew it',
+    is: 'at risk',
+    says: /controller +no controller leads.*does not renew the Lease.*etcd is full/s,
+    arrange: (site) => refuseUpdates(site, 'coordination.k8s.io', 'leases'),
+  },
+  {
+    name: 'the ServiceLB of K3s handles the Service too',
+    is: 'at risk',
+    says: /neighbours +the load balancer of K3s handles web.*--disable=servicelb/s,
+    onLaptop: 'neighbours',
+    async arrange(site) {
+      const serviceLb = workload('DaemonSet', 'svclb-web', { 'svccontroller.k3s.cattle.io/svcname': 'web' })
+      await site.apply(serviceLb)
+      return () => site.remove(serviceLb)
+    },
+  },
+  {
     name: 'a policy refuses the controller’s writes',
     is: 'down',
     service: 'shop',
     says: /controller +default\/shop: not written \(WriteRefused\).*ask the platform team.*exempt the controller’s account/s,
     explains: /WriteRefused.*ask the platform team/,
     async arrange(site) {
-      const about = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'frozen' } }
-      const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['services/status'] }]
-      const validations = [{ expression: 'false', message: 'ask the platform team' }]
-      const spec = { policyName: 'frozen', validationActions: ['Deny'] }
-      const binding = { ...about, kind: 'ValidatingAdmissionPolicyBinding', spec }
-      await site.apply({
-        ...about,
-        kind: 'ValidatingAdmissionPolicy',
-        spec: { matchConstraints: { resourceRules }, validations },
-      })
-      await site.apply(binding)
+      const allow = await refuseUpdates(site, '', 'services/status')
       const tryWrite = () => site.stage.lane.ask('PATCH', `${SERVICES_AT}/web/status?dryRun=All`, { status: {} }, MERGE)
       await eventually('the policy is in force', async () => (await tryWrite()).status !== 200)
       await addShop(site)
-      return () => site.remove(binding)
+      return allow
     },
   },
   {
@@ -132,7 +153,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     is: 'down',
     service: 'shop',
     says: /carrier +n2: link down: there is no carrier on eth0.*check the cable/s,
-    onLaptop: /owners +default\/shop: not announced .*n2.*(cable|hear it)/s,
+    onLaptop: /owners +default\/shop: not announced .*n2.*cable/s,
     async arrange(site) {
       await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n2'])
       site.faults.pullCable(site.lan.node('n2'))
@@ -157,7 +178,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   {
     name: 'the switch filters the ARP replies of the nodes',
     is: 'unreachable',
-    says: /arp +no machine answers for 192\.0\.2\.128.*let ARP pass/s,
+    says: /arp +no machine answers ARP for 192\.0\.2\.128.*let ARP pass/s,
     onLaptop: 'arp',
     async arrange({ faults, lan }) {
       for (const { port } of lan.nodes) faults.drop(`iifname "${port}" arp saddr ip 192.0.2.128`)

@@ -1,7 +1,7 @@
 /** The form of a row, and the objects that rows apply. */
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
 import { HTTP_PORT, NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { NODES, type Site } from './site.ts'
+import { NODES, type Place, type Site } from './site.ts'
 
 /** It does what the remedy says. For a healthy row it brings the usual installation back. */
 export type Heal = () => unknown
@@ -14,12 +14,15 @@ export interface Row {
   readonly service?: string
   /**
    * `down`: the client fails. `unreachable`: it fails although the IP is announced. `at risk`: it works, but something else does not, such as
-   * a fast failover.
+   * a fast failover. `blocked`: the client fails, which may be intended, so `doctor` only warns. `false alarm`: the client works, and the
+   * machine of `doctor` is shut out in a way that looks like a fault.
    */
-  readonly is: 'down' | 'unreachable' | 'at risk' | 'healthy'
-  /** It matches the first problem with its remedy. In a healthy row it matches the output. */
+  readonly is: 'down' | 'unreachable' | 'blocked' | 'at risk' | 'false alarm' | 'healthy'
+  /** Where `doctor` runs beside the laptop. The default is `lan`. */
+  readonly from?: Place
+  /** It matches the first problem with its remedy. If there is no problem, it matches the output. */
   readonly says: RegExp
-  /** The words on a laptop, if they differ. A string is the check that a laptop cannot make, and that its last line must name. */
+  /** The words on a laptop, if they differ. A string is the check that a laptop cannot make, and that it must name. */
   readonly onLaptop?: RegExp | string
   /** `clarion explain` must match it, on the laptop. */
   readonly explains?: RegExp
@@ -64,6 +67,17 @@ export async function addShop(
   await site.apply(endpoints('shop', nodes))
   await site.apply(service('shop', spec, annotations))
 }
+
+export const workload = (kind: string, name: string, labels: PlainObject, spec: PlainObject = {}): PlainObject => ({
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name, namespace: 'default', labels },
+  spec: {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name, image: name }] } },
+    ...spec,
+  },
+})
 
 export const labelNodes = (site: Site, nodes: readonly string[], labels: PlainObject): Promise<unknown> =>
   Promise.all(nodes.map((name) => site.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name, labels } })))

@@ -1,7 +1,7 @@
 /** Mistakes in Services, pools and advertisements. */
 import assert from 'node:assert/strict'
 import type { PlainObject } from '../../../packages/kube/src/kinds/plain.ts'
-import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, pool, type Row, service, TAINTED } from './row.ts'
+import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, pool, type Row, service, TAINTED, workload } from './row.ts'
 import { NODES, type Site } from './site.ts'
 
 const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
@@ -32,6 +32,7 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
     name: 'the pool has no advertisement',
     isQuick: true,
     says: /owners +default\/shop: not announced \(NoMatchingAdvertisement\).*create an L2Advertisement/s,
+    allSay: /pool extra has no L2Advertisement.*create an L2Advertisement in metallb-system/,
     async arrange(site) {
       await site.apply(EXTRA)
       await addShop(site, {}, IN_EXTRA)
@@ -72,8 +73,18 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
     },
   },
   {
+    name: 'the selector has a typing error',
+    says: /owners +default\/shop: no ready pod.*its selector app=shpo matches no pod and no workload/,
+    onLaptop: /owners +default\/shop: no ready pod.*check the selector/s,
+    async arrange(site) {
+      await site.apply(workload('Deployment', 'shop', { app: 'shop' }, { replicas: 0 }))
+      await addShop(site, { selector: { app: 'shpo' } }, {}, [])
+      return () => addShop(site, { selector: { app: 'shop' } })
+    },
+  },
+  {
     name: 'the policy is Local, and the only pod is on a node without a speaker',
-    says: /owners +default\/shop: not announced \(NoSpeaker\).*n4.*start the speaker of the node/s,
+    says: /owners +default\/shop: not announced \(NoSpeaker\).*n4.*that its speaker runs/s,
     async arrange(site) {
       await site.apply(site.nodeObject('n4', '192.0.2.14', TAINTED))
       await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n4'])
@@ -92,7 +103,7 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   },
   {
     name: 'there is no pool, as with only a ConfigMap of old MetalLB',
-    says: /configuration +Address pools: none.*create an IPAddressPool in the namespace metallb-system/s,
+    says: /configuration +there is no IPAddressPool.*create an IPAddressPool in the namespace metallb-system/s,
     async arrange(site) {
       const removed = [service('web'), pool('web', { addresses: ['192.0.2.128/30'] })]
       for (const object of removed) await site.remove(object)
@@ -120,6 +131,7 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   {
     name: 'the Service requests an IP outside every pool',
     says: /services +default\/shop: no address \(OutsideEveryPool\).*request an address that is in one/s,
+    allSay: /no pool offers 192\.0\.2\.200 \(pool web has 192\.0\.2\.128\/30\)/,
     async arrange(site) {
       await addShop(site, { loadBalancerIP: '192.0.2.200' })
       return () => site.apply(service('shop', { loadBalancerIP: '192.0.2.131' }))
@@ -193,7 +205,7 @@ const EXTERNAL_IPS: Row = {
   allSay: /no node announces 192\.0\.2\.131, because spec\.externalIPs/,
   async arrange(site) {
     await addShop(site, { externalIPs: ['192.0.2.131'] })
-    assert.match((await site.clarion('laptop', 'explain', '192.0.2.131')).printed, /^Service default\/shop/)
+    assert.match((await site.clarion('laptop', 'explain', '192.0.2.131')).printed, /^default\/shop /)
     return () => site.apply(service('shop', {}, { 'metallb.io/loadBalancerIPs': '192.0.2.131' }))
   },
 }

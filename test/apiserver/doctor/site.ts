@@ -28,8 +28,12 @@ const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
 const WITH_GOSSIP = ['--ml-secret-name=memberlist']
 export const NODES = ['n1', 'n2', 'n3']
 
-/** `lan` has all rights and a cable to the LAN. `laptop` has only the role clarion-view, so it can ask no speaker. */
-export type Place = 'lan' | 'laptop'
+/**
+ * `lan` has all permissions and a cable to the LAN, and `viewer` is that machine with the role clarion-view. `laptop` has this role too, and
+ * reaches only the API server. `tenant` is on the LAN without any role. `node` is n1, and `pod` is the controller's.
+ */
+export type Place = 'lan' | 'viewer' | 'tenant' | 'laptop' | 'node' | 'pod'
+const USERS = { lan: 'admin', viewer: 'viewer', tenant: 'stranger', laptop: 'viewer', node: 'admin', pod: 'controller' } as const
 
 export interface Said {
   readonly code: number
@@ -217,8 +221,15 @@ export async function openSite() {
     },
     clarion(place: Place, ...words: readonly string[]): Promise<Said> {
       faults.forgetNeighbours(lan.watcher)
-      const kubeconfig = server.kubeconfig(place === 'lan' ? 'admin' : 'viewer')
-      return runIn(place === 'lan' ? lan.watcher : undefined, process.execPath, [CLARION, ...words, `--kubeconfig=${kubeconfig}`])
+      const { watcher } = lan
+      const host = { lan: watcher, viewer: watcher, tenant: watcher, laptop: undefined, node: lan.node('n1'), pod: podNetwork }[
+        place
+      ]
+      const env = [
+        `KUBERNETES_SERVICE_HOST=${place === 'pod' ? '127.0.0.1' : ''}`,
+        `NODE_COMPILE_CACHE=${join(server.folder, 'compiled')}`,
+      ]
+      return runIn(host, 'env', [...env, process.execPath, CLARION, ...words, `--kubeconfig=${server.kubeconfig(USERS[place])}`])
     },
   }
 }

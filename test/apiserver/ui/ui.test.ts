@@ -213,7 +213,7 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
       await other.getByText('5 found').waitFor()
       assert.deepEqual(await findBarriers(other), [])
       await other.getByRole('link', { name: 'shop/web' }).first().click()
-      await other.getByText('The same in a terminal').waitFor()
+      await other.getByText('In a terminal').waitFor()
       assert.deepEqual(await findBarriers(other), [])
       await other.close()
     }

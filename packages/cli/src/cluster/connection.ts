@@ -21,7 +21,7 @@ import { VERSION } from '@clarion/program'
 import type { CommonOptions, Settings } from '../options.ts'
 import { CommandRefused } from '../output/answer.ts'
 import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
-import { backsUpServices, type Installation, locateInstallation, mayNameServices } from './installation.ts'
+import { backsUpServices, type Installation, locateInstallation, mayNameServices, scopeOf } from './installation.ts'
 
 export interface ClusterConnection extends SpeakerAccess {
   /** Its name in sentences. */
@@ -60,6 +60,10 @@ const OF_CLUSTER: readonly WatchedKind[] = ['ServiceCIDR']
 export const KINDS_OF_ALL = [...NEEDED, ...FOR_ANNOUNCING, ...OF_CLUSTER]
 const LEASE_WITHIN = 30_000 // ms
 
+/** Returns a needed kind that the user may not list. */
+export const findForbidden = ({ unread }: ClusterConnection): Unread | undefined =>
+  NEEDED.map((kind) => unread.get(kind)).find((one) => one?.why === 'Forbidden')
+
 /** Further kinds that one command needs. */
 export interface KindsToRead {
   /** Kinds that are read too. */
@@ -82,7 +86,7 @@ export async function locateInFolder(path: string, options: CommonOptions): Prom
   if (!mayNameServices(options)) return options
   const { facts } = await connectFolder(path, options)
   const [other] = facts.config.pools.length > 0 ? [] : facts.faults.flatMap(({ foundIn }) => foundIn ?? [])
-  return other === undefined ? options : { ...options, namespace: other, serviceNamespace: options.namespace }
+  return other === undefined ? options : { ...options, namespace: other, serviceNamespace: scopeOf(options) }
 }
 
 /** Those of Services are in their views. */
@@ -185,7 +189,7 @@ export function refuseCluster(error: unknown): never {
 export function whyUnread({ unread: kind, why, message }: Unread): string {
   switch (why) {
     case 'Forbidden':
-      return `${mayNotList(kind, message)}: kustomize/base/rbac-view.yaml has the role that may (${message}).`
+      return `${mayNotList(kind, message)}: the role clarion-view in kustomize/base/rbac-view.yaml allows it (${message}).`
     case 'Unauthorized':
       return `The API server does not know you: ${message}.`
     case 'Missing':
@@ -200,7 +204,7 @@ export function whyUnread({ unread: kind, why, message }: Unread): string {
 function mayNotList(kind: string, message: string): string {
   const account = /"system:serviceaccount:([^"]+)"/.exec(message)?.[1]
   if (account === undefined) return `You may not list ${kind} objects`
-  return `The account ${account} may not list ${kind} objects; run clarion by your own kubeconfig, or bind the role to it`
+  return `The account ${account} may not list ${kind} objects; run clarion with your own kubeconfig, or bind a role to it`
 }
 
 async function readLease(client: ApiClient, namespace: string, lbClass: string | undefined): Promise<ClusterConnection['lease']> {

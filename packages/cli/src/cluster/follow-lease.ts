@@ -1,11 +1,11 @@
 /**
  * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
- * silent as one of a calm cluster. Over HTTP/1.1 the proof has a gap: if other requests have taken the dead idle connections, the read
- * succeeds on a new one. The facts then count as live until TCP keepalive or the time limit of those requests ends the watches.
+ * silent as one of a calm cluster. Over HTTP/1.1 or through a reverse proxy, the read may succeed on a new connection while the watches
+ * are dead. `followApi` notices that within 40 s.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
-import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort } from '@clarion/kube'
+import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort, textAt } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import type { Settings } from '../options.ts'
 import { type ClusterConnection, whyUnread } from './connection.ts'
@@ -77,19 +77,31 @@ export async function followLease(
   return followed
 }
 
-/** Waits for one renewal, because the times in a Lease come from another clock. A Lease that expires meanwhile has no holder. */
+/**
+ * Waits for one renewal, because the times in a Lease come from another clock. A Lease that expires meanwhile has no holder. There is no
+ * need to wait if the holder is ready, and our own clock agrees that it has just renewed.
+ */
 export async function confirmLease(
   { client, lease, namespace }: ClusterConnection,
+  isHolderReady: boolean,
   lbClass = '',
 ): Promise<ClusterConnection['lease']> {
   if (client === undefined || typeof lease !== 'object' || lease.holder === '') return lease
-  const requestLease = leasePort({ client, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+  let renewedAt = Number.NaN
+  const request = async (asked: ApiRequest) => {
+    const answer = await client.request(asked)
+    if (answer.ok) renewedAt = Date.parse(textAt(answer.body, 'spec', 'renewTime') ?? '')
+    return answer
+  }
+  const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
   const deadline = performance.now() + expiresAfterMs(lease)
   while (true) {
     const isLast = performance.now() > deadline
     const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
     if (!('lease' in answer)) return undefined
     if (answer.lease === 'absent' || answer.lease.version !== lease.version) return answer.lease
+    const isFresh = Math.abs(Date.now() - renewedAt) < (1_000 * lease.seconds) / 2
+    if (isHolderReady && isFresh) return lease
     if (isLast) return { ...lease, holder: '' }
     await sleep(CONFIRM_EVERY_MS)
   }

@@ -68,11 +68,15 @@ export async function locateInstallation(
   if (!mayNameServices(options) || (await isThere(named))) return named
   const given = new Set([...options.given].filter((name) => name !== 'namespace'))
   const usual = await locate({ ...options, namespace: USUAL_NAMESPACE, given })
-  return (await isThere(usual)) ? { ...usual, settings: { ...usual.settings, serviceNamespace: options.namespace } } : named
+  return (await isThere(usual)) ? { ...usual, settings: { ...usual.settings, serviceNamespace: scopeOf(options) } } : named
 }
 
 export const mayNameServices = ({ acceptsServiceNamespace, given }: CommonOptions): boolean =>
   acceptsServiceNamespace === true && given.has('namespace')
+
+/** As in kubectl, -A wins over -n. */
+export const scopeOf = ({ allNamespaces, namespace }: CommonOptions): string | undefined =>
+  allNamespaces ? undefined : namespace
 
 async function hasPools(client: Client, namespace: string): Promise<boolean> {
   const path = `/apis/metallb.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/ipaddresspools?limit=1`

@@ -41,7 +41,7 @@ describe('completion', () => {
     expect(completion(program, 'zsh')).toBe(`autoload -Uz bashcompinit && bashcompinit\n${BASH}`)
     const fish = completion(program, 'fish')
     expect(fish).toContain(
-      "complete -c clarion -n '__fish_use_subcommand' -f -a pools -d 'show how full the address pools are; -o wide: also their addresses; -o nftables: rules that answer ping'\n",
+      "complete -c clarion -n '__fish_use_subcommand' -f -a pools -d 'Show how full the address pools are'\n",
     )
     expect(fish).toContain(
       "complete -c clarion -n '__fish_seen_subcommand_from plan' -l offline -d 'check the manifests alone, without a cluster'\n",

@@ -107,7 +107,7 @@ function fish(commands: readonly Command[]): string {
     const name = command.name()
     const when = `complete -c clarion -n '__fish_seen_subcommand_from ${name}'`
     return [
-      `complete -c clarion -n '__fish_use_subcommand' -f -a ${name} -d '${quoted(command.description())}'`,
+      `complete -c clarion -n '__fish_use_subcommand' -f -a ${name} -d '${quoted(command.summary() || command.description())}'`,
       ...(name in NAMES_AFTER ? [`${when} -f -a '${namesAfter(name)}'`] : []),
       ...command.options.map(({ long = '', description, argChoices }) => {
         const values = argChoices?.join(' ') ?? namesAfter(long)

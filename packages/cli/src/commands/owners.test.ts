@@ -76,7 +76,7 @@ ADDRESS       SERVICE     NODE     INTERFACES   SINCE   WHY
 192.0.2.129   shop/idle   nobody   -            -       -
 192.0.2.128   shop/web    n1       eth0         2m5s    MemberLost n9
 
-\`clarion explain shop/idle\` shows why no node answers, and what helps.
+\`clarion explain shop/idle\` shows why no node answers, and how to fix it.
 `)
   })
 

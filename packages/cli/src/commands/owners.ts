@@ -23,7 +23,7 @@ export function renderOwners({ at, owners, notes, isBlind }: OwnerReports, paint
     rows.length === 0 ? 'No Service has an address.\n' : table(head, rows),
     ...(unanswered === undefined
       ? []
-      : [`\n\`clarion explain ${unanswered.service}\` shows why no node answers, and what helps.\n`]),
+      : [`\n\`clarion explain ${unanswered.service}\` shows why no node answers, and how to fix it.\n`]),
     ...(notes.length > 0 ? ['\n', ...notes.map((note) => `${note}\n`)] : []),
   ].join('')
 }

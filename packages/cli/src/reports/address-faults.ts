@@ -1,9 +1,10 @@
 /** Faults of a Service's addresses that no decision names. `explain`, `doctor` and the page all ask here. */
-import { type Refusal, type ServiceKey, type ServiceView, sentence } from '@clarion/core'
+import type { Refusal, ServiceKey, ServiceView } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
 import type { ClusterFacts } from '@clarion/kube'
 import type { Decided } from '../cluster/decide.ts'
 import { describeConflict } from './announcement-part.ts'
+import { describeRefusal } from './decision-part.ts'
 import type { Reason } from './explanation.ts'
 import { nodeOf } from './foreign-addresses.ts'
 import type { OwnerReport } from './owners.ts'
@@ -83,6 +84,6 @@ function describeUnshared(ip: Ip, refusal: Refusal | undefined): readonly Unshar
   const isOfKey =
     refusal?.why === 'PortInUse' || refusal?.why === 'TooManySharers' || (refusal?.why === 'SharingDiffers' && refusal.differs)
   return refusal && isOfKey
-    ? [{ refusal, message: `it cannot share ${ip} by its metallb.io/allow-shared-ip: ${sentence(refusal)}` }]
+    ? [{ refusal, message: `it cannot share ${ip} by its metallb.io/allow-shared-ip: ${describeRefusal(refusal)}` }]
     : []
 }

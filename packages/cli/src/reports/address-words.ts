@@ -108,4 +108,4 @@ export function describeHeldRelease({ token, lost, assigned }: BlockedRelease, n
 }
 
 export const renderHeldRelease = (held: Reason | null): string =>
-  held === null ? '' : `${held.why}: ${held.message}\n  what helps: ${held.remedy}\n\n`
+  held === null ? '' : `${held.why}: ${held.message}\n  Fix: ${held.remedy}\n\n`

@@ -1,4 +1,13 @@
-import { type AddressIndex, type Decision, explainPools, type Refusal, type ServiceView, sentence } from '@clarion/core'
+import {
+  type AddressIndex,
+  type ConfigObjects,
+  type Decision,
+  explainPools,
+  type Refusal,
+  type ServiceView,
+  sentence,
+} from '@clarion/core'
+import { nameSome } from '../cluster/speaker-answers.ts'
 import type { DecisionPart, Reason } from './explanation.ts'
 import { areForeign, type Nodes, remedyForRequest, STOP_OTHER } from './foreign-addresses.ts'
 import { poolRemedy, remedyFor } from './remedies.ts'
@@ -8,6 +17,7 @@ export interface Surroundings {
   /** Clarion's. */
   readonly namespace: string
   readonly nodes: Nodes
+  readonly pools?: ConfigObjects['pools']
 }
 
 /** `index`: after all decisions. */
@@ -31,8 +41,28 @@ export function decisionPart(decision: Decision, view: ServiceView, index: Addre
   }
 }
 
-export function reasonOf(no: Refusal, { namespace }: Surroundings): Reason {
-  return { why: no.why, message: sentence(no), remedy: remedyFor(no, namespace) }
+export function reasonOf(no: Refusal, { namespace, pools = [] }: Surroundings): Reason {
+  return { why: no.why, message: describeRefusal(no, pools), remedy: remedyFor(no, namespace) }
+}
+
+/** Events keep MetalLB's texts, because people search for them. These replace the ones that are hard to understand. */
+export function describeRefusal(no: Refusal, pools: ConfigObjects['pools'] = []): string {
+  switch (no.why) {
+    case 'OutsideEveryPool': {
+      const ranges = nameSome(pools.map(({ name, spec }) => `pool ${name} has ${nameSome(spec.addresses)}`))
+      return `no pool offers ${no.ips.join(' and ')}${ranges && ` (${ranges})`}`
+    }
+    case 'NotInOnePool':
+      return `${no.ips.join(' and ')} are in different pools`
+    case 'SharingDiffers':
+      return `the IP is in use by ${nameSome(no.by)}, ${no.differs ? `whose ${no.differs} differs` : 'and the Services have no common sharing key'}`
+    case 'NotForNamespace':
+      return `pool ${no.pool} does not serve the namespace of the Service`
+    case 'NotForService':
+      return `pool ${no.pool} does not serve Services with these labels`
+    default:
+      return sentence(no)
+  }
 }
 
 /** Why it cannot keep the addresses of its status; null if it can. */

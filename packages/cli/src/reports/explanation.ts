@@ -1,15 +1,20 @@
 /** Why a Service has its address, or none, and which node answers for it, as a value. `-o json` prints it. */
 
 import type { Standing } from '@clarion/core'
-import type { Attempt } from './connect/try-services.ts'
+import type { Attempt, Verdict } from './connect/trial.ts'
 
 export interface Explanation {
   readonly service: string
+  readonly verdict: Verdict
   readonly cluster: string
   readonly at: string
   /** The addresses in its status. */
   readonly addresses: readonly string[]
   readonly pool: string | null
+  /** As kubectl writes them: `80/TCP`. */
+  readonly ports: readonly string[]
+  /** It is null if EndpointSlices may not be listed. */
+  readonly readyPods: ReadyPods | null
   readonly claims: readonly { readonly address: string; readonly pool: string; readonly phase: string }[]
   /** Former addresses that are kept for it. */
   readonly rests: readonly { readonly address: string; readonly pool: string; readonly until: string }[]
@@ -22,6 +27,12 @@ export interface Explanation {
   readonly connection?: Attempt | undefined
   /** Other facts for the reader: faults of the configuration, unreadable objects. */
   readonly notes: readonly string[]
+}
+
+export interface ReadyPods {
+  /** It is null if the pods cannot be counted: dual stack lists each pod twice, and some endpoints are on no node. */
+  readonly count: number | null
+  readonly nodes: readonly string[]
 }
 
 /** A refusal in all its forms. */
@@ -105,6 +116,25 @@ export interface RoutePart {
   /** Sent, SentLowered, or the reason why the routes are not sent. */
   readonly standing: string
   readonly remedy: string
+}
+
+const STANDINGS: Readonly<Record<string, string>> = { Owner: 'announces it', NotOwner: 'standby', Cordoned: 'cordoned' }
+
+/** The node that the rules elect may not announce, for example because its speaker is down. */
+export function describeStanding({ node, standing }: CandidatePart, { from, owners }: AnnouncementPart): string {
+  const isSeen = from !== 'computed' && owners.some((owner) => owner.node === node)
+  return standing === 'Owner' && !isSeen ? 'first choice' : (STANDINGS[standing] ?? standing)
+}
+
+/** Says how the owner got the address, if another node was involved. */
+export function describeTakeover({ because, member }: Pick<OwnerPart, 'because' | 'member'>): string | undefined {
+  const causes: Readonly<Record<string, string>> = {
+    MemberLost: `since ${member} was lost`,
+    MemberLeft: `since ${member} left`,
+    MemberJoined: `since ${member} joined`,
+    StandsIn: `while the speaker of ${member} restarts`,
+  }
+  return because === null || member === null ? undefined : (causes[because] ?? `taken over from ${member}`)
 }
 
 /** A Service that only BGP should announce has no L2Advertisement, and that is no fault. */

@@ -4,7 +4,8 @@ import { cidrContains, type Ip } from '@clarion/inet'
 
 export type Nodes = ReadonlyMap<string, NodeView>
 
-export const STOP_OTHER = 'stop the other load balancer that writes them (ServiceLB of K3s: --disable=servicelb)'
+export const STOP_OTHER =
+  'stop the other load balancer that writes the Service’s external IPs (ServiceLB of K3s: --disable=servicelb)'
 
 export const nodeOf = (ip: Ip, nodes: Nodes): NodeView | undefined =>
   [...nodes.values()].find(({ networks = [] }) => networks.some((cidr) => cidrContains(cidr, ip)))

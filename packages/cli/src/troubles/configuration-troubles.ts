@@ -4,7 +4,7 @@ import { remedyFor } from '../reports/remedies.ts'
 import { type Evidence, hasOtherAnnouncer } from './evidence.ts'
 import type { Trouble } from './trouble.ts'
 
-const CORRECT = 'correct it: docs/reference.md#configuration-faults lists each fault with its remedy'
+const CORRECT = 'correct it: docs/reference/configuration-faults.md lists each fault with its remedy'
 
 export function findConfigurationTroubles({ connection, allocation, services }: Evidence): readonly Trouble[] {
   const { facts, namespace } = connection
@@ -15,7 +15,10 @@ export function findConfigurationTroubles({ connection, allocation, services }: 
   const { config, faults, bgpFaults, warnings, blocked } = allocation
   const held = blocked &&
     config && { kind: 'held-release' as const, state: 'release held', ...describeHeldRelease(blocked, namespace) }
-  const noPools = { message: 'no Service can get an address', remedy: remedyFor({ why: 'NoPools' }, namespace) }
+  const noPools = {
+    message: 'there is no IPAddressPool, so no Service can get an address',
+    remedy: remedyFor({ why: 'NoPools' }, namespace),
+  }
   // The Services of a pool without an advertisement have the same trouble, and a more exact remedy.
   const silentPools = new Set(services.unanswered.map(({ allocatedFromPool }) => `IPAddressPool/${allocatedFromPool}`))
   const isMeant = ({ fault, object }: ConfigFault) =>

@@ -1,7 +1,7 @@
 import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteSentence } from '@clarion/core'
 import { type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
 import type { Evidence } from './evidence.ts'
-import { describeStop, describeUnready, REACH_API_SERVER } from './pod-words.ts'
+import { describeStop, describeUnready } from './pod-words.ts'
 import type { Trouble } from './trouble.ts'
 
 const REFUSED_WRITE_REMEDY =
@@ -43,9 +43,13 @@ function describeNoLeader({ connection: { lease, namespace, installation }, cont
     return { ...about, message: `${symptom}. Pod ${first.pod}: ${message}`, remedy }
   }
   if (controllers === undefined || installation?.isKnown !== true)
-    return { ...about, message: symptom, remedy: `see why its pod does not run: kubectl -n ${namespace} get pods` }
+    return {
+      ...about,
+      message: symptom,
+      remedy: `check that the controller’s pod runs, and read its log: kubectl -n ${namespace} get pods`,
+    }
   const remedy = `install it, or see why its Deployment has no pod: kubectl -n ${namespace} describe deployments,replicasets`
-  return { ...about, message: `${symptom}. It has no pod`, remedy }
+  return { ...about, message: `${symptom}. The controller has no pod`, remedy }
 }
 
 function whyNotLeading(
@@ -53,10 +57,11 @@ function whyNotLeading(
   namespace: string,
 ): Pick<Trouble, 'message' | 'remedy'> {
   if (stoppedBy !== undefined) return describeStop('controller', stoppedBy, { namespace, healthPort })
-  if (node === '') return { message: 'it is on no node', remedy: `read its events: kubectl -n ${namespace} describe pod ${pod}` }
+  if (node === '')
+    return { message: 'it is not scheduled on a node', remedy: `read its events: kubectl -n ${namespace} describe pod ${pod}` }
   if (missing?.length) return describeUnready(missing)
   return {
     message: 'it does not renew the Lease',
-    remedy: `read its log. If it does not reach the API server, ${REACH_API_SERVER}`,
+    remedy: `read the reason in its log (kubectl -n ${namespace} logs ${pod}). Usually etcd is full, RBAC forbids the write, or the API server is out of reach`,
   }
 }

@@ -13,6 +13,7 @@ import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-c
 import { type ClusterConnection, NEEDED } from '../cluster/connection.ts'
 import { type Decided, decideAll, judgeable } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
+import type { Workload } from '../cluster/service-objects.ts'
 import { indexAnswering, type SpeakerStates, summarizeState } from '../cluster/speaker-answers.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import { findMissed, isReplaced } from '../cluster/weigh-testimonies.ts'
@@ -37,6 +38,8 @@ export interface Evidence {
   /** The speakers' full answers. Their streams to the page lack the state of gossip and heartbeats. */
   readonly states?: readonly SpeakerState[]
   readonly controllers?: readonly ControllerState[]
+  /** The workloads of the Services without a ready pod. Only `doctor` reads them all. */
+  readonly workloads?: ReadonlyMap<string, Workload | undefined>
   /** The nodes on which the DaemonSet wants a speaker, if it can be read. */
   readonly wantedNodes?: ReadonlySet<string> | undefined
 }
@@ -59,7 +62,8 @@ export function listAssignments(
   const unshared = findUnshared(facts, decided)
   const refusals = new Map<string, Reason>()
   for (const [key, decision] of decisions) {
-    const reason = 'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes }) : null
+    const reason =
+      'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes, pools: facts.config.pools }) : null
     if (reason === null) continue
     const [cause] = unshared.get(key) ?? []
     const words = cause && { message: `${reason.message}, and ${cause.message}`, remedy: remedyFor(cause.refusal, namespace) }
@@ -109,9 +113,8 @@ export async function gatherEvidence(
   settings: RuleSettings,
 ): Promise<Evidence> {
   const controllers = await askControllers(read)
-  // The next renewal may be seconds away, and a ready controller reaches its Lease.
   const isLeaderReady = controllers.some(({ pod, missing }) => pod === leaderOf(read.lease) && missing?.length === 0)
-  const lease = isLeaderReady ? read.lease : await confirmLease(read, settings.lbClass)
+  const lease = await confirmLease(read, isLeaderReady, settings.lbClass)
   const connection = { ...read, lease }
   const { facts, unread } = connection
   const decided = decideAll(facts, settings.lbClass, { written: judgeable(facts.config, unread) })

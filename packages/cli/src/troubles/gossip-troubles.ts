@@ -27,7 +27,7 @@ export function findGossipTroubles(evidence: Evidence, found: readonly Trouble[]
   const ports = gossipPorts(evidence.connection.facts.speakers.values())
   const words = {
     state: 'outside gossip',
-    message: 'its speaker and others do not know each other',
+    message: 'its speaker cannot exchange gossip (memberlist) with other speakers',
     remedy: `open port ${ports}, TCP and UDP, between the nodes in both directions`,
   }
   return findOutsiders(apart).map((name) => ({ kind: 'gossip', name, is: 'node', ...words }))

@@ -13,7 +13,7 @@ export function describeStop(
   if (NO_IMAGE.includes(reason))
     return {
       message: 'its image cannot be pulled (ImagePullBackOff)',
-      remedy: 'push the image, correct its name, or name the registry’s login in imagePullSecrets',
+      remedy: 'push or import the image, correct its name, or add the registry’s credentials to imagePullSecrets',
     }
   if (reason === 'OOMKilled')
     return { message: loop('ran out of memory'), remedy: `raise the memory limit in ${role}.resources, or in the LimitRange` }
@@ -43,5 +43,5 @@ export function describeUnready(missing: readonly string[]): Pick<Trouble, 'mess
   return { message: missing.join(', '), remedy: 'if this lasts, read its log' }
 }
 
-export const REACH_API_SERVER =
-  'check the API servers, and the way to the Service kubernetes. Under a default-deny policy, set networkpolicies.enabled=true'
+const REACH_API_SERVER =
+  'check the API servers, and that pods reach the Service default/kubernetes. Under a default-deny policy, set networkpolicies.enabled=true, and networkpolicies.apiPort to the API server’s port'

@@ -8,6 +8,7 @@ import { findConflict, findIdleExternalIps } from '../reports/address-faults.ts'
 import { computedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { type Reason, usesLayer2 } from '../reports/explanation.ts'
+import { describeUnannounced } from '../reports/unannounced.ts'
 import { type Evidence, hasOtherAnnouncer } from './evidence.ts'
 import { findCause, type Trouble, type TroubleKind } from './trouble.ts'
 
@@ -17,9 +18,10 @@ const MOST_ELECTIONS = 100
 const EARLIEST_CREATION = Date.UTC(2000)
 const UNREPORTED = {
   why: 'NoSpeakerAnnounces',
-  message: 'no speaker reports that it answers',
-  remedy: 'see the standing of each node: clarion explain',
+  message: 'no speaker reports that it announces the IP',
+  remedy: 'run clarion explain for the Service, which shows why each node does not',
 }
+const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 const OF_SPEAKERS: readonly TroubleKind[] = ['gossip-key', 'speaker', 'lost', 'link', 'gossip']
 
 /** The troubles that explain a reason. Every other reason is the Service's own. */
@@ -40,9 +42,10 @@ const causeOf = (why: string, found: readonly Trouble[]): TroubleKind | undefine
   Object.hasOwn(CAUSES, why) ? findCause(found, ...(CAUSES[why] ?? [])) : undefined
 
 export function findServiceTroubles(evidence: Evidence, found: readonly Trouble[]): readonly Trouble[] {
+  const around = { connection: evidence.connection, config: evidence.allocation.config }
   const isKnown = ({ announcedCondition }: ServiceView) => areOwnersKnown(evidence) || announcedCondition?.status === 'False'
   const unanswered = evidence.services.unanswered.filter(isKnown).map((view, i): Trouble => {
-    const reason = whyUnanswered(view, i < MOST_ELECTIONS, evidence)
+    const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
     return {
       kind: 'unanswered',
       name: view.key,
@@ -52,8 +55,12 @@ export function findServiceTroubles(evidence: Evidence, found: readonly Trouble[
       follows: causeOf(reason.why, found),
     }
   })
-  const words = { state: 'no ready pod', why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
-  const idle = evidence.services.idle.map(({ key }): Trouble => ({ kind: 'idle', name: key, is: 'service', ...words }))
+  const idle = evidence.services.idle.map((view): Trouble => {
+    const workload = evidence.workloads?.get(view.key)
+    const reason = describeUnannounced(NO_ENDPOINTS, view, { ...around, workload })
+    const kind = workload?.is === 'scaled to zero' ? 'scaled-to-zero' : 'idle'
+    return { kind, name: view.key, is: 'service', state: 'no ready pod', ...reason }
+  })
   return [
     ...(evidence.allocation.isBlind ? [] : findUnassigned(evidence, found)),
     ...findOtherClass(evidence),
@@ -95,11 +102,11 @@ function findUnassigned({ connection, allocation, services }: Evidence, found: r
 
 /** The rules give an address that the status does not show. */
 export function whyNotYet({ lease }: ClusterConnection): string {
-  const given = 'the rules assign an address that its status does not show'
-  if (lease === undefined) return `${given}: no controller has written it yet. Is one running?` // a folder, or an account with few rights
-  if (lease === 'absent') return `${given}: no controller has led here yet. Is one running?`
-  if (lease?.holder === '') return `${given}: no controller leads. Is one running?`
-  return `${given}: the controller has not written it yet`
+  const given = 'an IP is free for it'
+  if (lease === undefined) return `${given}, but no controller has written it yet. Is one running?` // a folder, or an account with few rights
+  if (lease === 'absent') return `${given}, but no controller has led here yet. Is one running?`
+  if (lease?.holder === '') return `${given}, but no controller leads. Is one running?`
+  return `${given}, but the controller has not written it yet`
 }
 
 /** A pending Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */

@@ -110,7 +110,14 @@ function findMissingPods({ connection, wantedNodes }: Evidence): readonly Troubl
       : `add the node’s taints to speaker.tolerations, check speaker.nodeSelector, or read the events: ${events}`
   return listNodesWithoutSpeaker(connection)
     .filter((name) => facts.speakers.size < 2 || wantedNodes?.has(name))
-    .map((name) => ({ kind: 'speaker', name, is: 'node', state: 'no speaker', message: 'no pod of a speaker is there', remedy }))
+    .map((name) => ({
+      kind: 'speaker',
+      name,
+      is: 'node',
+      state: 'no speaker',
+      message: 'the DaemonSet has no running pod there',
+      remedy,
+    }))
 }
 
 export function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly string[] {

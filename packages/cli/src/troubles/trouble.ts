@@ -21,6 +21,7 @@ export const CHAIN = [
   'other-class',
   'unanswered',
   'idle',
+  'scaled-to-zero',
   'doubled',
   'conflict',
   'external-ip',
@@ -46,6 +47,11 @@ export interface Trouble {
   readonly follows?: TroubleKind | undefined
 }
 
+const DOWN: readonly TroubleKind[] = ['waiting', 'other-class', 'unanswered', 'idle']
+
+/** Whether the subject is a Service that should serve clients, and does not. */
+export const isDown = ({ kind }: Trouble): boolean => DOWN.includes(kind)
+
 /** Returns the first of these kinds that is among the troubles. */
 export const findCause = (found: readonly Trouble[], ...kinds: readonly TroubleKind[]): TroubleKind | undefined =>
   kinds.find((kind) => found.some((trouble) => trouble.kind === kind))
@@ -61,6 +67,7 @@ export function joinTroubles(troubles: readonly Trouble[]): readonly TroubleLine
   const groups = Map.groupBy(troubles, ({ kind, state, message, remedy }) => `${kind} ${state} ${message} ${remedy}`)
   return [...groups.values()].flatMap((alike) =>
     alike.slice(0, 1).map(({ kind, state, why, message, remedy }) => {
+      if (kind === 'no-leader' || kind === 'no-pools') return { kind, message, remedy } // These have no subject to name.
       const names = nameSome(alike.map(({ name }) => name))
       return { kind, message: `${names}: ${state}${why === undefined ? '' : ` (${why})`}: ${message}`, remedy }
     }),

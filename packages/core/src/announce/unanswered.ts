@@ -51,8 +51,8 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
   IPNotAllowed: ['no IPAddressPool holds all addresses of the Service', 'put its addresses into one IPAddressPool'],
   NoEndpoints: ['no endpoint of the Service is ready', 'check the selector of the Service and the readiness of its pods'],
   NoMatchingAdvertisement: [
-    'no L2Advertisement covers the pool of its address and selects the Service',
-    'create an L2Advertisement that does',
+    'no L2Advertisement applies to the Service',
+    'create an L2Advertisement for its pool, or correct spec.serviceSelectors of the existing one',
   ],
   NoCandidate: ['the cluster has no Node', 'see whether the speakers may list Nodes'],
 }
@@ -72,7 +72,7 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
   ],
   NoSpeaker: [
     'its speaker is not in the gossip cluster',
-    'start the speaker of the node, or see why the others do not hear it: clarion doctor',
+    'check the node’s power and cable, then that its speaker runs, and read the speaker’s log',
   ],
   NodeUnknown: ['the cluster has no Node of this name', 'set --node-name of the speaker to the name of its Node'],
   NodeNetworkUnavailable: [

@@ -10,6 +10,8 @@ export interface ReadApiOptions {
   readonly kinds: readonly WatchedKind[]
   readonly namespace: string
   readonly speakerSelector: string
+  /** Only the Services and EndpointSlices of this namespace are read. */
+  readonly servicesIn?: string
   /** False: the controller does not read the annotation for backups from Services. */
   readonly backsUpServices?: boolean | undefined
 }
@@ -45,11 +47,11 @@ export async function readApi(options: ReadApiOptions): Promise<ReadApi> {
 }
 
 function readOnce(kind: WatchedKind, facts: ApiFacts, options: ReadApiOptions): Promise<Unread | undefined> {
-  const { client, namespace, speakerSelector } = options
+  const { client, namespace, speakerSelector, servicesIn } = options
   return new Promise((resolve) => {
     const reflector = new Reflector({
       client,
-      collection: collectionOf(kind, { namespace, speakerSelector, secretName: '' }),
+      collection: collectionOf(kind, { namespace, speakerSelector, secretName: '' }, servicesIn),
       sink: facts.stores[kind],
       clock: systemClock,
       random: Math.random,

@@ -170,13 +170,17 @@ export interface Scope {
 }
 
 /** The selection of a kind's objects. */
-export function collectionOf(kind: WatchedKind, { namespace, speakerSelector, secretName }: Scope): Collection {
+export function collectionOf(
+  kind: WatchedKind,
+  { namespace, speakerSelector, secretName }: Scope,
+  servicesIn?: string,
+): Collection {
   switch (kind) {
     case 'Service':
-      return { path: pathOf(kind), query: { fieldSelector: 'spec.type=LoadBalancer' } }
+      return { path: pathOf(kind, servicesIn), query: { fieldSelector: 'spec.type=LoadBalancer' } }
     case 'EndpointSlice':
       return {
-        path: pathOf(kind),
+        path: pathOf(kind, servicesIn),
         query: { labelSelector: `${SERVICE_OF_SLICE},!service.kubernetes.io/headless` },
         hasLargeObjects: true,
       }

@@ -58,7 +58,7 @@ function Contents({ route, revision }: { route: Route; revision: number }): VNod
         ))}
       {command !== null && (
         <section>
-          <h3>The same in a terminal</h3>
+          <h3>In a terminal</h3>
           <Command command={command} />
         </section>
       )}

@@ -9,7 +9,7 @@
 
 - The commands read the namespace, the class and the speakers' flags from the installed pods. With several installations, or with `plan --offline`, give
   `--namespace`, `--lb-class` and `--ignore-exclude-lb` yourself.
-- If `-n` names a namespace without Clarion, `explain`, `owners` and `addresses` take it as the namespace of the Services.
+- If `-n` names a namespace without Clarion, `explain`, `doctor`, `owners` and `addresses` take it as the namespace of the Services.
 - `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
   `deprecated`. NetBox permits duplicates of the role `vip`, so a second import doubles every record. [`clarion netbox`](../netbox.md) keeps records current.
 - `netbox` ends with 1 after a conflict, and with 2 after a failure. It fails if an answer takes more than 30 s or has more than 16 MiB, or if a tag is on

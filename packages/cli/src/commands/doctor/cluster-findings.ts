@@ -9,9 +9,9 @@ import { listFitSpeakers, whyGossipUnchecked, whyHeartbeatsUnchecked } from '../
 import { areOwnersKnown } from '../../troubles/service-troubles.ts'
 import { listNodesWithoutSpeaker } from '../../troubles/speaker-troubles.ts'
 import { joinTroubles, type Trouble, type TroubleKind } from '../../troubles/trouble.ts'
-import { type Check, type Finding, ok, problem, skipped } from './finding.ts'
+import { type Check, type Finding, note, ok, problem, skipped } from './finding.ts'
 
-/** `sessionFindings` reports the sessions, because it also names those that are down on purpose. */
+/** `sessionFindings` reports the sessions, because it also names those that are down on purpose. A workload at zero is only a note. */
 const CHECK_OF: Readonly<Record<TroubleKind, Check | undefined>> = {
   'no-leader': 'controller',
   controller: 'controller',
@@ -33,6 +33,7 @@ const CHECK_OF: Readonly<Record<TroubleKind, Check | undefined>> = {
   refused: 'services',
   unanswered: 'owners',
   idle: 'owners',
+  'scaled-to-zero': undefined,
   doubled: 'owners',
   conflict: 'owners',
   marking: 'marking',
@@ -61,13 +62,14 @@ export function clusterFindings(
     ]),
     ...(unjudged === null ? [] : [skipped('configuration', unjudged)]),
     ...judge('services', [ok('services', 'no Service waits for an address')]),
+    ...noteScaledToZero(troubles),
     ...judge('marking', []),
   ]
   if (hasOtherAnnouncer(connection)) {
     const why = 'there is no speaker and no advertisement, so another program must announce the addresses'
     return [...ofAddresses, ok('speakers', why), ...judge('owners', [skipped('owners', 'that program is not checked')])]
   }
-  const addresses = new Set(evidence.speakers.owners.map(({ address }) => address)).size
+  const addresses = new Set(evidence.speakers.owners.filter(({ from }) => from !== 'nobody').map(({ address }) => address)).size
   const [asked, reachable] = [states.length + silent.length, connection.speakers().length]
   const source = states.length > 0 ? '' : ', as the speakers have last reported to the cluster'
   return [
@@ -85,6 +87,12 @@ export function clusterFindings(
         : skipped('owners', 'no speaker could be asked, and no report of a speaker can be read'),
     ]),
   ]
+}
+
+function noteScaledToZero(troubles: readonly Trouble[]): readonly Finding[] {
+  const [first, ...others] = troubles.filter(({ kind }) => kind === 'scaled-to-zero')
+  const likewise = others.length === 0 ? '' : `. Likewise: ${nameSome(others.map(({ name }) => name))}`
+  return first === undefined ? [] : [note('services', `${first.name} is not announced, because ${first.message}${likewise}`)]
 }
 
 function listProblems(check: Check, troubles: readonly Trouble[]): readonly Finding[] {

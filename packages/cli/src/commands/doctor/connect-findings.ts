@@ -1,8 +1,10 @@
 import type { Ip } from '@clarion/inet'
 import { nameSome } from '../../cluster/speaker-answers.ts'
-import { type Attempt, hasTcpPort, tryServices } from '../../reports/connect/try-services.ts'
+import { OUTSIDE_SUBNETS } from '../../reports/connect/find-cause.ts'
+import { type Attempt, isAccepted } from '../../reports/connect/trial.ts'
+import { tryServices } from '../../reports/connect/try-services.ts'
 import type { Evidence } from '../../troubles/evidence.ts'
-import { type Finding, ok, problem, skipped } from './finding.ts'
+import { type Finding, skipped } from './finding.ts'
 
 const MOST_TRIED = 16
 
@@ -13,7 +15,7 @@ export function trySample(
 ): Promise<readonly Attempt[]> {
   const views = services.announced
     .map((view) => ({ ...view, ips: view.ips.filter((ip) => named.length === 0 || named.includes(ip)) }))
-    .filter((view) => view.ips.length > 0 && hasTcpPort(view))
+    .filter((view) => view.ips.length > 0 && view.ports.some((port) => port.startsWith('TCP/')))
   const sample = [...Map.groupBy(views, ({ allocatedFromPool }) => allocatedFromPool).values()]
     .flatMap((ofPool) => [...ofPool.entries()])
     .sort(([a], [b]) => a - b)
@@ -24,18 +26,23 @@ export function trySample(
 
 /** One firewall breaks many Services, so attempts that ended alike become one finding. */
 export function connectFindings(attempts: readonly Attempt[], announced: number): readonly Finding[] {
-  const groups = Map.groupBy(attempts, ({ service, result, place, message }) => {
-    if (result === 'Untried') return message.replace(/^.*, but /, '')
-    return place === 'Pod' ? service : place
+  const groups = Map.groupBy(attempts, (one) => {
+    const where = one.place === 'Pod' ? one.service : one.place
+    return [levelOf(one), where, one.caveat, one.message.includes(OUTSIDE_SUBNETS)].join()
   })
-  const findings = [...groups.values()].flatMap(([first, ...others]) => {
+  const findings = [...groups.values()].flatMap(([first, ...others]): readonly Finding[] => {
     if (first === undefined) return []
     const likewise = others.length === 0 ? '' : `. Likewise: ${nameSome(others.map(({ service }) => service))}`
-    const message = `${first.service}: ${first.message}${likewise}`
-    return first.remedy === null
-      ? (first.result === 'Reached' ? ok : skipped)('connect', message)
-      : problem('connect', message, first.remedy)
+    return [
+      { check: 'connect', level: levelOf(first), message: `${first.service}: ${first.message}${likewise}`, remedy: first.remedy },
+    ]
   })
-  const rest = `${attempts.length} of ${announced} Services were sampled, all with TCP ports: clarion explain --connect tries one more`
+  const rest = `${attempts.length} of ${announced} Services were tested: doctor tries at most ${MOST_TRIED}, and only TCP. Test another with clarion explain --connect`
   return attempts.length < announced ? [...findings, skipped('connect', rest)] : findings
+}
+
+function levelOf({ result, ports, caveat }: Attempt): Finding['level'] {
+  if (result === 'Untried') return 'skipped'
+  if (ports.every(isAccepted)) return caveat === null ? 'ok' : 'note'
+  return caveat === null ? 'problem' : 'warning'
 }

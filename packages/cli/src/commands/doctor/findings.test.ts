@@ -11,6 +11,7 @@ import {
   testCluster,
 } from '../../cluster/testing/test-cluster.ts'
 import { PLAIN } from '../../output/paint.ts'
+import { judgeInstallation } from '../../reports/verdict.ts'
 import { gatherEvidence } from '../../troubles/evidence.ts'
 import { findTroubles } from '../../troubles/find-troubles.ts'
 import { clusterFindings } from './cluster-findings.ts'
@@ -150,8 +151,14 @@ describe('findings about the cluster', () => {
   test('an installation without pools has a problem only if a Service waits', async () => {
     expect(problems(await examine([], nodeYaml('n1')))).toEqual([])
     expect(problems(await examine([], nodeYaml('n1') + serviceYaml('web')))).toEqual([
-      expect.stringMatching(/^Address pools: none/),
+      expect.stringMatching(/^there is no IPAddressPool/),
     ])
+  })
+
+  test('no remedy puts the IP of a node into a pool', async () => {
+    const node = `---\n{apiVersion: v1, kind: Node, metadata: {name: n3}, status: {addresses: [{type: InternalIP, address: 192.0.2.13}]}}\n`
+    const findings = await examine([{}, {}], LIVE + node + serviceYaml('k3s', { ip: '192.0.2.13' }) + endpointsYaml('k3s', 'n1'))
+    expect(findings.flatMap(({ remedy }) => remedy ?? [])).toEqual([expect.stringContaining('--disable=servicelb')])
   })
 
   test('a flood of reasons is cut', async () => {
@@ -235,7 +242,7 @@ describe('findings about the LAN', () => {
 
   test('one answer is fine, none and two are not', () => {
     expect(of(arpFindings(asked(ONE), undefined), 'arp')).toEqual(['ok'])
-    expect(problems(arpFindings(asked(), undefined))).toEqual(['no machine answers for 192.0.2.128 on eth0'])
+    expect(problems(arpFindings(asked(), undefined))).toEqual(['no machine answers ARP for 192.0.2.128 on eth0'])
     expect(problems(arpFindings(asked(ONE, TWO), undefined))).toEqual([expect.stringContaining(`${ONE} and ${TWO}`)])
   })
 
@@ -268,10 +275,11 @@ describe('findings about the LAN', () => {
 
   test('an impossible check is skipped, and the others come with their remedies', () => {
     const findings = [...arpFindings({ failure: 'no NET_RAW' }, undefined), ...arpFindings(asked(), undefined)]
-    expect(renderFindings({ findings, down: ['shop/web'], announced: 0, connections: [] }, true, PLAIN)).toBe(`\
+    const seen = { findings, problems: 1, down: ['shop/web'], announced: 0, connections: [] }
+    expect(renderFindings({ ...seen, verdict: judgeInstallation(seen) }, true, PLAIN)).toBe(`\
 skipped  arp           ARP requests cannot be sent from here: no NET_RAW
-PROBLEM  arp           no machine answers for 192.0.2.128 on eth0
-                       what helps: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch or hypervisor (docs/network.md)
+PROBLEM  arp           no machine answers ARP for 192.0.2.128 on eth0
+                       Fix: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)
 
 1 Service is down: shop/web. 1 problem was found. Not checked, or only in part: arp.
 `)

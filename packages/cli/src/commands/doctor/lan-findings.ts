@@ -17,7 +17,7 @@ export function arpFindings(
     Array.from(asked.answers, ([address, macs]) => [address, arpFinding(address, [...macs], asked.links, here, speakers)]),
   )
   const unanswered = [...findings].flatMap(([address, finding]) => (finding === undefined ? address : []))
-  const message = `no machine answers for ${nameSome(unanswered)} on ${asked.links.join(', ')}`
+  const message = `no machine answers ARP for ${nameSome(unanswered)} on ${asked.links.join(', ')}`
   return [
     ...[...findings.values()].flatMap((one) => one ?? []),
     ...(unanswered.length > 0 ? [problem('arp', message, LET_ARP_PASS)] : []),
@@ -25,7 +25,7 @@ export function arpFindings(
 }
 
 const LET_ARP_PASS =
-  'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch or hypervisor (docs/network.md)'
+  'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)'
 
 /** Returns undefined if no machine answers. */
 function arpFinding(

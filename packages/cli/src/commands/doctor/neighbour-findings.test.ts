@@ -70,10 +70,26 @@ describe('kube-router', () => {
     [':v2.7.1', '', NOTHING],
   ])('%s with "%s"', async (tag, args, expected) => expect(await report([router(tag, args), KUBE_PROXY])).toMatch(expected))
 
-  test('has another health port, which is a problem with BGP', async () => {
-    expect(await report([router(':v2.7.1', '')])).toMatch(/^ok: kube-router does not serve port 10256/)
-    expect(await report([router(':v2.7.1', '')], undefined, PEER)).toMatch(/^problem: .*--health-port=10256/)
-    expect(await report([router(':v2.7.1', '--health-port=10256')], undefined, PEER)).toMatch(NOTHING)
+  test('must not serve the health port of kube-proxy', async () => {
+    expect(await report([router(':v2.7.1', '')], undefined, PEER)).toMatch(NOTHING)
+    expect(await report([router(':v2.7.1', '--health-port=10256')])).toMatch(/^note: .*before it has any rule/)
+  })
+
+  test.each([
+    [
+      '--peer-router-ips=192.0.2.2,192.0.2.1',
+      /^problem: BGPPeer tor and kube-router's --peer-router-ips both name 192.0.2.1\b.*$/,
+    ],
+    ['--peer-router-ips=192.0.2.2', NOTHING],
+    ['--peer-router-ips=192.0.2.1 --run-router=false', NOTHING],
+  ])('as the pod network with "%s"', async (args, expected) =>
+    expect(await report([router('', `--run-service-proxy=false ${args}`)], undefined, PEER)).toMatch(expected),
+  )
+
+  test('with the same router in an annotation of a Node', async () => {
+    const nodes = { items: [{ metadata: { annotations: { 'kube-router.io/peer.ips': '192.0.2.1' } }, spec: {} }] }
+    const { cluster, neighbours } = await open(LAN + PEER, { nodes, daemonsets: { items: [router(':v2.7.1', '')] } })
+    expect(neighbourFindings(cluster, neighbours, [], SETTINGS)).toMatchObject([{ check: 'bgp', level: 'problem' }])
   })
 })
 

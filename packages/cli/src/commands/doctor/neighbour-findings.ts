@@ -4,8 +4,17 @@ import { type Cidr, cidrLast, parseAddresses, parseCidr } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions } from '../../options.ts'
-import { type Finding, ok, problem, skipped } from './finding.ts'
-import type { Container, DaemonSet, Neighbours, Taint, Toleration } from './read-neighbours.ts'
+import { type Finding, note, ok, problem, skipped } from './finding.ts'
+import {
+  type Container,
+  type DaemonSet,
+  listKubeRouters,
+  type Neighbours,
+  PEERS_ANNOTATION,
+  type Taint,
+  type Toleration,
+} from './read-neighbours.ts'
+import { type Rival, sharedRouterFindings } from './shared-router-findings.ts'
 
 type Cluster = Pick<ClusterConnection, 'facts' | 'namespace'>
 type Settings = Pick<CommonOptions, 'lbClass' | 'speakerLabels'>
@@ -14,20 +23,25 @@ type CiliumConfig = Readonly<Record<string, string>>
 const PROXY_HEALTH_PORT = '10256'
 
 export function neighbourFindings(
-  cluster: Cluster,
-  { daemonSets, cilium }: Neighbours,
+  cluster: ClusterConnection,
+  { daemonSets, cilium, annotatedRouters }: Neighbours,
   states: readonly SpeakerState[],
   settings: Settings,
 ): readonly Finding[] {
   if (typeof daemonSets === 'string') return [skipped('neighbours', `K3s, kube-router and Cilium are not checked: ${daemonSets}`)]
-  const containers = daemonSets.flatMap(({ spec }) => spec.template.spec.containers)
-  const router = containers.find((one) => /(^|\/)kube-router[:@]?[^/]*$/.test(one.image) && isOn(one, 'run-service-proxy'))
+  const kubeRouters = listKubeRouters(daemonSets)
+  const router = kubeRouters.find((one) => isOn(one, 'run-service-proxy'))
   const config = typeof cilium === 'string' ? undefined : cilium
   const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
   const speaker = findSpeakers(cluster, daemonSets, settings)?.spec.template.spec.containers[0]
   const findings = [
     ...serviceLbFindings(daemonSets, settings),
     ...(router === undefined ? [] : kubeRouterFindings(cluster, router)),
+    ...sharedRouterFindings(
+      cluster,
+      'kube-router',
+      kubeRouters.flatMap((one) => listRivals(one, annotatedRouters)),
+    ),
     ...(typeof cilium === 'string' ? [skipped('neighbours', `Cilium is not checked: ${cilium}`)] : []),
     ...(config === undefined ? [] : [...hostFirewallFindings(cluster, config, states), ...vlanFindings(cluster, config, states)]),
     ...(hasKubeProxy || !waitsForProxy(speaker) ? [] : healthPortFindings(cluster, router, config)),
@@ -94,6 +108,15 @@ function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Fin
   return [problem('neighbours', message, 'add the networks of the pools to --loadbalancer-ip-range of kube-router')]
 }
 
+function listRivals(kubeRouter: Container, annotated: readonly string[]): readonly Rival[] {
+  if (!isOn(kubeRouter, 'run-router')) return []
+  const byFlag = readFlag(kubeRouter, 'peer-router-ips').flatMap((list) => list.split(','))
+  return [
+    ...byFlag.map((address) => ({ setting: '--peer-router-ips', address })),
+    ...annotated.map((address) => ({ setting: `annotation ${PEERS_ANNOTATION}`, address })),
+  ]
+}
+
 function covers(ranges: readonly Cidr[], cidr: Cidr): boolean {
   let next = cidr.first
   for (const range of ranges.toSorted((a, b) => Number(a.first - b.first)))
@@ -124,7 +147,7 @@ function vlanFindings({ facts }: Cluster, config: CiliumConfig, states: readonly
     return devices.length > 0
       ? problem(
           'neighbours',
-          `Cilium does not manage ${name}, so it drops the frames of VLAN ${tag} on a card that it manages`,
+          `Cilium does not manage ${name}, so it drops the frames of VLAN ${tag} on a NIC that it manages`,
           remedy,
         )
       : skipped(
@@ -144,18 +167,16 @@ function healthPortFindings(
   router: Container | undefined,
   cilium: CiliumConfig | undefined,
 ): readonly Finding[] {
-  const report = (proxy: string, setting: string): readonly Finding[] => {
-    const message = `${proxy} does not serve port ${PROXY_HEALTH_PORT}, so a speaker waits 30 s after each boot of its node`
-    const remedy = `set ${setting}, or start the speakers with --wait-for-proxy=false`
-    const hasPeers = (facts.config.bgp?.peers ?? []).length > 0
-    return [hasPeers ? problem('neighbours', message, remedy) : ok('neighbours', `${message}. To avoid that, ${remedy}`)]
+  if (router !== undefined && readFlag(router, 'health-port').at(-1) === PROXY_HEALTH_PORT) {
+    const early = `kube-router reports health on port ${PROXY_HEALTH_PORT} before it has any rule, so a speaker may announce too early after a boot`
+    return [note('neighbours', `${early}. Give kube-router and its probes another --health-port`)]
   }
-  if (router !== undefined && readFlag(router, 'health-port').at(-1) !== PROXY_HEALTH_PORT)
-    return report('kube-router', `--health-port=${PROXY_HEALTH_PORT} for kube-router and its probes`)
   const replacesProxy = ['true', 'strict'].includes(cilium?.['kube-proxy-replacement'] ?? '')
-  if (replacesProxy && !cilium?.['kube-proxy-replacement-healthz-bind-address']?.endsWith(`:${PROXY_HEALTH_PORT}`))
-    return report('Cilium', `kubeProxyReplacementHealthzBindAddr=0.0.0.0:${PROXY_HEALTH_PORT} for Cilium`)
-  return []
+  if (!replacesProxy || cilium?.['kube-proxy-replacement-healthz-bind-address']?.endsWith(`:${PROXY_HEALTH_PORT}`)) return []
+  const message = `Cilium does not serve port ${PROXY_HEALTH_PORT}, so a speaker waits 30 s after each boot of its node`
+  const remedy = `set kubeProxyReplacementHealthzBindAddr=0.0.0.0:${PROXY_HEALTH_PORT} for Cilium, or start the speakers with --wait-for-proxy=false`
+  const hasPeers = (facts.config.bgp?.peers ?? []).length > 0
+  return [hasPeers ? problem('neighbours', message, remedy) : ok('neighbours', `${message}. To avoid that, ${remedy}`)]
 }
 
 const waitsForProxy = (speaker: Container | undefined): boolean =>

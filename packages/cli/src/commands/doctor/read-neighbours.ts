@@ -21,7 +21,10 @@ const pod = z.object({
 })
 const daemonSet = z.object({ metadata, spec: z.object({ template: z.object({ metadata, spec: pod }) }) })
 const taint = z.object({ key: z.string(), value: z.string().optional(), effect: z.string() })
-const node = z.object({ metadata, spec: z.object({ taints: z.array(taint).default([]) }) })
+const node = z.object({
+  metadata: metadata.extend({ annotations: dictionary }),
+  spec: z.object({ taints: z.array(taint).default([]) }),
+})
 
 export type DaemonSet = z.output<typeof daemonSet>
 export type Container = z.output<typeof container>
@@ -33,24 +36,34 @@ export interface Neighbours {
   readonly daemonSets: readonly DaemonSet[] | string
   /** The data of the ConfigMap `cilium-config`; undefined without Cilium. */
   readonly cilium: Readonly<Record<string, string>> | string | undefined
-  /** The taints by node. They are read only if a node has no speaker. */
+  /** The taints by node. Nodes are read only if one has no speaker, or kube-router runs. */
   readonly taints: ReadonlyMap<string, readonly Taint[]>
+  /** The routers in kube-router's annotation of Nodes. */
+  readonly annotatedRouters: readonly string[]
 }
+
+export const PEERS_ANNOTATION = 'kube-router.io/peer.ips'
+
+export const listKubeRouters = (daemonSets: readonly DaemonSet[]): readonly Container[] =>
+  daemonSets
+    .flatMap(({ spec }) => spec.template.spec.containers)
+    .filter(({ image }) => /(^|\/)kube-router[:@]?[^/]*$/.test(image))
 
 /** Undefined: a folder has no neighbours. */
 export async function readNeighbours({ client, facts }: ClusterConnection): Promise<Neighbours | undefined> {
   if (client === undefined) return undefined
   const withSpeaker = new Set(Array.from(facts.speakers.values(), (speaker) => speaker.node))
   const lacksSpeaker = [...facts.nodes.keys()].some((name) => !withSpeaker.has(name))
-  const [daemonSets, nodes] = await Promise.all([
-    list(client, '/apis/apps/v1/daemonsets', daemonSet),
-    lacksSpeaker ? list(client, '/api/v1/nodes', node) : [],
-  ])
+  const daemonSets = await list(client, '/apis/apps/v1/daemonsets', daemonSet)
+  const hasKubeRouter = typeof daemonSets !== 'string' && listKubeRouters(daemonSets).length > 0
+  const listed = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
+  const nodes = typeof listed === 'string' ? [] : listed
   const agent = typeof daemonSets === 'string' ? undefined : daemonSets.find((one) => one.metadata.labels['k8s-app'] === 'cilium')
   return {
     daemonSets,
     cilium: agent && (await readCiliumConfig(client, agent.metadata.namespace)),
-    taints: new Map(typeof nodes === 'string' ? [] : nodes.map((one) => [one.metadata.name, one.spec.taints])),
+    taints: new Map(nodes.map((one) => [one.metadata.name, one.spec.taints])),
+    annotatedRouters: nodes.flatMap((one) => one.metadata.annotations[PEERS_ANNOTATION]?.split(',') ?? []),
   }
 }
 

@@ -60,26 +60,32 @@ describe('explain', () => {
     const kept = resting(128, 'web')
     const { text, explanation } = await explained(LAN + serviceYaml('web', { spec: ', loadBalancerClass: none' }), {}, [], kept)
     expect(explanation.rests).toEqual([{ address: '192.0.2.128', pool: 'lan', until: '2026-05-02T10:00:00Z' }])
-    expect(text).toContain('  Rests     192.0.2.128 of pool lan, for it until 2026-05-02T10:00:00Z\n')
+    expect(text).toContain('  Cool-down     192.0.2.128 of pool lan, kept for it until 2026-05-02T10:00:00Z\n')
     await expect(explained(LAN, {}, [], kept)).rejects.toThrow(
-      'There is no Service shop/web of type LoadBalancer in the test. 192.0.2.128 rests for it until 2026-05-02T10:00:00Z.',
+      'There is no Service shop/web of type LoadBalancer in the test. 192.0.2.128 is kept for it until 2026-05-02T10:00:00Z.',
     )
   })
 
   test('a Service that has its address: its owner, computed', async () => {
     const { text } = await explained(LAN + NODES + serviceYaml('web', { ip: '192.0.2.128' }) + endpointsYaml('web', 'n1'))
-    expect(text).toBe(`Service shop/web
-  Address   192.0.2.128
+    expect(
+      text,
+    ).toBe(`shop/web should be announced at 192.0.2.128 by n2, but no speaker confirms it; to test a connection, run clarion explain with --connect.
+
+Service shop/web
+  External IP   192.0.2.128
+  Ports         80/TCP
+  Ready pods    1 on n1
 
 Allocation
   keeps 192.0.2.128 of pool lan
 
 Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
-  192.0.2.128 by n2 with ARP
+  n2 should announce 192.0.2.128 with ARP
   advertised by L2Advertisement lan
-  RANK   NODE   STANDING                      WHAT HELPS
-  1      n2     Owner                         -
-  2      n1     NotOwner                      nothing: it takes over when the nodes before it are gone
+  RANK   NODE   STATE                         FIX
+  1      n2     first choice                  -
+  2      n1     standby                       -
   -      n3     NodeLabeledExcludeBalancers   remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb
 `)
   })
@@ -88,7 +94,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const node = '---\n{apiVersion: v1, kind: Node, metadata: {name: n1}}\n'
     const manifests = LAN + node + WITH_ADDRESS + endpointsYaml('web', 'n1')
     const { text } = await explained(manifests)
-    expect(text).toContain('\n  192.0.2.128 by n1 with ARP\n')
+    expect(text).toContain('\n  n1 should announce 192.0.2.128 with ARP\n')
     expect(text).toMatch(/\n {2}no pod of a speaker is in the test: .* as if each node had one\n$/)
     const { explanation } = await explained(manifests, { client: {} as never })
     expect(explanation.announcement.no?.why).toBe('NoSpeaker')
@@ -99,7 +105,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const six = poolYaml('six', '2001:db8::/120') + advertisementYaml('six')
     const web = serviceYaml('web', { spec: ', ipFamilies: [IPv6]', ip: '2001:db8::5' })
     const { text } = await explained(six + NODES + web + endpointsYaml('web', 'n1'))
-    expect(text).toMatch(/\n {2}2001:db8::5 by n\d with NDP\n/)
+    expect(text).toMatch(/\n {2}n\d should announce 2001:db8::5 with NDP\n/)
   })
 
   test('a waiting Service: every pool that was tried, in order, and the remedies', async () => {
@@ -109,8 +115,8 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     expect(text).toContain(`Allocation
   gets no address
   PoolsExhausted: no available IPs
-  what helps: add IPv4 addresses to a pool that assigns automatically, or release some: \`clarion pools -o wide\` lists their Services
-  POOL     ANSWER          FAMILY   WHAT HELPS
+  Fix: add IPv4 addresses to a pool that assigns automatically, or release some: \`clarion pools -o wide\` lists their Services
+  POOL     ANSWER          FAMILY   FIX
   lan      Full            ipv4     add addresses
   six      NoSuchFamily    ipv4     add addresses of this family
   manual   NotAutoAssign   -        request it: metallb.io/address-pool: manual
@@ -142,7 +148,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     expect((await explained(poolYaml('lan', '192.0.2.128/30') + web)).text).toContain(`
   keeps 192.0.2.128 of pool lan
   no second address, PoolExhausted: no available IPs in pool lan
-  what helps: add IPv6 addresses to pool lan, or request another pool
+  Fix: add IPv6 addresses to pool lan, or request another pool
 `)
   })
 
@@ -183,10 +189,10 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const replies = [said('n1', null), said('n2', 'n2'), { from: 'n3', answer: { failure: 'no answer within 5 s' } }]
     const { text } = await explained(LAN + serviceYaml('web', { ip: '192.0.2.128' }) + endpointsYaml('web', 'n1'), {}, replies)
     expect(text).toContain(`Announcement, as the speakers reported at 2026-05-01T10:00:00.000Z
-  192.0.2.128 by n2 on eth0 with ARP, since 90s (MemberLost n1)
+  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost
   advertised by L2Advertisement lan
-  RANK   NODE   STANDING   WHAT HELPS
-  1      n2     Owner      -
+  RANK   NODE   STATE          FIX
+  1      n2     announces it   -
   n1 and n2 disagree
   n3 did not answer: no answer within 5 s
 `)
@@ -202,12 +208,12 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const elsewhere = { addresses: [{ ...at, owner: 'n1', because: 'Vacant', member: null }], interfaces: ['eth1'] }
     const both = await explained(LAN + NODES + WITH_ADDRESS, {}, [onLan, said('n1', 'n1', elsewhere)])
     expect(both.text).toContain(`
-  192.0.2.128 by n2 on eth0 with ARP, since 90s (MemberLost n1)
-  192.0.2.128 by n1 on eth1 with ARP, since 90s (Vacant)
+  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost
+  n1 has announced 192.0.2.128 on eth1 with ARP for 90s
 `)
     expect(both.text).not.toContain('sees it otherwise')
     const one = await explained(LAN + NODES + WITH_ADDRESS, {}, [onLan])
-    expect(one.text).toContain('  192.0.2.128 by n1 on eth1 with ARP\n')
+    expect(one.text).toContain('  n1 announces 192.0.2.128 on eth1 with ARP\n')
   })
 
   test.each([
@@ -242,9 +248,9 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
       const facts = { ...connection.facts, services: connection.facts.services, announced: new Map([['shop/web', reports]]) }
       return renderExplanation(await explainService('shop/web', { ...connection, facts }, OPTIONS), PLAIN)
     }
-    expect(await ask('n2')).toContain('\n  192.0.2.128 by n2 on eth0 with ARP, since 90s (MemberLost n1)\n')
+    expect(await ask('n2')).toContain('\n  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost\n')
     expect(await ask('n2')).not.toContain('n9 says')
-    expect(await ask(null)).toContain('\n  192.0.2.128 by n2 on eth0 with ARP (MemberLost n1)\n')
+    expect(await ask(null)).toContain('\n  n2 announces 192.0.2.128 on eth0 with ARP, since n1 was lost\n')
   })
 
   test('after a power loss it names the owner that `owners` names, and not the dead node with its status', async () => {
@@ -257,8 +263,8 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
 
   test('two nodes that answer and do not know of each other', async () => {
     const { text } = await explained(LAN + NODES + WITH_ADDRESS, {}, [said('n1', 'n1'), said('n2', 'n2')])
-    expect(text).toContain('by n1 on eth0 with ARP')
-    expect(text).toContain('by n2 on eth0 with ARP')
+    expect(text).toContain('n1 has announced 192.0.2.128 on eth0 with ARP')
+    expect(text).toContain('n2 has announced 192.0.2.128 on eth0 with ARP')
     expect(text).toContain('n2 and n1 disagree')
   })
 
@@ -276,7 +282,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
 
   test('faults of the configuration come first, because nothing else is known then', async () => {
     const { text } = await explained(poolYaml('lan', '192.0.2.300/32') + serviceYaml('web'))
-    expect(text).toContain('To know\n  the configuration is refused, and the last valid one stays in force: IPAddressPool/lan')
+    expect(text).toContain('Notes\n  the configuration is refused, and the last valid one stays in force: IPAddressPool/lan')
     expect(text).toContain('PoolsUnknown')
   })
 
@@ -314,11 +320,11 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
       OPTIONS,
     )
     expect(renderExplanation(explanation, PLAIN)).toContain(`Announcement, as ServiceL2Status objects reported at ${AT}
-  192.0.2.128 by n2 on eth0 with ARP
+  n2 announces 192.0.2.128 on eth0 with ARP
   the nodes that may announce it cannot be computed: EndpointSlice may not be listed
 `)
     expect(explanation.notes).toEqual([
-      `The account metallb-system:controller may not list EndpointSlice objects; run clarion by your own kubeconfig, or bind the role to it: kustomize/base/rbac-view.yaml has the role that may (${message}).`,
+      `The account metallb-system:controller may not list EndpointSlice objects; run clarion with your own kubeconfig, or bind a role to it: the role clarion-view in kustomize/base/rbac-view.yaml allows it (${message}).`,
     ])
   })
 
@@ -357,7 +363,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const node = (n: number) =>
       `---\n{apiVersion: v1, kind: Node, metadata: {name: n${n}}, status: {addresses: [{type: InternalIP, address: 192.0.2.1${n}}]}}\n`
     const nodes = LAN + node(1) + node(2)
-    const stop = 'stop the other load balancer that writes them (ServiceLB of K3s: --disable=servicelb)'
+    const stop = 'stop the other load balancer that writes the Service’s external IPs (ServiceLB of K3s: --disable=servicelb)'
     for (const ip of ['192.0.2.11', '192.0.2.11}, {ip: 192.0.2.12']) {
       const { decision, announcement } = (await explained(nodes + serviceYaml('web', { ip }))).explanation
       expect([decision.lost?.remedy, announcement.no?.remedy]).toEqual([stop, stop])

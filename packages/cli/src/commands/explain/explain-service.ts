@@ -12,12 +12,14 @@ import { bgpPart } from '../../reports/bgp-part.ts'
 import { tryServices } from '../../reports/connect/try-services.ts'
 import { decisionPart } from '../../reports/decision-part.ts'
 import type { AnnouncementPart, Explanation } from '../../reports/explanation.ts'
-import { nodeOf, STOP_OTHER } from '../../reports/foreign-addresses.ts'
+import { nodeOf } from '../../reports/foreign-addresses.ts'
 import { reportOwners } from '../../reports/owners.ts'
+import { judgeService, withConnection } from '../../reports/verdict.ts'
 import { gatherEvidence, groupServices, hasOtherAnnouncer } from '../../troubles/evidence.ts'
 import { findTroubles } from '../../troubles/find-troubles.ts'
 import { whyNotYet } from '../../troubles/service-troubles.ts'
-import { joinTroubles, type Trouble } from '../../troubles/trouble.ts'
+import { joinTroubles, type Trouble, type TroubleLine } from '../../troubles/trouble.ts'
+import { describeService, nameCulprit } from './describe-service.ts'
 
 /** A caller that knows the troubles of the cluster passes them. */
 export async function explainService(
@@ -34,11 +36,16 @@ export async function explainService(
   const decision = decided.decisions.get(key)
   if (decision === undefined) throw new CommandRefused(`Nothing was decided about ${key}.`)
   const claims = [...facts.claims.values()].filter(({ holders }) => holders.some(({ service }) => service === key))
-  const part = decisionPart(decision, view, decided.index, { namespace: connection.namespace, nodes: facts.nodes })
+  const part = decisionPart(decision, view, decided.index, {
+    namespace: connection.namespace,
+    nodes: facts.nodes,
+    pools: facts.config.pools,
+  })
   const unjudged = whyUnjudged(connection.unread, facts.config)
   const foreign = addressesOfNodes(view, facts, decided)
-  const layer2 = withoutPool(await announcementOf(key, connection, decided, options), foreign.length > 0)
-  const bgp = bgpPart(view, connection, decided, options)
+  const layer2 = await nameCulprit(await announcementOf(key, connection, decided, options), view, connection, decided.config)
+  const routes = bgpPart(view, connection, decided, options)
+  const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
   const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
@@ -52,20 +59,15 @@ export async function explainService(
     ),
     isDelegated ? undefined : findIdleExternalIps(facts, decided.config).get(key),
   ]
-  return {
-    service: key,
-    cluster: connection.name,
-    at: options.at,
-    addresses: [...view.ips, ...view.unreadableIps],
-    pool: view.allocatedFromPool ?? null,
+  const parts = {
+    ...describeService(view, connection, options.at),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
     rests,
     decision: part,
     announcement,
     bgp,
     notes: [
-      ...causes,
-      ...faults.flatMap((fault) => (fault ? `${fault.message}. What helps: ${fault.remedy}` : [])),
+      ...[...causes, ...faults].flatMap((fault) => (fault ? `${fault.message}. Fix: ${fault.remedy}` : [])),
       ...(isDelegated ? ['there is no speaker and no advertisement, so another program must announce it'] : []),
       ...(view.unknownAnnotations ?? []),
       ...(view.hints ?? []),
@@ -84,6 +86,7 @@ export async function explainService(
       ...(unjudged === null ? [] : [unjudged]),
     ],
   }
+  return { verdict: judgeService(parts, causes[0]?.message), ...parts }
 }
 
 /** A Service that nobody announces is not tried, because the explanation has its reason. */
@@ -99,8 +102,7 @@ export async function explainAndConnect(
   const views = [cluster.facts.services.get(key) ?? []].flat().filter((view) => isOurs(view, options.lbClass))
   const owners = reportOwners(cluster, states, options.lbClass)
   const [attempt] = await tryServices(groupServices(cluster, views, owners).announced, cluster, states, owners)
-  const unannounced = { message: 'Clarion announces no IP for it', remedy: 'solve the problem above' }
-  return { ...explanation, connection: attempt ?? { service: key, result: 'Failed', place: null, ...unannounced } }
+  return withConnection(explanation, attempt)
 }
 
 async function gatherTroubles(connection: ClusterConnection, options: AnnounceOptions): Promise<readonly Trouble[]> {
@@ -109,13 +111,13 @@ async function gatherTroubles(connection: ClusterConnection, options: AnnounceOp
 }
 
 /** The troubles of the controller and the speakers from which this Service suffers. Faults of the configuration have their own notes. */
-function listCauses(key: ServiceKey, troubles: readonly Trouble[]): readonly string[] {
+function listCauses(key: ServiceKey, troubles: readonly Trouble[]): readonly TroubleLine[] {
   const own = troubles.filter(({ name }) => name === key)
   const isCause = ({ kind, is, name }: Trouble) =>
     is === 'service'
       ? kind === 'controller' && name === key
       : kind !== 'configuration' && kind !== 'no-pools' && own.some(({ follows }) => follows === kind)
-  return joinTroubles(troubles.filter(isCause)).map(({ message, remedy }) => `${message}. What helps: ${remedy}`)
+  return joinTroubles(troubles.filter(isCause))
 }
 
 /** The Service may be there with a typing error. */
@@ -124,7 +126,7 @@ function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, rests: 
   const its = faults.find((fault) => fault.includes(`Service ${key}: `))
   if (its !== undefined) return `The Service ${key} cannot be read: ${its}.`
   const meant = likelyService(key, [...facts.services.keys()]) || '.'
-  const kept = rests.map(({ address, until }) => ` ${address} rests for it until ${until}.`)
+  const kept = rests.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
   const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MOST_NAMELESS)
   const perhaps = nameless.length === 0 ? '' : ` It may be among the objects that cannot be read: ${nameless.join('; ')}.`
   return `There is no Service ${key} of type LoadBalancer in ${name}${meant}${kept.join('')}${perhaps}`
@@ -173,11 +175,6 @@ function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly stri
     const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
     return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is closed by NetBox: ${why}`
   })
-}
-
-/** The usual remedy for addresses outside every pool is to add them to one. */
-function withoutPool(part: AnnouncementPart, isForeign: boolean): AnnouncementPart {
-  return isForeign && part.no?.why === 'IPNotAllowed' ? { ...part, no: { ...part.no, remedy: STOP_OTHER } } : part
 }
 
 function restOf({ address, pool, rest }: ClaimView, key: ServiceKey): Explanation['rests'] {

@@ -2,6 +2,7 @@
 import { lookUpAddress, type ServiceKey } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
+import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions } from '../../options.ts'
 import { CommandRefused } from '../../output/answer.ts'
 import { type AddressRow, toAddressRow } from '../../reports/address-words.ts'
@@ -11,17 +12,26 @@ import { surveyPools } from '../../reports/survey-pools.ts'
 export type ExplainedSubject =
   { readonly key: ServiceKey; readonly sharers: readonly ServiceKey[] } | { readonly address: AddressRow }
 
-const KIND = /^(svc|services?)$/i
+export const KIND = /^(svc|services?)$/i
 
 /** `web`, `shop/web`, `svc/web`, `service web` or an address. */
-export function findSubject(words: readonly string[], connection: ClusterConnection, options: CommonOptions): ExplainedSubject {
+export function parseSubject(words: readonly string[]): { readonly prefix: string | undefined; readonly name: string } {
   const text = (words.length > 1 && KIND.test(words[0] ?? '') ? words.slice(1) : words).join(' ')
-  const ip = parseIp(text)
-  if (ip !== undefined) return findByAddress(ip, connection, options)
   const [, prefix, name] = /^(?:([^/\s]+)\/)?([^/\s]+)$/.exec(text) ?? []
   if (name === undefined) throw new CommandRefused(`${JSON.stringify(text)} is neither NAMESPACE/NAME nor an address.`)
+  return { prefix, name }
+}
+
+export function findSubject(words: readonly string[], connection: ClusterConnection, options: CommonOptions): ExplainedSubject {
+  const { prefix, name } = parseSubject(words)
+  const ip = prefix === undefined ? parseIp(name) : undefined
+  if (ip !== undefined) return findByAddress(ip, connection, options)
   const { services } = connection.facts
-  if (prefix !== undefined && (!KIND.test(prefix) || services.has(text))) return { key: text, sharers: [] }
+  const key = `${prefix}/${name}`
+  if (prefix !== undefined && (!KIND.test(prefix) || services.has(key))) return { key, sharers: [] }
+  const namesakes = options.allNamespaces ? [...services.keys()].filter((one) => one.endsWith(`/${name}`)) : []
+  if (namesakes.length > 1) throw new CommandRefused(`Several Services have this name. Choose one: ${nameSome(namesakes)}.`)
+  if (namesakes[0] !== undefined) return { key: namesakes[0], sharers: [] }
   // Clarion's own namespace behind -n has always left the Service in `default`.
   const usual = `${options.serviceNamespace ?? 'default'}/${name}`
   const named = `${options.namespace}/${name}`

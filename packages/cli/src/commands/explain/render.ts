@@ -1,34 +1,43 @@
-/** An explanation for a person: the addresses and their reason, then the announcing node. Each refusal comes with its remedy. */
+/** An explanation for a person: the verdict, the addresses and their reason, then the announcing node. Each refusal comes with its remedy. */
 
 import { isIPv6 } from 'node:net'
+import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 import { age } from '../../output/times.ts'
-import type { Attempt } from '../../reports/connect/try-services.ts'
+import type { Attempt } from '../../reports/connect/trial.ts'
 import {
   type AnnouncementPart,
   type BgpPart,
   type DecisionPart,
+  describeStanding,
+  describeTakeover,
   type Explanation,
+  type OwnerPart,
+  type ReadyPods,
   type Reason,
   usesLayer2,
 } from '../../reports/explanation.ts'
-import { describeBecause } from '../../reports/owners.ts'
 
 export function renderExplanation(explanation: Explanation, paint: Paint): string {
-  const { service, addresses, claims, rests, decision, announcement, bgp, connection, notes } = explanation
+  const { verdict, service, addresses, ports, readyPods, claims, rests, decision, announcement, bgp, connection, notes } =
+    explanation
+  const colour = { Works: paint.good, Fails: paint.bad, CannotTell: paint.strong }[verdict.outcome]
   return [
+    `${colour(verdict.message)}\n\n`,
     `${paint.strong(`Service ${service}`)}\n`,
     table(
       [],
       [
-        ['Address', addresses.length > 0 ? addresses.join(', ') : paint.bad('none')],
+        ['External IP', addresses.length > 0 ? addresses.join(', ') : paint.bad('none')],
+        ['Ports', ports.join(', ')],
+        ['Ready pods', readyPods === null ? 'unknown' : describePods(readyPods)],
         ...claims.map(({ address, pool, phase }) => ['Claim', `${address} of pool ${pool}, ${phase}`]),
-        ...rests.map(({ address, pool, until }) => ['Rests', `${address} of pool ${pool}, for it until ${until}`]),
+        ...rests.map(({ address, pool, until }) => ['Cool-down', `${address} of pool ${pool}, kept for it until ${until}`]),
       ],
       '  ',
     ),
-    ...(notes.length > 0 ? ['\nTo know\n', ...notes.map((note) => `  ${note}\n`)] : []),
+    ...(notes.length > 0 ? ['\nNotes\n', ...notes.map((note) => `  ${note}\n`)] : []),
     `\n${paint.strong('Allocation')}\n`,
     renderDecision(decision, paint),
     usesLayer2(explanation)
@@ -39,8 +48,13 @@ export function renderExplanation(explanation: Explanation, paint: Paint): strin
   ].join('')
 }
 
-function renderAttempt({ result, message, remedy }: Attempt, paint: Paint): string {
-  return remedy === null ? `  ${result}: ${message}\n` : renderReason({ why: result, message, remedy }, paint)
+function describePods({ count, nodes }: ReadyPods): string {
+  if (nodes.length === 0) return count === 0 ? 'none' : 'only endpoints without a node'
+  return `${count === null ? '' : `${count} `}on ${nameSome(nodes)}`
+}
+
+function renderAttempt({ message, remedy }: Attempt, paint: Paint): string {
+  return `  ${message}\n${remedy === null ? '' : `  ${paint.dim('Fix:')} ${remedy}\n`}`
 }
 
 function renderDecision({ decision, addresses, pool, how, no, lost, additional, pools }: DecisionPart, paint: Paint): string {
@@ -51,13 +65,13 @@ function renderDecision({ decision, addresses, pool, how, no, lost, additional, 
     Refused: addresses.length > 0 ? `keeps ${at}, but its request is refused` : paint.bad('gets no address'),
   }
   return [
-    `  ${said[decision] ?? 'is none of Clarion’s'}\n`,
+    `  ${said[decision] ?? 'is not handled by Clarion'}\n`,
     ...[no, lost].flatMap((one) => (one === null ? [] : renderReason(one, paint))),
     additional === null ? '' : renderReason(additional, paint, 'no second address, '),
     pools.length === 0
       ? ''
       : table(
-          ['POOL', 'ANSWER', 'FAMILY', 'WHAT HELPS'],
+          ['POOL', 'ANSWER', 'FAMILY', 'FIX'],
           pools.map(({ pool, says, family, remedy }) => [pool, says, family ?? '-', remedy || '-']),
           '  ',
         ),
@@ -65,7 +79,7 @@ function renderDecision({ decision, addresses, pool, how, no, lost, additional, 
 }
 
 const renderReason = ({ why, message, remedy }: Reason, paint: Paint, before = ''): string =>
-  `  ${before}${paint.bad(why)}: ${message}\n  ${paint.dim('what helps:')} ${remedy}\n`
+  `  ${before}${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
 
 function source({ from, at }: AnnouncementPart): string {
   if (from === 'unknown') return 'unknown'
@@ -73,25 +87,33 @@ function source({ from, at }: AnnouncementPart): string {
   return from === 'speakers' ? `as the speakers reported at ${at}` : `computed at ${at}: no speaker was asked`
 }
 
-function renderAnnouncement({ at, no, advertisements, candidates, owners, notes }: AnnouncementPart, paint: Paint): string {
-  const now = Date.parse(at)
+function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Paint): string {
+  const { address, node, interfaces, since, standsInFor } = owner
+  if (node === null) return `  ${paint.bad(`no node announces ${address}`)}\n`
+  const what = `${address}${interfaces.length > 0 ? ` on ${interfaces.join(', ')}` : ''} with ${isIPv6(address) ? 'NDP' : 'ARP'}`
+  if (from === 'computed') return `  ${node} should announce ${what}\n`
+  const said =
+    since === null ? `${node} announces ${what}` : `${node} has announced ${what} for ${age(Date.parse(since), Date.parse(at))}`
+  const standIn = standsInFor ? `  traffic stays on ${standsInFor}: ${node} stands in while its speaker restarts\n` : ''
+  return `  ${[paint.good(said), describeTakeover(owner) ?? []].flat().join(', ')}\n${standIn}`
+}
+
+function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
+  const { no, advertisements, candidates, owners, notes } = part
   return [
-    ...owners.map(({ address, node, interfaces, since, because, member, standsInFor = null }) => {
-      const on = interfaces.length > 0 ? ` on ${interfaces.join(', ')}` : ''
-      const by = `by ${node}${on} with ${isIPv6(address) ? 'NDP' : 'ARP'}`
-      const long = since === null ? '' : `, since ${age(Date.parse(since), now)}`
-      const why = because === null ? '' : ` (${describeBecause({ because, member })})`
-      const standIn =
-        standsInFor === null ? '' : `  traffic stays on ${standsInFor}: ${node} stands in while its speaker restarts\n`
-      return `  ${address} ${node === null ? paint.bad('by nobody') : paint.good(by)}${long}${why}\n${standIn}`
-    }),
+    ...owners.map((owner) => renderOwner(owner, part, paint)),
     no === null ? '' : no.why === 'NoIPAllocated' ? `  ${no.why}: ${no.message}\n` : renderReason(no, paint), // its remedy is above
     ...(advertisements.length > 0 ? [`  advertised by L2Advertisement ${advertisements.join(', ')}\n`] : []),
     candidates.length === 0
       ? ''
       : table(
-          ['RANK', 'NODE', 'STANDING', 'WHAT HELPS'],
-          candidates.map(({ rank, node, standing, remedy }) => [String(rank ?? '-'), node, standing, remedy || '-']),
+          ['RANK', 'NODE', 'STATE', 'FIX'],
+          candidates.map((one) => [
+            String(one.rank ?? '-'),
+            one.node,
+            describeStanding(one, part),
+            (one.standing !== 'NotOwner' && one.remedy) || '-',
+          ]),
           '  ',
         ),
     ...notes.map((note) => `  ${note}\n`),
@@ -110,6 +132,6 @@ function renderBgp({ sentTo, no, warning, advertisements, routes }: BgpPart, pai
     no === null ? `  ${paint.good(`sent to ${sentTo.join(', ')}`)}\n` : renderReason(no, paint),
     warning === null ? '' : renderReason(warning, paint),
     advertisements.length === 0 ? '' : `  under ${advertisements.join(', ')}\n`,
-    rows.length === 0 ? '' : table(['NODE', 'PEER', 'ROUTES', 'STANDING', 'WHAT HELPS'], rows, '  '),
+    rows.length === 0 ? '' : table(['NODE', 'PEER', 'ROUTES', 'STATE', 'FIX'], rows, '  '),
   ].join('')
 }

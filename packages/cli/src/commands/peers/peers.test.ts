@@ -6,8 +6,8 @@ import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from 
 import { PLAIN } from '../../output/paint.ts'
 import { ownerReports } from '../../reports/owners.ts'
 import { peerReports } from '../../reports/peers.ts'
-import { calicoFindings } from '../doctor/calico-findings.ts'
 import { sessionFindings } from '../doctor/session-findings.ts'
+import { calicoFindings } from '../doctor/shared-router-findings.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { renderExplanation } from '../explain/render.ts'
 import { renderOwners } from '../owners.ts'
@@ -54,7 +54,7 @@ tor    n2     Down      5s      -       ShutDownByPeer      back? soon
 tor    n3     Unknown   -       -       NoSessionReported   -
 
 ShutDownByPeer: the router has shut the session down
-what helps: enable the neighbour at the router
+Fix: enable the neighbour at the router
 `)
   expect(JSON.stringify(reports)).not.toContain('hunter2')
   expect(() => peerReports(cluster, ['tro'], AT)).toThrow('There is no BGPPeer tro: did you mean tor?')

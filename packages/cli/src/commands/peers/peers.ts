@@ -21,7 +21,7 @@ export function renderPeers({ at, sessions, notes }: PeerReports, paint: Paint):
       : table(['PEER', 'NODE', 'STATE', 'SINCE', 'SENDS', 'REASON', 'DETAIL'], rows),
     ...Array.from(
       problems.values(),
-      ({ why, message, remedy }) => `\n${paint.bad(why)}: ${message}\n${paint.dim('what helps:')} ${remedy}\n`,
+      ({ why, message, remedy }) => `\n${paint.bad(why)}: ${message}\n${paint.dim('Fix:')} ${remedy}\n`,
     ),
     ...(notes.length > 0 ? ['\n', ...notes.map((note) => `${note}\n`)] : []),
   ].join('')

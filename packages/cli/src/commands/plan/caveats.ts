@@ -9,7 +9,7 @@ export const UNCHECKED_OFFLINE =
   'existing Services, nodes and the order of edits, because of --offline; name the flags of your installation with --namespace, --lb-class and --ignore-exclude-lb'
 
 const UNKNOWN_INSTALLATION =
-  'the flags of the installation, because its pods were not found with your rights; name them with --namespace, --lb-class and --ignore-exclude-lb'
+  'the flags of the installation, because its pods were not found with your permissions; name them with --namespace, --lb-class and --ignore-exclude-lb'
 
 export function uncheckedIn({ installation, facts, unread }: ClusterConnection): readonly string[] {
   return [

@@ -51,9 +51,9 @@ shop/new   Refused   -             -             -              PoolsExhausted
 shop/web   Moved     192.0.2.128   192.0.2.129   n1             OutsideEveryPool
 
 PoolsExhausted: no available IPs
-  what helps: add IPv4 addresses to a pool that assigns automatically, or release some: \`clarion pools -o wide\` lists their Services
-OutsideEveryPool: ["192.0.2.128"] is not allowed in config
-  what helps: add 192.0.2.128/32 to an IPAddressPool, or request an address that is in one
+  Fix: add IPv4 addresses to a pool that assigns automatically, or release some: \`clarion pools -o wide\` lists their Services
+OutsideEveryPool: no pool offers 192.0.2.128
+  Fix: add 192.0.2.128/32 to an IPAddressPool, or request an address that is in one
 Warning: Service shop/web ends with no address if the edits take effect in another order: apply them in steps, and plan each step
 The addresses of these Services depend on the order of events: shop/new
 2 of 2 Services affected, 2 negatively.
@@ -64,7 +64,7 @@ The addresses of these Services depend on the order of events: shop/new
     const ofShop = poolYaml('lan', '192.0.2.128/32', ', serviceAllocation: {namespaces: [shop]}')
     const other = serviceYaml('other').replace('namespace: shop', 'namespace: lab')
     const text = renderPlan(await planned(ofShop + ALL + WEB, serviceYaml('new') + other), PLAIN)
-    expect(text.match(/what helps: \w+/g)).toEqual(['what helps: let', 'what helps: add'])
+    expect(text.match(/Fix: \w+/g)).toEqual(['Fix: let', 'Fix: add'])
   })
 
   test('a new Service gets a free address, behind those that wait already, however old its manifest is', async () => {

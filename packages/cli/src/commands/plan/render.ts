@@ -56,7 +56,7 @@ function renderChanges(changes: readonly ServiceChange[], paint: Paint): string 
     '\n',
     ...reasons
       .slice(0, MOST_REASONS)
-      .map(({ why, message, remedy }) => `${paint.bad(why)}: ${message}\n  ${paint.dim('what helps:')} ${remedy}\n`),
+      .map(({ why, message, remedy }) => `${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`),
     ...(reasons.length > MOST_REASONS ? [`${reasons.length - MOST_REASONS} more reasons: see -o json\n`] : []),
   ].join('')
 }

@@ -5,7 +5,7 @@ import type { Cell, Details, PoolRow, Subject, Table } from '@clarion/ui'
 import { reachPorts } from '../../../cluster/ask-speakers.ts'
 import { CommandRefused } from '../../../output/answer.ts'
 import { listReservedFor } from '../../../reports/address-words.ts'
-import { type Explanation, type OwnerPart, usesLayer2 } from '../../../reports/explanation.ts'
+import { describeStanding, describeTakeover, type Explanation, type OwnerPart, usesLayer2 } from '../../../reports/explanation.ts'
 import type { PeerSession } from '../../../reports/peers.ts'
 import { surveyPools } from '../../../reports/survey-pools.ts'
 import { listStretches } from '../../addresses.ts'
@@ -92,10 +92,15 @@ async function describeService(key: string, survey: Survey): Promise<Description
   const view = connection.facts.services.get(key)
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   return {
-    notes: [...(about === undefined ? [] : [about]), ...explanation.notes, ...explanation.announcement.notes],
+    notes: [
+      explanation.verdict.message,
+      ...(about === undefined ? [] : [about]),
+      ...explanation.notes,
+      ...explanation.announcement.notes,
+    ],
     troubles: listReasons(explanation),
     tables: tabulateExplanation(explanation),
-    command: ['explain', key],
+    command: ['explain', key, '--connect'],
   }
 }
 
@@ -110,8 +115,6 @@ function listReasons({ addresses, decision, announcement, bgp }: Explanation): r
     reasons.flatMap((reason) => (reason ? { name: plain(part), state: reason.why, ...reason } : [])),
   )
 }
-
-const STANDINGS: Readonly<Record<string, string>> = { Owner: 'announces it', NotOwner: 'standby', Cordoned: 'cordoned' }
 
 function tabulateExplanation({ addresses, pool, rests, decision, announcement, bgp }: Explanation): readonly Table[] {
   const { from, owners, advertisements } = announcement
@@ -129,10 +132,10 @@ function tabulateExplanation({ addresses, pool, rests, decision, announcement, b
       one.node === null ? bad('nobody') : link('node', one.node),
       describeHolding(one),
     ]),
-    tabulate('Who may announce it, in this order', candidates, ({ node, standing, remedy }) => [
-      link('node', node),
-      plain(STANDINGS[standing] ?? standing),
-      soft(standing === 'NotOwner' ? 'it takes over when the nodes before it are gone' : remedy),
+    tabulate('Who may announce it, in this order', candidates, (one) => [
+      link('node', one.node),
+      plain(describeStanding(one, announcement)),
+      soft(one.standing === 'NotOwner' ? 'it takes over when the nodes before it are gone' : one.remedy),
     ]),
     tabulate('BGP routes', bgp?.routes ?? [], ({ node, peer, prefixes, standing, remedy }) => [
       link('node', node),
@@ -144,15 +147,9 @@ function tabulateExplanation({ addresses, pool, rests, decision, announcement, b
   ]
 }
 
-function describeHolding({ interfaces, because, member }: OwnerPart): Cell {
-  const causes: Readonly<Record<string, string>> = {
-    MemberLost: `since ${member} was lost`,
-    MemberLeft: `since ${member} left`,
-    MemberJoined: `since ${member} joined`,
-    StandsIn: `while the speaker of ${member} restarts`,
-  }
-  const cause = because === null || member === null ? '' : `, ${causes[because] ?? `taken over from ${member}`}`
-  return soft(interfaces.length === 0 ? cause.slice(2) : `on ${interfaces.join(', ')}${cause}`)
+function describeHolding(owner: OwnerPart): Cell {
+  const on = owner.interfaces.length === 0 ? [] : `on ${owner.interfaces.join(', ')}`
+  return soft([on, describeTakeover(owner) ?? []].flat().join(', '))
 }
 
 function describeNode(name: string, { connection, speakers }: Survey): Description {

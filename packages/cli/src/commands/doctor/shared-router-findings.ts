@@ -1,4 +1,7 @@
-/** A speaker leaves an existing session of Calico alone. After a boot there is none yet, so only the objects show the conflict. */
+/**
+ * A router takes one session from each address, and a speaker leaves an existing session of the CNI alone. After a boot there is none yet,
+ * so only the objects show the conflict.
+ */
 import { cidrContains, parseIp } from '@clarion/inet'
 import { isPlainObject, textAt } from '@clarion/kube'
 import type { ClusterConnection } from '../../cluster/connection.ts'
@@ -11,27 +14,40 @@ const REMEDY =
 
 export async function calicoFindings(connection: ClusterConnection): Promise<readonly Finding[]> {
   const { client } = connection
-  const ours = listPeersFromNodeAddress(connection)
-  if (client === undefined || ours.length === 0) return []
+  if (client === undefined || listPeersFromNodeAddress(connection).length === 0) return []
   // Every account may ask whether the group exists. A refused list does not tell.
   if (!(await client.request({ method: 'GET', path: CALICO_AT })).ok) return []
   const answer = await client.request({ method: 'GET', path: `${CALICO_AT}/bgppeers` })
   if (!answer.ok)
     return [skipped('bgp', `Calico may peer with the same routers, and its BGPPeers cannot be read: ${answer.message}`)]
   const items = isPlainObject(answer.body) && Array.isArray(answer.body.items) ? answer.body.items : []
-  return ours.flatMap(({ name, router }) => {
-    const rival = items.find((item) => parseIp(withoutPort(textAt(item, 'spec', 'peerIP') ?? '')) === router)
+  const rivals = items.map((item) => ({
+    setting: `BGPPeer ${textAt(item, 'metadata', 'name')}`,
+    address: withoutPort(textAt(item, 'spec', 'peerIP') ?? ''),
+  }))
+  return sharedRouterFindings(connection, 'Calico', rivals)
+}
+
+/** A router of the CNI, and the setting that names it. */
+export interface Rival {
+  readonly setting: string
+  readonly address: string
+}
+
+export function sharedRouterFindings(connection: ClusterConnection, cni: string, rivals: readonly Rival[]): readonly Finding[] {
+  return listPeersFromNodeAddress(connection).flatMap(({ name, router }) => {
+    const rival = rivals.find(({ address }) => parseIp(address.trim()) === router)
     if (rival === undefined) return []
-    const both = `BGPPeer ${name} and Calico's BGPPeer ${textAt(rival, 'metadata', 'name')} both name ${router}`
+    const both = `BGPPeer ${name} and ${cni}'s ${rival.setting} both name ${router}`
     return problem(
       'bgp',
-      `${both}: after a boot the speaker may dial first, and keep Calico's pod routes from the router`,
+      `${both}. If the speaker connects first after a boot, ${cni} gets no session, and the pod network can fail`,
       REMEDY,
     )
   })
 }
 
-/** The peers that speakers dial from the node's own address, as Calico does. */
+/** The peers that speakers dial from the node's own address, as the CNI does. */
 function listPeersFromNodeAddress(connection: ClusterConnection) {
   const { config, nodes } = connection.facts
   const sessions = listSessions(connection)

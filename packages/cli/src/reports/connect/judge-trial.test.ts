@@ -1,0 +1,94 @@
+/** test/apiserver/doctor has the cases that one LAN can show. */
+import { type Cidr, type Ip, parseCidr, parseIp } from '@clarion/inet'
+import { expect, test } from '@jest/globals'
+import { judgeInstallation } from '../verdict.ts'
+import { judgeTrial } from './judge-trial.ts'
+import type { Failure, Trial } from './trial.ts'
+
+const ip = (text: string) => parseIp(text) as Ip
+const cidr = (text: string) => parseCidr(text) as Cidr
+const at = (address: string) => ({ own: [{ ip: ip(address), subnet: cidr(`${address}/24`) }] })
+const service = { key: 'shop/web', namespace: 'shop', name: 'web', onlyLocalEndpoints: false }
+const ranges = (range: string) => ({ sourceRanges: [cidr(range)] })
+const policy = (selectsPods: boolean) => ({ policy: { name: 'NetworkPolicy deny', selectsPods } })
+const REACHED: Trial = {
+  service,
+  address: ip('192.0.2.128'),
+  ports: [{ port: 443, result: 'accepted' }],
+  untriedPorts: 0,
+  vantage: 'outside',
+  node: { name: 'n1', ip: ip('192.0.2.11') },
+  reachesNode: true,
+  podNodes: ['n2'],
+  isRouted: false,
+  inSubnet: true,
+  isContested: false,
+  failure: undefined,
+  ...at('192.0.2.9'),
+}
+const DROPPED: Failure = {
+  port: { name: '', protocol: 'TCP', port: 80, targetPort: 8080, nodePort: 30_080 },
+  result: 'timed out',
+  atNodePort: 'timed out',
+  lacksPort: false,
+  sourceRanges: [],
+  policy: undefined,
+}
+const REFUSED = { result: 'refused', atNodePort: 'refused' } as const
+const AWAY = at('203.0.113.9')
+const OTHER_SUBNET = { address: ip('198.51.100.1') }
+
+const sumUp = (trial: Trial) =>
+  judgeInstallation({ problems: 0, down: [], announced: 2, connections: [REACHED, trial].map(judgeTrial) })
+
+test.each<[string, Partial<Trial & Failure>, RegExp]>([
+  ['a routed client that reaches the node', AWAY, /^Node.*\(CNI\) from n1 to n2.*rp_filter/],
+  ['a laptop at home, where a device refuses', { ...REFUSED, reachesNode: false }, /^CannotTell.*does not reach the node/],
+  ['a refusal', REFUSED, /^Pod/],
+  ['a refusal on a node without gossip', { ...REFUSED, vantage: 'node', reachesNode: false }, /^Pod/],
+  ['a node without a proxy', { atNodePort: 'refused' }, /^Node/],
+  ['another machine refuses', { result: 'refused', atNodePort: 'accepted' }, /^Way.*arping/],
+  [
+    'a router without the route',
+    { ...OTHER_SUBNET, isRouted: true, atNodePort: 'accepted', inSubnet: undefined },
+    /^Way.*traceroute/,
+  ],
+  ['a pool off the LAN, and no speaker to ask', { ...OTHER_SUBNET, inSubnet: undefined }, /^Way.*subnet/],
+  ['a pool on a second VLAN of the nodes', { ...OTHER_SUBNET, atNodePort: 'accepted' }, /^CannotTell.*another network/],
+  ['a machine without IPv6', { address: ip('2001:db8::1'), result: 'unreachable' }, /^CannotTell.*IP family/],
+  ['source ranges with this machine', ranges('192.0.2.0/24'), /^Node/],
+  ['source ranges with everybody', { ...AWAY, ...ranges('0.0.0.0/0') }, /^Node/],
+  ['source ranges, and perhaps NAT on the way', { ...AWAY, ...ranges('203.0.113.0/24') }, /^Fails.*SourceRanges/],
+  ['a policy that selects the pods', { ...policy(true), ...REFUSED }, /^Fails.*deny may block/],
+  ['an unread policy and a time-out', policy(false), /^Fails.*deny may block/],
+  ['an unread policy and a refusal', { ...policy(false), ...REFUSED }, /^Pod/],
+  ['a policy that lets the node port pass', { ...policy(true), atNodePort: 'accepted' }, /^Way/],
+  ['the dummy endpoints of a Gateway, from afar', { ...AWAY, reachesNode: false, lacksPort: true }, /^CannotTell/],
+  ['a node whose proxy ignores the IP', { vantage: 'node', atNodePort: 'accepted' }, /^Node.*this node/],
+  ['a pod, and the policy Local', { vantage: 'pod', service: { ...service, onlyLocalEndpoints: true } }, /^CannotTell.*Local/],
+  ['a user who may not list Nodes', { node: undefined, reachesNode: false }, /^CannotTell.*cannot be read/],
+])('a failure stays one: %s', (_, more, expected) => {
+  const failure = { ...DROPPED, ...more }
+  const trial = { ...REACHED, ...more, failure, ports: [{ port: 80, result: failure.result }] }
+  const { result, verdict, caveat, place, remedy } = judgeTrial(trial)
+  expect(caveat === null ? `${place}: ${remedy}` : `${verdict.outcome}: ${caveat}`).toMatch(expected)
+  expect([result, sumUp(trial).message]).toEqual(['Failed', expect.stringContaining('accepts no connection to port 80')])
+})
+
+test.each<[string, Partial<Trial>, RegExp]>([
+  ['from a client', {}, /^Works/],
+  ['with too many ports', { untriedPorts: 4 }, /^Works.*the lowest 1 of 5/],
+  ['from a pod', { vantage: 'pod' }, /^CannotTell.*proves nothing about clients$/],
+  ['from a node, with the pool off the LAN', { vantage: 'node', ...OTHER_SUBNET, inSubnet: false }, /^CannotTell.*no subnet/],
+  ['without a way to the node', { reachesNode: false }, /^CannotTell.*another device/],
+  ['during an address conflict', { isContested: true }, /^CannotTell.*another machine/],
+  [
+    'on one of two ports',
+    { ports: [{ port: 80, result: 'timed out' }, ...REACHED.ports], failure: DROPPED },
+    /^CannotTell.*port 80 times out/,
+  ],
+])('a success %s', (_, more, expected) => {
+  const trial = { ...REACHED, ...more }
+  const { result, message } = judgeTrial(trial)
+  expect([result, `${sumUp(trial).outcome}: ${message}`]).toEqual(['Reached', expect.stringMatching(expected)])
+})

@@ -1,0 +1,117 @@
+/** Turns what was seen into a verdict. A failure stays a failure, and a caveat only says why clients may fare differently. */
+import { cidrContains, familyOf } from '@clarion/inet'
+import { findCause, findNeighbour, isOutsideSubnets, OUTSIDE_SUBNETS, PLACES } from './find-cause.ts'
+import { type Attempt, type Failure, isAccepted, type PortResult, type Trial } from './trial.ts'
+
+const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network that is not a node'
+const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
+const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
+
+const namePorts = (ports: readonly PortResult[]): string =>
+  `${ports.length === 1 ? 'port' : 'ports'} ${ports.map(({ port }) => port).join(', ')}`
+
+export function leaveUntried(service: string, caveat: string): Attempt {
+  const verdict = { outcome: 'CannotTell', message: `${service} was not tested, because ${caveat}.` } as const
+  return { service, result: 'Untried', verdict, caveat, ports: [], place: null, message: caveat, remedy: null }
+}
+
+export function judgeTrial(trial: Trial): Attempt {
+  const { service, ports, failure } = trial
+  const judged = failure === undefined ? judgeSuccess(trial) : judgeFailure(trial, failure)
+  return { service: service.key, result: ports.some(isAccepted) ? 'Reached' : 'Failed', ports, ...judged }
+}
+
+type Judged = Omit<Attempt, 'service' | 'result' | 'ports'>
+
+function describeResults({ address, ports, untriedPorts }: Trial): string {
+  const results = Array.from(
+    Map.groupBy(ports, ({ result }) => result),
+    ([result, alike]) => `${namePorts(alike)} ${SYMPTOMS[result]}`,
+  )
+  const bound =
+    untriedPorts === 0 ? '' : ` (only the lowest ${ports.length} of ${ports.length + untriedPorts} TCP ports were tried)`
+  return `the connection to ${address} ${results.join(', and to ')}${bound}`
+}
+
+function judgeSuccess(trial: Trial): Judged {
+  const { key } = trial.service
+  const [seen, caveat] = [describeResults(trial), whyUnproven(trial)]
+  const ofSubnet = isOutsideSubnets(trial) ? `. Clients need a route, because ${OUTSIDE_SUBNETS}` : ''
+  if (caveat === null) {
+    const verdict = { outcome: 'Works', message: `${key} is reachable from this machine: ${seen}.` } as const
+    return { verdict, caveat, place: null, message: seen + ofSubnet, remedy: null }
+  }
+  const verdict = { outcome: 'CannotTell', message: `${key} accepted a connection, but ${caveat}.` } as const
+  const remedy = trial.vantage === 'outside' ? null : ON_A_CLIENT
+  return { verdict, caveat, place: null, message: `${seen}, but ${caveat}${ofSubnet}`, remedy }
+}
+
+function whyUnproven({ vantage, isContested, node, reachesNode }: Trial): string | null {
+  if (vantage !== 'outside') return 'a test from inside the cluster proves nothing about clients'
+  if (isContested) return 'another machine has the IP too, and may have answered'
+  if (node === undefined) return 'the nodes’ addresses cannot be read, so it is unknown whether a node answered'
+  return reachesNode ? null : 'this machine does not reach the node itself, so another device may have answered'
+}
+
+function judgeFailure(trial: Trial, failure: Failure): Judged {
+  const { service, ports } = trial
+  const seen = describeResults(trial)
+  const closed = namePorts(ports.filter((one) => !isAccepted(one)))
+  const failed = `${service.key} accepts no connection to ${closed}`
+  const isPartial = ports.some(isAccepted)
+  // Cilium's Gateway works with endpoints that lack its ports, but those have numbers.
+  const isCertain = failure.lacksPort && typeof failure.port.targetPort === 'string'
+  const blindness = isCertain || isPartial ? null : whyBlind(trial, failure)
+  if (blindness !== null) {
+    const verdict = { outcome: 'CannotTell', message: `${failed} from here, but ${blindness.caveat}.` } as const
+    return { verdict, ...blindness, place: null, message: `${seen}, but ${blindness.caveat}` }
+  }
+  const { place, because, remedy } = findCause(trial, failure)
+  const filter = isCertain ? null : findFilter(trial, failure)
+  const caveat = filter ?? (isPartial ? 'clients may need only its other ports' : null)
+  const look = `at ${PLACES[place]}: ${because}`
+  if (caveat === null) {
+    const verdict = { outcome: 'Fails', message: `${failed}: look at ${PLACES[place]}.` } as const
+    return { verdict, caveat, place, message: `${seen}. Look ${look}`, remedy }
+  }
+  return {
+    verdict: { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` },
+    caveat,
+    place,
+    message: filter === null ? `${seen}. If clients need ${closed}, look ${look}` : `${seen}; ${filter}. If not, look ${look}`,
+    remedy:
+      filter === null ? remedy : `allow this machine there, or test from a client that is allowed. If that fails too, ${remedy}`,
+  }
+}
+
+/** Says why this machine cannot find the place of the failure. */
+function whyBlind(trial: Trial, { result, atNodePort }: Failure): { readonly caveat: string; readonly remedy: string } | null {
+  const { service, address, node, own, vantage } = trial
+  const moveBecause = (caveat: string) => ({ caveat, remedy: ON_A_CLIENT })
+  if (node === undefined) {
+    const first = result === 'refused' ? 'that the pods listen on the targetPort' : 'the NetworkPolicies of the namespace'
+    const remedy = `check ${first}. Then ask an administrator of the cluster to run this command`
+    return { caveat: 'the place of the fault is unknown, because the nodes’ addresses cannot be read', remedy }
+  }
+  if (!trial.reachesNode && vantage !== 'node')
+    return { caveat: 'this machine does not reach the node either', remedy: FROM_AFAR }
+  if (!own.some(({ ip }) => familyOf(ip) === familyOf(address)))
+    return moveBecause('this machine has no address of its IP family')
+  if (vantage !== 'outside' && service.onlyLocalEndpoints)
+    return moveBecause('with externalTrafficPolicy: Local, some proxies drop connections from inside the cluster')
+  const isOnOtherLan = trial.inSubnet === true && !findNeighbour(own, address) && findNeighbour(own, node.ip) !== undefined
+  return isOnOtherLan && atNodePort !== 'refused'
+    ? moveBecause('the IP is on another network of the nodes than this machine')
+    : null
+}
+
+/** Names a setting that may block this machine on purpose. */
+function findFilter({ own, address, ports }: Trial, { sourceRanges, policy, result, atNodePort }: Failure): string | null {
+  const source = findNeighbour(own, address)
+  const isAllowed =
+    ports.some(isAccepted) || sourceRanges.some((range) => range.length === 0 || (source && cidrContains(range, source)))
+  if (sourceRanges.length > 0 && !isAllowed) return 'spec.loadBalancerSourceRanges may block this machine'
+  if (policy === undefined || atNodePort === 'accepted') return null
+  // Most CNIs drop what a policy forbids, so a refusal is not blamed on a policy that may be meant for other pods.
+  return policy.selectsPods || result !== 'refused' ? `${policy.name} may block this machine` : null
+}

@@ -1,0 +1,132 @@
+/**
+ * The verdict of `clarion doctor` agrees with a client on the LAN. Each row breaks one installation, or makes it look odd, and heals it
+ * again. `-- --slow` runs all rows, and `CLARION_ROW=PATTERN` those whose name matches. `CLARION_TRANSCRIPT=FILE` saves the outputs for reading.
+ */
+
+import assert from 'node:assert/strict'
+import { appendFileSync } from 'node:fs'
+import { after, before, test } from 'node:test'
+import { eventually } from '../../lab/machine/eventually.ts'
+import { assertAgreement } from './agreement.ts'
+import { ADVERTISEMENT } from './healthy-rows.ts'
+import { endpoints, type Row, service } from './row.ts'
+import { openSite, type Place, type Said, type Site } from './site.ts'
+
+const MOST_HEALTHY_LINES = 15
+const MOST_PROBLEMS = 3
+/** The programs need some seconds to notice a fault and to report it. */
+const SETTLES_WITHIN_MS = 60_000
+
+function judgeVerdict({ is, says, onLaptop = says, service = 'web' }: Row, place: Place, { code, printed }: Said): void {
+  const problems = printed.match(/^PROBLEM .*\n.*/gm) ?? []
+  const lastLine = printed.split('\n').at(-1) ?? ''
+  const expected = place === 'laptop' ? onLaptop : says
+  const hasProblem = is !== 'healthy' && is !== 'blocked'
+  if (typeof expected === 'string') {
+    assert.match(printed, new RegExp(`(Not checked.*|^WARNING +)\\b${expected}\\b`, 'm'))
+    return
+  }
+  assert.equal(code, hasProblem ? 1 : 0)
+  if (is !== 'healthy') assert.doesNotMatch(lastLine, /No problem was found/)
+  assert.match(hasProblem ? (problems[0] ?? '') : printed, expected)
+  assert.ok(problems.length <= MOST_PROBLEMS, `${problems.length} problems`)
+  if (is === 'down') assert.match(lastLine, new RegExp(` down: [^.]*default/${service}`))
+  else assert.doesNotMatch(lastLine, / down: /)
+}
+
+function record(text: string): void {
+  if (process.env.CLARION_TRANSCRIPT) appendFileSync(process.env.CLARION_TRANSCRIPT, `${text}\n\n`)
+}
+
+function judgeOnNode({ code, printed }: Said): void {
+  assert.ok(code <= 1)
+  assert.doesNotMatch(printed, /No problem was found/)
+}
+
+function judgeHealthy(_: Place, { code, printed }: Said): void {
+  assert.equal(code, 0)
+  assert.ok(printed.split('\n').length <= MOST_HEALTHY_LINES)
+}
+
+export interface Table {
+  site(): Site
+  awaitAnswer(place: Place, words: readonly string[], judge: (said: Said) => void): Promise<void>
+  awaitClient(name: string): Promise<unknown>
+}
+
+/** Opens a site for the surrounding suite, and adds a test for each row. `isThorough` also runs the rows that are not quick, and asks on a node. */
+export function testRows(rows: readonly Row[], isThorough: boolean): Table {
+  let site: Site
+
+  async function repeatUntilAccepted(check: () => Promise<void>): Promise<void> {
+    const deadline = performance.now() + SETTLES_WITHIN_MS
+    while (true) {
+      await site.probePods()
+      try {
+        return await check()
+      } catch (failure) {
+        if (performance.now() > deadline) throw failure
+      }
+    }
+  }
+
+  const awaitAnswer = (place: Place, words: readonly string[], judge: (said: Said) => void) =>
+    repeatUntilAccepted(async () => {
+      const said = await site.clarion(place, ...words)
+      assert.doesNotThrow(() => judge(said), `${place}:\n${said.printed}`)
+      record(`${place}$ clarion ${words.join(' ')}\n${said.printed}`)
+    })
+
+  async function awaitVerdicts(
+    words: readonly string[],
+    judge: (place: Place, said: Said) => void,
+    from: Place = 'lan',
+  ): Promise<void> {
+    await Promise.all(['laptop' as const, from].map((place) => awaitAnswer(place, words, (said) => judge(place, said))))
+  }
+
+  const awaitClient = (name: string) => eventually(`the client reaches ${name}`, () => site.isReached(name), SETTLES_WITHIN_MS)
+
+  before(async () => {
+    site = await openSite()
+    for (const object of [ADVERTISEMENT, endpoints('web'), service('web')]) await site.apply(object)
+    site.keepObjects()
+    await Promise.all([site.startController(), site.startSpeakers()])
+  })
+  after(() => site?.stage.end())
+
+  const pattern = new RegExp(process.env.CLARION_ROW ?? '')
+  for (const row of rows.filter(({ name, isQuick }) => (isThorough || isQuick) && pattern.test(name))) {
+    test(`${row.is}: ${row.name}`, { timeout: 6 * SETTLES_WITHIN_MS }, async (t) => {
+      const { service: name = 'web', explains } = row
+      const works = ['healthy', 'at risk', 'false alarm'].includes(row.is)
+      const doctor = row.is === 'healthy' ? ['doctor', '-o', 'wide'] : ['doctor']
+      t.after(site.endRow)
+      record(`# ${t.name}`)
+      await site.awaitReady()
+      await awaitClient('web')
+      const heal = await row.arrange(site)
+      try {
+        if (works) await awaitClient(name)
+        await awaitVerdicts(doctor, (place, said) => judgeVerdict(row, place, said), row.from)
+        if (row.is !== 'healthy' && isThorough) await awaitAnswer('node', doctor, judgeOnNode)
+        if (explains) await awaitAnswer('laptop', ['explain', name], ({ printed }) => assert.match(printed, explains))
+        if (row.is === 'healthy') await awaitVerdicts(['doctor'], judgeHealthy)
+        await repeatUntilAccepted(() => assertAgreement(site, row))
+        // A passing state may have satisfied the judge, so the verdict must hold once more.
+        await site.probePods()
+        const [isReached, again] = await Promise.all([site.isReached(name), site.clarion('laptop', ...doctor)])
+        assert.equal(isReached, works, 'the client agrees')
+        judgeVerdict(row, 'laptop', again)
+      } finally {
+        await heal?.()
+      }
+      if (row.is === 'healthy') return
+      await site.awaitReady()
+      await awaitClient(name)
+      await awaitVerdicts(['doctor'], judgeHealthy)
+    })
+  }
+
+  return { site: () => site, awaitAnswer, awaitClient }
+}

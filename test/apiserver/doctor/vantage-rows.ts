@@ -1,0 +1,150 @@
+/** A cluster without a fault, seen from the machines and networks on which people run `doctor`. */
+import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/cluster/manifests.ts'
+import { serve } from '../../lab/instruments/instruments.ts'
+import { ipBatch } from '../../lab/machine/run.ts'
+import { type Host, setSysctl } from '../../lab/network/topology.ts'
+import { METALLB_AT } from '../support/lane.ts'
+import { addRouter } from '../support/router.ts'
+import { numberedNames } from '../support/stage.ts'
+import { addShop, advertisement, endpoints, type Heal, pool, type Row, service } from './row.ts'
+import type { Site } from './site.ts'
+
+const WORKS = /No problem was found\. Announced Services: \d+ reachable/
+const FROM_INSIDE = /looks healthy\. .*a test from inside the cluster proves nothing about clients/
+const FROM_AFAR = /WARNING +connect .*does not reach the node either/
+const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
+
+const changeNothing = async () => undefined
+const together =
+  (...heals: readonly Heal[]): Heal =>
+  () =>
+    Promise.all(heals.map((heal) => heal()))
+
+/** Runs commands of `ip` that add or delete something, and returns their reverse. */
+function configure({ ns }: Host, ...commands: readonly string[]): Heal {
+  ipBatch(ns, commands)
+  const reverse = (command: string) => command.replace(/ (add|del) /, (word) => (word === ' add ' ? ' del ' : ' add '))
+  return () => ipBatch(ns, commands.map(reverse).reverse())
+}
+
+const leaveLan = (host: Host, ...then: readonly string[]): Heal => configure(host, `address del ${host.ip}/24 dev eth0`, ...then)
+
+/** Moves the machine of `doctor` behind a router, whose firewall drops the packets that match. */
+const behindRouter = (...dropped: readonly string[]): Row['arrange'] =>
+  async function arrange({ lan, stranger, faults }) {
+    setSysctl(stranger.ns, 'ipv4/ip_forward', 1)
+    faults.forgetNeighbours(stranger)
+    return together(
+      configure(stranger, 'address add 203.0.113.1/24 dev eth0'),
+      leaveLan(lan.watcher, 'address add 203.0.113.9/24 dev eth0', 'route add 192.0.2.0/24 via 203.0.113.1'),
+      ...lan.nodes.map((node) => configure(node, `route add 203.0.113.0/24 via ${stranger.ip}`)),
+      ...dropped.map((match) => faults.drop(`ip saddr 203.0.113.9 ${match}`)),
+    )
+  }
+
+/** Moves the machine of `doctor` to another LAN with the same subnet, where a device has these IPs. */
+function moveHome({ lan, stranger, podNetwork, faults }: Site, ips: readonly string[]): Heal {
+  const rejoin = faults.partition([lan.watcher, stranger], [...lan.nodes, lan.client, podNetwork])
+  return together(...ips.map((ip) => configure(stranger, `address add ${ip}/32 dev eth0`)), rejoin)
+}
+
+async function addExtraPool(site: Site, ...addresses: readonly string[]): Promise<void> {
+  await site.apply(pool('extra', { addresses, autoAssign: false }))
+  await site.apply(advertisement('extra', { ipAddressPools: ['extra'] }))
+}
+
+const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
+  { name: 'doctor runs on a node', from: 'node', says: FROM_INSIDE, arrange: changeNothing },
+  { name: 'doctor runs in the controller’s pod', from: 'pod', says: FROM_INSIDE, arrange: changeNothing },
+  { name: 'doctor runs as a user who may only read', from: 'viewer', says: WORKS, arrange: changeNothing },
+  { name: 'doctor runs behind a router', says: WORKS, arrange: behindRouter() },
+  { name: 'doctor runs on a jump host that may use only SSH', says: FROM_AFAR, arrange: behindRouter('tcp dport != 22') },
+  {
+    name: 'doctor runs in a VPN that reaches only the API server',
+    says: FROM_AFAR,
+    arrange: async ({ lan }) => leaveLan(lan.watcher),
+  },
+  { name: 'doctor runs at home, in the subnet of the nodes', says: FROM_AFAR, arrange: async (site) => moveHome(site, []) },
+  {
+    name: 'doctor runs at home, where devices have the IPs of the nodes',
+    says: FROM_AFAR,
+    arrange: async (site) =>
+      moveHome(
+        site,
+        site.lan.nodes.map(({ ip }) => ip),
+      ),
+  },
+  {
+    name: 'doctor runs at home, where a device has the IP of the Service',
+    says: /looks healthy\. .*another device may have answered/,
+    async arrange(site) {
+      await serve(site.stranger, { http: HTTP_PORT, udp: UDP_PORT }, site.stage.lifetime)
+      return moveHome(site, [await site.stage.assigned('web')])
+    },
+  },
+  {
+    name: 'doctor runs in a VPN that reaches only the nodes',
+    is: 'false alarm',
+    says: /connect +default\/web: .*times out/,
+    onLaptop: 'connect',
+    arrange: behindRouter('ip daddr 192.0.2.128/25'),
+  },
+  {
+    name: 'doctor runs outside a closed DMZ',
+    is: 'false alarm',
+    says: /connect +default\/web: .*times out/,
+    onLaptop: 'connect',
+    arrange: behindRouter('tcp dport != { 7946, 10250 }'),
+  },
+  {
+    name: 'doctor runs beside Docker Desktop, and no client has a route to the nodes',
+    is: 'blocked',
+    says: /does not reach the node either.*it needs a route to the nodes\. Docker Desktop/s,
+    arrange: async ({ lan }) => together(leaveLan(lan.watcher), leaveLan(lan.client)),
+  },
+  {
+    name: 'doctor runs without IPv6, and a Service has both families',
+    says: /No problem was found\. Announced Services: 2 reachable/,
+    async arrange(site) {
+      await addExtraPool(site, '192.0.2.160/29', '2001:db8:1:0:8000::/124')
+      await addShop(site, { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv6', 'IPv4'] }, IN_EXTRA)
+      return configure(site.lan.watcher, `address del ${site.lan.watcher.ip6}/64 dev eth0`)
+    },
+  },
+  {
+    name: 'only BGP announces a Service',
+    service: 'shop',
+    says: /all reported sessions are up.*No problem was found\. Announced Services: 2 reachable/s,
+    explains: /^default\/shop is announced at \S+ by BGP/,
+    async arrange(site) {
+      const { stage, lan } = site
+      await site.apply(pool('extra', { addresses: ['192.0.2.160/29'], autoAssign: false }))
+      const router = await addRouter(stage, site.stranger, lan.nodes, 'extra')
+      site.afterRow(async () => {
+        await stage.lane.admin('DELETE', `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`)
+        for (const kind of ['bgpadvertisements', 'bfdprofiles']) await stage.lane.admin('DELETE', `${METALLB_AT}/${kind}`)
+        await router.stop()
+      })
+      await addShop(site, {}, IN_EXTRA)
+      return together(
+        ...[lan.client, lan.watcher].map((host) => configure(host, `route add 192.0.2.160/29 via ${lan.node('n1').ip}`)),
+      )
+    },
+  },
+  {
+    name: 'there are 300 Services',
+    says: /No problem was found\. Announced Services: 16 reachable, 284 not tested/,
+    async arrange(site) {
+      const range = '198.18.0.0/23'
+      await addExtraPool(site, range)
+      for (const name of numberedNames('team', 299))
+        await Promise.all([endpoints(name), service(name, {}, IN_EXTRA)].map(site.apply))
+      return together(
+        configure(site.lan.watcher, `route add ${range} dev eth0`),
+        ...site.lan.nodes.map((node) => configure(node, `route add local ${range} dev lo`)),
+      )
+    },
+  },
+]
+
+export const VANTAGE_ROWS: readonly Row[] = ROWS.map((row) => ({ is: 'healthy', onLaptop: FROM_AFAR, ...row }))
