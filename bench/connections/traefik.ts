@@ -5,7 +5,7 @@ import { cacheFolder } from '../../scripts/cache-folder.ts'
 import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
 import type { Server } from '../../test/kubernetes/connections/ingress.ts'
 import { importImages } from '../../test/kubernetes/containerd.ts'
-import { imageOfProgram, WEB_IMAGE } from '../../test/kubernetes/images.ts'
+import { imageOfProgram, runtimeLayer, WEB_IMAGE } from '../../test/kubernetes/images.ts'
 import { installFromConda } from '../../test/lab/machine/conda.ts'
 
 export const TRAEFIK_VERSION = '3.7.1'
@@ -58,7 +58,7 @@ function packTraefik(): string {
   if (existsSync(archive)) return archive
   const folder = installFromConda({ prefix, packages: [`traefik=${TRAEFIK_VERSION}`], programs: ['traefik'] }, console.log)
   if (folder === undefined) throw new Error('Traefik comes from conda-forge, which needs micromamba.')
-  writeFileSync(`${archive}.new`, imageOfProgram(TRAEFIK.image, join(folder, 'traefik')))
+  writeFileSync(`${archive}.new`, imageOfProgram(TRAEFIK.image, join(folder, 'traefik'), runtimeLayer()))
   renameSync(`${archive}.new`, archive)
   return archive
 }

@@ -33,20 +33,25 @@ export async function buildImages(): Promise<void> {
     format: 'esm',
     logLevel: 'warning',
   })
-  const [runtime] = layersOf(DIST, partsFor(MACHINE, DIST), { packages: [], sbom: '' })
-  if (runtime === undefined) throw new Error('our image has no layer')
   const images = [
     packImage(specOf(PAUSE_IMAGE, ['/pause'], [layer('pause', PAUSE)])),
     buildImage(DIST),
-    packImage(specOf(WEB_IMAGE, ['/usr/bin/node', '/web.mjs'], [runtime, layer('web.mjs', bundle)])),
+    packImage(specOf(WEB_IMAGE, ['/usr/bin/node', '/web.mjs'], [runtimeLayer(), layer('web.mjs', bundle)])),
   ]
   for (const [i, file] of ARCHIVES.entries()) writeFileSync(file, images[i]?.archive ?? '')
 }
 
-/** An archive with an image that has only one program. */
-export const imageOfProgram = (reference: string, program: string): Uint8Array => {
+/** Node, the C library and its loader. */
+export function runtimeLayer(): Layer {
+  const [runtime] = layersOf(DIST, partsFor(MACHINE, DIST), { packages: [], sbom: '' })
+  if (runtime === undefined) throw new Error('our image has no layer')
+  return runtime
+}
+
+/** An archive with an image that has one program, on top of these layers. */
+export const imageOfProgram = (reference: string, program: string, ...base: readonly Layer[]): Uint8Array => {
   const name = basename(program)
-  return packImage({ ...specOf(reference, [], [layer(name, program)]), entrypoint: [`/${name}`] }).archive
+  return packImage({ ...specOf(reference, [], [...base, layer(name, program)]), entrypoint: [`/${name}`] }).archive
 }
 
 type Layer = ImageSpec['layers'][number]

@@ -29,10 +29,3 @@ export function readCommands(page: string, heading: string): readonly string[] {
   assert.ok(scripts.length > 0, `${page} has no commands below "${heading}"`)
   return scripts
 }
-
-/** The text of a file that a page shows. */
-export function readExample(page: string, file: string): string {
-  const { steps } = readPage(readFileSync(join(ROOT, page), 'utf8'))
-  const [text] = steps.flatMap((step) => (step.do === 'write' && step.file === file ? step.text : []))
-  return text ?? assert.fail(`${page} shows no ${file}`)
-}

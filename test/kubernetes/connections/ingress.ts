@@ -1,9 +1,9 @@
 /** An ingress controller behind a Service with policy Local, and what its updates cost a client. */
 import { parse } from 'yaml'
+import { readExample } from '../../handbook/example.ts'
 import { waitForAddress } from '../clarion.ts'
 import type { KubeCluster } from '../cluster.ts'
 import { WEB_IMAGE } from '../images.ts'
-import { readExample } from '../shell.ts'
 import { findOwner } from './site.ts'
 import { type Harm, startTraffic, type Traffic } from './traffic.ts'
 
