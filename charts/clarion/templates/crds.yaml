@@ -809,7 +809,7 @@ spec:
                   minimum: 10
                   maximum: 60000
                 detectMultiplier:
-                  description: Missed packets after which the session is down.
+                  description: "Missed packets after which the session is down. Absent: 3."
                   type: integer
                   format: int32
                   minimum: 2
@@ -1237,13 +1237,13 @@ spec:
                   maximum: 16384
                   default: 179
                 holdTime:
-                  description: Silence after which the peer counts as gone, such as 90s; 0s or at least 3s.
+                  description: "Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else 90s."
                   type: string
                 keepaliveTime:
-                  description: Time between keepalives, such as 30s.
+                  description: "Time between keepalives, such as 30s. Absent: a third of the hold time."
                   type: string
                 connectTime:
-                  description: Time between attempts to connect, from 1s to 65535s in whole seconds.
+                  description: "Longest time between attempts to connect, from 1s to 65535s in whole seconds. Absent: 10s."
                   type: string
                   x-kubernetes-validations:
                     - rule: duration(self).getSeconds() >= 1 && duration(self).getSeconds() <= 65535
@@ -1812,7 +1812,7 @@ spec:
                         minimum: 1
                         maximum: 100
                       preference:
-                        description: Matches what fulfils all of its conditions; an empty one matches everything.
+                        description: Labels of the nodes to prefer.
                         type: object
                         properties:
                           matchLabels:

@@ -60,7 +60,7 @@ spec:
                   minimum: 10
                   maximum: 60000
                 detectMultiplier:
-                  description: Missed packets after which the session is down.
+                  description: "Missed packets after which the session is down. Absent: 3."
                   type: integer
                   format: int32
                   minimum: 2

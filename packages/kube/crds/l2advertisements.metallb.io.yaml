@@ -136,7 +136,7 @@ spec:
                         minimum: 1
                         maximum: 100
                       preference:
-                        description: Matches what fulfils all of its conditions; an empty one matches everything.
+                        description: Labels of the nodes to prefer.
                         type: object
                         properties:
                           matchLabels:

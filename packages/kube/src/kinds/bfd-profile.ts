@@ -13,7 +13,9 @@ export const bfdProfileSchema = z
       .object({
         receiveInterval: milliseconds('Shortest time between control packets that can be received; 300 where unset'),
         transmitInterval: milliseconds('Shortest time between control packets to send; 300 where unset'),
-        detectMultiplier: int32({ min: 2, max: 255 }).describe('Missed packets after which the session is down.').optional(),
+        detectMultiplier: int32({ min: 2, max: 255 })
+          .describe('Missed packets after which the session is down. Absent: 3.')
+          .optional(),
         echoInterval: milliseconds('Lets the router send echo packets, with this time between them; 50 with echoMode alone'),
         echoMode: z
           .boolean()

@@ -30,12 +30,14 @@ export const bgpPeerSchema = z
         interface: text('Interface at whose other end the peer is (BGP unnumbered). Either this or peerAddress.'),
         sourceAddress: text('Address of this end, to connect from.'),
         peerPort: z.int().min(1).max(16_384).describe('TCP port of the peer.').default(179),
-        holdTime: text('Silence after which the peer counts as gone, such as 90s; 0s or at least 3s.'),
-        keepaliveTime: text('Time between keepalives, such as 30s.'),
+        holdTime: text(
+          'Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else 90s.',
+        ),
+        keepaliveTime: text('Time between keepalives, such as 30s. Absent: a third of the hold time.'),
         connectTime: z
           .string()
           .meta(connectTime)
-          .describe('Time between attempts to connect, from 1s to 65535s in whole seconds.')
+          .describe('Longest time between attempts to connect, from 1s to 65535s in whole seconds. Absent: 10s.')
           .optional(),
         routerID: text('BGP identifier of this end, written as an IPv4 address.'),
         nodeSelectors: selectors.describe('Labels of the nodes that peer; any selector may match. Empty: every node.'),

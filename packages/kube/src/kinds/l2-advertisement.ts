@@ -3,7 +3,7 @@ import { int32, labelSelector, namespacedMeta, noStatus, selectors, texts } from
 
 const preferredNode = z.object({
   weight: int32({ min: 1, max: 100 }).describe('Added to the score of each node that matches.'),
-  preference: labelSelector,
+  preference: labelSelector.describe('Labels of the nodes to prefer.'),
 })
 
 /** metallb.io/v1beta1 L2Advertisement. Without `spec` it advertises every pool. */
