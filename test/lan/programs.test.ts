@@ -106,7 +106,7 @@ describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout
         return [name, Number(fields.split(' ')[16])] as const
       }),
     )
-    assert.equal(niceOf.get('MainThread'), Number(niceOf.get('fast')) + 10)
+    assert.equal(niceOf.get('MainThread'), Math.min(19, Number(niceOf.get('fast')) + 10))
   })
 
   test('arping gets one answer to one request', () => {
