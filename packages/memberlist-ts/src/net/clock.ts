@@ -3,7 +3,9 @@ export interface Clock {
   /** Milliseconds, monotonic; only differences have a meaning. */
   now(): number
   /** Runs once after so many milliseconds; the returned function cancels it. */
-  after(ms: number, run: () => void): () => void
+  after(ms: number, run: () => void, slackMs?: number): () => void
+  /** True: this clock may wait up to `slackMs` longer, so that several timers share one wake-up. */
+  readonly usesSlack?: boolean
 }
 
 export const realClock: Clock = {

@@ -1,4 +1,4 @@
-import { type Effect, nextDue, type Swim, type SwimEvent, step } from '../rules/index.ts'
+import { type Effect, latestDue, nextDue, type Swim, type SwimEvent, step } from '../rules/index.ts'
 import type { Clock } from './clock.ts'
 
 /** An event without its time, which the engine adds. */
@@ -15,6 +15,7 @@ export class Engine {
   #isDoing = false
   #isStopped = false
   #armedFor = NEVER
+  #armedUntil = NEVER
   #disarm = () => {}
 
   /** `perform` does not throw. */
@@ -49,10 +50,13 @@ export class Engine {
 
   #arm(): void {
     const due = this.#isStopped ? NEVER : nextDue(this.#swim)
-    if (due === this.#armedFor) return
+    const latest = this.#clock.usesSlack ? latestDue(this.#swim) : due
+    if (due === this.#armedFor && latest === this.#armedUntil) return
     this.#disarm()
     this.#armedFor = due
-    this.#disarm = due === NEVER ? () => {} : this.#clock.after(Math.max(0, due - this.#clock.now()), () => this.#wake())
+    this.#armedUntil = latest
+    this.#disarm =
+      due === NEVER ? () => {} : this.#clock.after(Math.max(0, due - this.#clock.now()), () => this.#wake(), latest - due)
   }
 
   #wake(): void {

@@ -17,6 +17,7 @@ export function ruleHooks(hooks: Hooks, log: Log): RuleHooks {
   return {
     ackPayload: () => guarded(log, 'ackPayload', () => hooks.ackPayload?.()) ?? null,
     broadcasts: (overhead, room) => guarded(log, 'broadcasts', () => hooks.broadcasts?.(overhead, room)) ?? [],
+    mayBroadcast: () => hooks.broadcasts !== undefined,
     vetoAlive: (node) => guarded(log, 'vetoAlive', () => hooks.vetoAlive?.(memberOf(node))) ?? false,
     vetoMerge: (nodes) => guarded(log, 'vetoMerge', () => hooks.vetoMerge?.(nodes.map(memberOf))) ?? false,
     isFormerSelf: (node) => guarded(log, 'isFormerSelf', () => hooks.isFormerSelf?.(memberOf(node))) ?? false,

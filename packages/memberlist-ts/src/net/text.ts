@@ -10,7 +10,7 @@ export function encodeName(text: string): NodeName {
 
 /** For people; bytes that are no UTF-8 become replacement characters. */
 export function decodeName(name: NodeName): string {
-  return decoder.decode(bytesOf(name))
+  return /[\x80-\xff]/.test(name) ? decoder.decode(bytesOf(name)) : name
 }
 
 const LONGEST_IN_LOG = 120

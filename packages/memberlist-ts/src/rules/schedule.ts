@@ -40,8 +40,22 @@ export function runDue(swim: Swim, now: number): void {
 
 /** The time of the next work for `runDue`. */
 export function nextDue(swim: Swim): number {
-  const { probe, probeAt, gossipAt, pushPullAt } = swim
-  let next = Math.min(probeAt, gossipAt, pushPullAt, nextRelayEnd(swim))
+  return Math.min(swim.gossipAt, nextBesideGossip(swim))
+}
+
+/**
+ * The latest time for `runDue`. A turn of gossip with nothing to spread may wait for a wake-up that comes anyway. During a suspicion it may
+ * not, because a late turn then counts as a pause of this node.
+ */
+export function latestDue(swim: Swim): number {
+  const { queue, suspicions, hooks, config, gossipAt } = swim
+  const isIdle = queue.size === 0 && suspicions.size === 0 && hooks.mayBroadcast?.() === false
+  return Math.min(gossipAt + (isIdle ? config.gossipInterval / 2 : 0), nextBesideGossip(swim))
+}
+
+function nextBesideGossip(swim: Swim): number {
+  const { probe, probeAt, pushPullAt } = swim
+  let next = Math.min(probeAt, pushPullAt, nextRelayEnd(swim))
   if (probe !== undefined) next = Math.min(next, probe.asked ? probe.endAt : probe.helpAt)
   for (const { deadline } of swim.suspicions.values()) next = Math.min(next, deadline)
   return next

@@ -12,6 +12,8 @@ import type { Suspicion } from './suspicion.ts'
 export interface RuleHooks {
   readonly ackPayload: () => Uint8Array | null
   readonly broadcasts: (overhead: number, room: number) => readonly Uint8Array[]
+  /** False: `broadcasts` never has any, so a turn of gossip may be late while the queue is empty. */
+  readonly mayBroadcast?: () => boolean
   readonly vetoAlive: (node: NodeView) => boolean
   readonly vetoMerge: (nodes: readonly NodeView[]) => boolean
   readonly isFormerSelf: (node: NodeView) => boolean
