@@ -4,6 +4,7 @@ import { inOwnNamespace } from './link/own-namespace.ts'
 await inOwnNamespace(import.meta.filename, async () => {
   await import('./link/packet-socket.ts')
   await import('./link/addon.ts')
+  await import('./link/alarm.ts')
   await import('./link/waits.ts')
   await import('./link/watch.ts')
 })

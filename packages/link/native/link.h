@@ -73,6 +73,9 @@ void socket_close(struct socket *s);
 void socket_release(struct socket *s);
 napi_value socket_class(napi_env env);
 
+/* alarm.c */
+napi_value open_alarm(napi_env env, napi_callback_info info);
+
 /* closing.c */
 void close_in_background(int fd);
 /** Starts a detached thread, and returns 0 or an errno. It may outlive a worker, so the addon is linked with `-z nodelete`. */

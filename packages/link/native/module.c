@@ -36,5 +36,7 @@ NAPI_MODULE_INIT() {
   napi_set_named_property(env, exports, "ifindex", function);
   if (napi_create_function(env, "ifname", NAPI_AUTO_LENGTH, ifname, NULL, &function) != napi_ok) return NULL;
   napi_set_named_property(env, exports, "ifname", function);
+  if (napi_create_function(env, "openAlarm", NAPI_AUTO_LENGTH, open_alarm, NULL, &function) != napi_ok) return NULL;
+  napi_set_named_property(env, exports, "openAlarm", function);
   return exports;
 }

@@ -3,7 +3,9 @@ export interface Clock {
   /** Milliseconds, monotonic. */
   now(): number
   /** Runs once after `ms`, with 0 after the present work; the returned function cancels it. */
-  after(ms: number, run: () => void): () => void
+  after(ms: number, run: () => void, slackMs?: number): () => void
+  /** True: this clock may wait up to `slackMs` longer, so that several timers share one wake-up. */
+  readonly usesSlack?: boolean
 }
 
 export const systemClock: Clock = {

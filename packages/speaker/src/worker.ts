@@ -1,7 +1,7 @@
 /** The fast worker on real sockets, real links and the real clock. */
 import { isMainThread, parentPort, workerData } from 'node:worker_threads'
 import { heartbeatPorts } from '@clarion/heartbeat/net'
-import { openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
+import { createAlarmClock, openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
 import { systemClock } from '@clarion/program'
 import { compileGoPattern } from './go-pattern.ts'
 import { type PackedMessage, unpackMessage } from './packed-table.ts'
@@ -14,14 +14,15 @@ const given: WorkerOptions<string> = workerData
 const options: WorkerOptions = { ...given, exclude: await Promise.all(given.exclude.map(compileGoPattern)) }
 
 const worker = startFastWorker(options, {
-  clock: systemClock,
+  clock: createAlarmClock(),
   random: Math.random,
   openPacketSocket,
   openHeartbeats: heartbeatPorts({ open: openPacketSocket, clock: systemClock }),
   openLinkCounters,
   watchLinks,
   transport: undefined,
-  loadBgp: async (bgp) => (await import('./worker/bgp/on-sockets.ts')).startBgp(bgp),
+  // BGP and BFD have several timers for each peer, which suits Node's timers better.
+  loadBgp: async (bgp) => (await import('./worker/bgp/on-sockets.ts')).startBgp({ ...bgp, clock: systemClock }),
   report: (message) => port.postMessage(message),
   signal: new AbortController().signal, // the watch lasts as long as the worker
 })

@@ -120,7 +120,7 @@ export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authe
     b.set(hmac(key, signed).subarray(0, CODE), at)
     at += CODE
   }
-  return b.slice(0, at)
+  return b.subarray(0, at)
 }
 
 /** A foreign frame costs no hash; an unauthentic one is not decoded. */
@@ -156,8 +156,6 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     ready: (flags & READY) !== 0,
     leaving: (flags & LEAVING) !== 0,
     isolated: (flags & ISOLATED) !== 0,
-    ...((flags & LACKS_IPV6) !== 0 && { lacksIpv6: true }),
-    ...((flags & GOSSIPS) !== 0 && { gossips: true }),
     cluster,
     node: idAt(b, NODE_OFFSET),
     linkIndex: u32(b, 38),
@@ -169,7 +167,10 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     holdDigest: u32(b, 54),
     reports: reportsAt(b, u8(b, 66)),
     nonce: (flags & HAS_NONCE) === 0 ? undefined : idAt(b, 58),
+    // V8 adds each field that follows a spread by a slow path.
     ...parts,
+    ...((flags & LACKS_IPV6) !== 0 && { lacksIpv6: true }),
+    ...((flags & GOSSIPS) !== 0 && { gossips: true }),
   }
 }
 

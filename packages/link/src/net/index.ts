@@ -1,4 +1,5 @@
 export type { Clock } from '@clarion/program/clock'
+export { createAlarmClock } from './alarm-clock.ts'
 export { type Message, type MessageHandlers, readMessages } from './batch.ts'
 export { type LinkCounters, type OpenLinkCounters, openLinkCounters } from './link-counters.ts'
 export { errnoOf, LinkFault, type LinkFaultCode } from './link-fault.ts'

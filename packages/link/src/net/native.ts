@@ -48,6 +48,8 @@ export interface Native {
   readonly Socket: new (domain: number, type: number, protocol: number) => NativeSocket
   ifindex(name: string): number
   ifname(index: number): string
+  /** Returns a function that sets the alarm, or turns it off with Infinity. `onRing` must call it, or it rings again at once. */
+  openAlarm(onRing: () => void): (afterMs: number) => void
 }
 
 /** Beside the bundle with this file or above it, also one for each kind of machine; else at its place in the source tree. */

@@ -41,7 +41,7 @@ export interface PacketSocketOptions {
   readonly mostAgeMs?: number | undefined
   /** Its frames may change answers: while one waits, no socket of this thread answers before onFrame. */
   readonly decides?: boolean
-  /** Frames that come one soon after another wait for up to so long, or for `receive`. undefined: each is passed on at once. */
+  /** While many frames come, they wait for up to so long, or for `receive`. undefined: each is passed on at once. */
   readonly restMs?: number
 }
 

@@ -2,23 +2,34 @@ import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { createRests } from './rests.ts'
 
-test('a socket rests after readings that come soon after another, and after several frames at once', () => {
+function open() {
   const clock = virtualClock()
   const told: string[] = []
-  const read = createRests(clock, 8, (rests) => told.push(`${rests ? 'rests' : 'reads'} @${clock.now()}`))
-  read(1)
-  clock.advance(20)
-  read(1)
+  const read = createRests(clock, 30, (rests) => told.push(`${rests ? 'rests' : 'reads'} @${clock.now()}`))
+  return { clock, told, read }
+}
+
+test('the heartbeats of a few nodes cause no rest, even if they arrive together', () => {
+  const { clock, told, read } = open()
+  for (let round = 0; round < 50; round++) {
+    read(1)
+    read(3)
+    clock.advance(100)
+  }
   expect(told).toEqual([])
-  clock.advance(2)
+})
+
+test('a socket rests while many frames come, and no longer', () => {
+  const { clock, told, read } = open()
+  for (let frame = 0; frame < 12; frame++) {
+    clock.advance(5)
+    read(1)
+  }
+  clock.advance(10)
+  read(5_000) // by `receive`, while it rests: nothing older than this reading waits
+  clock.advance(30)
+  read(6)
+  clock.advance(200)
   read(1)
-  read(3) // by `receive`, while it rests
-  clock.advance(5)
-  read(3) // nothing older than this reading waits
-  clock.advance(8)
-  expect(told).toEqual(['rests @22', 'reads @35'])
-  clock.advance(50)
-  read(2)
-  clock.advance(50)
-  expect(told.slice(2)).toEqual(['rests @85', 'reads @93'])
+  expect(told).toEqual(['rests @60', 'reads @100', 'rests @100', 'reads @130'])
 })

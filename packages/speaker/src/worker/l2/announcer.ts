@@ -12,7 +12,7 @@ import { cardsOf, encodeMeta } from '../gossip/meta.ts'
 import { FastPath } from './fast-path.ts'
 import { type HeartbeatSockets, Heartbeats } from './heartbeats.ts'
 import { createTally } from './tally.ts'
-import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS } from './timing.ts'
+import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS, SLACK_MS } from './timing.ts'
 
 export interface Layer2Ground extends HeartbeatSockets {
   readonly clock: Clock
@@ -155,6 +155,6 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
     const counted = this.#tally.read(this.#gossip?.health() ?? 0)
     const counters = { ...counted, ...this.#fast.readCounters(), timerLateMs: this.#heartbeats?.timerLateMs() }
     this.#ground.report({ type: 'counters', counters })
-    this.#ground.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters)
+    this.#ground.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters, SLACK_MS)
   }
 }

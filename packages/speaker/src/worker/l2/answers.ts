@@ -12,7 +12,7 @@ import type { Election } from './election.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import type { Links } from './links.ts'
 import type { LinkAnswer, Owners } from './owners.ts'
-import { BETWEEN_PASSES_MS, BETWEEN_SLICES_MS } from './timing.ts'
+import { BETWEEN_PASSES_MS, BETWEEN_SLICES_MS, SLACK_MS } from './timing.ts'
 
 const SLICE = 100
 
@@ -128,6 +128,6 @@ export class Answers {
     this.#cancelPass =
       slice.length === SLICE
         ? clock.after(BETWEEN_SLICES_MS, () => this.#passOver(addresses))
-        : clock.after(BETWEEN_PASSES_MS, () => this.#passOver(election.table.keys()))
+        : clock.after(BETWEEN_PASSES_MS, () => this.#passOver(election.table.keys()), SLACK_MS)
   }
 }

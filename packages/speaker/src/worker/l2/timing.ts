@@ -1,5 +1,8 @@
 /** All times of the worker's layer 2. The times of the rules stand in timing.ts of @clarion/heartbeat. */
 
+/** The pass over the addresses and the counters may wait so long for the wake-up of the next heartbeat. */
+export const SLACK_MS = 100
+
 // Gossip
 
 /** A new speaker gives its peers this time to answer, and serves after the shorter one: an owner may be missing. */
