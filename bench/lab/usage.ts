@@ -38,3 +38,8 @@ export function fastThread({ pid }: Running): string {
   if (found === undefined) throw new Error(`process ${pid} has no thread called ${FAST}`)
   return found
 }
+
+/** How often a thread has gone to sleep, and so has been woken. */
+export function countWakeUps({ pid }: Running, thread: string): number {
+  return Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'))?.[1])
+}
