@@ -7,6 +7,7 @@ import { whyNoRouter } from '../lab/bgp/routers.ts'
 import { DIST } from '../lab/cluster/programs.ts'
 import { earlierRelease, RELEASED, whyNoRelease } from '../lab/cluster/release.ts'
 import { continueIsolated } from '../lab/network/isolation.ts'
+import { compareWithAccepted } from './accepted-breaches.ts'
 import { addRollouts, drawHistory, drawMixedHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
@@ -17,6 +18,9 @@ import { shrinkHistory } from './shrink.ts'
 import { openMemoryStage } from './stages/memory.ts'
 import { openNamespaceStage } from './stages/namespaces.ts'
 import type { OpenStage } from './stages/stage.ts'
+
+/** One fault can cause a breach for each client and address of a history. */
+const MOST_PRINTED = 12
 
 const { values, positionals: files } = parseArgs({
   allowPositionals: true,
@@ -37,6 +41,11 @@ const { values, positionals: files } = parseArgs({
 /** The commits of the releases that play each history too. */
 const releases = values.beside.split(',').filter((commit) => commit !== '')
 
+/** The accepted breaches are those of the plain seeds in the simulation. */
+const hasAccepted = !values.mixed && !values.rollouts && !values.namespaces
+
+type NamedHistory = readonly [name: string, history: History, seed?: number]
+
 function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | undefined {
   const text = values[flag]
   if (text === undefined) return undefined
@@ -45,32 +54,32 @@ function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | und
   process.exit(2)
 }
 
-function* drawHistories(): Iterable<readonly [name: string, history: History]> {
+function* drawHistories(): Iterable<NamedHistory> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
   const drawFaults = values.mixed ? drawMixedHistory : drawHistory
   const draw = (seed: number): History => (values.rollouts ? addRollouts(drawFaults(seed), seed) : drawFaults(seed))
   const until = performance.now() + 60_000 * (minutes ?? Infinity)
-  for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed)]
+  for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed), seed]
 }
 
 /** An exception of a simulated speaker would end the real one, so it is a breach too. */
-async function judge(history: History, open?: OpenStage, notes?: Notes): Promise<Breach | undefined> {
+async function judge(history: History, open?: OpenStage, notes?: Notes): Promise<readonly Breach[]> {
   const thrown: unknown[] = []
   const note = (error: unknown) => void thrown.push(error)
   process.on('unhandledRejection', note)
-  let breach: Breach | undefined
+  const breaches: Breach[] = []
   try {
     for await (const found of listBreaches(history, open, notes)) {
-      breach ??= found
+      breaches.push(found)
       if (notes === undefined || values.namespaces) break // The score needs the whole play, but a real one prints its story only if it ends early.
     }
   } catch (error) {
     note(error)
   }
   process.off('unhandledRejection', note)
-  if (thrown.length === 0) return breach
-  return { kind: 'Exception', text: inspect(thrown[0]).split(/\n\s*/, 5).join(' ') }
+  if (thrown.length === 0) return breaches
+  return [{ kind: 'Exception', text: inspect(thrown[0]).split(/\n\s*/, 5).join(' ') }]
 }
 
 /** The last release has faults of its own. A mixed history is excused if that release on all nodes has the same breach for the same address. */
@@ -92,37 +101,42 @@ async function compare(history: History, { meter, byGossip }: Notes): Promise<Re
 /** Shrinking takes a hundred plays, so it is always simulated. */
 async function printShrunk(history: History, breach: Breach): Promise<void> {
   const fails = async (shorter: History) => {
-    const found = await judge(shorter)
+    const [found] = await judge(shorter)
     return found?.kind === breach.kind && !(await isExcused(shorter, found))
   }
   if (!(await fails(history))) return console.log(`\n# The simulation does not show this breach.\n${history.join('\n')}\n`)
   const shrunk = await shrinkHistory(history, fails)
-  console.log(`\n# ${breach.kind}: ${(await judge(shrunk))?.text}\n${shrunk.join('\n')}\n`)
+  console.log(`\n# ${breach.kind}: ${(await judge(shrunk))[0]?.text}\n${shrunk.join('\n')}\n`)
 }
 
 async function playAll(open: OpenStage): Promise<number> {
-  const written = files.map((file) => [file, parseHistory(readFileSync(file, 'utf8'))] as const)
+  const written = files.map((file): NamedHistory => [file, parseHistory(readFileSync(file, 'utf8'))])
   const mostShrunk = readNumber('shrink') ?? 0
   const failed = new Map<string, number>()
   const scoreboard = new Scoreboard()
-  let [played, excused] = [0, 0]
-  for (const [name, history] of written.length > 0 ? written : drawHistories()) {
+  let [played, excused, withAccepted] = [0, 0, 0]
+  for (const [name, history, seed] of written.length > 0 ? written : drawHistories()) {
     const notes = new Notes()
-    const breach = await judge(history, open, notes)
+    const found = await judge(history, open, notes)
     scoreboard.add(name, await compare(history, notes), notes.excuses)
     played++
+    const { accepted, unlisted, stale } = compareWithAccepted(hasAccepted ? seed : undefined, found)
+    for (const { kind, text } of accepted) console.log(`${name}: accepted ${kind}: ${text}`)
+    if (accepted.length > 0) withAccepted++
+    const breach = unlisted[0] ?? stale[0]
     if (breach === undefined) continue
     if (await isExcused(history, breach)) {
       excused++
       continue
     }
-    console.log(`${name}: ${breach.kind}: ${breach.text}`)
+    for (const { kind, text } of [...unlisted.slice(0, MOST_PRINTED), ...stale]) console.log(`${name}: ${kind}: ${text}`)
     const earlier = failed.get(breach.kind) ?? 0
     failed.set(breach.kind, earlier + 1)
-    if (earlier < mostShrunk && !values.log) await printShrunk(history, breach)
+    if (earlier < mostShrunk && !values.log && breach === found[0]) await printShrunk(history, breach)
   }
   for (const line of scoreboard.lines()) console.log(line)
   console.log(`${played} played: ${Array.from(failed, ([kind, count]) => `${count} ${kind}`).join(', ') || 'no breach'}`)
+  if (withAccepted > 0) console.log(`${withAccepted} of them have accepted breaches, which do not count`)
   if (excused > 0) console.log(`${excused} of them fail with the last release alone too, and do not count`)
   return failed.size > 0 ? 1 : 0
 }
