@@ -124,6 +124,16 @@ test('without packets between two nodes, others and the stream keep them alive, 
   await cluster.end()
 })
 
+test('a wrong key and oversized metadata are refused as at the start, and change nothing', async () => {
+  const cluster = await GossipCluster.of(2)
+  const a = cluster.get('a')
+  const before = a.members()
+  expect(() => a.addKey(new Uint8Array(13))).toThrow('key must have 16, 24 or 32 bytes')
+  await expect(a.updateMeta(new Uint8Array(513), 1000)).rejects.toThrow('meta must have at most 512 bytes')
+  expect(a.members()).toEqual(before)
+  await cluster.end()
+})
+
 test('metadata reaches all members, as an update', async () => {
   const cluster = await GossipCluster.of(4)
   cluster.clock.advance(3000)

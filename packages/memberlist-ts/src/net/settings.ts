@@ -24,11 +24,8 @@ export function settingsOf(options: MemberlistOptions): Settings {
   const delegate = options.delegateVersions ?? { min: 0, max: 0, current: 0 }
   must(name.length >= 1 && name.length <= MAX_NAME, `name must have 1 to ${MAX_NAME} bytes`)
   must(label.length <= 255, 'label must have at most 255 bytes')
-  must(
-    keys.every(({ length }) => length === 16 || length === 24 || length === 32),
-    'each of secretKeys must have 16, 24 or 32 bytes',
-  )
-  must((options.meta?.length ?? 0) <= MAX_META, `meta must have at most ${MAX_META} bytes`)
+  for (const key of keys) checkKey(key, 'each of secretKeys')
+  checkMeta(options.meta)
   must(Object.values(delegate).every(isByte), 'delegateVersions must be numbers from 0 to 255')
   const version = config.protocolVersion
   must(Number.isInteger(version) && version >= 1 && version <= 5, 'config.protocolVersion must be 1 to 5')
@@ -50,6 +47,14 @@ export function settingsOf(options: MemberlistOptions): Settings {
       nonce: freshNonce,
     },
   }
+}
+
+export function checkKey({ length }: Uint8Array, name: string): void {
+  must(length === 16 || length === 24 || length === 32, `${name} must have 16, 24 or 32 bytes`)
+}
+
+export function checkMeta(meta: Uint8Array | undefined): void {
+  must((meta?.length ?? 0) <= MAX_META, `meta must have at most ${MAX_META} bytes`)
 }
 
 function allowedBy(texts: readonly string[] | undefined): (addr: Uint8Array) => boolean {
