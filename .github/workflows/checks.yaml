@@ -29,4 +29,5 @@ jobs:
           path: ~/.cache/clarion
           key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'test/lab/cluster/release.ts') }}
       - run: chown -R root . # Git refuses a repository of another user.
+      - run: mount -o remount,exec /dev/shm # Docker mounts it with noexec, and the second kernel keeps its memory there.
       - run: .ci/run

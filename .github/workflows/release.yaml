@@ -15,12 +15,14 @@ jobs:
     timeout-minutes: 30
     container:
       image: node:24-bookworm
-      options: --init
+      options: --privileged --init # The tests on packet sockets make network namespaces.
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: npm test
+      # These are the two halves of `npm test`. A lane that is asked for by name fails if none of its tests can run.
+      - run: npm run test:unit -- --quick
+      - run: npm run test:lan -- --quick
 
   build:
     needs: test
