@@ -75,6 +75,6 @@ test('the CronJob excludes and records, and an outage of NetBox delays no Servic
   const archive = join(folder, 'report.tar.gz')
   await openShell(cluster)(`clarion diagnose --archive ${archive}`)
   const collected = gunzipSync(readFileSync(archive)).toString()
-  assert.match(collected, /The pass of the cluster/)
+  assert.match(collected, /The sync of the cluster/)
   assert.doesNotMatch(collected, /KEY\.SECRET/)
 })

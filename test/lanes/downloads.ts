@@ -14,6 +14,7 @@ import {
   FIRST_RELEASE,
   FIRST_RELEASE_WITH_BGP,
   RELEASE_WITHOUT_BGP,
+  RELEASES_WITHOUT_MOVES,
   whyNoRelease,
 } from '../lab/cluster/release.ts'
 import { whyNoBrowser } from '../lab/machine/browser.ts'
@@ -39,6 +40,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/bgp-tshark/, () => ensure([TSHARK], progress)],
   [/\/servers\/links/, () => ensure([OPEN_VSWITCH], progress)],
   [/\/servers\/kernel/, () => whyNoRouter('bird') ?? ensure([IPVSADM], progress)],
+  [/commands\/late-restore/, () => RELEASES_WITHOUT_MOVES.map((name) => whyNoRelease(name) ?? earlierRelease(progress, name))],
   [/upgrade/, () => whyNoRelease() ?? earlierRelease(progress)],
   [/upgrade(-controller|-kept|\.slow)/, () => whyNoRelease('a29b015') ?? earlierRelease(progress, 'a29b015')],
   [/\/lan\/upgrade(\.slow|-kept)/, () => whyNoRelease(RELEASE_WITHOUT_BGP) ?? earlierRelease(progress, RELEASE_WITHOUT_BGP)],

@@ -1,38 +1,94 @@
 /**
- * The first cluster of a history lives, is backed up, lives a little longer, and is lost. Then it is rebuilt with the steps in random order.
+ * The first cluster of a history lives, is backed up, lives on for a short or a long time, and is lost. Then it is rebuilt with the steps in random order,
+ * while the controller and the command die at random writes.
  * The history judges throughout that no address is doubled and that no person's data is gone.
  */
 import { expect } from '@jest/globals'
-import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore.ts'
+import { isRestored, type RestoreReport, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
+import { killAfterWrites, watchWrites } from './failures.ts'
 import { type Cluster, type History, RANGES } from './history.ts'
+import type { Gate } from './site.ts'
 
 const STEPS_OF_LIFE = 50
+const STEPS_AFTER_OLD_BACKUP = 25
+const NARROW_RANGES = ['192.0.2.0/30', '2001:db8::100/126']
+const MOST_RUNS = 6
 const MINUTE = 60_000
 const DUAL = { ipFamilies: ['IPv4', 'IPv6'], ipFamilyPolicy: 'RequireDualStack' }
 
 type Step = () => unknown
 
+/** What is left of the lost cluster. */
+interface Remains {
+  readonly id: string
+  readonly saved: readonly Saved[]
+  /** The addresses of its Services at the backup. */
+  readonly held: ReadonlyMap<string, readonly string[]>
+}
+
 export async function playDrill(history: History): Promise<void> {
   const [cluster] = history.clusters
-  const create = () => createUnusual(history, cluster)
-  await history.play(STEPS_OF_LIFE, create, create, () => history.pick([renamePool, reserveLate])(history, cluster))
-  const autoAssign = history.below(3) > 0
-  cluster.site.pool(cluster.pool, RANGES, cluster.annotations, { autoAssign })
-  history.steps.push(`backup, with autoAssign ${autoAssign}`)
-  const saved = await cluster.site.backUp()
-  const held = new Map([...cluster.services].filter(([, ips]) => ips.length > 0))
+  const remains = await liveAndBackUp(history, cluster)
+  const ips = [...remains.held.values()].flat()
+  const blockedAtBackup = ips.filter((ip) => !history.isShared && history.isBlocked(cluster, ip))
+  // Rows 1 and 2 of the order of precedence, by NetBox's own content.
+  const outranked = new Set<string>()
+  const isOutranked = (ip: string) =>
+    blockedAtBackup.includes(ip) ? history.hasMachine(cluster, ip) : history.isClosedForRestore(cluster, ip)
+  const noteOutranked = () => {
+    for (const ip of ips.filter(isOutranked)) outranked.add(ip)
+  }
+  noteOutranked()
+  const isOld = history.below(2) === 0
+  if (isOld) await history.play(STEPS_AFTER_OLD_BACKUP)
   for (let i = history.below(4); i > 0; i--) await history.useCluster(cluster).then(() => history.pass(cluster))
 
-  const lost = cluster.site
-  lost.sim.stopController()
-  Object.assign(cluster, { site: history.openSite('5e6f7a8b', cluster.tag), closed: [], noted: [] })
+  cluster.site.sim.stopController()
+  Object.assign(cluster, {
+    site: history.openSite('5e6f7a8b', cluster.tag),
+    closed: [],
+    noted: [],
+    ofMachines: [],
+    saved: remains.held,
+  })
   cluster.services.clear()
-  for (const step of planRebuild(history, saved, [...held.keys()], lost.id)) await step()
-  expect(cluster.promised).toEqual(held)
-  expect(new Map(held.keys().map((name) => [name, cluster.site.addressesOf(name)]))).toEqual(cluster.promised)
-  await adopt(history, cluster, lost.id)
+  const reserved = isOld && ips.length > 0 ? [history.pick(ips)] : []
+  history.steps.push(`the cluster is lost, and Git reserves [${reserved}] for another team`)
+  if (reserved.length > 0)
+    cluster.site.reserve('finance', { mode: 'Static', addresses: reserved, autoBindNamespaces: ['finance'] })
+  const { doubled } = watchWrites(cluster.site, (write) => history.below(8) === 0 && Boolean(history.count(`died at ${write}`)))
+  for (const step of planRebuild(history, remains)) {
+    await step()
+    noteOutranked()
+  }
+  for (const [name, its] of remains.held) {
+    const isLost = its.some((ip) => outranked.has(ip) || reserved.includes(ip))
+    history.count(isLost ? 'outranked' : 'returned')
+    if (!isLost) expect([name, cluster.promised.get(name), cluster.site.addressesOf(name)]).toEqual([name, its, its])
+  }
+  expect([...doubled, ...[...cluster.services.values()].flat().filter((ip) => reserved.includes(ip))]).toEqual([])
+  await adopt(history, cluster, remains.id)
   await history.settle(cluster)
+}
+
+async function liveAndBackUp(history: History, cluster: Cluster): Promise<Remains> {
+  const { site, services, annotations } = cluster
+  const create = () => createUnusual(history, cluster)
+  if (history.isShared) site.pool(cluster.pool, NARROW_RANGES, annotations)
+  await history.play(STEPS_OF_LIFE, create, create, () => history.pick([renamePool, reserveLate, widenPool])(history, cluster))
+  const autoAssign = history.below(3) > 0
+  site.pool(cluster.pool, RANGES, annotations, { autoAssign })
+  await history.pass(cluster)
+  history.steps.push(`backup, with autoAssign ${autoAssign}`)
+  return { id: site.id, saved: await site.backUp(), held: new Map([...services].filter(([, ips]) => ips.length > 0)) }
+}
+
+function widenPool(history: History, cluster: Cluster): Promise<void> {
+  history.steps.push(`${cluster.site.id}: the pool gets all ranges`)
+  cluster.site.pool(cluster.pool, RANGES, cluster.annotations)
+  if (history.isShared) history.count('widened')
+  return history.create(cluster, {})
 }
 
 function createUnusual(history: History, cluster: Cluster): Promise<void> {
@@ -58,7 +114,7 @@ function reserveLate(history: History, { site, services }: Cluster): void {
   history.count('reserved late')
 }
 
-function planRebuild(history: History, saved: readonly Saved[], names: readonly string[], lostId: string): readonly Step[] {
+function planRebuild(history: History, { id: lostId, saved, held }: Remains): readonly Step[] {
   const [cluster, other] = history.clusters
   const { site, manifests } = cluster
   const hasPool = () => site.sim.folder.facts.config.pools.length > 0
@@ -67,36 +123,78 @@ function planRebuild(history: History, saved: readonly Saved[], names: readonly 
     history.steps.push('six minutes pass')
     return site.sim.after(6 * MINUTE).then(() => history.judgeServices(cluster))
   }
-  // Git may deliver the pool first, under another name. That pool would serve Services before the restore, so they come after it.
-  const fromGit = history.pick([undefined, undefined, cluster.pool, 'office'])
+  // Git may deliver the pool first, under another name. If Services come before the restore then, it is a late one.
+  const fromGit = history.pick([undefined, cluster.pool, 'office'])
+  const isLate = fromGit !== undefined && history.below(3) > 0
   const restoreStep = () => restore(history, cluster, saved, fromGit === 'office')
   if (fromGit !== undefined) {
     history.steps.push(`Git has the pool ${fromGit}`)
     cluster.pool = fromGit
     site.pool(fromGit, RANGES, cluster.annotations)
   }
-  const steps: Step[] = [restoreStep]
+  const steps: Step[] = isLate ? [] : [restoreStep]
   const insert = (step: Step, from = 0) => steps.splice(from + history.below(steps.length + 1 - from), 0, step)
   for (const step of [pass, pass, wait, wait, () => hasPool() && adopt(history, cluster, lostId)]) insert(step)
   for (const step of [() => history.annotate(cluster), () => history.useCluster(other), () => history.pass(other)]) insert(step)
-  const earliest = fromGit === undefined ? 0 : steps.indexOf(restoreStep) + 1
-  for (const name of names) insert(() => history.create(cluster, manifests.get(name) ?? {}, name), earliest)
+  const earliest = fromGit === undefined || isLate ? 0 : steps.indexOf(restoreStep) + 1
+  for (const name of held.keys()) insert(() => history.create(cluster, manifests.get(name) ?? {}, name), earliest)
   // In a full pool without spares, a new Service may take a restored address.
   if (history.isShared) for (let i = 0; i < 3; i++) insert(() => history.create(cluster, {}), earliest)
-  return steps
+  const settle = () => history.settle(cluster)
+  if (isLate) return [...steps, settle, () => restoreLate(history, cluster, saved)]
+  return history.isShared ? [...steps, settle] : steps
 }
 
 async function restore(history: History, cluster: Cluster, saved: readonly Saved[], hasTwin: boolean): Promise<void> {
-  const preview = await cluster.site.restore(saved, true)
+  const { site } = cluster
+  if (history.below(2) === 0) await interrupt(history, saved.length - 1, (gate) => site.restore(saved, { gate }))
+  const preview = await site.restore(saved, { dryRun: true })
+  notePromises(history, cluster, preview)
+  expect(await site.restore(saved)).toEqual({ ...preview, dryRun: false })
+  expect(isRestored(preview)).toBe(!hasTwin && preview.addresses.every(({ remedy }) => remedy === null))
+  history.judgeServices(cluster)
+}
+
+/** The passes go on while the command waits. A shared pool has few spares at a time, so the operator repeats the command while it offers moves. */
+async function restoreLate(history: History, cluster: Cluster, saved: readonly Saved[]): Promise<void> {
+  const { site, services } = cluster
+  const withPasses: Gate = (what, request) => (what === 'WAIT' ? history.pass(cluster).then(request) : request())
+  if (renderRestore(await site.restore(saved, { dryRun: true })).includes('add a free address')) {
+    history.steps.push('the operator adds free addresses, as the command advises')
+    site.pool('spill', ['198.51.100.0/26', '2001:db8:1::/122'], {})
+    await history.settle(cluster)
+  }
+  for (let run = 0; run === 0 || cluster.moving.length > 0; run++) {
+    expect(run).toBeLessThan(MOST_RUNS)
+    const served = [...services.keys()].filter((name) => site.addressesOf(name).length > 0)
+    const preview = await site.restore(saved, { dryRun: true, move: true })
+    notePromises(history, cluster, preview)
+    cluster.moving = preview.moves.map(({ service }) => nameOf(service))
+    for (const { reason } of preview.moves) history.count(reason)
+    const isKilled = run === 0 && cluster.moving.length > 0
+    if (isKilled) await interrupt(history, 2 * saved.length, (gate) => site.restore(saved, { move: true, gate }))
+    else history.steps.push(renderRestore(await site.restore(saved, { move: true, gate: withPasses })))
+    await history.settle(cluster)
+    expect(served.filter((name) => site.addressesOf(name).length === 0)).toEqual([])
+  }
+}
+
+async function interrupt(history: History, mostWrites: number, run: (gate: Gate) => Promise<unknown>): Promise<void> {
+  const writes = history.below(mostWrites)
+  history.steps.push(`a restore is killed after ${writes} writes`)
+  if (await killAfterWrites(writes, run)) history.count('restore killed')
+  await history.clusters[0].site.sim.after(10_000)
+}
+
+const nameOf = (service: string): string => service.replace('shop/', '')
+
+function notePromises(history: History, { promised }: Cluster, preview: RestoreReport): void {
   history.steps.push(renderRestore(preview))
-  expect(await cluster.site.restore(saved)).toEqual({ ...preview, dryRun: false })
-  expect(isRestored(preview)).toBe(!hasTwin)
   for (const { service, address, result, remedy } of preview.addresses) {
-    const name = service.replace('shop/', '')
-    if (remedy === null) cluster.promised.set(name, [...(cluster.promised.get(name) ?? []), address].sort())
+    const name = nameOf(service)
+    if (remedy === null) promised.set(name, [...new Set(promised.get(name)).add(address)].sort())
     history.count(result)
   }
-  history.judgeServices(cluster)
 }
 
 async function adopt(history: History, cluster: Cluster, id: string): Promise<void> {

@@ -24,6 +24,7 @@ export interface FakeObject {
   mark_populated?: boolean
   address?: string
   role?: string
+  owner?: { readonly id: number }
   dns_name?: string
   comments?: string
   custom_fields?: Readonly<Record<string, unknown>>
@@ -272,7 +273,7 @@ export class FakeNetBox {
       nat_inside: null,
       nat_outside: object.nat_outside ?? [],
       dns_name: object.dns_name ?? '',
-      owner: null,
+      owner: object.owner ?? null,
       comments: object.comments ?? '',
       custom_fields: { ...this.#plan.customFields, ...object.custom_fields },
       created,

@@ -20,7 +20,18 @@ const OF_HISTORIES = [
   'killed at POST',
   'killed at APPLY',
 ]
-const OF_DRILLS = ['Gets', 'Awaited', 'NotAdopted', 'renamed', 'reserved late']
+const OF_DRILLS = [
+  'Gets',
+  'Awaited',
+  'NotAdopted',
+  'renamed',
+  'reserved late',
+  'widened',
+  'outranked',
+  'Returns',
+  'restore killed',
+  'died at join-claim',
+]
 
 test.each([
   ['histories', (history: History) => history.play(STEPS), OF_HISTORIES],

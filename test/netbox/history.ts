@@ -36,6 +36,12 @@ export interface Cluster {
   closed: readonly string[]
   /** The records that carried a person's data at its last pass. */
   noted: readonly FakeObject[]
+  /** The addresses that other machines had at its last pass. */
+  ofMachines: readonly string[]
+  /** `clarion restore --move` has listed these Services, and is at work. */
+  moving: readonly string[]
+  /** The addresses that each Service has in the backup. The records of the lost cluster do not close them for it. */
+  saved?: ReadonlyMap<string, readonly string[]>
   readonly manifests: Map<string, ServiceWords>
   /** The addresses that `clarion restore` has promised to each Service. */
   readonly promised: Map<string, readonly string[]>
@@ -43,20 +49,18 @@ export interface Cluster {
 
 const isMarked = ({ site, adopt }: Cluster, one: FakeObject) =>
   [site.id, adopt].some((id) => one.description?.startsWith(`clarion/${id}: `))
+const isOfMachine = ({ tag }: Cluster, one: FakeObject) => !one.tags?.includes(tag) || one.assigned_object_id !== undefined
 const isForeign = (cluster: Cluster, one: FakeObject) =>
-  !one.tags?.includes(cluster.tag) ||
-  one.assigned_object_id !== undefined ||
-  (one.description?.startsWith('clarion/') === true && !isMarked(cluster, one))
+  isOfMachine(cluster, one) || (one.description?.startsWith('clarion/') === true && !isMarked(cluster, one))
 const isOwn = (cluster: Cluster, one: FakeObject) =>
   cluster.created.has(one.id) && isMarked(cluster, one) && !isForeign(cluster, one)
 
 /** The rules of docs/netbox.md once more, for one address and by searching through everything. Returns undefined if it is closed. */
-function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string): number | null | undefined {
+function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string, closes = isForeign): number | null | undefined {
   const isGrant = ({ tags, status = 'active' }: FakeObject) => tags?.includes(cluster.tag) && status === 'active'
   const around = [...netbox.lists.prefixes, ...netbox.lists['ip-ranges']].filter((one) => covers(one, ip))
   const [vrf, ...otherVrfs] = new Set(around.filter(isGrant).map((one) => one.vrf ?? null))
-  if (vrf === undefined || otherVrfs.length > 0 || netbox.recordsOf(ip, vrf).some((one) => isForeign(cluster, one)))
-    return undefined
+  if (vrf === undefined || otherVrfs.length > 0 || netbox.recordsOf(ip, vrf).some((one) => closes(cluster, one))) return undefined
   const blocks = around.filter((one) => (one.vrf ?? null) === vrf)
   const opens = (grant: FakeObject) => {
     const [[first, last], [at]] = [endsOf(grant), endsOf({ address: ip })]
@@ -139,7 +143,15 @@ export class History {
     }
     site.pool('lan', RANGES, annotations)
     site.reserve('team', { mode: 'Static', addresses: [`192.0.2.${16 * tag - 6}/31`], allow: [{ namespaces: ['shop'] }] })
-    const empty = { services: new Map(), manifests: new Map(), promised: new Map(), closed: [], noted: [] }
+    const empty = {
+      services: new Map(),
+      manifests: new Map(),
+      promised: new Map(),
+      closed: [],
+      noted: [],
+      ofMachines: [],
+      moving: [],
+    }
     return { site, tag, pool: 'lan', annotations, created: new Set(), ...empty }
   }
 
@@ -228,9 +240,9 @@ export class History {
     const inUse = [...cluster.services.values()].flat()
     const gained = [...cluster.services].flatMap(([name, before]) => {
       const ips = cluster.site.addressesOf(name)
-      if (before.length > 0) expect([name, 'keeps', ips]).toEqual([name, 'keeps', before])
+      if (before.length > 0 && !cluster.moving.includes(name)) expect([name, 'keeps', ips]).toEqual([name, 'keeps', before])
       cluster.services.set(name, ips)
-      return before.length > 0 ? [] : ips.map((ip) => ({ name, ip }))
+      return ips.filter((ip) => !before.includes(ip)).map((ip) => ({ name, ip }))
     })
     const elsewhere = this.clusters.flatMap((other) => (other === cluster ? [] : [...other.services.values()].flat()))
     for (const { name, ip } of gained) {
@@ -239,12 +251,20 @@ export class History {
       const annotations = cluster.manifests.get(name)?.annotations ?? {}
       const mayShare = 'metallb.io/allow-shared-ip' in annotations
       if (!mayShare) expect([...cluster.services].flatMap(([user, ips]) => (ips.includes(ip) ? user : []))).toEqual([name])
-      if (cluster.promised.get(name)?.includes(ip)) continue
+      expect(cluster.ofMachines.filter((one) => cluster.closed.includes(one))).not.toContain(ip)
+      if (cluster.saved?.get(name)?.includes(ip)) continue
       expect(cluster.closed).not.toContain(ip)
       if ((mayShare && inUse.includes(ip)) || 'metallb.io/loadBalancerIPs' in annotations) continue
       expect([name, this.#stillNoted(cluster, cluster.noted).filter((one) => covers(one, ip))]).toEqual([name, []])
     }
   }
+
+  /** Prefixes and ranges close the address, whatever its records. */
+  isBlocked = (cluster: Cluster, ip: string): boolean => vrfOpening(this.netbox, cluster, ip, () => false) === undefined
+  /** It is closed even without the records of the cluster's former self. */
+  isClosedForRestore = (cluster: Cluster, ip: string): boolean => vrfOpening(this.netbox, cluster, ip, isOfMachine) === undefined
+  hasMachine = (cluster: Cluster, ip: string): boolean =>
+    this.netbox.lists['ip-addresses'].some((one) => covers(one, ip) && isOfMachine(cluster, one))
 
   #stillNoted(cluster: Cluster, records: readonly FakeObject[]): readonly FakeObject[] {
     return records.filter(
@@ -297,6 +317,7 @@ export class History {
     for (const { reason } of result?.conflicts ?? []) this.count(reason)
     if (result === undefined || result.failures.length > 0) return false
     cluster.closed = closed
+    cluster.ofMachines = closed.filter((ip) => !this.isBlocked(cluster, ip) && this.isClosedForRestore(cluster, ip))
     cluster.noted = this.#stillNoted(cluster, noted)
     return true
   }

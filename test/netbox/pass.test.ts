@@ -115,7 +115,7 @@ describe('what is open', () => {
     await site.pass()
     expect(exclusion()?.spec.addresses).toEqual([expect.stringMatching(/^100::/)])
     expect(await site.create('web')).toEqual(['192.0.2.128'])
-    expect(findings()).toEqual(['ok pool lan follows NetBox: a good pass was recorded 0s ago'])
+    expect(findings()).toEqual(['ok pool lan follows NetBox: a successful sync was recorded 0s ago'])
   })
 
   test('a full exclusion closes the smallest gaps, but none that another pool has', async () => {
@@ -241,7 +241,7 @@ describe('records', () => {
       if (what.startsWith('POST')) now += 9_000
       return request()
     }
-    expect((await site.pass({ gate })).notes).toEqual(['3 more records with the tag clarion-prod wait for the next pass.'])
+    expect((await site.pass({ gate })).notes).toEqual(['3 more records with the tag clarion-prod wait for the next sync.'])
     expect([(await site.pass({ gate })).notes, records().length]).toEqual([[], 9])
   })
 })
@@ -255,7 +255,7 @@ close    192.0.2.128      -        recorded for printer (office)
 create   192.0.2.130      active   clarion/1a2b3c4d: shop/web
 grow     192.0.2.136/29   -        pool lan
 
-The pass of the cluster 1a2b3c4d would make 3 changes, and made none.`,
+The sync of the cluster 1a2b3c4d would make 3 changes, and made none.`,
   )
   expect(writesOf(site)).toEqual([])
 })
@@ -303,7 +303,7 @@ describe('a failed pass changes nothing, and records its cause', () => {
     expect(failures).toEqual([expect.stringContaining(cause)])
     expect([exclusion()?.spec.addresses, records()]).toEqual([['192.0.2.128'], []])
     expect(findings()).toEqual([
-      `problem PassFailed: pool lan: a good pass was recorded 0s ago, and the last one failed: ${failures[0]}`,
+      `problem PassFailed: pool lan: a successful sync was recorded 0s ago, and the last one failed: ${failures[0]}`,
     ])
     expect(await site.create('next')).toEqual(['192.0.2.130'])
   })
@@ -325,7 +325,7 @@ describe('a failed pass changes nothing, and records its cause', () => {
     site.pool('mine', ['203.0.113.0/28'])
     site.pool('shared', ['203.0.113.16/28'], { ...TAGGED, 'clarion.dev/netbox-spare': 'five' })
     expect((await site.pass({ pools: ['mine', 'lab', 'shared', 'lan'] })).failures).toEqual([
-      expect.stringContaining('No pass for the pool mine wrote the AddressReservation netbox-mine'),
+      expect.stringContaining('The sync of the pool mine needs the name of the AddressReservation netbox-mine'),
       expect.stringContaining('There is no IPAddressPool "lab"'),
       expect.stringContaining('The pool shared lacks the annotation'),
     ])
@@ -346,7 +346,7 @@ describe('what operators see', () => {
     }
     expect(writes).toBe(4)
     now += 11 * MINUTE
-    expect(findings()).toEqual([expect.stringMatching(/^problem PassOverdue: pool lan: a good pass was recorded 11m ago/)])
+    expect(findings()).toEqual([expect.stringMatching(/^problem PassOverdue: pool lan: a successful sync was recorded 11m ago/)])
     site.pool('lan', ['192.0.2.128/28'], {})
     expect(findings()).toEqual([expect.stringContaining('AddressReservation/netbox-lan still excludes addresses')])
   })

@@ -18,6 +18,8 @@ const NOTES: Partial<FakeObject>[] = [
   { comments: 'Do not reuse.' },
   { nat_outside: [{ id: 9 }] },
   { custom_fields: { zone: 'dmz' } },
+  { tenant: 2 },
+  { owner: { id: 3 } },
 ]
 
 let now = Date.parse('2026-05-01T10:00:00Z')
@@ -33,9 +35,9 @@ const passDaysLater = () => {
 const sharing = (port: number) => ({ annotations: { 'metallb.io/allow-shared-ip': 'key' }, spec: { ports: [{ port }] } })
 
 beforeEach(async () => {
-  const prefixes = [{ prefix: '192.0.2.128/28', is_pool: true, tags: [1] }]
+  const prefixes = [{ prefix: '192.0.2.128/28', is_pool: true, tags: [1], tenant: 1 }]
   netbox = new FakeNetBox(
-    { tags: ['clarion-prod'], prefixes, customFields: { zone: 'lan', ticket: null } },
+    { tags: ['clarion-prod'], tenants: ['platform', 'finance'], prefixes, customFields: { zone: 'lan', ticket: null } },
     stampsOf(() => now),
   )
   site = openSite(netbox, { now: () => now })
@@ -130,4 +132,14 @@ test.each([403, 409])('a deletion that is refused with %d concerns one record', 
   await site.remove('web')
   expect(await passDaysLater()).toMatchObject({ failures: [], conflicts: [{ address: FIRST, reason: 'WriteRefused' }] })
   expect(writesOf(site).map((one) => one.split(' ')[0])).toEqual(['PATCH', 'DELETE', 'APPLY'])
+})
+
+test('a scanner that marks silent addresses as deprecated uses none up, and starts no fight', async () => {
+  site.pool('lan', ['192.0.2.128/28'], { ...TAGGED, 'clarion.dev/netbox-spare': '1' })
+  await site.pass()
+  for (const record of netbox.lists['ip-addresses']) netbox.edit(record, { status: 'deprecated' })
+  await site.pass()
+  expect([writesOf(site), await site.create('new')]).toEqual([[], [SECOND]])
+  await release()
+  expect([netbox.recordsOf(SECOND)[0]?.status, await site.create('next')]).toEqual(['active', [FIRST]])
 })

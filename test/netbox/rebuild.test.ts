@@ -1,9 +1,10 @@
 /** What `clarion restore`, the passes and `doctor` say in a rebuilt cluster, and what its controller then does. */
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import type { ClusterConnection } from '../../packages/cli/src/cluster/connection.ts'
-import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore.ts'
+import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import { netBoxFindings } from '../../packages/cli/src/commands/doctor/netbox-findings.ts'
 import { renderPass } from '../../packages/cli/src/commands/netbox/netbox.ts'
+import { watchWrites } from './failures.ts'
 import { FakeNetBox } from './fake.ts'
 import { openSite, type Site } from './site.ts'
 
@@ -52,7 +53,7 @@ describe('a restore', () => {
     await prepare()
     const report = await restore()
     expect([isRestored(report), report.addresses]).toMatchObject([false, [{ result }]])
-    expect(renderRestore(report)).toMatch(/^To give shop\/web 192.0.2.128, (?!nothing)/m)
+    expect(renderRestore(report)).toMatch(result === 'HasOther' ? / --move$/ : /^To give shop\/web 192.0.2.128, (?!nothing)/m)
     await site.sim.after(LATER)
     if (!site.sim.folder.facts.services.has('shop/web')) await site.create('web')
     expect(site.addressesOf('web')).not.toContain(FIRST)
@@ -85,6 +86,82 @@ describe('a restore', () => {
   })
 })
 
+describe('a restored claim', () => {
+  const reserve = () => site.reserve('finance', { mode: 'Static', addresses: [FIRST], autoBindNamespaces: ['finance'] })
+  const sync = (...added: Parameters<FakeNetBox['add']>) => {
+    netbox.add(...added)
+    site.pool('lan', [RANGE])
+    return site.pass()
+  }
+  const OUTRANKING: [string, () => unknown][] = [
+    ['finance has reserved', reserve],
+    ['gateway has excluded', () => site.reserve('gateway', { mode: 'Exclude', addresses: [FIRST] })],
+    ['recorded for printer', () => sync('ip-addresses', { address: `${FIRST}/24`, description: 'printer' })],
+    [
+      'in the IP range DHCP',
+      () => sync('ip-ranges', { start_address: '192.0.2.100/24', end_address: `${FIRST}/24`, description: 'DHCP' }),
+    ],
+  ]
+
+  test.each(OUTRANKING)('is left out with "%s"', async (message, change) => {
+    await change()
+    const report = await restore()
+    expect([isRestored(report), report.objects[0]]).toMatchObject([
+      false,
+      { result: 'LeftOut', message: expect.stringContaining(message) },
+    ])
+    expect(await site.create('web')).toEqual([SECOND])
+  })
+
+  test.each(OUTRANKING)('gives way if "%s" comes after the restore', async (_, change) => {
+    await restore()
+    await change()
+    await site.sim.after(LATER)
+    expect([await site.create('web'), [...site.sim.folder.facts.claims.keys()]]).toEqual([[SECOND], [SECOND]])
+  })
+
+  test('does not override a reservation of the backup that is for another team now', async () => {
+    lost.reserve('finance', { mode: 'Static', addresses: [FIRST], autoBindNamespaces: ['shop'] })
+    reserve()
+    expect((await restore()).addresses).toMatchObject([{ result: 'AddressReserved' }])
+  })
+
+  test('counts in a quota while it rests', async () => {
+    const spec = { scope: 'EachNamespace', namespaces: ['shop'], ipv4: 1 }
+    site.sim.folder.write(
+      'quota.yaml',
+      JSON.stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressQuota', metadata: { name: 'one' }, spec }),
+    )
+    await restore()
+    await site.sim.after(LATER)
+    expect([await site.create('new'), await site.create('web')]).toEqual([[], [FIRST]])
+  })
+
+  test.each([
+    [0, ['join-claim', 'write-status']],
+    [LATER, ['rest-claim', 'join-claim', 'write-status']],
+  ])('changes in single writes if its Service comes after %i ms, and is then an ordinary one', async (ms, expected) => {
+    const writes: string[] = []
+    watchWrites(site, (write) => writes.push(write) < 0)
+    await restore()
+    await site.sim.after(ms)
+    expect([await site.create('web'), writes]).toEqual([[FIRST], expected])
+    await site.remove('web')
+    expect(await site.create('new')).toEqual([FIRST])
+  })
+
+  test('that is shared forgets a Service that came and went, and still awaits the other', async () => {
+    const on = (port: number) => ({ annotations: { 'metallb.io/allow-shared-ip': 'key' }, spec: { ports: [{ port }] } })
+    await lost.create('a', on(80))
+    await lost.create('b', on(81))
+    await restore()
+    await site.create('a', on(80))
+    await site.remove('a')
+    const holders = [...site.sim.folder.facts.claims.values()].flatMap((claim) => claim.holders)
+    expect(holders.map(({ service }) => service).sort()).toEqual(['shop/b', 'shop/web'])
+  })
+})
+
 test('a pass leaves restored addresses open, and prints the adoption like doctor, but does not adopt', async () => {
   const { facts } = site.sim.folder
   const remedies = () =>
@@ -99,24 +176,72 @@ test('a pass leaves restored addresses open, and prints the adoption like doctor
 })
 
 describe('before its first pass, a pool with spares', () => {
-  test('serves restored claims, but does not give away the spares of the former cluster', async () => {
+  test('gives neither restored addresses nor the spares of the former cluster', async () => {
     lost.pool('lan', [RANGE], SPARES)
     await lost.pass()
     await restore()
-    expect([await site.create('web'), await site.create('new')]).toEqual([[FIRST], []])
-    expect(site.sim.folder.events.at(-1)?.message).toMatch(/waits for its first pass.*remove its annotation/)
+    expect([await site.create('web'), await site.create('new')]).toEqual([[], []])
+    expect(site.sim.folder.events.at(-1)?.message).toMatch(/waits for a sync with NetBox.*remove its annotation/)
     await site.pass()
+    expect(site.addressesOf('web')).toEqual([FIRST])
     expect([await lost.create('late'), site.addressesOf('new')]).toEqual([[SECOND], ['192.0.2.130']])
   })
 
-  test('chooses no address for a reservation, and does not delay other pools', async () => {
+  test('chooses no address for a reservation, and does not delay a pool that comes before it', async () => {
     await lost.pass()
     site.pool('lan', [RANGE], SPARES)
-    site.pool('other', ['203.0.113.1/32'], {})
+    site.pool('first', ['203.0.113.1/32'], {})
     site.reserve('team', { mode: 'Static', fromPool: { pool: 'lan', ipv4: 1 } })
     expect(await site.create('web')).toEqual(['203.0.113.1'])
     await site.pass()
     await site.sim.after(5_000)
     expect(site.sim.folder.facts.reservations.get('team')?.chosen).toEqual([SECOND])
+  })
+})
+
+describe('a Service waits for its shared pool, and takes no address of the next one,', () => {
+  beforeEach(() => site.pool('public', ['203.0.113.0/28', '2001:db8::/120'], {}))
+
+  test('before the first pass, and when the spares are used up, but not when the pool is full or lacks its family', async () => {
+    site.pool('lan', [`${FIRST}/31`], SPARES)
+    expect(await site.create('six', { spec: { ipFamilies: ['IPv6'] } })).toEqual(['2001:db8::'])
+    for (const [name, ip] of Object.entries({ a: FIRST, b: SECOND })) {
+      expect(await site.create(name)).toEqual([])
+      await site.pass()
+      expect(site.addressesOf(name)).toEqual([ip])
+    }
+    expect(await site.create('c')).toEqual(['203.0.113.0'])
+  })
+
+  test('after the pool was widened, once the seen part is used', async () => {
+    site.pool('lan', [`${SECOND}/32`], SPARES)
+    await site.pass()
+    site.pool('lan', [RANGE], SPARES)
+    expect([await site.create('a'), await site.create('b'), await site.create('c', fixed(FIRST))]).toEqual([[SECOND], [], []])
+  })
+
+  test.each(['1', '128'])('after a synced pool got the annotation for %s spares', async (spares) => {
+    site.pool('lan', [RANGE])
+    await site.pass()
+    site.pool('lan', [RANGE], { ...SPARES, 'clarion.dev/netbox-spare': spares })
+    expect(await site.create('a')).toEqual([])
+  })
+
+  test('but not if release 0.6 has synced the pool', async () => {
+    const report = {
+      pool: 'metallb-system/lan',
+      lastPass: '2026-05-01T10:00:00.000Z',
+      conflictCount: 0,
+      conflicts: [],
+      closed: {},
+    }
+    const metadata = { name: 'netbox-lan', annotations: { 'status.clarion.dev/netbox': JSON.stringify(report) } }
+    const spec = { mode: 'Exclude', addresses: [FIRST] }
+    site.sim.folder.write(
+      'netbox-lan.yaml',
+      JSON.stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata, spec }),
+    )
+    site.pool('lan', [RANGE], SPARES)
+    expect(await site.create('a')).toEqual([SECOND])
   })
 })

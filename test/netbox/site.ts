@@ -3,11 +3,14 @@ import { spanText } from '@clarion/core'
 import { type ApiAnswer, type ApiRequest, NETBOX_REPORT, netBoxReportText, type PlainObject, textAt } from '@clarion/kube'
 import { parse } from 'yaml'
 import { readSaved } from '../../packages/cli/src/commands/backup/backup.ts'
-import { type RestoreReport, restoreSaved } from '../../packages/cli/src/commands/backup/restore.ts'
+import { restoreSaved } from '../../packages/cli/src/commands/backup/restore.ts'
+import type { RestoreReport } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import { factsAfter } from '../../packages/cli/src/commands/backup/restored-facts.ts'
 import { type HttpRequest, netBoxClient, type SendHttp } from '../../packages/cli/src/commands/netbox/client.ts'
 import { type PassCluster, type PassOptions, type PassResult, runPass } from '../../packages/cli/src/commands/netbox/pass.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
+import { answered } from '../../packages/kube/src/client/failure.ts'
+import { atNextVersion } from '../../packages/kube/src/folder/state/perform.ts'
 import { mergePatch, seconds } from '../../packages/kube/src/kinds/plain.ts'
 import { NAMESPACE } from '../lab/cluster/manifests.ts'
 import { type PoolWords, poolYaml, type ServiceWords, serviceYaml } from '../sim/manifests.ts'
@@ -42,7 +45,10 @@ export interface Site {
   remove(name: string): Promise<void>
   addressesOf(name: string): readonly string[]
   backUp(): Promise<readonly Saved[]>
-  restore(saved: readonly Saved[], dryRun?: boolean): Promise<RestoreReport>
+  restore(
+    saved: readonly Saved[],
+    options?: { readonly dryRun?: boolean; readonly move?: boolean; readonly gate?: Gate },
+  ): Promise<RestoreReport>
   pass(options?: Partial<PassOptions> & { readonly gate?: Gate; readonly send?: SendHttp }): Promise<PassResult>
 }
 
@@ -104,14 +110,17 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       return settle()
     },
     backUp: async () => (await readSaved(client, NAMESPACE)).saved,
-    async restore(saved, dryRun = false) {
-      const facts = { ...factsAfter(folder.facts, [], 0), services: new Map(folder.facts.services) }
+    async restore(saved, { dryRun = false, move = false, gate = OPEN_GATE } = {}) {
+      const read = () => ({ ...factsAfter(folder.facts, [], 0), services: new Map(folder.facts.services) })
       const report = await restoreSaved(saved, {
-        client,
-        facts,
+        client: { request: (request) => gate(`${request.method} ${request.path}`, () => client.request(request)) },
+        facts: read(),
+        readAfter: (ms) => gate('WAIT', () => sim.after(ms).then(read)),
         namespace: NAMESPACE,
         lbClass: undefined,
         dryRun,
+        move,
+        moveCommand: 'clarion restore saved.yaml --move',
         now: sim.clock.now(),
       })
       if (!dryRun) await settle()
@@ -132,8 +141,8 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
   }
 }
 
-/** Lists and creates claims, reservations and pools as an API server does. */
-function answerFromFolder({ path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
+/** Lists and creates claims, reservations and pools, and patches claims, as an API server does. */
+function answerFromFolder({ method, path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
   if (body === undefined) {
     const files = [...folder.facts.reservations.keys(), ...folder.facts.config.pools.map(({ name }) => `pool-${name}`)]
     const all: PlainObject[] = [...folder.state.values(), ...files.map((file) => parse(folder.read(`${file}.yaml`) ?? ''))]
@@ -141,10 +150,17 @@ function answerFromFolder({ path, body }: ApiRequest, { folder, clock }: Simulat
     return { ok: true, body: { metadata: { resourceVersion: '1' }, items } }
   }
   if (path.includes('dryRun')) return { ok: true, body }
-  const name = textAt(body, 'metadata', 'name')
-  const metadata = { uid: `restored-${name}`, resourceVersion: '1', creationTimestamp: seconds(clock.now()) }
-  if (body.kind === 'AddressClaim')
-    folder.writeState(`.clarion/controller/addressclaims/${name}.yaml`, mergePatch(body, { metadata }))
+  const name = textAt(body, 'metadata', 'name') ?? path.split('/').at(-1)
+  const claimFile = `.clarion/controller/addressclaims/${name}.yaml`
+  const claim = folder.state.get(claimFile)
+  if (method === 'PATCH') {
+    if (claim === undefined) return answered(404, { reason: 'NotFound' }, undefined)
+    folder.writeState(claimFile, atNextVersion(mergePatch(claim, body), textAt(claim, 'metadata', 'resourceVersion') ?? ''))
+    return { ok: true, body }
+  }
+  if (claim !== undefined) return answered(409, { reason: 'AlreadyExists' }, undefined)
+  const metadata = { uid: `restored-${name}-${clock.now()}`, resourceVersion: '1', creationTimestamp: seconds(clock.now()) }
+  if (body.kind === 'AddressClaim') folder.writeState(claimFile, mergePatch(body, { metadata }))
   else folder.write(`${body.kind === 'IPAddressPool' ? 'pool-' : ''}${name}.yaml`, JSON.stringify(body))
   return { ok: true, body }
 }

@@ -68,6 +68,8 @@ export interface Simulation {
   stopController(): void
   /** The controller dies when it is about to do an effect of this kind, without doing it. */
   controllerDiesBefore(effect: Effect['do']): void
+  /** `survives` sees each effect of every controller before it is done. If it returns false, the controller dies instead. */
+  beforeEachEffect(survives: (effect: Effect) => boolean): void
   /** Default: with gossip. */
   startSpeaker(node: string, gossips?: boolean): void
   /** SIGTERM. Resolves when it has ended, which needs an advancing clock. */
@@ -123,6 +125,7 @@ export function simulate({
   const isTogether = (a: string, b: string) => groups.length === 0 || groups.some((group) => group.has(a) && group.has(b))
   const nodeOf = (mac: string) => [...nodes.values()].find(({ macs }) => [...macs.values()].some((own) => own === mac))?.name
   let controller: SimController | undefined
+  let survives: (effect: Effect) => boolean = () => true
   let deathBefore: Effect['do'] | undefined
 
   function makeNode(name: string, i: number) {
@@ -197,7 +200,7 @@ export function simulate({
       stopController()
       const own = leash(clock)
       const cluster = folder.open('controller', own, (effect) => {
-        if (effect.do !== deathBefore) return true
+        if (survives(effect) && effect.do !== deathBefore) return true
         deathBefore = undefined
         stopController()
         return false
@@ -205,6 +208,9 @@ export function simulate({
       controller = startController({ cluster, lbClass, clock: own, random, log: log('controller') })
     },
     stopController,
+    beforeEachEffect(judge) {
+      survives = judge
+    },
     controllerDiesBefore(effect) {
       deathBefore = effect
     },

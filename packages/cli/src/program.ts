@@ -14,7 +14,8 @@ import {
   SHEET_FORMATS,
 } from './commands/addresses.ts'
 import { type BackupOptions, backUp, renderBackup } from './commands/backup/backup.ts'
-import { isRestored, type RestoreOptions, renderRestore, restore } from './commands/backup/restore.ts'
+import { type RestoreOptions, restore } from './commands/backup/restore.ts'
+import { isRestored, renderRestore } from './commands/backup/restore-report.ts'
 import { completion, listNames, NAME_KINDS, type NameKind, SHELLS, type Shell } from './commands/completion.ts'
 import { convert, renderConversion } from './commands/convert/convert.ts'
 import { type DiagnoseOptions, diagnose, renderDiagnosis } from './commands/diagnose/diagnose.ts'
@@ -223,6 +224,11 @@ export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () 
       .command('restore')
       .description('create the objects of a backup that are missing')
       .argument('<file>', 'a backup, the output of kubectl get -o yaml, a folder of such files, or - for standard input')
+      .option(
+        '--move',
+        'move Services that have other addresses back to those of the backup, and wait; their open connections break',
+        false,
+      )
       .option('--dry-run', 'show who would get which address, and change nothing', false),
     async (connection, options: RestoreOptions, [file = '']) => {
       const report = await restore(file, connection, options)

@@ -106,6 +106,8 @@ export interface JoinClaim extends Omit<ClaimAddress, 'do' | 'pool'> {
    * not know of the rest.
    */
   readonly wakes?: boolean
+  /** The status of the Service shows its former addresses, so the claim's move does not name it any more. */
+  readonly endsMove?: true
 }
 
 /** Compare-and-swap of a claim's holders: the Service is marked as leaving, while others stay. The claim's uid is a precondition. */
@@ -168,6 +170,8 @@ export interface RestClaim extends Freeing {
 }
 
 export interface Freeing extends OnlyIfGone {
+  /** The time of the claim's move when this was planned. A move that was ordered since must not be deleted with the claim. */
+  readonly moveAt?: number
   readonly address: Ip
   readonly claimUid: string
   /** Its last holder. */

@@ -177,6 +177,8 @@ export interface PoolView {
   /** undefined: warn. */
   readonly conflict?: ConflictPolicy | undefined
   readonly netbox?: NetBoxRule | undefined
+  /** It asks for spares, so other clusters use its range too. That holds even if its annotations have a fault. */
+  readonly isShared?: true
 }
 
 /** Annotations clarion.dev/netbox-tag and clarion.dev/netbox-spare of a pool. */
@@ -250,11 +252,28 @@ export interface ClaimView {
   readonly uid: string
   readonly resourceVersion: string
   /** It came from a backup at this time, in milliseconds since the epoch. Its holders may come later, with other uids. */
-  readonly restoredAt?: number
+  readonly restoredAt?: number | undefined
+  /** The uids of the holders from the backup that no Service has replaced yet. Undefined: all holders. */
+  readonly awaited?: readonly string[] | undefined
+  /** The names of the reservations that listed the address already in the backup. Undefined: the restoring tool did not say. */
+  readonly overrides?: readonly string[] | undefined
+  readonly move?: Move | undefined
   /** Its text for `kubectl get` is missing, or one of the two copies of its rest. The next write adds that. */
   readonly isIncomplete?: true
   /** The other program that wrote it last, if it is incomplete. */
   readonly otherWriter?: string
+}
+
+/** `clarion restore --move` orders that an address goes back to the Services that had it in a backup. */
+export interface Move {
+  /** The time of the order, in milliseconds since the epoch. */
+  readonly at: number
+  /** The Services that do not have it yet, each with all its former addresses. */
+  readonly to: ReadonlyMap<ServiceKey, readonly Ip[]>
+  /** These holders have no address to go back to. They make way if another one is free. */
+  readonly evicts: readonly ServiceKey[]
+  /** As in a restored claim. */
+  readonly overrides: readonly string[]
 }
 
 export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'

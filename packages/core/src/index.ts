@@ -22,14 +22,15 @@ export {
   planAddresses,
   type Stretch,
 } from './addresses/address-plan.ts'
+export { OF_NETBOX } from './addresses/precedence.ts'
 export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
-export { CLAIM_WAITS_MS, claimRestsUntil } from './addresses/restored-claims.ts'
+export { awaitedAfter, awaitsUntil, CLAIM_RESTS_MS, CLAIM_WAITS_MS, openMoveOf, withMove } from './addresses/restored-claims.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './allocate/claim-rules.ts'
-export { whyNotKeep } from './allocate/decide.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export type { Decision, Refusal } from './allocate/decision.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
+export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
 export {
   type BlockedRelease,
   blockedSentence,
@@ -183,6 +184,7 @@ export {
   type Holder,
   isOurs,
   type Labels,
+  type Move,
   type NodeView,
   type PoolView,
   type PortText,
@@ -213,12 +215,13 @@ export {
 export type { KeptEntry, NetBoxReport, QuotaView, ReservationView } from './reserve/objects.ts'
 export { quotaStatus } from './reserve/quotas.ts'
 export { heldByReservation, heldOf, reservationStatusIn } from './reserve/reservation-status.ts'
-export type { Reservation } from './reserve/reservations.ts'
+export { type Reservation, readReservations, reservationHas } from './reserve/reservations.ts'
 export { isForNamespace } from './reserve/restraints.ts'
 export {
   joinSpans,
   overlaySpans,
   parseSpan,
+  parseSpans,
   type Span,
   spanOf,
   spanOfCidr,

@@ -2,12 +2,13 @@
 import type { ClaimView, ReservationView } from '@clarion/core'
 import type { ApiAnswer, ApiClient } from './client/client.ts'
 import { type ApiFailure, noAnswer } from './client/failure.ts'
-import { restStatus } from './kinds/address-claim.ts'
+import { claimName, restStatus } from './kinds/address-claim.ts'
 import { choiceBackup } from './kinds/address-reservation.ts'
 import { BACKUP } from './kinds/backup.ts'
 import { KINDS, type Kind, pathOf, withQuery } from './kinds/kinds.ts'
 import { NETBOX_REPORT, netBoxReportText } from './kinds/netbox-report.ts'
 import { at, isPlainObject, mergePatch, type PlainObject, textAt } from './kinds/plain.ts'
+import { MOVE, moveText, RESTORE } from './kinds/restored-claim.ts'
 
 /** In the order of a restore. Pools follow the claims and reservations, so that no waiting Service takes an address of another. */
 export const SAVED_KINDS = [
@@ -34,6 +35,12 @@ export interface Saved {
   readonly reservation?: ReservationView
 }
 
+export type SavedClaim = Saved & { readonly claim: ClaimView }
+
+export const isSavedClaim = (saved: Saved): saved is SavedClaim => saved.claim !== undefined
+
+export { MOVE }
+
 type Client = Pick<ApiClient, 'request'>
 
 const PAGE = 500
@@ -46,7 +53,8 @@ export function savedKindOf(object: unknown): SavedKind | undefined {
 }
 
 /** Returns undefined for a claim that was being released. */
-export function asSaved(kind: SavedKind, written: PlainObject): Saved | { readonly invalid: string } | undefined {
+export function asSaved(kind: SavedKind, found: PlainObject): Saved | { readonly invalid: string } | undefined {
+  const written = withoutRestoreNotes(found)
   const name = textAt(written, 'metadata', 'name')
   if (name === undefined) return { invalid: `a ${kind} has no name` }
   const { metadata, status: _, ...content } = written
@@ -66,8 +74,8 @@ export function asSaved(kind: SavedKind, written: PlainObject): Saved | { readon
         reservation: view,
       }
     // The passes were those of the former cluster, which may have used its spares since.
-    const { pool, closed } = view.netbox
-    const netbox = { pool, closed, kept: view.netbox.kept, conflictCount: 0, conflicts: [] }
+    const { pool, closed, foreign, blocked } = view.netbox
+    const netbox = { pool, closed, kept: view.netbox.kept, foreign, blocked, conflictCount: 0, conflicts: [] }
     const reset = mergePatch(object, { metadata: { annotations: { [NETBOX_REPORT]: netBoxReportText(netbox) } } })
     return { kind, name, object: reset, reservation: { ...view, netbox } }
   }
@@ -77,6 +85,35 @@ export function asSaved(kind: SavedKind, written: PlainObject): Saved | { readon
   const { view: claim } = read
   if (claim.phase === 'Releasing') return undefined
   return { kind, name, object: claim.rest === undefined ? object : withCopy(JSON.stringify(restStatus(claim.rest))), claim }
+}
+
+function withoutRestoreNotes(object: PlainObject): PlainObject {
+  const hasNotes = [RESTORE, MOVE].some((name) => at(object, 'metadata', 'annotations', name) !== undefined)
+  return hasNotes ? mergePatch(object, annotating({ [RESTORE]: null, [MOVE]: null })) : object
+}
+
+const annotating = (annotations: PlainObject): PlainObject => ({ metadata: { annotations } })
+
+/** Notes on a saved claim which reservations it overrides. */
+export function withOverrides(saved: SavedClaim, overrides: readonly string[]): SavedClaim {
+  const object = mergePatch(saved.object, annotating({ [RESTORE]: JSON.stringify({ overrides }) }))
+  return { ...saved, object, claim: { ...saved.claim, overrides } }
+}
+
+/**
+ * Notes a move on the claim of an address, whoever holds it, or removes the move. An address without a claim gets one that has no holder,
+ * and so rests.
+ */
+export async function writeMove(client: Client, { address, pool, move }: ClaimView): Promise<ApiAnswer> {
+  const kind = 'AddressClaim'
+  const name = claimName(address)
+  const note = annotating({ [MOVE]: move === undefined ? null : moveText(move) })
+  const patch = () => client.request({ method: 'PATCH', path: `${pathOf(kind)}/${name}`, patch: 'merge', body: note })
+  const patched = await patch()
+  if (patched.ok || patched.status !== 404 || move === undefined) return patched
+  const claim = { apiVersion: KINDS[kind].apiVersion, kind, metadata: { name }, spec: { address, pool, holders: [] } }
+  const created = await client.request({ method: 'POST', path: pathOf(kind), body: mergePatch(claim, note) })
+  return created.ok || created.reason !== 'AlreadyExists' ? created : patch()
 }
 
 /** The object with the namespace that it has in this installation. */

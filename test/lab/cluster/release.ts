@@ -7,6 +7,8 @@ import { run } from '../machine/run.ts'
 
 /** The release that clusters run before this one. */
 export const RELEASED = 'e847c0f'
+/** They have `clarion backup`, but no late restore. */
+export const RELEASES_WITHOUT_MOVES = ['89e586f', 'e847c0f']
 export const RELEASE_WITHOUT_GATEWAYS = 'a29b015'
 export const FIRST_RELEASE_WITH_BGP = '5bc1f88'
 export const RELEASE_WITHOUT_BGP = 'aefe146'

@@ -1,5 +1,6 @@
 /** Does the allocator's effects on views in memory, with the preconditions that the API server checks. */
 import {
+  awaitedAfter,
   type ClaimEffect,
   type ClaimView,
   type Effect,
@@ -67,7 +68,8 @@ function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { versio
     default: {
       const edited = editClaim(claim, effect)
       if ('why' in edited) return 'refused'
-      return { ...claim, pool: edited.pool, sharing: edited.sharing, holders: edited.holders, ...ASSIGNED }
+      const { pool, sharing, holders, remainingMove: move = claim.move } = edited
+      return { ...claim, pool, sharing, holders, awaited: awaitedAfter(claim, holders), move: move ?? undefined, ...ASSIGNED }
     }
   }
 }

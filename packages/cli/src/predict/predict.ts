@@ -3,7 +3,7 @@
  * one, and the writes for different Services overtake each other. So other orders are tried too, and their results are noted.
  */
 import { isDeepStrictEqual } from 'node:util'
-import type { Decision, ServiceKey } from '@clarion/core'
+import { type Decision, isSameSet, type ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { sha256 } from '../cluster/decide.ts'
 import { copyObjects, type Edit, type Ending, Rehearsal, type Scene } from './rehearsal.ts'
@@ -42,8 +42,6 @@ export function predict(scene: Scene): Prediction {
 }
 
 export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (decision && 'ips' in decision ? decision.ips : [])
-
-const isSameSet = (a: readonly Ip[], b: readonly Ip[]): boolean => a.length === b.length && a.every((ip) => b.includes(ip))
 
 export function findEdits({ before, after }: Scene): readonly Edit[] {
   const [old, edited] = [copyObjects(before), copyObjects(after)]

@@ -49,6 +49,8 @@ export interface Scene {
   readonly lbClass: string | undefined
   /** Milliseconds since the epoch. */
   readonly now: number
+  /** Restored addresses of a shared pool do not wait for NetBox. */
+  readonly assumesSync?: boolean
 }
 
 export interface Ending {
@@ -56,8 +58,8 @@ export interface Ending {
   readonly blocked: BlockedRelease | undefined
 }
 
-/** A cluster comes to rest in a few passes. The bound keeps a bug from hanging the command. */
-const MOST_PASSES = 10_000
+/** A cluster comes to rest in a few passes, or in a few for each Service if they move one after the other. The bound keeps a bug from hanging the command. */
+const MOST_PASSES = 100_000
 
 export class Rehearsal {
   readonly #scene: Scene
@@ -75,11 +77,11 @@ export class Rehearsal {
   #versions = 0
 
   constructor(scene: Scene) {
-    const { before, after, lbClass } = scene
+    const { before, after, lbClass, assumesSync } = scene
     this.#scene = scene
     this.#objects = { ...copyObjects(before), claims: new Map(before.claims) }
     this.#edited = copyObjects(after)
-    this.#index = rebuildAddressIndex({ ...indexedFacts(before), config: undefined, lbClass })
+    this.#index = rebuildAddressIndex({ ...indexedFacts(before), config: undefined, lbClass, assumesSync })
     this.#otherAllocatorActive = isOtherAllocatorActive(before)
     this.#marked = new Set(allKeys(before))
     this.#confirmed = after.confirmedRelease

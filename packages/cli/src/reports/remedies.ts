@@ -88,7 +88,7 @@ const REFUSALS: Remedies = {
     `remove the request for ${asked}, or the annotation clarion.dev/reservation: ${reservation}`,
   QuotaExceeded: ({ quota }) => `release an address that counts against AddressQuota ${quota}, or raise the quota`,
   NetBoxAwaited: ({ pool }, namespace) =>
-    `let a pass of \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
+    `let a sync by \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
   PoolChanged: () => 'nothing to do: it moves to the pool that it requests',
   RequestChanged: () => 'nothing to do: it moves to the addresses that it requests',
   RestoreUnderWay: () => 'wait a few seconds, or restore the pool of its former address',
@@ -110,7 +110,7 @@ const POOLS: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = 
   NotForNamespace: () => 'add the namespace to spec.serviceAllocation',
   NotForService: () => 'give the Service the labels in spec.serviceAllocation.serviceSelectors',
   NamespaceUnknown: () => 'wait until the controller has read the namespace',
-  NetBoxAwaited: () => 'let a pass of `clarion netbox` succeed',
+  NetBoxAwaited: () => 'let a sync by `clarion netbox` succeed',
   QuotaExceeded: () => 'raise the AddressQuota, or release an address that counts against it',
 }
 

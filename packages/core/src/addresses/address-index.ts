@@ -12,6 +12,7 @@ import {
   type Configuration,
   isOurs,
   type Labels,
+  type Move,
   type RestRule,
   type ServiceKey,
   type ServiceView,
@@ -22,13 +23,16 @@ import { compareIps } from '../pools/sorted.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import type { Reservation } from '../reserve/reservations.ts'
 import { Restraints } from '../reserve/restraints.ts'
-import { AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
+import { spanOfCidr, subtractSpans } from '../reserve/span.ts'
+import { AddressRecords, ClaimsByService, isFree, namespacesOf } from './address-record.ts'
 import { findReplaced, findStayingNamespaces, type Uses } from './moves.ts'
 import { Namespaces, type PinnedPools } from './namespaces.ts'
+import { findPrecedence, type Precedence, type PrecedenceFacts } from './precedence.ts'
 import { type RestingAddresses, whyKept } from './resting.ts'
-import { isRestoredFor } from './restored-claims.ts'
+import { awaitsUntil, openMoveOf } from './restored-claims.ts'
 import {
   type AddressRecord,
+  findInWay,
   isHeldBy,
   isRecorded,
   occupancyOf,
@@ -60,17 +64,28 @@ export class AddressIndex {
     { serviceOf: (key) => this.#services.get(key), isAwaited: (group) => this.#waiting.hasGroup(group) },
     this.restraints,
   )
-  readonly #claims = new ClaimsByService()
+  readonly #claims = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
+  readonly #moves = new ClaimsByService(movedBy)
   /** Services of this allocator. */
   readonly #services = new Map<ServiceKey, ServiceView>()
   readonly #planned = new Map<ServiceKey, readonly Ip[]>()
-  readonly #uses: Uses = { records: this.#records, givenTo: (key) => [...this.#claims.of(key), ...this.plannedOf(key)] }
+  readonly #uses: Uses = {
+    records: this.#records,
+    givenTo: (key) => [
+      ...this.#claims.of(key),
+      ...this.plannedOf(key),
+      ...this.restoredRestsOf(key).map(({ address }) => address),
+    ],
+  }
+  readonly #precedenceFacts: PrecedenceFacts
   readonly #requesters = new Set<ServiceKey>()
   readonly #namespaces = new Namespaces()
   #config: Configuration | undefined
 
-  constructor(lbClass: string | undefined) {
+  constructor(lbClass: string | undefined, { assumesSync = false }: Pick<AddressFacts, 'assumesSync'> = {}) {
     this.#lbClass = lbClass
+    const serviceOf = (key: ServiceKey) => this.serviceOf(key)
+    this.#precedenceFacts = { records: this.#records, restraints: this.restraints, serviceOf, assumesSync }
   }
 
   /** Undefined while no configuration was read. */
@@ -165,9 +180,11 @@ export class AddressIndex {
   noteClaim(ip: Ip, claim: ClaimView | undefined): boolean {
     const { claim: before, plannedFor } = this.#records.at(ip)
     this.#claims.replace(before, claim)
+    this.#moves.replace(before, claim)
     const still = claim === undefined ? plannedFor : plannedFor.filter((key) => this.#mayStillHave(key, claim))
     for (const key of plannedFor) if (!still.includes(key)) this.#unplan(key, ip)
-    return this.#records.change(ip, { claim, hidden: false, plannedFor: still })
+    const endsMove = before?.move !== undefined && claim?.move === undefined
+    return this.#records.change(ip, { claim, hidden: false, plannedFor: still }) || endsMove
   }
 
   /** Addresses that a Service will have and holds no claim of yet. True: an address became free, or could be shared. */
@@ -236,30 +253,45 @@ export class AddressIndex {
     return whyNotShared(ip, this.#records.at(ip), service, () => this.#records.occupancyAt(ip))
   }
 
-  /** Why cool-down, reservations, NetBox or quotas keep the Service from an address. Undefined if it has it, or had it in a backup. */
+  findInWay(ip: Ip, service: ServiceView): readonly ServiceKey[] {
+    return findInWay(service, this.#records.occupancyAt(ip))
+  }
+
+  precedenceAt(ip: Ip, service: ServiceView, now: number): Precedence {
+    return findPrecedence(ip, service, this.#precedenceFacts, now)
+  }
+
+  /** Why the order of precedence keeps the Service from an address. Its ordinary rules are NetBox, cool-down, reservations and quotas. */
   whyNotGain(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
+    const precedence = this.precedenceAt(ip, service, now)
+    if (precedence.row !== 'Ordinary') return precedence.refusal
     const record = this.#records.at(ip)
-    if (this.#has(record, service) || isRestoredFor(record.claim, service, now)) return undefined
     const pool = this.poolAt(ip)?.name
-    const awaited = pool === undefined || record.shownBy.length > 0 ? undefined : this.restraints.whyAwaited(pool)
+    const unseen = pool === undefined || record.shownBy.length > 0 ? undefined : this.restraints.whyUnseen(pool, ip)
     const refusal =
-      awaited ?? whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
+      unseen ?? whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
     if (refusal !== undefined || pool === undefined || !this.restraints.hasQuotas) return refusal
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
     return this.restraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
-  /** Why NetBox or quotas keep the Service from the free addresses of a pool. */
+  /** Why quotas keep the Service from the free addresses of a pool. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
-    const awaited = this.restraints.whyAwaited(pool)
-    if (awaited !== undefined || !this.restraints.hasQuotas) return awaited
+    if (!this.restraints.hasQuotas) return undefined
     return this.restraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
-  /** A status counts: a Service keeps the address that it was found with, even if it was reserved since. */
-  #has({ claim, plannedFor, shownBy }: AddressRecord, { key, uid }: ServiceView): boolean {
-    const isShown = shownBy.includes(key) && this.#services.get(key)?.uid === uid
-    return isShown || plannedFor.includes(key) || claim?.holders.some((holder) => holder.uid === uid) === true
+  /** The free address of a pool that is assigned next. A shared pool gives only one that a pass has seen. */
+  nextFree(pool: Pool, family: Family): Ip | undefined {
+    const unseen = this.restraints.unseenIn(pool.name)
+    if (unseen.length === 0) return pool.nextFree(family)
+    // Only recorded addresses are open in the seen part, so the search is short.
+    const spans = pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr))
+    const reserved = spans.flatMap((span) => this.restraints.reserved.within(span))
+    return subtractSpans(spans, [...unseen, ...reserved, ...(pool.view.usedByCluster ?? []).map(spanOfCidr)])
+      .values()
+      .flatMap((span) => pool.addressesIn(span))
+      .find((ip) => this.poolAt(ip) === pool && isFree(this.#records.at(ip)))
   }
 
   /** The lowest address of a reservation in a pool that the Service can hold. O(its addresses in use): reservations are small, or lightly used. */
@@ -267,12 +299,11 @@ export class AddressIndex {
     pool: Pool,
     family: Family,
     reservation: Reservation,
-    service: ServiceView,
-    now: number,
+    { service, now, leaves }: AllocationRequest,
   ): Ip | Refusal | undefined {
     const { reserved } = this.restraints
     const spans = reserved.ownOf(reservation).filter((span) => span.family === family)
-    const isOpen = (ip: Ip) => this.poolAt(ip) === pool && this.whyNotHold(ip, service) === undefined
+    const isOpen = (ip: Ip) => this.poolAt(ip) === pool && !leaves?.includes(ip) && this.whyNotHold(ip, service) === undefined
     // Naming a reservation of one address is a request for that address.
     const isNamed = service.request.reservation === reservation.name || reservation.autoBind.has(service.key)
     const listed = reservation.entries.filter(({ span }) => span.family === family)
@@ -304,12 +335,29 @@ export class AddressIndex {
     const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
     const resting = this.resting.keptFor(key).filter((ip) => this.mayRest(ip))
     const inherited = [...former, ...resting, ...this.restraints.reserved.keptFor(key)]
-    const restored = inherited.filter((ip) => isRestoredFor(this.claimAt(ip), service, now))
+    const restored = this.restoredFor(service, now).filter((ip) => this.whyNotGain(ip, service, now) === undefined)
     const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
     return {
       own: [...own].filter(mayHold),
       inherited: inherited.filter((ip) => mayHold(ip) && this.whyNotGain(ip, service, now) === undefined),
     }
+  }
+
+  /** The addresses whose claims await the Service since a restore. */
+  restoredFor(service: ServiceView, now: number): readonly Ip[] {
+    const { key } = service
+    const named = [...this.#moves.of(key), ...this.#claims.of(key), ...this.resting.keptFor(key)]
+    return named.filter((ip) => awaitsUntil(this.claimAt(ip), service, now) !== undefined)
+  }
+
+  restoredRestsOf(key: ServiceKey): readonly ClaimView[] {
+    const claims = this.resting.keptFor(key).flatMap((ip) => this.claimAt(ip) ?? [])
+    return claims.filter(({ rest }) => rest?.isRestored)
+  }
+
+  /** The open moves that bring the Service back, or evict it. */
+  movesOf(key: ServiceKey, now: number): readonly Move[] {
+    return this.#moves.of(key).flatMap((ip) => openMoveOf(this.claimAt(ip), now) ?? [])
   }
 
   /** Another Service has the claim or will have it: the claim is joined then, not created. */
@@ -359,7 +407,21 @@ export class AddressIndex {
     const holders = [...(before?.holders ?? []), ...(claim?.holders ?? [])]
     const keys = new Set([...shownBy, ...holders.map(({ service }) => service), ...plannedFor])
     for (const key of before === undefined || claim === undefined ? [] : unchangedHolders(before, claim)) keys.delete(key)
-    return keys
+    return claim?.move === undefined ? keys : new Set([...keys, ...this.#followMoves(claim)])
+  }
+
+  /** The Services of a move, and all that they wait for. A change of one claim can make any of them the one that must step aside. */
+  #followMoves(claim: ClaimView): ReadonlySet<ServiceKey> {
+    const reached = new Set(movedBy(claim))
+    for (const key of reached) {
+      const holders = this.#moves.of(key).flatMap((ip) => this.claimAt(ip)?.holders ?? [])
+      for (const { service } of holders) reached.add(service)
+    }
+    return reached
+  }
+
+  serviceOf(key: ServiceKey): ServiceView | undefined {
+    return this.#services.get(key)
   }
 
   /** The Services of this allocator. */
@@ -405,6 +467,10 @@ export class AddressIndex {
   }
 }
 
+function movedBy({ move }: ClaimView): readonly ServiceKey[] {
+  return move === undefined ? [] : [...move.to.keys(), ...move.evicts]
+}
+
 function without(keys: readonly ServiceKey[], key: ServiceKey): readonly ServiceKey[] {
   return keys.filter((other) => other !== key)
 }
@@ -420,11 +486,13 @@ export interface AddressFacts {
   /** Undefined while no configuration was read. */
   readonly config: Configuration | undefined
   readonly lbClass: string | undefined
+  /** See PrecedenceFacts. */
+  readonly assumesSync?: boolean | undefined
 }
 
 /** The index that the events of these facts lead to. */
 export function rebuildAddressIndex(facts: AddressFacts): AddressIndex {
-  const index = new AddressIndex(facts.lbClass)
+  const index = new AddressIndex(facts.lbClass, facts)
   index.useReservations(facts.reservations?.values() ?? [])
   index.useQuotas(facts.quotas?.values() ?? [])
   index.usePools(facts.config)

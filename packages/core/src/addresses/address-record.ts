@@ -142,12 +142,13 @@ function opens(before: Occupancy | undefined, after: Occupancy): boolean {
 
 const NO_NAMESPACES: ReadonlySet<string> = new Set()
 
-/** Namespaces whose Services have it. `counts` can leave Services out. */
+/** Namespaces whose Services have it, or get it back from a backup. `counts` can leave Services out. */
 export function namespacesOf(
   { claim, shownBy, plannedFor }: AddressRecord,
   counts: (key: ServiceKey) => boolean = () => true,
 ): ReadonlySet<string> {
   const keys = [...shownBy, ...(claim?.holders ?? []).map(({ service }) => service), ...plannedFor]
+  if (keys.length === 0 && claim?.rest?.isRestored && claim.rest.for !== undefined) keys.push(claim.rest.for)
   return keys.length === 0 ? NO_NAMESPACES : new Set(keys.filter(counts).map(namespaceOf))
 }
 
@@ -155,15 +156,20 @@ function onlyRests({ claim, ...others }: AddressRecord): boolean {
   return claim?.phase === 'Resting' && isFree({ claim: undefined, ...others })
 }
 
-function isFree({ claim, shownBy, plannedFor, hidden }: AddressRecord): boolean {
+export function isFree({ claim, shownBy, plannedFor, hidden }: AddressRecord): boolean {
   return claim === undefined && shownBy.length === 0 && plannedFor.length === 0 && !hidden
 }
 
 const NO_IPS: readonly Ip[] = []
 
-/** Addresses by the names of the Services that hold their claims. */
+/** Addresses by the names of the Services that their claims list. */
 export class ClaimsByService {
   readonly #ips = new Map<ServiceKey, readonly Ip[]>()
+  readonly #listedIn: (claim: ClaimView) => readonly ServiceKey[]
+
+  constructor(listedIn: (claim: ClaimView) => readonly ServiceKey[]) {
+    this.#listedIn = listedIn
+  }
 
   /** In order of address. */
   of(key: ServiceKey): readonly Ip[] {
@@ -171,7 +177,7 @@ export class ClaimsByService {
   }
 
   replace(before: ClaimView | undefined, after: ClaimView | undefined): void {
-    const [old, now] = [before, after].map((claim) => new Set(claim?.holders.map(({ service }) => service)))
+    const [old, now] = [before, after].map((claim) => new Set(claim && this.#listedIn(claim)))
     if (before !== undefined) for (const key of old ?? []) if (!now?.has(key)) this.#remove(key, before.address)
     if (after !== undefined) for (const key of now ?? []) if (!old?.has(key)) this.#add(key, after.address)
   }

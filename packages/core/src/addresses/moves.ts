@@ -6,7 +6,7 @@ import { type AddressRecords, namespacesOf } from './address-record.ts'
 
 export interface Uses {
   readonly records: Pick<AddressRecords, 'at' | 'poolOf'>
-  /** Returns the addresses that a Service has by a claim or a plan. */
+  /** Returns the addresses that a Service has by a claim or a plan, or that rest for it since a restore. */
   givenTo(key: ServiceKey): readonly Ip[]
 }
 

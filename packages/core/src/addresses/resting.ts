@@ -109,7 +109,8 @@ function compareRelease(a: RestingAddress, b: RestingAddress): number {
 }
 
 function keptForWhom({ claim, rest }: RestingAddress): readonly string[] {
-  return [rest.for, groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
+  // The sharing key in a claim with a move is that of the Service that had to leave.
+  return [rest.for, claim.move ? undefined : groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
 }
 
 /** The name of a pool has no line break. */

@@ -1,5 +1,5 @@
-/** How long a claim from a backup awaits its Services. allocate/restore.ts explains the waits. */
-import type { ClaimView, ServiceView } from '../facts.ts'
+/** Says which Services a claim awaits after a restore, and for how long. allocate/restore.ts has the reasons. */
+import type { ClaimView, Holder, Move, Rest, ServiceKey, ServiceView } from '../facts.ts'
 
 export const CLAIM_WAITS_MS = 300_000
 export const CLAIM_RESTS_MS = 86_400_000
@@ -9,19 +9,53 @@ export function endOfWait(since: number | undefined, ms: number, now: number): n
   return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined
 }
 
-/** Until then the claim keeps holders that do not exist. */
-export function claimWaitsUntil({ restoredAt, sharing }: ClaimView, now: number): number | undefined {
-  return endOfWait(restoredAt, sharing === undefined ? CLAIM_WAITS_MS : CLAIM_RESTS_MS, now)
+/** The holders that came from the backup, and that no Service has replaced yet. */
+export function awaitedHolders({ restoredAt, awaited, holders }: ClaimView): readonly Holder[] {
+  return restoredAt === undefined ? [] : holders.filter(({ uid }) => awaited?.includes(uid) !== false)
 }
 
-export function claimRestsUntil({ restoredAt }: ClaimView, now: number): number | undefined {
-  return endOfWait(restoredAt, CLAIM_RESTS_MS, now)
+/** The uids of the holders that the claim still awaits after a change. Undefined: it was not restored. */
+export function awaitedAfter(claim: ClaimView, holders: readonly Holder[]): readonly string[] | undefined {
+  if (claim.restoredAt === undefined) return undefined
+  const staying = new Set(holders.map(({ uid }) => uid))
+  return awaitedHolders(claim).flatMap(({ uid }) => (staying.has(uid) ? uid : []))
 }
 
-/** Whether the claim came from a backup, and awaits this Service. */
-export function isRestoredFor(claim: ClaimView | undefined, { key, uid }: ServiceView, now: number): boolean {
-  if (claim === undefined) return false
+/** Until then the claim keeps its holder of this name, although that Service does not exist. */
+export function claimWaitsUntil(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
+  const until = claimRestsUntil(claim, key, now)
+  return until === undefined || claim.sharing !== undefined ? until : endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now)
+}
+
+/** Until then the address is kept for its holder of this name. */
+export function claimRestsUntil(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
+  const isAwaited = awaitedHolders(claim).some(({ service }) => service === key)
+  return isAwaited ? endOfWait(claim.restoredAt, CLAIM_RESTS_MS, now) : undefined
+}
+
+/** The move of a claim, unless its day is over. */
+export function openMoveOf(claim: ClaimView | undefined, now: number): Move | undefined {
+  return endOfWait(claim?.move?.at, CLAIM_RESTS_MS, now) === undefined ? undefined : claim?.move
+}
+
+export function restOfMove({ at, to }: Move): Omit<Rest, 'since'> {
+  const [first] = to.keys()
+  return { for: first, until: at + CLAIM_RESTS_MS, isRestored: true }
+}
+
+/** A move replaces the cool-down of an address that nobody holds. */
+export function withMove(claim: ClaimView, move: Move | undefined): ClaimView {
+  const { rest } = claim
+  const isReplaced = rest !== undefined && move !== undefined && rest.since < move.at + CLAIM_RESTS_MS
+  return { ...claim, move, rest: isReplaced ? { ...restOfMove(move), since: rest.since || move.at } : rest }
+}
+
+/** Until then the claim awaits this Service. Undefined: it does not. */
+export function awaitsUntil(claim: ClaimView | undefined, { key, uid }: ServiceView, now: number): number | undefined {
+  if (claim === undefined) return undefined
   const { rest, holders } = claim
-  if (rest !== undefined) return rest.isRestored === true && rest.for === key && now < rest.until
-  return claimRestsUntil(claim, now) !== undefined && holders.some((holder) => holder.service === key && holder.uid !== uid)
+  const move = openMoveOf(claim, now)
+  if (move?.to.has(key)) return restOfMove(move).until
+  if (rest !== undefined) return rest.isRestored && rest.for === key && now < rest.until ? rest.until : undefined
+  return holders.some((holder) => holder.uid === uid) ? undefined : claimRestsUntil(claim, key, now)
 }

@@ -124,6 +124,13 @@ export function whyNotShared(
     : undefined
 }
 
+/** The occupants that must leave before the Service can hold the address. */
+export function findInWay(service: ServiceView, { group, services, ports }: Occupancy): readonly ServiceKey[] {
+  const mayShare = group !== undefined && sharingGroup(service) === group
+  const inWay = mayShare ? service.ports.flatMap((port) => ports.get(port) ?? []) : [...services]
+  return inWay.filter((key) => key !== service.key)
+}
+
 /** Only Services with externalTrafficPolicy Local have a backend key: their selector. */
 function differenceOf({ sharingKey, backendKey }: ServiceView, group: string): 'externalTrafficPolicy' | 'selector' | undefined {
   if (sharingKey === '' || !group.startsWith(`${sharingKey}\n`)) return undefined

@@ -3,7 +3,7 @@
  * Services that cannot share never hold one address, even if a plan was made from older facts.
  */
 import type { ClaimEdit, EffectRefusal, EndRest, Freeing, JoinClaim, LeaveClaim, MarkLeaving, MarkReleasing } from '../effects.ts'
-import type { ClaimView, Holder, Sharing } from '../facts.ts'
+import type { ClaimView, Holder, Move, ServiceKey, Sharing } from '../facts.ts'
 
 /** A claim is one object, and objects have a greatest size. */
 export const MOST_HOLDERS = 1_000
@@ -13,6 +13,8 @@ export type Edited = ClaimChange | { readonly why: EffectRefusal; readonly messa
 export interface ClaimChange extends Pick<ClaimView, 'pool' | 'sharing' | 'holders'> {
   /** It rested, and is Assigned. */
   readonly wakes?: boolean
+  /** What is left of its move. Null: nothing. Without this field the move stays as it is. */
+  readonly remainingMove?: Move | null
 }
 
 /** Holders and sharing terms afterwards; the claim itself if nothing changes. */
@@ -36,13 +38,15 @@ function wake(claim: ClaimView, { serviceUid: uid, service, ports, sharing, pool
   return { pool, sharing, holders: [{ service, uid, ports }], wakes: true }
 }
 
-function join(claim: ClaimView, { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone }: JoinClaim): Edited {
+function join(claim: ClaimView, edit: JoinClaim): Edited {
+  const { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone, endsMove } = edit
+  const ending = endsMove && claim.move?.to.has(service) ? claim.move : undefined
   const staying = claim.holders.filter(({ uid }) => uid !== onlyIfGone?.uid)
   const { mine, others } = apart({ ...claim, holders: staying }, serviceUid)
   if (mine?.releasing !== undefined) return no(`${service} is leaving the claim of ${claim.address}`)
   const isSame = isSameSharing(claim.sharing, sharing)
   const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
-  if (isThere) return claim
+  if (isThere && ending === undefined) return claim
   if (others.length > 0) {
     if (sharing === undefined || !isSame) return no(`${claim.address} is shared by another key, or not at all`)
     if (mine === undefined && others.length >= MOST_HOLDERS) return no(`${claim.address} has ${others.length} holders`)
@@ -52,7 +56,12 @@ function join(claim: ClaimView, { serviceUid, service, ports, sharing, pool = cl
   }
   const holder: Holder = { service, uid: serviceUid, ports }
   const holders = mine === undefined ? [...others, holder] : staying.map((one) => (one === mine ? holder : one))
-  return { pool, sharing, holders }
+  return { pool, sharing, holders, ...(ending && { remainingMove: withoutService(ending, service) }) }
+}
+
+function withoutService(move: Move, key: ServiceKey): Move | null {
+  const to = new Map([...move.to].filter(([other]) => other !== key))
+  return to.size === 0 ? null : { ...move, to }
 }
 
 function mark(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
@@ -88,12 +97,15 @@ export function whyNotMarked(
 
 /** Why a claim may be neither deleted nor laid to rest when this holder leaves it. */
 export function whyNotFreed(
-  { address, uid, phase, holders }: ClaimView,
-  { claimUid, serviceUid, since, onlyIfGone }: Freeing,
+  { address, uid, phase, holders, restoredAt, move }: ClaimView,
+  { claimUid, serviceUid, since, onlyIfGone, moveAt }: Freeing,
 ): string | undefined {
   const [holder] = holders
   if (uid !== claimUid) return `the claim of ${address} is another one now`
-  if (phase !== 'Releasing') return `the claim of ${address} is ${phase}, not Releasing`
+  if (move?.at !== moveAt) return `the move of ${address} has changed`
+  // No status is written for a holder from a backup, so its claim needs no mark.
+  const needsNoMark = restoredAt !== undefined && onlyIfGone !== undefined && holders.length === 1
+  if (phase !== 'Releasing' && !needsNoMark) return `the claim of ${address} is ${phase}, not Releasing`
   if (holder?.uid !== serviceUid) return `the claim of ${address} is another Service's by now`
   return onlyIfGone !== undefined || holder.releasing === since ? undefined : `${holder.service} leaves ${address} again`
 }

@@ -22,6 +22,8 @@ export interface AllocationRequest {
   readonly own: readonly Ip[]
   /** Addresses of a former Service of its name, in claims, resting or kept by NetBox: they come after its own, and before all others. */
   readonly inherited: readonly Ip[]
+  /** It has these addresses, and must give them back to other Services. */
+  readonly leaves?: readonly Ip[]
   /** Milliseconds since the epoch. */
   readonly now: number
 }
@@ -119,7 +121,7 @@ export type Refusal =
   | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string }
   | QuotaRefusal
   | { readonly why: 'NetBoxAwaited'; readonly pool: string }
-  | { readonly why: 'RestoreUnderWay'; readonly until: number }
+  | { readonly why: 'RestoreUnderWay'; readonly until: number; readonly isMoving?: true }
   | { readonly why: 'RequestChanged'; readonly ips: readonly Ip[]; readonly pool: string; readonly asked: readonly Ip[] }
   | Withheld
 

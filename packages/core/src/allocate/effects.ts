@@ -5,10 +5,20 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
-import { claimRestsUntil, claimWaitsUntil } from '../addresses/restored-claims.ts'
+import { claimRestsUntil, claimWaitsUntil, openMoveOf, restOfMove } from '../addresses/restored-claims.ts'
 import { claimTerms, isRecorded } from '../addresses/sharing.ts'
 import { isSaid } from '../conditions.ts'
-import type { DeleteClaim, Effect, Freeing, JoinClaim, LeaveClaim, MarkReleasing, RestClaim, WriteStatus } from '../effects.ts'
+import type {
+  DeleteClaim,
+  Effect,
+  EndRest,
+  Freeing,
+  JoinClaim,
+  LeaveClaim,
+  MarkReleasing,
+  RestClaim,
+  WriteStatus,
+} from '../effects.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision, Held } from './decision.ts'
 import type { AssignedCondition } from './messages.ts'
@@ -40,10 +50,10 @@ export function effectsFor(
   const { ips, pool } = target ?? { ips: [], pool: '' }
   const claims = index.claimsOf(key)
   const former = claims.filter(({ holders }) => holders.some((holder) => holder.service === key && holder.uid !== uid))
-  const isAwaited = (claim: ClaimView) => target === undefined && claimWaitsUntil(claim, now) !== undefined
-  // A shared one passes to the Service in one write. Between two writes, the next sharer could find itself alone there and delete it.
+  const isAwaited = (claim: ClaimView) => target === undefined && claimWaitsUntil(claim, key, now) !== undefined
+  // A restored claim passes to the Service in one write, because a controller that dies between two would forget the address.
   const isPassedOn = (claim: ClaimView) =>
-    ips.includes(claim.address) && isSharedAndRestored(claim, now) && holderOf(claim, uid) === undefined
+    ips.includes(claim.address) && isRestoredFor(claim, key, now) && holderOf(claim, uid) === undefined
   const ended = former.filter((claim) => !isAwaited(claim) && !isPassedOn(claim))
   const released = releaseClaims(ended, key, index, now, { uid, isServed: target !== undefined })
 
@@ -68,8 +78,14 @@ export function effectsFor(
     const rests = begins || index.claimAt(address)?.phase === 'Resting'
     return rests ? { ...join(address, pool), wakes: true } : { do: 'claim-address', address, pool, ...holding }
   }
-  const outdated = own.filter((claim) => !surplus.includes(claim) && !(isRecorded(claim, service) && claim.pool === pool))
-  const joins = outdated.map((claim) => join(claim.address, claim.pool === pool ? undefined : pool))
+  const isCurrent = (claim: ClaimView) => isRecorded(claim, service) && claim.pool === pool && !hasMoved(claim, service)
+  const outdated = own.filter((claim) => !surplus.includes(claim) && !isCurrent(claim))
+  const joins = outdated.map(
+    (claim): JoinClaim => ({
+      ...join(claim.address, claim.pool === pool ? undefined : pool),
+      ...(hasMoved(claim, service) && { endsMove: true }),
+    }),
+  )
 
   const isLost = (ip: Ip) => !ips.includes(ip)
   const frees = [...ended, ...surplus].some(({ address }) => isLost(address)) || service.ips.some(isLost)
@@ -94,17 +110,23 @@ export function releaseClaims(
     const onlyIfGone = { service: key, uid: gone.uid }
     if (claim.holders.length > 1) return [{ ...leaveClaim(claim, gone.uid, undefined), onlyIfGone }]
     const freed = { ...freeing(claim, gone.uid, gone.releasing), onlyIfGone }
-    const until = living?.isServed ? undefined : claimRestsUntil(claim, now)
+    const until = living?.isServed ? undefined : claimRestsUntil(claim, key, now)
     const end: Effect =
       until === undefined
-        ? freeClaim(freed, key, index, now)
+        ? freeClaim(claim, freed, key, index, now)
         : { do: 'rest-claim', ...freed, rest: { for: key, until, isRestored: true } }
-    return claim.phase === 'Assigned' ? [{ ...markReleasing(claim), onlyIfGone }, end] : [end]
+    const needsMark = claim.phase === 'Assigned' && !isRestoredFor(claim, key, now)
+    return needsMark ? [{ ...markReleasing(claim), onlyIfGone }, end] : [end]
   })
 }
 
-function isSharedAndRestored(claim: ClaimView, now: number): boolean {
-  return claim.phase === 'Assigned' && claim.sharing !== undefined && claimWaitsUntil(claim, now) !== undefined
+function isRestoredFor(claim: ClaimView, key: ServiceKey, now: number): boolean {
+  return claim.phase === 'Assigned' && claimRestsUntil(claim, key, now) !== undefined
+}
+
+/** A move names the Service until its status shows the addresses. A controller that starts before that would otherwise undo the move. */
+function hasMoved({ move }: ClaimView, { key, ips }: ServiceView): boolean {
+  return move?.to.get(key)?.every((ip) => ips.includes(ip)) === true
 }
 
 function holderOf({ holders }: ClaimView, uid: string) {
@@ -128,7 +150,7 @@ function markClaim(claim: ClaimView, { key, uid, resourceVersion }: ServiceView)
 function endClaim(claim: ClaimView, { key, uid, resourceVersion }: ServiceView, index: Claims, now: number): Effect {
   const marked = holderOf(claim, uid)?.releasing
   if (claim.holders.length > 1) return leaveClaim(claim, uid, marked ?? resourceVersion)
-  return freeClaim(freeing(claim, uid, claim.phase === 'Assigned' ? resourceVersion : marked), key, index, now)
+  return freeClaim(claim, freeing(claim, uid, claim.phase === 'Assigned' ? resourceVersion : marked), key, index, now)
 }
 
 /** Compares addresses and pool only: the API server fills in other fields. */
@@ -140,22 +162,31 @@ function showsAlready({ ips: shown, unreadableIps, allocatedFromPool }: ServiceV
 
 /** The last effect of a release: the claim is deleted, or rests. `now`: milliseconds since the epoch. */
 function freeClaim(
+  claim: ClaimView,
   freeing: Freeing,
   by: ServiceKey,
   index: Pick<AddressIndex, 'restRuleOf'>,
   now: number,
 ): DeleteClaim | RestClaim {
+  const move = openMoveOf(claim, now)
+  if (move !== undefined) return { do: 'rest-claim', ...freeing, rest: restOfMove(move) }
   const rule = index.restRuleOf(freeing.address)
   if (rule === undefined) return { do: 'delete-claim', ...freeing }
   return { do: 'rest-claim', ...freeing, rest: { for: by, until: now + rule.ms } }
+}
+
+/** Once a Service has other addresses, its restored ones stop resting for it, and so stop counting in its quota. */
+export function endUnusedRests(rests: readonly ClaimView[], ips: readonly Ip[], now: number): readonly EndRest[] {
+  const unused = rests.filter((claim) => ips.length > 0 && !ips.includes(claim.address) && openMoveOf(claim, now) === undefined)
+  return unused.map(({ address, uid, resourceVersion }) => ({ do: 'end-rest', address, claimUid: uid, resourceVersion }))
 }
 
 function markReleasing({ address, uid, resourceVersion }: ClaimView): MarkReleasing {
   return { do: 'mark-releasing', address, claimUid: uid, resourceVersion }
 }
 
-function freeing({ address, uid }: ClaimView, serviceUid: string, since: string | undefined): Freeing {
-  return { address, claimUid: uid, serviceUid, since }
+function freeing({ address, uid, move }: ClaimView, serviceUid: string, since: string | undefined): Freeing {
+  return { address, claimUid: uid, serviceUid, since, ...(move && { moveAt: move.at }) }
 }
 
 function leaveClaim({ address, uid }: ClaimView, serviceUid: string, since: string | undefined): LeaveClaim {

@@ -133,13 +133,13 @@ type Supply = 'free' | 'resting-too' | 'all'
 function bestSupply(
   index: AddressIndex,
   exhausted: Refusal,
-  attempt: (supply: Supply, limits: Refusal[]) => Found | undefined,
+  attempt: (supply: Supply, limits: Refusal[]) => Found | Refusal | undefined,
 ): Found | Refusal {
   const limits: Refusal[] = []
-  let partial: Found | undefined
+  let partial: Found | Refusal | undefined
   for (const supply of suppliesIn(index)) {
     const found = attempt(supply, supply === 'free' ? limits : [])
-    if (found !== undefined && found.additional === undefined) return found
+    if (found !== undefined && !isRefusal(found) && found.additional === undefined) return found
     partial ??= found
   }
   return partial ?? limits[0] ?? exhausted
@@ -151,7 +151,7 @@ function suppliesIn({ resting, pools }: AddressIndex): readonly Supply[] {
 
 /**
  * The first of these pools that has what the Service needs, those with an address of its own before the others. `limits` gets the reasons
- * why it may not have addresses that are free.
+ * why it may not have addresses that are free. A pool that waits for NetBox keeps its place, and the Service waits with it.
  */
 function firstPoolWith(
   pools: readonly Pool[],
@@ -160,28 +160,31 @@ function firstPoolWith(
   index: AddressIndex,
   supply: Supply,
   limits: Refusal[],
-): Found | undefined {
+): Found | Refusal | undefined {
   const { service, families, oneIsEnough, own, inherited } = request
   const needed = familiesOf(families)
   const homes = [...own, ...inherited].flatMap((ip) => (needed.includes(familyOf(ip)) ? (index.poolAt(ip) ?? []) : []))
   const ordered = homes.length === 0 ? pools : new Set([...homes.filter((home) => pools.includes(home)), ...pools])
-  let primary: Found | undefined
-  let secondary: Found | undefined
+  let primary: Found | Refusal | undefined
+  let secondary: Found | Refusal | undefined
   for (const pool of ordered) {
     const notFor = whyNotFor(pool.view, service, index)
     if (notFor !== undefined) {
       limits.push({ why: notFor, pool: pool.name })
       continue
     }
-    const { ips, missing } = tryPool(pool, request, index, supply)
+    const { ips, missing, awaited } = tryPool(pool, request, index, supply)
     if (missing === undefined) return { ips, pool: pool.name, how, additional: undefined }
     if (missing.limit !== undefined) limits.push(missing.limit)
     const [ip] = ips
-    if (ip === undefined || !oneIsEnough) continue
     const additional = missing.limit ?? ({ why: 'PoolExhausted', pool: pool.name, wanted: missing.family } as const)
-    const found: Found = { ips, pool: pool.name, how, additional }
-    if (familyOf(ip) === service.primaryFamily) primary ??= found
-    else secondary ??= found
+    const best: Found | Refusal =
+      ip !== undefined && oneIsEnough ? { ips, pool: pool.name, how, additional } : { why: 'NetBoxAwaited', pool: pool.name }
+    if (missing.says === 'NetBoxAwaited') return best
+    const family = ip === undefined ? awaited[0] : familyOf(ip)
+    if (family === undefined || !oneIsEnough) continue
+    if (family === service.primaryFamily) primary ??= best
+    else secondary ??= best
   }
   return primary ?? secondary
 }
@@ -189,7 +192,9 @@ function firstPoolWith(
 interface Offer {
   /** IPv4 before IPv6, whatever the order of spec.ipFamilies. */
   readonly ips: readonly Ip[]
-  /** The first family that the pool cannot serve. */
+  /** The families that it may serve after the next pass of NetBox. */
+  readonly awaited: readonly Family[]
+  /** The first family that the pool cannot serve. One that is only awaited comes last. */
   readonly missing: Missing | undefined
 }
 
@@ -202,18 +207,15 @@ interface Missing {
 
 function tryPool(pool: Pool, request: AllocationRequest, index: AddressIndex, supply: Supply): Offer {
   const ips: Ip[] = []
-  let missing: Missing | undefined
+  const lacking: Missing[] = []
   for (const family of familiesOf(request.families)) {
     const found = addressIn(pool, family, request, index, supply)
     if (typeof found === 'string') ips.push(found)
-    else
-      missing ??= {
-        family,
-        says: found === undefined ? (pool.has(family) ? 'Full' : 'NoSuchFamily') : limitWord(found),
-        limit: found,
-      }
+    else if (found === undefined) lacking.push({ family, says: pool.has(family) ? 'Full' : 'NoSuchFamily', limit: undefined })
+    else lacking.push({ family, says: limitWord(found), limit: found })
   }
-  return { ips, missing }
+  const awaited = lacking.flatMap(({ says, family }) => (says === 'NetBoxAwaited' ? family : []))
+  return { ips, awaited, missing: lacking.find(({ says }) => says !== 'NetBoxAwaited') ?? lacking[0] }
 }
 
 function limitWord({ why }: Refusal): Missing['says'] {
@@ -231,7 +233,7 @@ export function addressIn(
   index: AddressIndex,
   supply: Supply,
 ): Ip | Refusal | undefined {
-  const { service, reservation, own, inherited, now } = request
+  const { service, reservation, own, inherited, leaves, now } = request
   const { reserved } = index.restraints
   const isHere = (ip: Ip) => familyOf(ip) === family && index.poolAt(ip) === pool
   // Where reservations overlap, a Service keeps any listed address, but gains only those that count for this reservation.
@@ -240,27 +242,28 @@ export function addressIn(
     inherited.find((ip) => isHere(ip) && (reservation === undefined || reserved.of(ip) === reservation))
   if (mine !== undefined) return mine
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
-  const mayHold = (ip: Ip) => mayGain(ip) && index.whyNotHold(ip, service) === undefined
+  const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
   const shared = index.shared.lowest(pool.name, family, service, mayHold)
   if (shared !== undefined) return shared
-  if (reservation !== undefined) return index.lowestReserved(pool, family, reservation, service, now)
+  if (reservation !== undefined) return index.lowestReserved(pool, family, reservation, request)
   const limit = index.whyNoMore(pool.name, family, service)
   if (limit !== undefined) return limit
 
   // A pool whose spares are used up is not full: the next pass brings more.
-  const isPromised = (ip: Ip) => Boolean(pool.view.netbox?.spares) && index.resting.get(ip)?.rest.isRestored === true
+  const isPromised = (ip: Ip) => pool.view.isShared === true && index.resting.get(ip)?.rest.isRestored === true
   const mayWake = (ip: Ip) => !reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
   const group = sharingGroup(service)
   const kept = group === undefined ? [] : index.resting.keptFor(group)
-  const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? pool.nextFree(family)
+  const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? index.nextFree(pool, family)
   if (free !== undefined) return free
-  const ofCluster = supply === 'all' ? pool.lowestUsedByCluster(family) : undefined
-  if (pool.resting(family) === 0) return ofCluster
+  const lastResort =
+    index.restraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
+  if (pool.resting(family) === 0) return lastResort
   const isStrict = pool.view.rest?.strict === true
   const tryAll = (ip: Ip) => isStrict || mayWake(ip) // in strict mode the first decides: those behind it rest longer
   const longest = supply === 'free' ? undefined : index.resting.longest(pool.name, family, tryAll)
   if (longest !== undefined && mayWake(longest)) return longest
-  return ofCluster ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
+  return lastResort ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }
 
 /** The answer of a pool to a Service that requests none in particular. */

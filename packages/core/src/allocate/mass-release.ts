@@ -16,8 +16,9 @@ import { isHeldBy } from '../addresses/sharing.ts'
 import { DELIBERATE_MS } from '../config/deletion.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
-import { decide, isSameSet } from './decide.ts'
+import { decide } from './decide.ts'
 import type { Withheld } from './decision.ts'
+import { isSameSet } from './keep-addresses.ts'
 import type { Intent } from './plan.ts'
 
 const MANY = 5 // Services

@@ -57,6 +57,8 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
       const why = `current IP for ${JSON.stringify(view.key)} not allowed by config, will attempt for new IP assignment`
       return [normal('ClearAssignment', `${why}: ${sentenceFor(view, lost)}`)]
     }
+    case 'RestoreUnderWay':
+      return [normal('ClearAssignment', `the service leaves ${quoted(view.ips)}: ${sentence(lost)}`)]
     default:
       return []
   }
@@ -243,13 +245,15 @@ export function sentence(no: Refusal): string {
     case 'QuotaExceeded':
       return `quota ${no.quota} allows ${no.limit} ${no.family === 'ipv4' ? 'IPv4' : 'IPv6'} addresses, ${no.used} are in use`
     case 'NetBoxAwaited':
-      return `pool ${no.pool} is shared with other clusters, and waits for its first pass of clarion netbox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
+      return `pool ${no.pool} is shared with other clusters, and waits for a sync with NetBox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
     case 'PoolChanged':
       return `the service requests pool ${no.to}, its address is of pool ${no.from}`
     case 'RequestChanged':
       return `the service requests ${quoted(no.asked)}, not for ${quoted(no.ips)}`
     case 'RestoreUnderWay':
-      return 'the service waits a few seconds so that other services get their former addresses first'
+      return no.isMoving
+        ? 'clarion restore --move gives services the addresses that they had in a backup'
+        : 'the service waits a few seconds so that other services get their former addresses first'
     case 'FactsIncomplete':
       return 'some objects cannot be read, so no address is released'
     case 'PoolJustGone':

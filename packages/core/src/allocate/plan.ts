@@ -26,8 +26,9 @@ import type { Effect } from '../effects.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 import { decide, waitsFor } from './decide.ts'
 import type { Decision, Refused, Withheld } from './decision.ts'
-import { effectsFor, releaseClaims, type ServiceEffects } from './effects.ts'
+import { effectsFor, endUnusedRests, releaseClaims, type ServiceEffects } from './effects.ts'
 import { messagesFor, type ServiceEvent } from './messages.ts'
+import { moveWaitsFor } from './move-back.ts'
 import { findObstacle } from './restore.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
@@ -176,7 +177,7 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const cleared = clearObstacle(service, decision, facts)
   if (cleared !== undefined) return cleared
 
-  const waits = waitsFor(decision)
+  const waits = moveWaitsFor(service, index, now) ?? waitsFor(decision)
   const { condition, ofWrite, standing } = messagesFor(service, decision)
   const writes = effectsFor(service, decision, condition, index, now)
   const { effects, unclaimed, writesStatus, frees } = writes
@@ -188,7 +189,11 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const events = [...(writesStatus ? ofWrite : []), ...(isNews ? standing : [])]
   return {
     decision,
-    effects: [...effects, ...events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const)],
+    effects: [
+      ...effects,
+      ...events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const),
+      ...endUnusedRests(index.restoredRestsOf(key), writes.ips, now),
+    ],
     frees: frees || unplanned,
     unplanned,
   }
@@ -198,8 +203,9 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
 function clearObstacle(service: ServiceView, decision: Decision, facts: AllocationFacts): Planned | undefined {
   const { services, index, withhold, now } = facts
   const obstacle = findObstacle(decision, index, now)
-  const by = obstacle?.holders.find((key) => !services.has(key))
-  if (obstacle === undefined || obstacle.until !== undefined || by === undefined) return undefined
+  if (obstacle === undefined || obstacle.until !== undefined) return undefined
+  const by = obstacle.holder
+  if (services.has(by) && index.serviceOf(by) === undefined) return undefined // The claim may be another installation's.
   const has = { ips: service.ips, pool: service.allocatedFromPool }
   const withheld = withhold?.({ key: by, view: undefined, loses: [], takes: true, shows: false })
   if (withheld !== undefined) return stay(service.key, withheld, has, index)
@@ -233,7 +239,7 @@ function textOf(events: readonly ServiceEvent[]): string | undefined {
 
 /** A deleted Service: its claims are released. `living`: the uid of another one that has its name now. */
 function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, living?: string): Planned {
-  const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, now) === undefined)
+  const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, key, now) === undefined)
   const effects = releaseClaims(claims, key, index, now, living === undefined ? undefined : { uid: living, isServed: true })
   if (effects.length === 0) return leave(key, { decision: 'NotOurs', why: 'ServiceGone' }, index, 'Nothing')
   const withheld = withhold?.({ key, view: undefined, loses: [], takes: true, shows: false })

@@ -104,6 +104,12 @@ describe('a restored claim', () => {
     expect([REST.until - 1, REST.until].map((now) => restsToEnd(index, now, false).ended.length)).toEqual([0, 1])
   })
 
+  test('gives way at once to a Service that uses the address', () => {
+    const user = service({ name: 'user', ips: ['192.0.2.0'] })
+    expect(planAt(AT, [user, service({ name: 'a' })], claims)).toMatchObject({ user: { rests: REST }, a: { gets: '192.0.2.1' } })
+    expect(planAt(AT, [user], [resting]).user.gets).toBe('192.0.2.0')
+  })
+
   test('stays while its Service has no pool', () => {
     expect(planAt(AT, [service({ name: 'a' })], claims, []).a).toMatchObject({ gets: 'NoPools', frees: false, rests: undefined })
   })

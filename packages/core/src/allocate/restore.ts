@@ -3,33 +3,43 @@
  * meanwhile. A restored claim waits for the Services that it names. A restored Service that cannot have its former addresses waits before
  * it takes others, because those may belong to a Service that comes later.
  *
- * For a day a restored claim counts as its Service's own, so reservations, quotas and autoAssign matter as little as they did before the
- * backup. For five minutes no other Service can get the address. Then it rests until the day is over, as in a cool-down: it goes to another
- * Service only if that one requests it or finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
+ * A restored claim awaits its Services for a day, and addresses/precedence.ts says what comes before it. For five minutes no other Service
+ * can get the address. Then it rests until the day is over, as in a cool-down: it goes to another Service only if that one requests it or
+ * finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
  */
 
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
-import { CLAIM_WAITS_MS, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
+import { awaitedHolders, CLAIM_WAITS_MS, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { Decision } from './decision.ts'
 
 export const SERVICE_WAITS_MS = 20_000
 
-/** Holders of a restored claim with which a Service cannot share. Those that do not exist give way after five minutes. */
+/** An awaited holder of a restored claim with which a Service cannot share. */
 export interface Obstacle {
   readonly claim: ClaimView
-  readonly holders: readonly ServiceKey[]
-  /** Undefined: the five minutes are over. */
+  readonly holder: ServiceKey
+  /** Undefined: it gives way now. */
   readonly until: number | undefined
 }
 
+/** The holder gives way at once to a Service that uses the address. A request waits five minutes, and wins only against a missing Service. */
 export function findObstacle(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
-  const refusals = ['lost' in decision ? decision.lost : undefined, 'refusal' in decision ? decision.refusal : undefined]
-  const clash = refusals.find((no) => no?.why === 'SharingDiffers' || no?.why === 'PortInUse')
+  const lost = 'lost' in decision ? decision.lost : undefined
+  const refusals = [lost, 'refusal' in decision ? decision.refusal : undefined]
+  const clash = refusals.find((no) => no?.why === 'SharingDiffers' || no?.why === 'PortInUse' || no?.why === 'AddressTaken')
   const claim = clash && index.claimAt(clash.ip)
-  if (clash === undefined || claim === undefined || claimWaitsUntil(claim, now) === undefined) return undefined
-  return { claim, holders: [clash.by].flat(), until: endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now) }
+  if (clash === undefined || claim === undefined) return undefined
+  const isInUse = clash === lost
+  const holder = awaitedHolders(claim).find(({ service, uid }) => {
+    const present = index.serviceOf(service)
+    return [clash.by].flat().includes(service) && (isInUse ? present?.uid !== uid : present === undefined)
+  })?.service
+  if (holder === undefined) return undefined
+  if (isInUse) return { claim, holder, until: undefined }
+  const waits = claimWaitsUntil(claim, holder, now) !== undefined
+  return waits ? { claim, holder, until: endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now) } : undefined
 }
 
 /** Each new pool begins the wait again: pools may be restored long after the Services. */
@@ -41,14 +51,16 @@ export function serviceWaitsUntil({ created }: ServiceView, { pools }: AddressIn
 /** The addresses that a Service had in the backup, which may be none. Undefined: it was not restored, or it has addresses again. */
 export function findFormerIps(service: ServiceView, index: AddressIndex, now: number): readonly Ip[] | undefined {
   if (service.ips.length > 0) return undefined
-  const claimed = index.claimsOf(service.key).flatMap((claim) => (claimWaitsUntil(claim, now) === undefined ? [] : claim.address))
+  const claimed = index
+    .claimsOf(service.key)
+    .flatMap((claim) => (claimWaitsUntil(claim, service.key, now) === undefined ? [] : claim.address))
   return claimed.every((ip) => service.formerIps?.includes(ip)) ? service.formerIps : claimed
 }
 
 /** When a wait ends that concerns this Service. No event reports that, so the Service must be planned again then. */
 export function nextEndOfWait(key: ServiceKey, decision: Decision, index: AddressIndex, now: number): number | undefined {
   if (decision.decision === 'Refused' && decision.refusal.why === 'RestoreUnderWay') return decision.refusal.until
-  const ofClaims = index.claimsOf(key).map((claim) => claimWaitsUntil(claim, now))
+  const ofClaims = index.claimsOf(key).map((claim) => claimWaitsUntil(claim, key, now))
   const ends = [...ofClaims, findObstacle(decision, index, now)?.until].filter((end) => end !== undefined)
   return ends.length === 0 ? undefined : Math.min(...ends)
 }

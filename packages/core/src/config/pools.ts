@@ -66,6 +66,7 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
     order,
     ...(conflict && { conflict }),
     ...(netbox && { netbox }),
+    ...(asksForSpares(annotations ?? {}) && { isShared: true as const }),
     ...(created && { created }),
   }
   return { view, entries, faults: [...faults, ...pinned.faults], warnings: [...entries.flatMap(doubtsAbout), ...warnings] }
@@ -153,6 +154,9 @@ export function readPoolAnnotations(
 const TAG_SLUG = /^[\w-]{1,100}$/
 const MOST_SPARES = 100
 
+const asksForSpares = (annotations: Readonly<Record<string, string>>): boolean =>
+  !/^\s*0+\s*$/.test(annotations[NETBOX_SPARE] ?? '0')
+
 /** An unreadable number of spares voids the tag too. Otherwise a pass would open a range that other clusters share. */
 function readNetBoxRule(
   annotations: Readonly<Record<string, string>>,
@@ -163,7 +167,10 @@ function readNetBoxRule(
   if (tagText === undefined && spareText === undefined) return undefined
   const [tag, spares] = [tagText?.trim() ?? '', spareText?.trim() ?? '0']
   const refuse = (name: string, text: string, what: string): undefined => {
-    warnings.push(faultAt(place(name), 'NetBoxInvalid', text, `${quote(text)} is not ${what}; the pool does not follow NetBox`))
+    const waits = asksForSpares(annotations) ? ', and assigns only addresses that an earlier sync has opened' : ''
+    warnings.push(
+      faultAt(place(name), 'NetBoxInvalid', text, `${quote(text)} is not ${what}; the pool does not follow NetBox${waits}`),
+    )
   }
   if (!TAG_SLUG.test(tag)) return refuse(NETBOX_TAG, tag, 'the slug of a tag, such as clarion-prod')
   if (!/^\d+$/.test(spares) || Number(spares) > MOST_SPARES)

@@ -64,7 +64,7 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
     const pool = pools.get(fromPool.pool)
-    const isAwaited = restraints.whyAwaited(fromPool.pool) !== undefined
+    const isAwaited = restraints.unseenIn(fromPool.pool).length > 0
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {

@@ -1,4 +1,5 @@
 /** The clarion.dev objects that operators write, as written: fields and their meaning as in the CRDs. */
+import type { Family } from '@clarion/inet'
 import type { ConfigObject, LabelSelector } from '../config/objects.ts'
 
 export interface OperatorObject<Spec> extends ConfigObject<Spec> {
@@ -37,6 +38,14 @@ export interface NetBoxReport {
   readonly closed: Readonly<Record<string, string>>
   /** Open addresses and ranges whose records carry a person's data. Release 0.5 ignores them. */
   readonly kept?: Readonly<Record<string, KeptEntry>> | undefined
+  /** The closed addresses that have the record of another machine. Those of this cluster's former self are not among them. */
+  readonly foreign?: readonly string[] | undefined
+  /** The addresses that NetBox's prefixes and ranges close. */
+  readonly blocked?: readonly string[] | undefined
+  /** The ranges in which the exclusion leaves only this cluster's records open. Releases before 0.7 do not list them. */
+  readonly seen?: readonly string[] | undefined
+  /** The families in which the next pass can record more spares. */
+  readonly refills?: readonly Family[] | undefined
   /** The ids of other clusters that have records with the tag, and how many of those addresses this cluster holds. */
   readonly otherClusters?: Readonly<Record<string, number>> | undefined
 }

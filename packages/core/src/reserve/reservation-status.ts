@@ -73,7 +73,7 @@ function ready(reservation: Reservation, { reserved, unchosen, now }: Reservatio
   const { fromPool, entries } = reservation
   if (unchosen === 'PoolUnknown') return no(unchosen, `there is no pool ${fromPool?.pool}`)
   if (unchosen === 'PoolExhausted') return no(unchosen, `pool ${fromPool?.pool} does not have enough free addresses`)
-  if (unchosen === 'NetBoxAwaited') return no(unchosen, `pool ${fromPool?.pool} waits for its first pass of clarion netbox`)
+  if (unchosen === 'NetBoxAwaited') return no(unchosen, `pool ${fromPool?.pool} waits for a sync with NetBox`)
   if (entries.length > 0 && reserved.ownOf(reservation).length === 0) {
     const reason = clashReason(reserved.clashesOf(reservation))
     return no(reason, `${reason === 'OlderReservation' ? 'older' : 'other'} reservations have all of its addresses`)

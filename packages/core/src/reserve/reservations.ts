@@ -5,7 +5,7 @@ import { parseSelector, type Selector } from '../config/selector.ts'
 import type { ServiceKey } from '../facts.ts'
 import { firstPlace } from '../pools/sorted.ts'
 import type { AllowSpec, FromPool, KeptEntry, ReservationMode, ReservationView } from './objects.ts'
-import { overlaySpans, parseSpan, type Span, spanOf, spansMeet, spansWithin } from './span.ts'
+import { overlaySpans, parseSpan, parseSpans, type Span, spanOf, spansMeet, spansWithin } from './span.ts'
 
 /** An AddressReservation as the rules see it. Faulty parts are left out of it, on the safe side: see `readReservations`. */
 export interface Reservation {
@@ -15,6 +15,9 @@ export interface Reservation {
   readonly entries: readonly ReservedEntry[]
   /** Only an exclusion of NetBox has them. They are sorted, and not assigned automatically. */
   readonly kept: readonly (Span & KeptEntry)[]
+  /** These two are the sorted lists of NetBox's report. */
+  readonly foreign: readonly Span[]
+  readonly blocked: readonly Span[]
   readonly fromPool: FromPool | undefined
   /** Those that were, or are about to be. */
   readonly chosen: readonly Ip[]
@@ -98,6 +101,8 @@ function readReservation(object: ReservationView, more: readonly ConfigFault[]):
     mode: spec.mode,
     entries: fromPool === undefined ? readEntries(spec.addresses ?? [], at('spec.addresses'), faults) : chosen.map(entryOf),
     kept: readKept(object),
+    foreign: parseSpans(object.netbox?.foreign),
+    blocked: parseSpans(object.netbox?.blocked),
     fromPool,
     chosen,
     proposed: new Set(proposed),

@@ -2,17 +2,17 @@
  * Limits that operators set: reserved addresses, and how many a namespace may have. Both stand against gaining
  * an address only; who holds one keeps it.
  */
-import type { Ip } from '@clarion/inet'
+import type { Family, Ip } from '@clarion/inet'
 import type { Refusal } from '../allocate/decision.ts'
 import { matches } from '../config/selector.ts'
 import type { Labels, ServiceKey, ServiceView } from '../facts.ts'
 import { countable } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
 import { exclusionNameOf, whyNetBoxClosed } from './netbox.ts'
-import type { QuotaView, ReservationView } from './objects.ts'
+import type { NetBoxReport, QuotaView, ReservationView } from './objects.ts'
 import { type Bound, type Quota, QuotaCounts, readQuotas } from './quotas.ts'
 import { type Allow, isExpired, noReservations, type Reservation, Reserved, readReservations } from './reservations.ts'
-import { spanOf, spanOfCidr } from './span.ts'
+import { joinSpans, parseSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from './span.ts'
 
 /** The facts behind the counters, besides reservations and quotas. */
 export interface UsageFacts {
@@ -77,20 +77,38 @@ export class Restraints {
     const reservation = this.#reserved.of(ip)
     if (reservation === undefined) return undefined
     const { name } = reservation
-    if (reservation.mode === 'Exclude') {
-      const closedByNetBox = whyNetBoxClosed(reservation, spanOf(ip))
-      return { why: 'AddressExcluded', ip, reservation: name, ...(closedByNetBox && { closedByNetBox }) }
-    }
-    if (!this.isFor(reservation, service)) return { why: 'AddressReserved', ip, reservation: name }
+    if (!this.isFor(reservation, service)) return refusalBy(reservation, ip)
     if (reservation.proposed.has(ip)) return { why: 'ReservationChoosing', reservation: name }
     return isExpired(reservation, now) ? { why: 'ReservationExpired', reservation: name } : undefined
   }
 
-  /** Other clusters share a pool with spares, and only a pass can tell which addresses they have. */
-  whyAwaited(pool: string): Refusal | undefined {
-    if (!this.#counted().pools?.get(pool)?.view.netbox?.spares) return undefined
-    const report = this.#reserved.get(exclusionNameOf(pool))?.object.netbox
-    return report?.lastPass === undefined ? { why: 'NetBoxAwaited', pool } : undefined
+  isShared(pool: string | undefined): boolean {
+    return pool !== undefined && this.#counted().pools?.get(pool)?.view.isShared === true
+  }
+
+  /** The part of a shared pool that no pass has seen, sorted. Other clusters may have any of these addresses. */
+  unseenIn(pool: string): readonly Span[] {
+    const view = this.#counted().pools?.get(pool)?.view
+    if (!view?.isShared) return []
+    const { seen, lastPass } = this.#reportOf(pool) ?? {}
+    const isFromEarlierRelease = seen === undefined && lastPass !== undefined && view.netbox !== undefined
+    return isFromEarlierRelease ? [] : subtractSpans(joinSpans(view.cidrs.map(spanOfCidr)), parseSpans(seen))
+  }
+
+  whyUnseen(pool: string, ip: Ip): Refusal | undefined {
+    const unseen = this.unseenIn(pool)
+    return unseen.length > 0 && spansWithin(unseen, spanOf(ip)).length > 0 ? { why: 'NetBoxAwaited', pool } : undefined
+  }
+
+  /** Returns a refusal if the next pass may open more addresses of this family. */
+  whyAwaited(pool: string, family: Family): Refusal | undefined {
+    if (!this.isShared(pool)) return undefined
+    const mayOpen = this.#reportOf(pool)?.refills?.includes(family) || this.unseenIn(pool).some((span) => span.family === family)
+    return mayOpen ? { why: 'NetBoxAwaited', pool } : undefined
+  }
+
+  #reportOf(pool: string): NetBoxReport | undefined {
+    return this.#reserved.get(exclusionNameOf(pool))?.object.netbox
   }
 
   isFor(reservation: Reservation, service: ServiceView): boolean {
@@ -108,6 +126,13 @@ export class Restraints {
     for (const { ip, pool, namespaces } of this.hasQuotas ? uses() : []) counts.change(ip, pool, NO_NAMESPACES, namespaces)
     return counts
   }
+}
+
+export function refusalBy(reservation: Reservation, ip: Ip): Refusal {
+  const { name, mode } = reservation
+  if (mode === 'Static') return { why: 'AddressReserved', ip, reservation: name }
+  const closedByNetBox = whyNetBoxClosed(reservation, spanOf(ip))
+  return { why: 'AddressExcluded', ip, reservation: name, ...(closedByNetBox && { closedByNetBox }) }
 }
 
 /** Whether a reservation is for the Service, expired or not. `namespace`: its labels; undefined while they were not read. */

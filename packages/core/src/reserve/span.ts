@@ -33,6 +33,11 @@ export function parseSpan(entry: string): Span | AddressesFault {
   return { family: low.family, first: low.first, last: cidrLast(high) }
 }
 
+/** Sorted and joined. Entries that cannot be read are left out. */
+export function parseSpans(entries: readonly string[] = []): readonly Span[] {
+  return joinSpans(entries.map(parseSpan).filter((one) => 'family' in one))
+}
+
 export function spanOf(ip: Ip): Span {
   const at = ipToInt(ip)
   return { family: familyOf(ip), first: at, last: at }

@@ -17,11 +17,12 @@ export function readService(object: unknown, readsBackup: boolean): Projection<S
 }
 
 /** Only controllers create claims. One that another program has created came from a backup, even if it has a status. */
-export function readClaim(object: unknown): Projection<ClaimView> {
+export function readClaim(object: unknown): { readonly view: ClaimView } | { readonly invalid: string } {
   const read = KINDS.AddressClaim.read(object)
   if ('invalid' in read) return read
   const created = read.object.metadata.creationTimestamp
-  const isRestored = created !== undefined && findSetter(object, 'spec', 'address') === 'Other'
+  const isHandedOver = read.view.awaited?.length === 0
+  const isRestored = created !== undefined && !isHandedOver && findSetter(object, 'spec', 'address') === 'Other'
   const view = isRestored ? { ...read.view, restoredAt: created } : read.view
   return { view: view.isIncomplete ? withOtherWriter(view, object) : view }
 }

@@ -1,9 +1,19 @@
-import type { ClaimAddress, ClaimChange, ClaimView, Holder, MarkReleasing, Rest, RestClaim } from '@clarion/core'
+import {
+  awaitedAfter,
+  type ClaimAddress,
+  type ClaimChange,
+  type ClaimView,
+  type Holder,
+  type MarkReleasing,
+  type Rest,
+  type RestClaim,
+} from '@clarion/core'
 import { familyOf, type Ip, ipBytes, parseIp } from '@clarion/inet'
 import * as z from 'zod'
 import { BACKUP, readBackup } from './backup.ts'
 import { clusterMeta, dnsLabel, immutable, int32, listMap, timestamp, validations } from './fields.ts'
 import { keyParts, type PlainObject, seconds } from './plain.ts'
+import { restoreNotesAfter, withRestoreNotes } from './restored-claim.ts'
 import { portTexts, serviceKey } from './service.ts'
 
 /** Canonical, or one address could have two claims. */
@@ -106,7 +116,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   const rest = phase === 'Resting' ? restOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
   const lacksText = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
   const lacksCopy = rest !== undefined && (isRestored || backup !== JSON.stringify(restStatus(rest)))
-  return {
+  const view: ClaimView = {
     address,
     pool: spec.pool,
     sharing: spec.sharing?.key ? spec.sharing : undefined,
@@ -126,6 +136,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
     uid: metadata.uid ?? '',
     resourceVersion: metadata.resourceVersion ?? '0',
   }
+  return withRestoreNotes(view, metadata.annotations)
 }
 
 /** A rest without an end is over. */
@@ -161,10 +172,12 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
   const { uid, resourceVersion, rest } = claim
   const { pool, sharing, holders, wakes } = change
   if (rest !== undefined && !wakes) return restingPatch(claim, rest)
+  const annotations = { ...(wakes && { [BACKUP]: null }), ...restoreNotesAfter(claim, change) }
+  const begins = wakes || awaitedAfter(claim, holders)?.length === 0
   return {
-    metadata: { uid, resourceVersion, ...(wakes && { annotations: { [BACKUP]: null } }) },
+    metadata: { uid, resourceVersion, ...(Object.keys(annotations).length > 0 && { annotations }) },
     spec: { pool, sharing: sharing === undefined ? null : { ...sharing }, holders: holderObjects(holders) },
-    ...(wakes && { status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null } }),
+    ...(begins && { status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null } }),
   }
 }
 

@@ -14,8 +14,12 @@ export const BACKUP = 'status.clarion.dev/backup'
 const LONGEST_BACKUP = 4_096 // characters: the largest choice of a reservation has 1,500
 
 /** Users can write the annotation. One that does not fit the schema counts as none. */
-export function readBackup<S extends z.ZodType>(text: string | undefined, schema: S): z.output<S> | undefined {
-  if (text === undefined || text.length > LONGEST_BACKUP) return undefined
+export function readBackup<S extends z.ZodType>(
+  text: string | undefined,
+  schema: S,
+  longest = LONGEST_BACKUP,
+): z.output<S> | undefined {
+  if (text === undefined || text.length > longest) return undefined
   try {
     return schema.safeParse(JSON.parse(text)).data
   } catch {

@@ -12,6 +12,10 @@ const report = z.object({
   conflicts: z.array(z.string()),
   closed: z.record(z.string(), z.string()),
   kept: z.record(z.string(), z.object({ why: z.string(), for: z.array(z.string()) })).optional(),
+  foreign: z.array(z.string()).optional(),
+  blocked: z.array(z.string()).optional(),
+  seen: z.array(z.string()).optional(),
+  refills: z.array(z.enum(['ipv4', 'ipv6'])).optional(),
   otherClusters: z.record(z.string().regex(/^\w+$/), z.int()).optional(),
 })
 
@@ -25,10 +29,12 @@ export function readNetBoxReport(text: string | undefined): NetBoxReport | undef
 }
 
 export function netBoxReportText(written: NetBoxReport): string {
-  const { pool, lastPass, failure, conflictCount, conflicts, closed } = written
+  const { pool, lastPass, failure, conflictCount, conflicts, closed, seen } = written
   const time = lastPass === undefined ? undefined : new Date(lastPass).toISOString()
   const [kept, otherClusters] = [written.kept, written.otherClusters].map(unlessEmpty)
-  return JSON.stringify({ pool, lastPass: time, failure, conflictCount, conflicts, closed, kept, otherClusters })
+  const [foreign, blocked, refills] = [written.foreign, written.blocked, written.refills].map(unlessEmpty)
+  const lists = { closed, kept, foreign, blocked, seen, refills }
+  return JSON.stringify({ pool, lastPass: time, failure, conflictCount, conflicts, ...lists, otherClusters })
 }
 
 const unlessEmpty = (entries: object = {}): object | undefined => (Object.keys(entries).length > 0 ? entries : undefined)

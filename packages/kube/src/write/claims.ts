@@ -20,6 +20,7 @@ import {
 import type { Ip } from '@clarion/inet'
 import { outcomeOf } from '../client/failure.ts'
 import { DONE, refuse } from '../cluster.ts'
+import { readClaim as viewServedClaim } from '../facts/served-views.ts'
 import { claimName, claimObject, holdersPatch, releasingPatch, restPatch } from '../kinds/address-claim.ts'
 import { KINDS, pathOf, servicePath, withQuery } from '../kinds/kinds.ts'
 import { CONTROLLER_MANAGER } from '../kinds/managers.ts'
@@ -183,7 +184,7 @@ async function readClaim(address: Ip, { client }: Performing, found: (object: un
   const answer = await client.request({ method: 'GET', path: claimPath(address) })
   if (!answer.ok) return outcomeOf(answer)
   found(answer.body)
-  const read = KINDS.AddressClaim.read(answer.body)
+  const read = viewServedClaim(answer.body)
   if ('invalid' in read) return refuse('Conflict', `the claim of ${address} cannot be read: ${read.invalid}`)
   return read.view
 }

@@ -4,9 +4,10 @@
  */
 import {
   type AddressIndex,
+  awaitsUntil,
+  CLAIM_RESTS_MS,
   CLAIM_WAITS_MS,
   type ClaimView,
-  claimRestsUntil,
   type Decision,
   type Refusal,
   type ServiceKey,
@@ -16,17 +17,19 @@ import {
   whyNetBoxClosed,
   whyNotKeep,
 } from '@clarion/core'
-import { familyOf, type Ip } from '@clarion/inet'
+import type { Ip } from '@clarion/inet'
 import type { ClusterFacts } from '@clarion/kube'
 import { timeText } from '../../output/times.ts'
 import { addressesOf, findEdits, rehearseGroups } from '../../predict/predict.ts'
 import { Rehearsal } from '../../predict/rehearsal.ts'
 import { remedyFor } from '../../reports/remedies.ts'
+import { describeOutranking, type Outranked } from './outranked-claims.ts'
+import { factsAfter, type Surroundings, standInFor } from './restored-facts.ts'
 
 export interface Prospect {
   readonly service: ServiceKey
   readonly address: Ip
-  readonly result: 'Has' | 'Gets' | 'Awaited' | 'HasOther' | 'NotClaimed' | 'NotOurs' | Refusal['why']
+  readonly result: 'Has' | 'Gets' | 'Awaited' | 'HasOther' | 'NotClaimed' | 'NotMoved' | 'NotOurs' | Refusal['why']
   /** The Service that has the address instead. */
   readonly by: ServiceKey | null
   readonly message: string
@@ -34,11 +37,15 @@ export interface Prospect {
   readonly remedy: string | null
 }
 
-export interface Surroundings {
-  /** Clarion's namespace. */
-  readonly namespace: string
-  readonly lbClass: string | undefined
-  readonly now: number
+export interface Backup {
+  readonly claims: readonly ClaimView[]
+  readonly outranked: Outranked
+}
+
+export interface Outlook {
+  readonly prospects: readonly Prospect[]
+  /** The addresses at the end of the rehearsal. */
+  readonly index: AddressIndex
 }
 
 /** One Service of the backup at the end of the rehearsal. */
@@ -47,6 +54,7 @@ interface Rehearsed extends Surroundings {
   /** Its addresses in the backup. */
   readonly ips: readonly Ip[]
   readonly decision: Decision | undefined
+  readonly outranked: Outranked
   readonly index: AddressIndex
 }
 
@@ -63,15 +71,15 @@ const REMEDIES: Partial<Record<Refusal['why'], string>> = {
 }
 
 /** `facts` are those after the restore. */
-export function findProspects(saved: readonly ClaimView[], facts: ClusterFacts, around: Surroundings): readonly Prospect[] {
+export function rehearseRestore({ claims: saved, outranked }: Backup, facts: ClusterFacts, around: Surroundings): Outlook {
   const { lbClass, now } = around
   const holdings = saved.flatMap((claim) => claim.holders.map(({ service }) => ({ service, claim })))
   const byService = Map.groupBy(holdings, ({ service }) => service)
   const claimsOf = (key: ServiceKey) => byService.get(key)?.map(({ claim }) => claim) ?? []
   const viewOf = (key: ServiceKey) => facts.services.get(key) ?? standInFor(key, claimsOf(key), lbClass)
   const services = new Map([...facts.services, ...byService.keys().map((key) => [key, viewOf(key)] as const)])
-  const after = { ...facts, services, config: withoutServiceSelectors(facts.config) }
-  const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS }
+  const after = { ...factsAfter(facts, [], now), services, config: withoutServiceSelectors(facts.config) }
+  const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
   const rehearsal = new Rehearsal(scene)
   const prospects: Prospect[] = []
   for (const exists of [true, false]) {
@@ -79,12 +87,19 @@ export function findProspects(saved: readonly ClaimView[], facts: ClusterFacts, 
     for (const [i, { service, claim }] of holdings.entries()) {
       if (facts.services.has(service) !== exists) continue
       const ips = claimsOf(service).map(({ address }) => address)
-      const rehearsed = { ...around, view: viewOf(service), ips, decision: decisions.get(service), index: rehearsal.index }
-      const verdict = describeSuccess(claim.address, rehearsed, facts) ?? describeFailure(claim, rehearsed)
+      const rehearsed = {
+        ...around,
+        outranked,
+        view: viewOf(service),
+        ips,
+        decision: decisions.get(service),
+        index: rehearsal.index,
+      }
+      const verdict = describeSuccess(claim.address, rehearsed, facts) ?? describeFailure(claim, rehearsed, facts)
       prospects[i] = { service, address: claim.address, ...verdict }
     }
   }
-  return prospects
+  return { prospects, index: rehearsal.index }
 }
 
 function describeSuccess(address: Ip, { view, decision, index, now }: Rehearsed, facts: ClusterFacts): Verdict | undefined {
@@ -93,73 +108,69 @@ function describeSuccess(address: Ip, { view, decision, index, now }: Rehearsed,
   const moves = decision !== undefined && 'lost' in decision && decision.lost !== undefined
   if (view.ips.includes(address) && (gets || !moves)) return good('Has', 'it has the address')
   if (!gets) return undefined
-  const although = describeExclusion(address, index)
+  const although = describeCaveat(address, index)
   if (facts.services.has(view.key)) return good('Gets', `it gets the address${although}`)
   // Without a claim that names it, the stand-in was only lucky.
   const claim = facts.claims.get(address)
-  const isNamed = claim?.rest?.for === view.key || claim?.holders.some(({ service }) => service === view.key)
-  const until = claim && isNamed ? (claim.rest?.until ?? claimRestsUntil(claim, now)) : undefined
+  const until = awaitsUntil(claim, view, now) ?? (claim?.rest?.for === view.key ? claim.rest.until : undefined)
   if (until === undefined) return undefined
-  const when = claim?.restoredAt === now ? 'within a day' : `before ${timeText(until)}`
+  const when = until === now + CLAIM_RESTS_MS ? 'within a day' : `before ${timeText(until)}`
   return good('Awaited', `it gets the address if you create it ${when}${although}`)
 }
 
-/** Another machine may have an excluded address by now. */
-function describeExclusion(address: Ip, { restraints }: AddressIndex): string {
+function describeCaveat(address: Ip, index: AddressIndex): string {
+  const { restraints } = index
+  const pool = index.poolAt(address)?.name ?? ''
   const reservation = restraints.reserved.of(address)
+  const closed = whyNetBoxClosed(reservation, spanOf(address))
+  if (restraints.isShared(pool) && (closed ?? restraints.whyUnseen(pool, address)) !== undefined)
+    return ', once a sync with NetBox shows that no other cluster has it'
   if (reservation?.mode !== 'Exclude') return ''
-  const why = whyNetBoxClosed(reservation, spanOf(address))
-  return `, although ${why === undefined ? `the reservation ${reservation.name} excludes it` : `NetBox closes it: ${why}`}`
+  return `, although ${closed === undefined ? `the reservation ${reservation.name} excludes it` : `NetBox closes it: ${closed}`}`
 }
 
-function describeFailure({ address, holders }: ClaimView, { view, ips, decision, index, namespace, now }: Rehearsed): Verdict {
+/** The remedy applies if no move helps. */
+function describeTaken(address: Ip, by: ServiceKey, { view }: Rehearsed, { services }: ClusterFacts): Verdict {
+  const user = services.get(by)
+  const taken = (message: string, first: string): Verdict => ({
+    result: 'AddressTaken',
+    by,
+    message,
+    remedy: `${first}, and repeat the command`,
+  })
+  if (user?.request.ips.includes(address)) return taken(`${by} requests the address`, `remove that request from ${by}`)
+  const message = user?.ips.includes(address) ? `${by} has the address` : `the address goes to ${by}`
+  return taken(message, services.has(view.key) ? `add a free address for ${by} to its pool` : `create ${view.key}`)
+}
+
+function describeFailure({ address, holders }: ClaimView, rehearsed: Rehearsed, facts: ClusterFacts): Verdict {
+  const { view, ips, decision, index, namespace, now, outranked } = rehearsed
   const bad = (result: Verdict['result'], message: string, remedy: string): Verdict => ({ result, by: null, message, remedy })
-  const restsFor = index.claimAt(address)?.rest?.for
-  const by = [...index.concerned(address), restsFor].find((key) => !holders.some(({ service }) => service === key))
-  if (by !== undefined && (by === restsFor || index.whyNotHold(address, view) !== undefined)) {
-    const remedy = `request another address for ${by}, and ${REQUEST_IT}. A Service that moves loses its connections`
-    return { ...bad('AddressTaken', `${by} has the address, or takes it after five minutes`, remedy), by }
+  const outranking = outranked.get(address)?.get(view.key)
+  if (outranking !== undefined) return { result: outranking.why, by: null, ...describeOutranking(outranking) }
+  const other = ips.find((ip) => outranked.get(ip)?.has(view.key))
+  if (other !== undefined) {
+    const result = view.ips.length > 0 ? 'HasOther' : 'NotClaimed'
+    return bad(result, `it cannot have its other address ${other}`, `${REQUEST_IT}, with a free one of the other family`)
   }
+  const rivals = [...index.findInWay(address, view), index.claimAt(address)?.rest?.for]
+  const by = rivals.find((key) => !holders.some(({ service }) => service === key))
+  const misfit = whyNotKeep(ips, view, index, now, { ignoresHolders: true })
+  const isOurs = index.serviceOf(view.key) !== undefined
+  if (by !== undefined && misfit === undefined && isOurs) return describeTaken(address, by, rehearsed, facts)
   if (decision === undefined || !('ips' in decision))
     return bad('NotOurs', 'it is no load balancer of this installation', 'correct its type or its loadBalancerClass')
-  const no = whyNotKeep(ips, view, index, now) ?? ('refusal' in decision ? decision.refusal : undefined)
-  const remedy = no === undefined ? REQUEST_IT : (REMEDIES[no.why] ?? remedyFor(no, namespace))
+  const no = misfit ?? whyNotKeep(ips, view, index, now) ?? ('refusal' in decision ? decision.refusal : undefined)
+  const remedy = findRemedy(address, no, namespace)
   const keepsOther = view.ips.length > 0 && !view.ips.includes(address) && no?.why !== 'OutsideEveryPool'
   if (keepsOther) return bad('HasOther', `it keeps ${view.ips.join(' and ')}`, remedy)
   return no === undefined ? bad('NotClaimed', 'no claim keeps the address for it', remedy) : bad(no.why, sentence(no), remedy)
 }
 
-/** A backup has no Services. The claims tell the families, the ports and the sharing key. */
-function standInFor(key: ServiceKey, claims: readonly ClaimView[], lbClass: string | undefined): ServiceView {
-  const [namespace = '', name = ''] = key.split('/')
-  const families = [...new Set(claims.map(({ address }) => familyOf(address)))]
-  const { sharing, holders = [] } = claims[0] ?? {}
-  return {
-    key,
-    namespace,
-    name,
-    uid: `stand-in for ${key}`,
-    resourceVersion: '',
-    created: 0,
-    labels: new Map(),
-    isLoadBalancer: true,
-    loadBalancerClass: lbClass,
-    clusterFamilies: families,
-    familyPolicy: families.length > 1 ? 'RequireDualStack' : 'SingleStack',
-    primaryFamily: families[0] ?? 'ipv4',
-    ips: [],
-    unreadableIps: [],
-    allocatedFromPool: undefined,
-    // With this request, a stand-in that is refused does not take the address of another one.
-    request: { ips: claims.map(({ address }) => address), fault: undefined, pool: undefined, reservation: undefined },
-    onlyLocalEndpoints: Boolean(sharing?.backend),
-    ports: holders.find(({ service }) => service === key)?.ports ?? [],
-    sharingKey: sharing?.key ?? '',
-    backendKey: sharing?.backend ?? '',
-    deprecatedAnnotations: [],
-    assignedCondition: undefined,
-    announcedCondition: undefined,
-  }
+function findRemedy(address: Ip, no: Refusal | undefined, namespace: string): string {
+  if (no === undefined) return REQUEST_IT
+  if ('by' in no && no.ip !== address) return `first free its other address ${no.ip}`
+  return REMEDIES[no.why] ?? remedyFor(no, namespace)
 }
 
 /** The labels of a missing Service are unknown, and they fitted its pool before. */

@@ -1,5 +1,16 @@
 /** The cluster as the controller will read it after a restore, and the objects that would make its configuration invalid. */
-import { type ClusterNetworks, type ConfigFault, type ConfigObjects, readConfig } from '@clarion/core'
+import {
+  type AddressIndex,
+  type ClaimView,
+  type ClusterNetworks,
+  type ConfigFault,
+  type ConfigObjects,
+  readConfig,
+  rebuildAddressIndex,
+  type ServiceKey,
+  type ServiceView,
+} from '@clarion/core'
+import { familyOf } from '@clarion/inet'
 import {
   type ClusterFacts,
   type ConfigKind,
@@ -12,6 +23,13 @@ import {
 } from '@clarion/kube'
 import type { Saved } from '@clarion/kube/backup'
 import { indexedFacts } from '../../cluster/decide.ts'
+
+export interface Surroundings {
+  /** Clarion's namespace. */
+  readonly namespace: string
+  readonly lbClass: string | undefined
+  readonly now: number
+}
 
 const isConfigKind = (kind: string): kind is ConfigKind => kind in NO_LISTS
 
@@ -73,4 +91,47 @@ export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: 
   } = facts
   const unchanged = { endpoints, nodes, serviceCidrs, speakers, announced, gossipSecret, confirmedRelease, complete, faults }
   return { ...unchanged, ...indexedFacts(facts), claims, reservations, quotas, config: withSaved(facts.config, created) }
+}
+
+export function indexFacts(facts: ClusterFacts, lbClass: string | undefined): AddressIndex {
+  const read = readConfig(facts.config, facts)
+  return rebuildAddressIndex({
+    ...indexedFacts(facts),
+    config: 'config' in read ? read.config : undefined,
+    lbClass,
+    assumesSync: true,
+  })
+}
+
+/** A backup has no Services. The claims tell the families, the ports and the sharing key. */
+export function standInFor(key: ServiceKey, claims: readonly ClaimView[], lbClass: string | undefined): ServiceView {
+  const [namespace = '', name = ''] = key.split('/')
+  const families = [...new Set(claims.map(({ address }) => familyOf(address)))]
+  const { sharing, holders = [] } = claims[0] ?? {}
+  return {
+    key,
+    namespace,
+    name,
+    uid: `stand-in for ${key}`,
+    resourceVersion: '',
+    created: 0,
+    labels: new Map(),
+    isLoadBalancer: true,
+    loadBalancerClass: lbClass,
+    clusterFamilies: families,
+    familyPolicy: families.length > 1 ? 'RequireDualStack' : 'SingleStack',
+    primaryFamily: families[0] ?? 'ipv4',
+    ips: [],
+    unreadableIps: [],
+    allocatedFromPool: undefined,
+    // With this request, a stand-in that is refused does not take the address of another one.
+    request: { ips: claims.map(({ address }) => address), fault: undefined, pool: undefined, reservation: undefined },
+    onlyLocalEndpoints: Boolean(sharing?.backend),
+    ports: holders.find(({ service }) => service === key)?.ports ?? [],
+    sharingKey: sharing?.key ?? '',
+    backendKey: sharing?.backend ?? '',
+    deprecatedAnnotations: [],
+    assignedCondition: undefined,
+    announcedCondition: undefined,
+  }
 }

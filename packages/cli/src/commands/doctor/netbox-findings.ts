@@ -30,7 +30,7 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
 
 function judgePasses(pool: string, report: NetBoxReport | undefined, namespace: string, now: number): readonly Finding[] {
   const { lastPass, failure, conflicts = [], conflictCount = 0 } = report ?? {}
-  const since = lastPass === undefined ? 'no pass has succeeded yet' : `a good pass was recorded ${age(lastPass, now)} ago`
+  const since = lastPass === undefined ? 'no sync has succeeded yet' : `a successful sync was recorded ${age(lastPass, now)} ago`
   const texts: Readonly<Record<NetBoxStale, string>> = {
     NoPassYet: `${since}, so Services may get addresses that NetBox closes, or none if the pool has spares`,
     PassFailed: `${since}, and the last one failed: ${failure}`,

@@ -4,7 +4,7 @@ import { joinSpans, type KeptEntry, type Span, spanSize, spansWithin, spanText }
 import { ipFromInt } from '@clarion/inet'
 import { MOST_RESERVED_ADDRESSES } from '@clarion/kube'
 import { CommandRefused } from '../../output/answer.ts'
-import type { Closure } from './openings.ts'
+import { type Closure, closure } from './openings.ts'
 import { contains } from './read-netbox.ts'
 
 /** The annotations of an object can have 256 KiB together, and the report has other parts too. */
@@ -50,6 +50,17 @@ export function fitExclusion(
     last === head.last ? head.why : `one of several records or ranges, the first ${head.why}`,
   ])
   return { closed: Object.fromEntries(closed), lost: filled.reduce((sum, { size }) => sum + size, 0n) }
+}
+
+/** Lists the closures as few ranges. A gap with an address of `spared` closes last. */
+export function fitRanges(
+  pool: string,
+  addresses: readonly Span[],
+  closures: readonly Span[],
+  spared: readonly Span[],
+): readonly string[] {
+  const joined = joinSpans(closures).map((span) => closure(span, ''))
+  return joined.length === 0 ? [] : Object.keys(fitExclusion(pool, addresses, joined, spared).closed)
 }
 
 /** `kept` is sorted. Those that do not fit lose their Services, and are joined like closed ones. */

@@ -8,6 +8,7 @@ import { table } from '../../output/table.ts'
 import { netBoxClient, sendOverHttp } from './client.ts'
 import { type PassOptions, type PassResult, runPass } from './pass.ts'
 import { CLUSTER_ID_LENGTH, openPassCluster } from './pass-cluster.ts'
+import type { Conflict } from './plan-pass.ts'
 
 export interface NetBoxOptions extends CommonOptions, Pick<PassOptions, 'dryRun' | 'grow' | 'adopt'> {
   readonly url: string
@@ -65,6 +66,13 @@ async function readText(option: string, path: string): Promise<string> {
   })
 }
 
+const FIXES: Partial<Record<Conflict['reason'], string>> = {
+  AddressClosed:
+    'Fix for AddressClosed: if the record in NetBox is about this Service, tag it. Otherwise request another IP for the Service.',
+  WriteRefused:
+    'Fix for WriteRefused: if the next sync reports it too, check the token’s permissions and NetBox’s required custom fields.',
+}
+
 export function renderPass({ clusterId, dryRun, changes, conflicts, notes, failures }: PassResult): string {
   const rows = changes.map(({ action, addresses, status, detail }) => [action, addresses, status ?? '-', detail])
   const count = `${changes.length} ${changes.length === 1 ? 'change' : 'changes'}`
@@ -72,7 +80,8 @@ export function renderPass({ clusterId, dryRun, changes, conflicts, notes, failu
   return [
     ...(rows.length > 0 ? [table(['ACTION', 'ADDRESS', 'STATUS', 'DETAIL'], rows)] : []),
     ...conflicts.map(({ reason, message }) => `${reason}: ${message}`),
+    ...[...new Set(conflicts.map(({ reason }) => reason))].flatMap((reason) => FIXES[reason] ?? []),
     ...notes,
-    `The pass of the cluster ${clusterId} ${outcome}${failures.length > 0 ? ', but it failed' : ''}.`,
+    `The sync of the cluster ${clusterId} ${outcome}${failures.length > 0 ? ', but it failed' : ''}.`,
   ].join('\n')
 }

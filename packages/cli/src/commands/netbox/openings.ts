@@ -31,21 +31,28 @@ const EVERYTHING: readonly Span[] = (['ipv4', 'ipv6'] as const).map((family) => 
 
 export const closure = ({ family, first, last }: Span, why: string): Closure => ({ family, first, last, why })
 
+function joinByVrf(grants: readonly Block[]): ReadonlyMap<number | null, readonly Span[]> {
+  const byVrf = Map.groupBy(grants, ({ vrf }) => vrf)
+  return new Map(Array.from(byVrf, ([vrf, own]) => [vrf, joinSpans(own)]))
+}
+
+/** A record in another VRF is about another network. */
+export function recordsInGrants({ grants }: NetBoxFacts, records: readonly IpRecord[]): readonly IpRecord[] {
+  const byVrf = joinByVrf(grants)
+  return records.filter((one) => spansWithin(byVrf.get(one.vrf) ?? [], one).length > 0)
+}
+
 /** Returns sorted areas that contain every address once. */
-export function mapAreas({ tag, grants, others }: NetBoxFacts, foreign: readonly IpRecord[]): readonly Area[] {
-  const byVrf = new Map(
-    Array.from(
-      Map.groupBy(grants, ({ vrf }) => vrf),
-      ([vrf, own]) => [vrf, joinSpans(own)],
-    ),
-  )
+export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): readonly Area[] {
+  const { tag, grants, others } = netbox
+  const byVrf = joinByVrf(grants)
   const inTwoVrfs = [...byVrf.values()].flatMap((spans, i, all) =>
     all
       .slice(0, i)
       .flat()
       .flatMap((other) => spansWithin(spans, other)),
   )
-  const recorded = foreign.filter((one) => spansWithin(byVrf.get(one.vrf) ?? [], one).length > 0)
+  const recorded = recordsInGrants(netbox, foreign)
   const blocks = [...others, ...grants.filter(({ kind }) => kind === 'prefix')]
   const cutsOf = (grant: Block) => blocks.filter((one) => isCutOutOf(grant, one))
   const openingsOf = (kind: Block['kind']) =>

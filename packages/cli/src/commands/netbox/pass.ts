@@ -9,7 +9,7 @@ import {
   type NetBoxReport,
   type PoolPlan,
   type PoolView,
-  parseSpan,
+  parseSpans,
   planAddresses,
   type ReservationView,
   readConfig,
@@ -81,7 +81,10 @@ interface Pass {
 export async function runPass(cluster: PassCluster, ask: AskNetBox, options: PassOptions): Promise<PassResult> {
   const { facts, lbClass } = cluster
   const read = readConfig(facts.config)
-  if ('faults' in read) throw new CommandRefused(`The pools have faults, so nothing is changed: ${read.faults[0]?.message}.`)
+  if ('faults' in read)
+    throw new CommandRefused(
+      `The pools have faults, so nothing is changed: ${read.faults[0]?.message}. Correct the pool, and sync again.`,
+    )
   const isOurs = ({ netbox }: ReservationView) => netbox?.pool.startsWith(`${cluster.namespace}/`) === true
   const reservations = new Map([...facts.reservations].filter(([, one]) => !isOurs(one)))
   const plan = planAddresses(rebuildAddressIndex({ ...indexedFacts(facts), reservations, config: read.config, lbClass }))
@@ -117,7 +120,10 @@ function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservation
   const known = all.map(({ view }) => view.name)
   const annotated = cluster.facts.config.pools.filter(({ annotations }) => annotations?.[NETBOX_TAG] !== undefined)
   const names = new Set(options.pools.length > 0 ? options.pools : annotated.map(({ name }) => name))
-  if (names.size === 0) throw new CommandRefused(`No IPAddressPool in ${cluster.namespace} has the annotation ${NETBOX_TAG}.`)
+  if (names.size === 0)
+    throw new CommandRefused(
+      `No IPAddressPool in ${cluster.namespace} has the annotation ${NETBOX_TAG}. Set it to the slug of your tag in NetBox.`,
+    )
   const refuse = (why: string): readonly PoolPlan[] => {
     result.failures.push(why)
     return []
@@ -131,7 +137,9 @@ function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservation
         `The pool ${name} lacks the annotation ${NETBOX_TAG}, or \`clarion doctor\` shows a fault in its annotations.`,
       )
     if (others.has(exclusion))
-      return refuse(`No pass for the pool ${name} wrote the AddressReservation ${exclusion}. Rename or delete that reservation.`)
+      return refuse(
+        `The sync of the pool ${name} needs the name of the AddressReservation ${exclusion}, which somebody else wrote. Rename or delete that reservation.`,
+      )
     const { spec, netbox } = cluster.facts.reservations.get(exclusion) ?? {}
     if (netbox !== undefined) stored.set(name, { addresses: spec?.addresses ?? [], report: netbox })
     return pool
@@ -166,7 +174,7 @@ async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, 
   for (const span of lacking) result.notes.push(`No pool has ${spanText(span)}, which has the tag ${tag}: ${remedy}.`)
 }
 
-const hasSpares = ({ view }: PoolPlan): boolean => (view.netbox?.spares ?? 0) > 0
+const hasSpares = ({ view }: PoolPlan): boolean => view.isShared === true
 
 const rowOfPool = (action: ChangeRow['action'], span: Span, detail: string): ChangeRow => ({
   action,
@@ -175,24 +183,22 @@ const rowOfPool = (action: ChangeRow['action'], span: Span, detail: string): Cha
   detail,
 })
 
-const spansOf = (entries: readonly string[]): readonly Span[] => entries.map(parseSpan).filter((one) => 'family' in one)
-
 /** The report keeps the result of the last pass until this one has ended. */
-async function exclude({ pool, growth, closed, kept }: PoolChanges, pass: Pass): Promise<void> {
+async function exclude({ pool, growth, closed, kept, lists }: PoolChanges, pass: Pass): Promise<void> {
   const { name } = pool.view
   const { addresses: before = [], report } = pass.stored.get(name) ?? {}
   const addresses = Object.keys(closed)
   const blank = { pool: `${pass.cluster.namespace}/${name}`, conflictCount: 0, conflicts: [] }
-  if (!pass.options.dryRun) await store(name, addresses, { ...(report ?? blank), closed, kept }, pass)
+  if (!pass.options.dryRun) await store(name, addresses, { ...(report ?? blank), closed, kept, ...lists }, pass)
   const own = [...pool.ranges, ...growth]
   const changesOf = (from: readonly Span[], to: readonly string[]) =>
-    subtractSpans(from, [...spansOf(to), ...subtractSpans(from, own)])
+    subtractSpans(from, [...parseSpans(to), ...subtractSpans(from, own)])
   for (const [entry, why] of Object.entries(closed))
-    for (const span of changesOf(spansOf([entry]), before)) pass.result.changes.push(rowOfPool('close', span, why))
+    for (const span of changesOf(parseSpans([entry]), before)) pass.result.changes.push(rowOfPool('close', span, why))
   for (const [entry, { why }] of Object.entries(kept))
     if (report?.kept?.[entry] === undefined)
       pass.result.changes.push({ action: 'keep', addresses: entry, status: null, detail: why })
-  for (const span of changesOf(spansOf(before), addresses)) pass.result.changes.push(rowOfPool('open', span, `pool ${name}`))
+  for (const span of changesOf(parseSpans(before), addresses)) pass.result.changes.push(rowOfPool('open', span, `pool ${name}`))
 }
 
 async function store(pool: string, addresses: readonly string[], report: NetBoxReport, { cluster, stored }: Pass): Promise<void> {
@@ -235,7 +241,7 @@ async function writeBack(changes: readonly RecordChange[], tag: string, pass: Pa
     const { do: action, ip, status, description } = change
     // Each pass writes something, also if its reads took all the time.
     if (i > 0 && !options.dryRun && options.now() > writesUntil) {
-      result.notes.push(`${changes.length - i} more records with the tag ${tag} wait for the next pass.`)
+      result.notes.push(`${changes.length - i} more records with the tag ${tag} wait for the next sync.`)
       break
     }
     const answer = options.dryRun ? { body: undefined } : await ask(requestFor(change, tag))

@@ -4,6 +4,7 @@ import {
   addressesOfStretch,
   joinSpans,
   type KeptEntry,
+  type NetBoxReport,
   overlaySpans,
   type PoolPlan,
   type Span,
@@ -11,13 +12,23 @@ import {
   spanOf,
   spanSize,
   spansWithin,
+  spanText,
   subtractSpans,
 } from '@clarion/core'
 import { type Ip, ipFromInt } from '@clarion/inet'
-import { type Exclusion, fitExclusion, fitKept } from './exclusion.ts'
-import { type Area, closure, mapAreas, usablePartOf } from './openings.ts'
+import { type Exclusion, fitExclusion, fitKept, fitRanges } from './exclusion.ts'
+import { type Area, closure, mapAreas, recordsInGrants, usablePartOf } from './openings.ts'
 import type { Block, IpRecord, NetBoxFacts } from './read-netbox.ts'
-import { describeUse, hasPersonsData, ownershipOf, RELEASED, readWriting, SPARE, type Use } from './records.ts'
+import {
+  describeUse,
+  hasPersonsData,
+  isOfAnotherMachine,
+  ownershipOf,
+  RELEASED,
+  readWriting,
+  SPARE,
+  type Use,
+} from './records.ts'
 
 const KEEP_RELEASED_MS = 24 * 3_600_000
 const LARGEST_RECORDED_RESERVATION = 256n
@@ -55,6 +66,7 @@ export interface PoolChanges extends Exclusion {
   /** These addresses are appended to the pool. */
   readonly growth: readonly Span[]
   readonly kept: Readonly<Record<string, KeptEntry>>
+  readonly lists: Pick<NetBoxReport, 'foreign' | 'blocked' | 'seen' | 'refills'>
   readonly conflicts: readonly Conflict[]
 }
 
@@ -81,6 +93,12 @@ interface Ledger {
   /** These addresses are not assigned automatically, because their records carry the data of a person or of a former cluster. */
   readonly kept: ReadonlyMap<Ip, Span & KeptEntry>
   readonly former: readonly IpRecord[]
+  /** These addresses would be closed without any record. They are sorted. */
+  readonly blocked: readonly Span[]
+  /** The records of other machines close these addresses. They are sorted. */
+  readonly ofMachines: readonly Span[]
+  /** The records of this cluster and of its former self. */
+  readonly tagged: readonly IpRecord[]
 }
 
 export function planPass(facts: PassFacts): PassPlan {
@@ -109,6 +127,7 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
   const areas = mapAreas(netbox, foreign)
   const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
   const isInItsVrf = (record: IpRecord) => (grantOf(record.ip) ?? record).vrf === record.vrf
+  const isOfMachine = (record: IpRecord) => isOfAnotherMachine(record, netbox.tag)
   const oldestLast = ours.filter(isInItsVrf).toReversed()
   // An address is kept while it is in use too, or the next Service could take it between its release and the next pass.
   const kept = [...former, ...given, ...ours.filter(hasPersonsData)].filter(isInItsVrf)
@@ -120,6 +139,9 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
     given: new Set([...given, ...former].filter(isInItsVrf).map(({ ip }) => ip)),
     kept: new Map(kept.map((one) => [one.ip, keepAddress(one, held.get(one.ip), keptBefore.get(one.ip))])),
     former,
+    blocked: mapAreas(netbox, []).filter((area) => 'why' in area),
+    ofMachines: joinSpans(recordsInGrants(netbox, foreign.filter(isOfMachine))),
+    tagged: netbox.records.filter((one) => !isOfMachine(one)),
   }
 }
 
@@ -131,9 +153,8 @@ function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEn
   return { ...spanOf(record.ip), why, for: held?.services ?? last }
 }
 
-function findOtherClusters({ former }: Ledger, { netbox, clusterIds }: PassFacts): PassPlan['otherClusters'] {
+function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts): PassPlan['otherClusters'] {
   const idOf = (record: IpRecord) => readWriting(record).clusterId
-  const tagged = netbox.records.filter(({ tags, isAttached }) => tags.includes(netbox.tag) && !isAttached)
   const ids = new Set(tagged.flatMap((one) => idOf(one) ?? []).filter((id) => !clusterIds.includes(id)))
   const held = Map.groupBy(former, idOf)
   return new Map([...ids].slice(0, MOST_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
@@ -152,20 +173,28 @@ function* listUses({ pools, outside }: AddressPlan): Generator<readonly [Ip, Use
   }
 }
 
-function useOf({ state, services, reservation }: Stretch): Use | undefined {
-  if (state === 'used') return { status: 'active', text: services.join(', ') }
-  if (state === 'cool-down') return { status: 'reserved', text: ['cool-down', ...services].join(' for ') }
+function useOf({ state, services, reservation, holding }: Stretch): Use | undefined {
+  // A restored claim may name Services that have not come back yet.
+  const users = holding?.claim?.restoredAt === undefined ? services : services.filter((key) => holding.shownBy.includes(key))
+  if (state === 'used' && users.length > 0) return { status: 'active', text: users.join(', ') }
+  if (state === 'used' || state === 'cool-down')
+    return { status: 'reserved', text: ['cool-down', ...services.slice(0, 1)].join(' for ') }
   if (state !== 'reserved' || reservation === undefined) return undefined
   const size = reservation.entries.reduce((sum, { span }) => sum + spanSize(span), 0n)
   return size > LARGEST_RECORDED_RESERVATION ? undefined : { status: 'reserved', text: `reservation ${reservation.name}` }
+}
+
+/** The free addresses of a pool that can become spares. */
+function findRecordable(pool: PoolPlan, areas: readonly Area[]): readonly Span[] {
+  const free = stretchesOf(pool).filter(({ state }) => state === 'free')
+  return free.flatMap((one) => spansWithin(areas, one)).filter((area) => 'grant' in area && !area.grant.isPopulated)
 }
 
 /** For each family: the present spares, then released records, then the lowest addresses without a record. */
 function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterIds }: PassFacts): readonly (readonly [Ip, Use])[] {
   const count = pool.view.netbox?.spares ?? 0
   if (count === 0) return []
-  const free = stretchesOf(pool).filter(({ state }) => state === 'free')
-  const open = free.flatMap((one) => spansWithin(areas, one)).filter((area) => 'grant' in area && !area.grant.isPopulated)
+  const open = findRecordable(pool, areas)
   const isSpare = ({ description }: IpRecord) => description === describeUse(clusterIds[0], SPARE)
   return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((some) => {
     const spans = joinSpans(some)
@@ -183,13 +212,13 @@ function planPool(
   pool: PoolPlan,
   growth: readonly Span[],
   uses: ReadonlyMap<Ip, Use>,
-  { areas, ours, kept }: Ledger,
+  { areas, ours, kept, blocked, ofMachines, tagged }: Ledger,
 ): PoolChanges {
   const addresses = joinSpans([...pool.ranges, ...growth])
   const closed = addresses.flatMap((span) => spansWithin(areas, span)).filter((area) => 'why' in area)
   // In a shared range an address opens only after NetBox has accepted its record, so no two clusters open the same one.
   const recorded = [...kept.keys(), ...ours.keys().filter((ip) => uses.has(ip))].map(spanOf)
-  const unrecorded = pool.view.netbox?.spares ? subtractSpans(addresses, recorded) : []
+  const unrecorded = pool.view.isShared ? subtractSpans(addresses, recorded) : []
   const notSpare = unrecorded.map((span) => closure(span, 'not recorded as a spare of this cluster'))
   const spares = [...uses].flatMap(([ip, use]) => (use === SPARE ? spanOf(ip) : []))
   const conflicts = stretchesOf(pool).flatMap((stretch) =>
@@ -201,7 +230,18 @@ function planPool(
   const { name } = pool.view
   const keptHere = overlaySpans([...kept.values()].filter((one) => spansWithin(addresses, one).length > 0))
   const exclusion = fitExclusion(name, addresses, overlaySpans(closed, notSpare), spares)
-  return { pool, growth, conflicts, kept: fitKept(name, addresses, keptHere, spares), ...exclusion }
+  const listWithin = (sorted: readonly Span[]) => {
+    const here = addresses.flatMap((span) => spansWithin(sorted, span))
+    return fitRanges(name, addresses, here, tagged)
+  }
+  const refillable = pool.view.isShared ? subtractSpans(findRecordable(pool, areas), recorded) : []
+  const lists = {
+    foreign: listWithin(ofMachines),
+    blocked: listWithin(blocked),
+    seen: pool.view.isShared ? addresses.map(spanText) : [],
+    refills: [...new Set(refillable.map(({ family }) => family))],
+  }
+  return { pool, growth, conflicts, lists, kept: fitKept(name, addresses, keptHere, spares), ...exclusion }
 }
 
 function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, now }: PassFacts): readonly RecordChange[] {
@@ -219,7 +259,9 @@ function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, n
     const written = readWriting(record)
     const use = written.isEdited ? written : (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
     const wanted = { record, ...describe(record.ip, use) }
-    if (record.status !== wanted.status || record.description !== wanted.description) return [{ do: 'update', ...wanted }]
+    // A scanner would set its status again after each repair, so that stays until the use changes.
+    const hasStatus = record.status === wanted.status || record.status === RELEASED.status
+    if (!hasStatus || record.description !== wanted.description) return [{ do: 'update', ...wanted }]
     const isExpired = use === RELEASED && now - Date.parse(record.lastUpdated ?? '') > KEEP_RELEASED_MS
     return isExpired && !record.isExtended ? [{ do: 'delete', ...wanted }] : []
   })

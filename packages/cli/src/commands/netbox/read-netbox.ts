@@ -15,6 +15,7 @@ interface NetBoxObject extends Span {
   readonly id: number
   /** Null stands for the global table. */
   readonly vrf: number | null
+  readonly tenant: number | null
   readonly status: string
   readonly tags: readonly string[]
   /** It says to a person what the object is, or whose. */
@@ -24,7 +25,6 @@ interface NetBoxObject extends Span {
 /** A prefix or an IP range. */
 export interface Block extends NetBoxObject {
   readonly kind: 'prefix' | 'IP range'
-  readonly tenant: number | null
   /** The mask of its records. */
   readonly length: number
   /** Its first and last address are usable too. */
@@ -39,7 +39,7 @@ export interface IpRecord extends NetBoxObject {
   readonly description: string
   /** It belongs to an interface. */
   readonly isAttached: boolean
-  /** It has comments, a DNS name, NAT, a role, a second tag or a custom field that a person has set. */
+  /** It has comments, a DNS name, NAT, a role, an owner or a second tag, or a tenant or custom field that a person has set. */
   readonly isExtended: boolean
   /** The custom fields that are not empty, with their values as JSON. */
   readonly customFields: readonly (readonly [name: string, value: string])[]
@@ -74,11 +74,11 @@ const common = z.object({
 function viewObject({ id, vrf, tenant, status, tags }: z.output<typeof common>, text: string): Omit<NetBoxObject, keyof Span> {
   const whole = `${text}${tenant === null ? '' : ` (${tenant.name})`}`.replaceAll(/[\p{C}\s]+/gu, ' ').trim()
   const name = whole.length > LONGEST_NAME ? `${whole.slice(0, LONGEST_NAME).toWellFormed()}…` : whole
-  return { id, vrf: vrf?.id ?? null, status: status.value, tags: tags.map(({ slug }) => slug), name }
+  return { id, vrf: vrf?.id ?? null, tenant: tenant?.id ?? null, status: status.value, tags: tags.map(({ slug }) => slug), name }
 }
 
 function viewBlock(object: z.output<typeof common>, span: Span): Omit<Block, 'kind' | 'length' | 'isPool' | 'isPopulated'> {
-  return { ...span, ...viewObject(object, object.description || spanText(span)), tenant: object.tenant?.id ?? null }
+  return { ...span, ...viewObject(object, object.description || spanText(span)) }
 }
 
 const prefix = common.extend({ prefix: withMask, is_pool: z.boolean() }).transform((one): Block => {
@@ -107,6 +107,7 @@ const record = common
     dns_name: z.string(),
     comments: z.string().default(''),
     role: z.unknown().default(null),
+    owner: z.unknown().default(null),
     custom_fields: z.record(z.string(), z.unknown()).default({}),
     assigned_object_id: z.int().nullable(),
     nat_inside: z.unknown(),
@@ -120,7 +121,9 @@ const record = common
       ip: one.address.ip,
       description: one.description,
       isAttached: one.assigned_object_id !== null,
-      isExtended: [one.comments, one.dns_name, one.role, one.nat_inside, one.nat_outside, one.tags.slice(1)].some(isFilled),
+      isExtended: [one.comments, one.dns_name, one.role, one.owner, one.nat_inside, one.nat_outside, one.tags.slice(1)].some(
+        isFilled,
+      ),
       customFields: Object.entries(one.custom_fields).flatMap(([name, value]) =>
         isFilled(value) ? [[name, valueText(value)] as const] : [],
       ),
@@ -179,9 +182,17 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
   const { count } = await readPage('ip-addresses', `tag=${tag}&limit=1`)
   if (count !== [...records.values()].filter(({ tags }) => tags.includes(tag)).length)
     await readList('ip-addresses', `tag=${tag}`)
+  const all = [...blocks.values()]
   for (const grant of grants) blocks.delete(keyOf(grant))
-  const sorted = [...records.values()].sort((a, b) => a.id - b.id)
+  const sorted = Array.from(records.values(), (one) => judgeTenant(one, all, tag)).sort((a, b) => a.id - b.id)
   return { tag, grants, others: [...blocks.values()], records: await judgeCustomFields(sorted, ask, tag) }
+}
+
+/** A pass gives a record the tenant of its prefix or range. So only another tenant is a person's. */
+function judgeTenant(one: IpRecord, blocks: readonly Block[], tag: string): IpRecord {
+  if (one.tenant === null || !one.tags.includes(tag)) return one
+  const isInherited = blocks.some((block) => block.tenant === one.tenant && contains(block, one))
+  return isInherited ? one : { ...one, isExtended: true }
 }
 
 /** NetBox itself fills in the default of a custom field. So a field counts only if the token can see that its default is another. */

@@ -29,7 +29,7 @@ export const describeUse = (clusterId: string, { text }: Use): string =>
 export interface Writing extends Use {
   /** It is undefined if the description begins with the mark of no cluster. */
   readonly clusterId: string | undefined
-  /** No pass writes this description with this status. */
+  /** Neither a pass nor a scanner has left this description with this status. */
   readonly isEdited: boolean
   readonly services: readonly string[]
 }
@@ -38,7 +38,9 @@ export function readWriting({ status, description }: IpRecord): Writing {
   const [, clusterId, text = ''] = MARKED.exec(description) ?? []
   // A long list of Services was cut off within a name.
   const whole = description.length < LONGEST_DESCRIPTION - 1 ? text : text.replace(/,( [a-z0-9/-]*)?$/, '')
-  const isEdited = TEXTS.get(status)?.test(whole) !== true
+  // Ping scanners give this status to every address that is silent, as a spare always is.
+  const texts = status === RELEASED.status ? [...TEXTS.values()] : [TEXTS.get(status)]
+  const isEdited = !texts.some((one) => one?.test(whole))
   return { clusterId, status, text, isEdited, services: whole.match(new RegExp(SERVICE, 'g')) ?? [] }
 }
 
@@ -50,13 +52,16 @@ export const hasPersonsData = (record: IpRecord): boolean => record.isExtended |
  */
 export type Ownership = 'ours' | 'given' | 'former' | 'foreign'
 
+/** The other records are those of this cluster, or of its former self. */
+export const isOfAnotherMachine = ({ tags, isAttached }: IpRecord, tag: string): boolean => !tags.includes(tag) || isAttached
+
 /** `held` is the address in this cluster, if it is used or in cool-down. */
 export function ownershipOf(record: IpRecord, tag: string, clusterIds: readonly string[], held: Stretch | undefined): Ownership {
-  if (!record.tags.includes(tag) || record.isAttached) return 'foreign'
+  if (isOfAnotherMachine(record, tag)) return 'foreign'
   const { clusterId, services } = readWriting(record)
   if (clusterId === undefined) return 'given'
   if (clusterIds.includes(clusterId)) return 'ours'
   const claim = held?.holding?.claim
-  const isRestored = claim?.restoredAt !== undefined || claim?.rest?.isRestored === true
+  const isRestored = claim?.restoredAt !== undefined || claim?.move !== undefined || claim?.rest?.isRestored === true
   return isRestored || held?.services.some((key) => services.includes(key)) ? 'former' : 'foreign'
 }

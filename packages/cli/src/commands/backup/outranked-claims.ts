@@ -1,0 +1,60 @@
+/** Compares the claims of a backup with what has happened since. The controller's order of precedence decides. */
+import { isDeepStrictEqual } from 'node:util'
+import { OF_NETBOX, type Refusal, type ReservationView, readReservations, reservationHas, type ServiceKey } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import type { ClusterFacts } from '@clarion/kube'
+import { isSavedClaim, type Saved, withOverrides } from '@clarion/kube/backup'
+import { factsAfter, indexFacts, type Surroundings, standInFor } from './restored-facts.ts'
+
+/** For each saved address: the Services that may not have it back, and why. */
+export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
+
+/** A Service keeps its address when that is reserved for others. So its claim overrides the reservations that the backup shows on it. */
+export function noteOverrides(saved: readonly Saved[], { reservations }: ClusterFacts): readonly Saved[] {
+  const known = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
+  const names = new Map(known.map((one) => [one, findPresentNames(one.object, reservations)]))
+  return saved.map((one) => {
+    if (!isSavedClaim(one)) return one
+    const listing = known.filter((reservation) => reservationHas(reservation, one.claim.address))
+    return withOverrides(one, [...new Set(listing.flatMap((reservation) => names.get(reservation) ?? []))])
+  })
+}
+
+/** A saved reservation may have another name or other addresses by now. If it is for other Services, it counts as a new one. */
+function findPresentNames(saved: ReservationView, present: ClusterFacts['reservations']): readonly string[] {
+  if (saved.netbox !== undefined) return [OF_NETBOX]
+  const termsOf = ({ spec }: ReservationView) => ({ ...spec, addresses: undefined })
+  const isUnchanged = isDeepStrictEqual(termsOf(present.get(saved.name) ?? saved), termsOf(saved))
+  const twins = [...present.values()].filter(({ spec }) => isDeepStrictEqual(spec, saved.spec))
+  return [...(isUnchanged ? [saved] : []), ...twins].map(({ name }) => name)
+}
+
+/** `facts` have the restored pools and reservations. Services that use an address are left aside here, because they may move. */
+export function findOutranked(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: Surroundings): Outranked {
+  const claims = saved.filter(isSavedClaim)
+  const index = indexFacts({ ...factsAfter(facts, claims, now), services: new Map() }, lbClass)
+  return new Map(
+    claims.map(({ claim }) => {
+      const refusals = claim.holders.flatMap(({ service }) => {
+        const standIn = standInFor(service, [claim], lbClass)
+        const { labels } = facts.services.get(service) ?? standIn
+        const { refusal } = index.precedenceAt(claim.address, { ...standIn, labels }, now)
+        return refusal === undefined ? [] : [[service, refusal] as const]
+      })
+      return [claim.address, new Map(refusals)]
+    }),
+  )
+}
+
+export function describeOutranking(no: Refusal): { readonly message: string; readonly remedy: string } {
+  if ('closedByNetBox' in no) {
+    const remedy = 'make sure that no other machine uses it, correct NetBox, and repeat the command after the next sync'
+    return { message: `NetBox closes the address: ${no.closedByNetBox}`, remedy }
+  }
+  const reservation = `AddressReservation/${'reservation' in no ? no.reservation : ''}`
+  const verb = no.why === 'AddressReserved' ? 'reserved the address for others' : 'excluded the address'
+  return {
+    message: `${reservation} has ${verb} since the backup`,
+    remedy: `take it out of ${reservation}, and repeat the command`,
+  }
+}

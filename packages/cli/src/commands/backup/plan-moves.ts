@@ -1,0 +1,114 @@
+/**
+ * Plans a late restore: the moves that give Services the addresses of the backup, although they have others by now. The controller's rules
+ * for moves are rehearsed, and a Service that would not arrive is taken out, until all others do.
+ */
+import { type AddressIndex, type ClaimView, isSameSet, type Move, type ServiceKey, withMove } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import type { ClusterFacts } from '@clarion/kube'
+import { type Backup, type Outlook, type Prospect, rehearseRestore } from './prospects.ts'
+import { factsAfter, indexFacts, type Surroundings } from './restored-facts.ts'
+
+export interface ServiceMove {
+  readonly service: ServiceKey
+  readonly from: readonly Ip[]
+  readonly to: readonly Ip[]
+  /** Kept: the Service does not exist yet, and its addresses are kept for it. */
+  readonly reason: 'Returns' | 'MakesWay' | 'Kept'
+}
+
+export interface MovePlan {
+  /** The prospects without these moves, and with them. */
+  readonly without: readonly Prospect[]
+  readonly prospects: readonly Prospect[]
+  readonly moves: readonly ServiceMove[]
+  /** The claims with the moves that they must have. A claim without a move must lose its present one. */
+  readonly orders: readonly ClaimView[]
+}
+
+/** The Services that go back, with their former addresses. */
+type Returning = ReadonlyMap<ServiceKey, readonly Ip[]>
+
+export function planMoves(backup: Backup, facts: ClusterFacts, around: Surroundings): MovePlan {
+  const baseline = rehearseRestore(backup, facts, around)
+  const index = indexFacts(facts, around.lbClass)
+  const returning = new Map(findCandidates(baseline.prospects, index))
+  for (;;) {
+    const orders = orderMoves(backup, returning, index, around.now)
+    const claims = new Map([...facts.claims, ...orders.map((claim) => [claim.address, claim] as const)])
+    const outlook = orders.length === 0 ? baseline : rehearseRestore(backup, { ...factsAfter(facts, [], 0), claims }, around)
+    const hopeless = findHopeless(outlook, returning)
+    for (const key of hopeless) returning.delete(key)
+    if (hopeless.length > 0) continue
+    const moves = listMoves(returning, orders, facts, outlook)
+    return { without: baseline.prospects, prospects: outlook.prospects, moves, orders }
+  }
+}
+
+/** The Services that miss an address, or that an earlier run has sent on their way. */
+function findCandidates(prospects: readonly Prospect[], index: AddressIndex): Returning {
+  const byAddress = Map.groupBy(prospects, ({ address }) => address)
+  const requesters = [...index.requesters].flatMap((key) => index.serviceOf(key) ?? [])
+  const isRequested = ({ address }: Prospect) =>
+    requesters.some(
+      ({ key, request }) => request.ips.includes(address) && !byAddress.get(address)?.some((one) => one.service === key),
+    )
+  const needsMove = ({ service, address, result, remedy }: Prospect) =>
+    remedy !== null || (result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true)
+  const byService = [...Map.groupBy(prospects, ({ service }) => service)]
+  const candidates = byService.filter(([, its]) => its.some(needsMove) && !its.some(isRequested))
+  return new Map(candidates.map(([key, its]) => [key, its.map(({ address }) => address)]))
+}
+
+function orderMoves({ claims }: Backup, returning: Returning, index: AddressIndex, now: number): readonly ClaimView[] {
+  const ordered = claims.flatMap((saved) => {
+    const move = findMove(saved, returning, index, now)
+    return move === undefined ? [] : withMove(index.claimAt(saved.address) ?? withoutHolders(saved), move)
+  })
+  const addresses = new Set(ordered.map(({ address }) => address))
+  const withdrawn = [...index.holdings()].flatMap(({ ip, pool, claim }) =>
+    claim?.move === undefined || pool === undefined || addresses.has(ip) ? [] : withMove(claim, undefined),
+  )
+  return [...withdrawn, ...ordered]
+}
+
+/** Nobody is evicted for a Service that does not exist, because it may have been deleted on purpose. */
+function findMove(
+  { address, holders, overrides = [] }: ClaimView,
+  returning: Returning,
+  index: AddressIndex,
+  now: number,
+): Move | undefined {
+  const keys = holders.map(({ service }) => service)
+  const to = new Map(keys.filter((key) => returning.has(key)).map((key) => [key, returning.get(key) ?? []]))
+  const existing = [...to.keys()].flatMap((key) => index.serviceOf(key) ?? [])
+  const inWay = new Set(existing.flatMap((view) => index.findInWay(address, view)))
+  const evicts = [...inWay].filter((key) => !returning.has(key) && !keys.includes(key))
+  return to.size === 0 ? undefined : { at: now, to, evicts, overrides }
+}
+
+function withoutHolders(claim: ClaimView): ClaimView {
+  return { ...claim, sharing: undefined, holders: [], phase: 'Resting', rest: { for: undefined, since: 0, until: 0 } }
+}
+
+/** A Service that only waits for another failing one gets a second try, because that one may then be evicted. */
+function findHopeless({ prospects }: Outlook, returning: Returning): readonly ServiceKey[] {
+  const failing = prospects.filter(({ service, remedy }) => remedy !== null && returning.has(service))
+  const causes = failing.filter(({ by }) => by === null || !returning.has(by))
+  const evident = causes.filter(({ result }) => result !== 'HasOther')
+  return ([evident, causes].find((some) => some.length > 0) ?? failing).map(({ service }) => service)
+}
+
+function listMoves(
+  returning: Returning,
+  orders: readonly ClaimView[],
+  { services }: ClusterFacts,
+  { index }: Outlook,
+): readonly ServiceMove[] {
+  const evicted = orders.flatMap(({ move }) => move?.evicts ?? [])
+  return [...new Set([...returning.keys(), ...evicted])].sort().flatMap((service): readonly ServiceMove[] => {
+    const from = services.get(service)?.ips
+    const to = index.serviceOf(service)?.ips ?? []
+    if (from === undefined) return [{ service, from: [], to, reason: 'Kept' }]
+    return isSameSet(from, to) ? [] : [{ service, from, to, reason: returning.has(service) ? 'Returns' : 'MakesWay' }]
+  })
+}

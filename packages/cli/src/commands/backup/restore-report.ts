@@ -1,0 +1,107 @@
+/** What `clarion restore` reports, and its text. */
+
+import { MOVE } from '@clarion/kube/backup'
+import { nameSome } from '../../cluster/speaker-answers.ts'
+import { type CommonOptions, USUAL_NAMESPACE } from '../../options.ts'
+import { quoteForShell } from '../../output/shell.ts'
+import { table } from '../../output/table.ts'
+import type { ServiceMove } from './plan-moves.ts'
+import type { Prospect } from './prospects.ts'
+
+export interface RestoredObject {
+  readonly kind: string
+  readonly name: string
+  /**
+   * Differs: it exists with another spec, and stays so. Skipped: nothing needs it, or it is a pool behind a refusal. LeftOut: it would make
+   * the configuration invalid, or it is a claim whose address belongs to others by now.
+   */
+  readonly result: 'Created' | 'Exists' | 'Differs' | 'Skipped' | 'LeftOut' | 'Refused'
+  readonly message: string | null
+  /** Those of the API server and its webhooks. */
+  readonly warnings: readonly string[]
+}
+
+export interface RestoreReport {
+  readonly dryRun: boolean
+  readonly objects: readonly RestoredObject[]
+  readonly addresses: readonly Prospect[]
+  /** The moves that were made, or that `moveCommand` would make. */
+  readonly moves: readonly ServiceMove[]
+  /** It is null if the moves were made, or if there are none. */
+  readonly moveCommand: string | null
+  /** BGPPeers name these Secrets, and the backup does not have them. */
+  readonly secretsLeftOut: readonly string[]
+  /** Objects of other kinds in the file. */
+  readonly ignored: readonly string[]
+}
+
+export const idOf = ({ kind, name }: Pick<RestoredObject, 'kind' | 'name'>): string => `${kind}/${name}`
+
+export const isRestored = ({ objects, addresses }: Pick<RestoreReport, 'objects' | 'addresses'>): boolean =>
+  objects.every(({ result }) => result !== 'Refused' && result !== 'LeftOut') && addresses.every(({ remedy }) => remedy === null)
+
+function describeObject(object: RestoredObject, dryRun: boolean): readonly string[] {
+  const { kind, result, message, warnings } = object
+  const id = idOf(object)
+  if (result === 'Differs') return [`${id} differs from the backup, and stays as it is.`]
+  if (message !== null) return [`${id}: ${result}: ${message}`]
+  if (result !== 'Created' || (kind === 'AddressClaim' && warnings.length === 0)) return []
+  return [`${id} ${dryRun ? 'would be' : 'was'} created.`, ...warnings.map((text) => `  Warning: ${text}`)]
+}
+
+/** It names the same cluster and installation, so that it is safe to paste. */
+export function moveCommandFor(path: string, { kubeconfig, context, namespace, lbClass }: CommonOptions): string {
+  const flags = { '--context': context, '-n': namespace === USUAL_NAMESPACE ? undefined : namespace, '--lb-class': lbClass }
+  const words = [path, '--move', ...Object.entries(flags).flatMap(([flag, value]) => (value ? [flag, value] : []))]
+  return `${kubeconfig ? `KUBECONFIG=${quoteForShell(kubeconfig)} ` : ''}clarion restore ${words.map(quoteForShell).join(' ')}`
+}
+
+const MEANINGS: Readonly<Record<ServiceMove['reason'], string>> = {
+  Returns: 'its address in the backup',
+  MakesWay: 'it makes way, and takes the next free address',
+  Kept: 'it gets the address if you create it within a day',
+}
+
+function describeMoves({ moves, moveCommand }: RestoreReport): readonly string[] {
+  if (moves.length === 0) return []
+  const rows = moves.map(({ service, from, to, reason }) => [service, from.join() || '-', to.join() || '-', MEANINGS[reason]])
+  const listed = table(['SERVICE', 'FROM', 'TO', 'MEANING'], rows)
+  if (moveCommand === null) return ['', 'These moves were made:', listed]
+  const advice = 'A Service that moves loses its open connections. To make these moves, run:'
+  return ['', 'These moves would give Services their addresses back:', listed, advice, `  ${moveCommand}`]
+}
+
+function describeRemedies(addresses: readonly Prospect[]): readonly string[] {
+  const { stalled = [], others = [] } = Object.groupBy(addresses, ({ result }) => (result === 'NotMoved' ? 'stalled' : 'others'))
+  const withdrawal = `The moves stay ordered for a day. To withdraw them, run: kubectl annotate addressclaims --all ${MOVE}-`
+  return [
+    ...others.flatMap(({ service, address, remedy }) => (remedy === null ? [] : `To give ${service} ${address}, ${remedy}.`)),
+    ...(stalled[0] === undefined ? [] : [`To finish the moves, ${stalled[0].remedy}.`, withdrawal]),
+  ]
+}
+
+export function renderRestore(report: RestoreReport): string {
+  const { dryRun, objects, moves, secretsLeftOut, ignored } = report
+  const returning = new Set(moves.flatMap(({ service, reason }) => (reason === 'MakesWay' ? [] : service)))
+  const addresses = report.addresses.filter(({ service, result }) => !returning.has(service) || result === 'NotMoved')
+  const count = (wanted: RestoredObject['result']) => objects.filter(({ result }) => result === wanted).length
+  const rows = addresses.map(({ service, address, result, message }) => [service, address, result, message])
+  const created = dryRun
+    ? `Nothing was changed: ${count('Created')} objects would be created`
+    : `${count('Created')} objects were created`
+  return [
+    ...(rows.length > 0 ? [table(['SERVICE', 'ADDRESS', 'RESULT', 'MEANING'], rows)] : []),
+    ...describeRemedies(addresses),
+    ...objects.flatMap((one) => describeObject(one, dryRun)),
+    ...(secretsLeftOut.length > 0
+      ? [`BGPPeers need the Secrets ${secretsLeftOut.join(', ')}, which are not in the backup.`]
+      : []),
+    ...(ignored.length > 0 ? [`Ignored, because they are not Clarion’s: ${nameSome(ignored)}.`] : []),
+    `${created}, and ${count('Exists') + count('Differs')} exist already.`,
+    ...(count('LeftOut') > 0 ? ['If you need an object that is left out, remove the cause, and repeat the command.'] : []),
+    ...(count('Refused') > 0
+      ? [`The cluster refused ${count('Refused')} objects. Remove the cause, and repeat the command.`]
+      : []),
+    ...describeMoves(report),
+  ].join('\n')
+}

@@ -1,0 +1,122 @@
+/** Reads what a Service requests, and decides whether it can keep certain addresses. */
+import { familyOf, type Ip } from '@clarion/inet'
+import type { AddressIndex } from '../addresses/address-index.ts'
+import type { ServiceView } from '../facts.ts'
+import type { Pool } from '../pools/pool.ts'
+import { whyNotFor } from '../pools/service-allocation.ts'
+import { reservationHas } from '../reserve/reservations.ts'
+import { type AllocationRequest, familiesOf, type IpFamilies, ipFamilies, isRefusal, type Refusal } from './decision.ts'
+
+/** Why the Service would not get these addresses although it had their claims. */
+export function whyNotKeep(
+  ips: readonly Ip[],
+  service: ServiceView,
+  index: AddressIndex,
+  now: number,
+  options: { readonly ignoresHolders?: boolean } = {},
+): Refusal | undefined {
+  const request = readRequest(service, index, now)
+  const pool = isRefusal(request) ? request : poolToKeep(ips, request, index, options)
+  return isRefusal(pool) ? pool : undefined
+}
+
+export function readRequest(service: ServiceView, index: AddressIndex, now: number): AllocationRequest | Refusal {
+  const { clusterFamilies, familyPolicy } = service
+  if (index.pools === undefined) return { why: 'PoolsUnknown' }
+  if (index.pools.size === 0) return { why: 'NoPools' }
+  const families = ipFamilies(clusterFamilies)
+  if (families === undefined) return { why: 'NoClusterIPs' }
+  if (familyPolicy === 'RequireDualStack' && families !== 'dual') return { why: 'NotEnoughClusterIPs', has: clusterFamilies }
+  const oneIsEnough = familyPolicy === 'PreferDualStack' && families === 'dual'
+  const asked = requestedBy(service, families, index)
+  const { pool } = service.request
+  const unknown: Refusal | undefined =
+    pool !== undefined && index.pools.get(pool) === undefined ? { why: 'UnknownPool', pool } : undefined
+  const request = isRefusal(asked) ? { ips: [], reservation: undefined, invalid: asked } : { ...asked, invalid: unknown }
+  return { service, families, oneIsEnough, ...index.addressesFor(service, now), ...request, now }
+}
+
+/** Its request, checked against its families and the reservation that it names. */
+function requestedBy(
+  service: ServiceView,
+  families: IpFamilies,
+  { restraints }: AddressIndex,
+): Pick<AllocationRequest, 'ips' | 'reservation'> | Refusal {
+  const { fault, ips, reservation: name } = service.request
+  if (fault !== undefined) return { why: 'RequestInvalid', message: fault }
+  const asked = ips.length === 0 ? families : familiesOfAddresses(ips)
+  if (isRefusal(asked)) return asked
+  if (asked !== families) return { why: 'FamilyMismatch', ips, wanted: families }
+  if (name === undefined) return { ips, reservation: undefined }
+  const reservation = restraints.reserved.get(name)
+  if (reservation === undefined) return { why: 'ReservationUnknown', reservation: name }
+  if (!restraints.isFor(reservation, service)) return { why: 'ReservationDenied', reservation: name }
+  if (ips.length === 0) return { ips, reservation }
+  const hasAll = ips.every((ip) => reservationHas(reservation, ip))
+  return hasAll ? { ips, reservation: undefined } : { why: 'RequestContradicts', asked: ips.join(' and '), reservation: name }
+}
+
+/** One address, or two of different families. */
+function familiesOfAddresses(ips: readonly Ip[]): IpFamilies | Refusal {
+  const [first, second] = ips.map(familyOf)
+  if (first === undefined) return { why: 'NoAddress' }
+  if (ips.length > 2) return { why: 'TooManyAddresses', ips }
+  if (second === undefined) return first
+  return first === second ? { why: 'SameFamilyTwice', ips } : 'dual'
+}
+
+interface ToKeep {
+  readonly ips: readonly Ip[]
+  /** Undefined: it can keep none. */
+  readonly pool: Pool | undefined
+  /** Why it cannot keep the addresses that its status shows. */
+  readonly lost: Refusal | undefined
+}
+
+/** The addresses that its status shows, else one of its own for each family. */
+export function addressesToKeep(request: AllocationRequest, index: AddressIndex): ToKeep {
+  const { service, families, own } = request
+  const claimed = familiesOf(families).flatMap((family) => own.find((ip) => familyOf(ip) === family) ?? [])
+  let lost: Refusal | undefined
+  for (const ips of [service.ips, claimed]) {
+    const pool = poolToKeep(ips, request, index)
+    if (!isRefusal(pool)) return { ips, pool, lost }
+    if (ips === service.ips && pool.why !== 'NoAddress') lost = pool
+  }
+  return { ips: [], pool: undefined, lost }
+}
+
+/** The pool of these addresses, or why the Service cannot keep them. */
+export function poolToKeep(
+  ips: readonly Ip[],
+  request: AllocationRequest,
+  index: AddressIndex,
+  { ignoresHolders = false } = {},
+): Pool | Refusal {
+  const { service, families, oneIsEnough, invalid, reservation } = request
+  if (ips === service.ips && service.unreadableIps.length > 0) return { why: 'UnreadableAddresses', texts: service.unreadableIps }
+  const present = familiesOfAddresses(ips)
+  if (isRefusal(present)) return present
+  if (present !== families && !oneIsEnough) return { why: 'FamiliesChanged', ips, wanted: families }
+  const pool = index.assignablePool(ips)
+  if (isRefusal(pool)) return pool
+  for (const ip of ignoresHolders ? [] : ips) {
+    const refusal = index.whyNotHold(ip, service)
+    if (refusal !== undefined) return refusal
+  }
+  const notFor = whyNotFor(pool.view, service, index)
+  if (notFor !== undefined && notFor !== 'NamespaceUnknown') return { why: notFor, pool: pool.name } // in doubt no address is taken away
+  const wanted = service.request.pool
+  const wantsAnother = wanted !== undefined && wanted !== pool.name && index.pools?.get(wanted) !== undefined
+  if (wantsAnother) return { why: 'PoolChanged', from: pool.name, to: wanted }
+  if (invalid !== undefined) return pool // a request that cannot be read, or names an unknown pool, changes nothing
+  const isMet =
+    reservation === undefined
+      ? isSameSet(request.ips, ips) || request.ips.length === 0
+      : ips.every((ip) => reservationHas(reservation, ip))
+  return isMet ? pool : { why: 'RequestChanged', ips, pool: pool.name, asked: request.ips }
+}
+
+export function isSameSet(a: readonly Ip[], b: readonly Ip[]): boolean {
+  return a.length === b.length && a.every((ip) => b.includes(ip))
+}

@@ -1,0 +1,122 @@
+/** `clarion restore --move` at an API server with the manifest's roles, admission policies and webhooks, and with earlier releases. */
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { promisify } from 'node:util'
+import { MOVE } from '../../../packages/kube/src/backup-port.ts'
+import { textAt } from '../../../packages/kube/src/kinds/plain.ts'
+import { NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { earlierRelease, RELEASES_WITHOUT_MOVES, whyNoRelease } from '../../lab/cluster/release.ts'
+import { nodeProgram, start } from '../../lab/machine/processes.ts'
+import { dice } from '../../sim/dice.ts'
+import { faults, statusAddresses, unfinished, upheavals } from '../allocation/assignments.ts'
+import { loseEverything, nameOf } from '../allocation/backup.ts'
+import { CLARION } from '../support/clarion.ts'
+import { collectionAt, inManifest } from '../support/manifest.ts'
+import { ALL_SERVICES, numberedNames, openStage, type Stage } from '../support/stage.ts'
+import { asking, openWebhooks } from '../webhooks/webhook-stage.ts'
+
+const WITHIN_MS = 180_000
+
+const tableOf = (stage: Stage) => Object.fromEntries(stage.services().map((one) => [nameOf(one), statusAddresses(one).join()]))
+const countMoves = (stage: Stage) => stage.claims().filter((one) => textAt(one, 'metadata', 'annotations', MOVE)).length
+
+/** Rejects unless the exit code is 0. */
+function run({ lane: { server } }: Stage, words: readonly string[], program = CLARION) {
+  const args = [program, ...words, join(server.folder, 'saved.yaml'), '--kubeconfig', server.kubeconfig('admin')]
+  return promisify(execFile)(process.execPath, args, { timeout: WITHIN_MS })
+}
+
+test('200 Services in random order get their addresses back in a full pool', { timeout: 600_000 }, async (t) => {
+  const stage = await openStage(['192.0.2.1-192.0.2.200'])
+  t.after(() => stage.end())
+  const { lane, witness } = stage
+  const secret = inManifest('Secret', 'metallb-webhook-cert')
+  await lane.admin('POST', collectionAt(secret), secret)
+  const webhooks = await openWebhooks(lane, stage.programs)
+  await webhooks.ready(await webhooks.start())
+  const serve = async (some: readonly string[]) => {
+    await stage.makeServices(some)
+    for (const name of some) await stage.assigned(name, undefined, WITHIN_MS)
+  }
+  const names = numberedNames('web', 200)
+  await serve(names)
+  assert.match(JSON.stringify(await asking(lane).pool('twin', { addresses: ['192.0.2.1/32'] })), /denied the request/)
+  const wanted = tableOf(stage)
+  await run(stage, ['backup'])
+  for (const name of names) await stage.remove(name)
+  await witness.until('the claims to go', () => stage.claims().length === 0, WITHIN_MS)
+  const random = dice(1)
+  await serve(names.reduce<string[]>((all, name, i) => all.toSpliced(Math.floor(random() * (i + 1)), 0, name), []))
+  const specs = stage.services().map(({ spec }) => spec)
+
+  const begun = performance.now()
+  await assert.rejects(run(stage, ['restore']), { code: 1, stdout: /clarion restore \S+ --move\n$/ })
+  const previewed = performance.now()
+  const { stdout } = await run(stage, ['restore', '--move', '-o', 'json'])
+  const [previewMs, moveMs] = [previewed - begun, performance.now() - previewed].map(Math.round)
+  console.log(`${JSON.parse(stdout).moves.length} moves: ${previewMs} ms to preview, ${moveMs} ms to make`)
+  await witness.until('the moves to end', () => countMoves(stage) === 0)
+  assert.deepEqual([tableOf(stage), stage.services().map(({ spec }) => spec)], [wanted, specs])
+  const doubled = upheavals(witness.writes.filter(({ path }) => path === ALL_SERVICES)).filter((one) => !one.includes(' loses '))
+  assert.deepEqual([doubled, ...[faults, unfinished].map((judge) => judge(stage.services(), stage.claims()))], [[], [], []])
+})
+
+for (const release of RELEASES_WITHOUT_MOVES) {
+  test(`a backup of ${release} restores, and its controller ignores moves`, {
+    skip: whyNoRelease(release) ?? false,
+    timeout: 300_000,
+  }, async (t) => {
+    const { dist } = earlierRelease(console.log, release)
+    const stage = await openStage(['192.0.2.128/28'])
+    t.after(() => stage.end())
+    const { lane, witness } = stage
+    const args = [
+      '--kubeconfig',
+      lane.server.kubeconfig('controller'),
+      '--port=0',
+      '--health-probe-port=0',
+      '--webhook-mode=disabled',
+    ]
+    const startOld = () =>
+      start(
+        { name: release, ...nodeProgram(join(dist, 'controller.mjs'), args), env: { METALLB_NAMESPACE: NAMESPACE } },
+        stage.lifetime,
+      )
+    const serve = async (...names: string[]) => {
+      for (const name of names) {
+        const sharing = name.startsWith('http') ? { 'metallb.io/allow-shared-ip': 'key' } : {}
+        await stage.makeService(name, { ports: [{ port: name === 'https' ? 443 : 80 }] }, sharing)
+        await stage.assigned(name, undefined, WITHIN_MS)
+      }
+    }
+    let controller = startOld()
+    await serve('web', 'http', 'https', 'dns')
+    const wanted = tableOf(stage)
+    await run(stage, ['backup'], join(dist, 'clarion.mjs'))
+    await controller.stop()
+    await loseEverything(lane)
+
+    controller = await stage.programs.controller()
+    await run(stage, ['restore'])
+    await serve('dns', 'https', 'web', 'http')
+    assert.deepEqual(tableOf(stage), wanted)
+    for (const name of Object.keys(wanted)) await stage.remove(name)
+    await witness.until('the claims to go, as ordinary ones do', () => stage.claims().length === 0)
+    await controller.stop()
+
+    controller = startOld()
+    await serve('dns', 'web', 'https', 'http')
+    const found = tableOf(stage)
+    const moving = run(stage, ['restore', '--move'])
+    await witness.until('the moves to be ordered', () => countMoves(stage) === 3, WITHIN_MS)
+    await serve('new')
+    assert.deepEqual(tableOf(stage), { ...found, new: '192.0.2.131' })
+    await controller.stop()
+    await stage.programs.controller()
+    await moving
+    await witness.until('the moves to end', () => countMoves(stage) === 0)
+    assert.deepEqual(tableOf(stage), { ...wanted, new: '192.0.2.131' })
+  })
+}
