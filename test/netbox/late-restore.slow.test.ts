@@ -123,7 +123,7 @@ test('the Service that stepped aside in a full pool gets an address if the cycle
 })
 
 test.each([
-  ['a cycle in a full pool', 'a b c', 'c a b', 3, 1],
+  ['a cycle in a full pool with a pending Service', 'a b c pending', 'c a b pending', 3, 1],
   ['a swap of shared and dual-stack addresses', 'http https dual', 'dual https http', 3, 0],
 ])('%s is finished whichever write the controller dies at', async (_, former, present, size, emptied) => {
   for (let fatal = 0, writes = 1; fatal < writes; fatal++) {

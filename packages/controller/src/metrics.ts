@@ -82,7 +82,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
   })
   const netBoxConflicts = new Gauge({
     name: 'clarion_netbox_conflicts',
-    help: 'Conflicts that the last good pass of `clarion netbox` found.',
+    help: 'Conflicts that the last successful sync of `clarion netbox` found.',
     labelNames: ['pool'],
     registers,
   })

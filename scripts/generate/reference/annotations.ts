@@ -92,9 +92,19 @@ const SET_BY_CLARION: readonly Row[] = [
   ['clarion.dev/alone', 'Lease', 'Names a leader that knows of no standby, and so renews less often. A standby removes it.'],
   ['clarion.dev/released-at', 'Service', 'Makes the delayed write of a former leader fail after an IP was released.'],
   [
+    'status.clarion.dev/restore',
+    'AddressClaim',
+    'Lists the reservations that a restored claim overrides, and the Services of the backup that it still awaits.',
+  ],
+  [
+    'status.clarion.dev/move',
+    'AddressClaim',
+    '[`clarion restore --move`](maintenance.md#restore-after-the-services-exist) names the Services that get this IP back. The controller removes it when they have, and ignores it after a day.',
+  ],
+  [
     'status.clarion.dev/netbox',
     'AddressReservation',
-    'Records the last good pass of `clarion netbox`, its conflicts, a failure since then, why NetBox closes each entry, the IPs whose records have a person’s data, and other clusters with the same tag.',
+    'Records the last successful sync of `clarion netbox`, its conflicts, a failure since then, the ranges that it has seen, why NetBox closes each entry, the IPs whose records have a person’s data, and other clusters with the same tag.',
   ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],

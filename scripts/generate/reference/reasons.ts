@@ -42,8 +42,9 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   RequestContradicts: 'The Service requests a reservation, and an IP or pool outside it.',
   QuotaExceeded: 'An AddressQuota allows no more IPs.',
   NetBoxAwaited:
-    'The pool has [spares](netbox.md#share-a-range-between-clusters), and no pass of `clarion netbox` has succeeded yet.',
-  RestoreUnderWay: 'The restored Service cannot have its former IP. It waits 20 s, so that the other Services get theirs first.',
+    'The pool has [spares](netbox.md#share-a-range-between-clusters), and the next sync with NetBox must open an IP for the Service.',
+  RestoreUnderWay:
+    'The restored Service cannot have its former IP. It waits 20 s, so that the other Services get theirs first. During `clarion restore --move`, it waits until its former IP is free.',
   PoolChanged: 'The Service requests another pool, and moves there.',
   RequestChanged: 'The Service requests another IP, and moves there.',
   FamiliesChanged: 'The Service’s `ipFamilies` have changed, and it gets IPs that match.',

@@ -13,12 +13,12 @@
 - `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
   `deprecated`. NetBox permits duplicates of the role `vip`, so a second import doubles every record. [`clarion netbox`](../netbox.md) keeps records current.
 - `netbox` ends with 1 after a conflict, and with 2 after a failure. It fails if an answer takes more than 30 s or has more than 16 MiB, or if a tag is on
-  more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next pass. It uses no proxy.
+  more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next sync. It uses no proxy.
 - `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
   Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
 - `restore` also reads the output of `kubectl get -o yaml`, and folders of such files. It leaves out an object that would make the configuration invalid, such
   as a pool that was renamed since. Its results are `Has`, `Gets`, `Awaited`, `HasOther`, `NotClaimed`, `NotOurs`, and the reasons why a Service has no IP.
-  `Awaited` assumes the Service's former manifest. `restore` moves no running Service: if two have swapped their IPs, request both, which interrupts them.
+  `Awaited` assumes the Service's former manifest. `restore` moves running Services only with `--move`. The result `NotMoved` means that the controller did not make a move in time.
 - `netbox` reports `NotAdopted` if this cluster holds IPs that another cluster has recorded with the same tag. Its action `keep` takes an IP with a person's
   data out of automatic assignment. A reservation of that single IP counts as a request. Journal entries and a changed tenant do not count as such data.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
