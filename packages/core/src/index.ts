@@ -78,7 +78,7 @@ export {
   type SpeakerState,
   STATE_VERSION,
 } from './announce/speaker-state.ts'
-export { sameNames, type TableDelta, type TableEntry } from './announce/table-entry.ts'
+export { sameEntry, sameNames, type TableDelta, type TableEntry } from './announce/table-entry.ts'
 export {
   few,
   type OwnFault,

@@ -4,7 +4,7 @@ import { heartbeatPorts } from '@clarion/heartbeat/net'
 import { createAlarmClock, openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
 import { systemClock } from '@clarion/program'
 import { compileGoPattern } from './go-pattern.ts'
-import { type PackedMessage, unpackMessage } from './packed-table.ts'
+import { type LastEntries, type PackedMessage, unpackMessage } from './packed-table.ts'
 import type { WorkerOptions } from './protocol.ts'
 import { startFastWorker } from './worker/fast-worker.ts'
 
@@ -27,6 +27,7 @@ const worker = startFastWorker(options, {
   signal: new AbortController().signal, // the watch lasts as long as the worker
 })
 
+const lastEntries: LastEntries = new Map()
 /** One at a time: all waiting messages come in one turn, and with thousands of Services heartbeats must go out in between. */
 const waiting: PackedMessage[] = []
 let isHandling = false
@@ -34,7 +35,7 @@ const handleNext = () => {
   const message = waiting.shift()
   isHandling = message !== undefined
   if (message === undefined) return
-  worker.handle(unpackMessage(message))
+  worker.handle(unpackMessage(message, lastEntries))
   setImmediate(handleNext)
 }
 port.on('message', (message: PackedMessage) => {

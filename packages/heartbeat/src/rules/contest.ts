@@ -12,7 +12,7 @@ export interface AddressCandidates {
   /** MetalLB's candidates in its order: they decide while the first of them that is alive sends no heartbeats. */
   readonly candidates: readonly NodeId[]
   /** Heartbeats prefer these candidates. */
-  readonly uncordoned: readonly NodeId[]
+  readonly uncordoned: { includes(node: NodeId): boolean }
   /** The last candidates, which have the condition NetworkUnavailable. */
   readonly unavailable?: readonly NodeId[] | undefined
   /** These candidates have only terminating pods, while another one has a ready pod. */

@@ -362,3 +362,11 @@ test.each([100, 25])('the kernel of a speaker with an interval of %i ms gets sev
   expect(probes.filter((ms) => ms < 1_000).length).toBeLessThanOrEqual(7)
   expect(probes.length).toBeGreaterThan(10)
 })
+
+test('a distant cordon causes no review, and counts from then on', () => {
+  const heartbeat = { cluster: '', boot: '', intervalMs: 100 }
+  const rules = new Failover({ node: 'a', heartbeat, electsByHeartbeat: true, returnAfterMs: 0, rank: (node) => node })
+  rules.table([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['a', 'b'], uncordoned: ['a', 'b'] } }], 0)
+  expect(rules.table([{ do: 'distant-cordon', address: VIP, uncordoned: ['a'] }], 0)).toEqual([])
+  expect([rules.comesLate(VIP, 'a'), rules.comesLate(VIP, 'b')]).toEqual([false, true])
+})

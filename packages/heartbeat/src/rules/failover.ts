@@ -29,7 +29,10 @@ export interface FailoverOptions extends ElectionOptions {
 }
 
 export type EntryChange =
-  { readonly do: 'set'; readonly entry: AddressCandidates } | { readonly do: 'delete'; readonly address: Ip }
+  | { readonly do: 'set'; readonly entry: AddressCandidates }
+  | { readonly do: 'delete'; readonly address: Ip }
+  /** It concerns neither this node, nor a holder, nor the next candidates. The address is settled when its turn comes. */
+  | ({ readonly do: 'distant-cordon' } & Pick<AddressCandidates, 'address' | 'uncordoned'>)
 
 export class Failover {
   readonly #links = new Map<number, LinkRules>()
@@ -95,6 +98,11 @@ export class Failover {
   table(changes: readonly EntryChange[], now: number): readonly HeartbeatEffect[] {
     for (const change of changes) {
       const address = change.do === 'set' ? change.entry.address : change.address
+      if (change.do === 'distant-cordon') {
+        const entry = this.#table.get(address)
+        if (entry !== undefined) this.#table.set(address, { ...entry, uncordoned: change.uncordoned })
+        continue
+      }
       if (change.do === 'set') this.#table.set(address, change.entry)
       else this.#table.delete(address)
       this.#touched.add(address) // its holder may have been heard before, and stays unknown without an entry

@@ -117,7 +117,7 @@ export function declines(contest: Contest): boolean {
   if (entry.uncordoned.includes(me.node) || mayStay(contest, me.node)) return false
   const isBetter = ({ beat }: LinkMember) => isServing(beat) && tierOf(contest, beat) < tierOf(contest, me)
   const isPreferred = (node: NodeId) => dislikeOf(contest, node) < dislikeOf(contest, me.node)
-  return entry.candidates.some((node) => isPreferred(node) && link.heardOf(node).some(isBetter))
+  return entry.candidates.some((node) => link.heardOf(node).some(isBetter) && isPreferred(node))
 }
 
 /** The one of the living holders that keeps the address. */

@@ -16,6 +16,7 @@ import {
 import type { Ip, Mac } from '@clarion/inet'
 import type { Foreign } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
+import { isDistantCordon } from '../../cordons.ts'
 import type { Because, FromWorker } from '../../protocol.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import { type Cause, causeOf, HEARD } from './causes.ts'
@@ -111,11 +112,12 @@ export class Election {
 
   applyTable(deltas: readonly TableDelta[]): void {
     const changes = deltas.map((delta): EntryChange => {
+      const before = delta.do === 'set' ? this.#table.get(delta.entry.address) : undefined
       if (delta.do === 'set') this.#table.set(delta.entry.address, delta.entry)
       else this.#table.delete(delta.address)
       if (delta.do === 'set') this.#noteCondition(delta.entry)
       this.#lan.applyEntry(delta.do === 'set' ? delta.entry.address : delta.address, this.#parts.lifecycle.isServing, this.#now())
-      return delta.do === 'set' ? { do: 'set', entry: this.#candidatesOf(delta.entry) } : delta
+      return delta.do === 'set' ? this.#describeChange(before, delta.entry) : delta
     })
     this.#apply(this.#rules.table(changes, this.#now()), { because: 'TableChanged' })
     if (!this.#followsPreferences && deltas.some((delta) => delta.do === 'set' && delta.entry.preferred))
@@ -319,6 +321,14 @@ export class Election {
 
   #orderOf = ({ candidates, preferred = candidates }: TableEntry): readonly string[] =>
     this.#followsPreferences ? preferred : candidates
+
+  #describeChange(before: TableEntry | undefined, entry: TableEntry): EntryChange {
+    const { address, candidates, lasting = candidates } = entry
+    const holders = Array.from(before ? this.#rules.targetsOf(address) : [], ([, id]) => this.#ids.nameOf(id))
+    return before && holders.length > 0 && isDistantCordon(before, entry, holders, this.#parts.node)
+      ? { do: 'distant-cordon', address, uncordoned: this.#ids.among(lasting) }
+      : { do: 'set', entry: this.#candidatesOf(entry) }
+  }
 
   #candidatesOf(entry: TableEntry): AddressCandidates {
     const { address, lasting, unavailable, rankedBy, interfaces } = entry

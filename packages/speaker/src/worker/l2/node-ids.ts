@@ -9,10 +9,15 @@ export class NodeIds {
   idOf(name: string): NodeId {
     const known = this.#ids.get(name)
     if (known !== undefined) return known
-    const id = createHash('sha256').update(name).digest('hex').slice(0, 16)
+    const id = createHash('sha256').update(name).digest().toString('hex', 0, 8) // A slice of a string compares slowly.
     this.#ids.set(name, id)
     this.#names.set(id, name)
     return id
+  }
+
+  /** Looks ids up in a list of names, which is too long to convert at each change. */
+  among(names: readonly string[]): { includes(id: NodeId): boolean } {
+    return { includes: (id) => names.includes(this.nameOf(id)) }
   }
 
   /** The id itself stands for a name that is not known here. */
