@@ -1,13 +1,14 @@
 /**
  * `npm run test:stryker -- [COMMIT]`: Stryker mutates the lines of packages/ that differ from the commit, by default HEAD, and runs the quick
- * tests of their packages. Only this command installs it, in the user's cache.
+ * tests that import them. Only this command installs it, in the user's cache.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findQuickTests, SUITE_ENV } from '../test/lanes/suites.ts'
+import { findQuickUnitTests, SUITE_ENV } from '../test/lanes/suites.ts'
 import { cacheFolder } from './cache-folder.ts'
 import { findChangedLines } from './changed-files.ts'
+import { describeScore } from './stryker-score.ts'
 import { JEST_FLAGS, ROOT, TOOL_ENV } from './tools.ts'
 
 const VERSION = '10.1.1'
@@ -31,7 +32,8 @@ if (!existsSync(STRYKER)) {
 }
 
 const config = join(ROOT, 'node_modules', '.stryker.json')
-const testMatch = findQuickTests(mutate).map((path) => `<rootDir>/${path}`)
+const report = join(ROOT, 'node_modules', '.stryker-report.json')
+const testMatch = findQuickUnitTests().map((path) => `<rootDir>/${path}`)
 writeFileSync(
   config,
   JSON.stringify({
@@ -42,10 +44,14 @@ writeFileSync(
     plugins: [join(MODULES, 'jest-runner', 'dist', 'src', 'index.js')],
     testRunner: 'jest',
     testRunnerNodeArgs: JEST_FLAGS.split(' '),
-    jest: { configFile: 'jest.config.mjs', config: { testEnvironment: 'node', testMatch } },
-    reporters: ['clear-text', 'progress'],
-    clearTextReporter: { reportTests: false },
+    jest: { configFile: 'jest.config.mjs', enableFindRelatedTests: true, config: { testEnvironment: 'node', testMatch } },
+    reporters: ['clear-text', 'progress', 'json'],
+    jsonReporter: { fileName: report },
+    timeoutMS: 60_000, // This comes on top of the usual time of the tests.
+    dryRunTimeoutMinutes: 30,
+    clearTextReporter: { reportTests: false, reportScoreTable: false },
   }),
 )
-process.exitCode =
-  spawnSync(STRYKER, ['run', config], { cwd: ROOT, stdio: 'inherit', env: { ...TOOL_ENV, ...SUITE_ENV.quick } }).status ?? 1
+const { status } = spawnSync(STRYKER, ['run', config], { cwd: ROOT, stdio: 'inherit', env: { ...TOOL_ENV, ...SUITE_ENV.quick } })
+if (status === 0) console.log(describeScore(JSON.parse(readFileSync(report, 'utf8'))))
+process.exitCode = status ?? 1

@@ -66,12 +66,5 @@ export const findTestFiles = (): readonly TestFile[] =>
     .sort()
     .map((path) => classifyFile(path, readFileSync(join(ROOT, path), 'utf8')))
 
-export const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
-
-/** The quick unit tests of the packages to which these files belong. */
-export function findQuickTests(paths: readonly string[]): readonly string[] {
-  const packages = new Set(paths.map(packageOf))
-  return findTestFiles()
-    .filter((file) => file.lane === 'unit' && file.suites.quick && canRunHere(file) && packages.has(packageOf(file.path)))
-    .map(({ path }) => path)
-}
+export const findQuickUnitTests = (): readonly string[] =>
+  findTestFiles().flatMap((file) => (file.lane === 'unit' && file.suites.quick && canRunHere(file) ? file.path : []))

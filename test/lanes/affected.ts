@@ -1,0 +1,22 @@
+/** Which quick unit tests a change can affect. */
+import { execFileSync } from 'node:child_process'
+import { join, relative } from 'node:path'
+import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
+import { findQuickUnitTests } from './suites.ts'
+
+export const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
+
+/**
+ * The tests that import one of the files, also through other files and packages. Those of the files' own packages come with them, because
+ * no import shows that a test reads a file or starts it as a program.
+ */
+export function findAffectedTests(paths: readonly string[]): readonly string[] {
+  const [importing, packages] = [findImportingTests(paths), new Set(paths.map(packageOf))]
+  return findQuickUnitTests().filter((test) => importing.has(test) || packages.has(packageOf(test)))
+}
+
+function findImportingTests(paths: readonly string[]): ReadonlySet<string> {
+  const args = ['--listTests', '--findRelatedTests', ...paths]
+  const listed = execFileSync(join(ROOT, 'node_modules', '.bin', 'jest'), args, { cwd: ROOT, env: TOOL_ENV, encoding: 'utf8' })
+  return new Set(listed.split('\n').map((path) => relative(ROOT, path)))
+}
