@@ -7,6 +7,7 @@ import { createSocket } from 'node:dgram'
 import { createServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { hostname } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { unreadDatagrams } from '../lab/judges/unread-datagrams.ts'
 
 const name = hostname()
@@ -28,13 +29,18 @@ createTcpServer((socket) => {
   socket.on('data', (piece) => socket.write(`${piece.toString().trimEnd()} ${name}\n`))
 }).listen(7)
 
-const TRANSFER_MS = 3_000
+/** One late piece would arrive also after the address has moved, because it needs no acknowledgement. */
+const TRANSFER = { pieces: 15, everyMs: 200 }
 const GRACE_MS = 10_000
-const ingress = createServer(({ url }, response) => {
+const ingress = createServer(async ({ url }, response) => {
   if (!ingress.listening) response.setHeader('connection', 'close')
   if (url !== '/transfer') return void response.end('end\n')
-  response.setHeader('content-length', 'begin end\n'.length).write('begin ')
-  setTimeout(() => response.end('end\n'), TRANSFER_MS)
+  response.setHeader('content-length', TRANSFER.pieces + 'end\n'.length)
+  for (let left = TRANSFER.pieces; left > 0; left--) {
+    response.write('.')
+    await sleep(TRANSFER.everyMs)
+  }
+  response.end('end\n')
 })
 ingress.keepAliveTimeout = 0
 ingress.listen(8000)
