@@ -54,7 +54,7 @@ export {
 } from './allocate/other-allocator.ts'
 export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
 export { nextEndOfWait } from './allocate/restore.ts'
-export { type Announcement, announce, interfacesOn, listWanted, type NotAnnounced } from './announce/announce.ts'
+export { type Announcement, announce, interfacesOn, listWanted, type NotAnnounced, withCordons } from './announce/announce.ts'
 export { keepsServing, poolOfAll } from './announce/announceable.ts'
 export { answers, conditionStep, isUncovered, peersInCondition } from './announce/announced-condition.ts'
 export { anybodyServes, isSameForElections, NETWORK_RESTART_MS } from './announce/candidates.ts'

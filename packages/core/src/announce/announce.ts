@@ -67,9 +67,7 @@ export function announce(
   const byHash = unavailable.length === 0 ? hashed : available.concat(unavailable)
   const hasPreferences = advertisements.some(({ preferences }) => preferences !== undefined)
   const inOrder = hasPreferences ? [available, unavailable].flatMap((names) => byScore(names, advertisements, facts)) : byHash
-  const uncordoned = without(available, cordoned)
-  const lasting = uncordoned.length > 0 ? uncordoned : available
-  const isSome = lasting.length > 0 && lasting.length < inOrder.length
+  const lasting = findLasting(available, cordoned, inOrder.length)
   const terminating = findTerminating(service, inOrder, facts)
   return {
     service: key,
@@ -79,11 +77,22 @@ export function announce(
     advertisements,
     candidates: inOrder,
     ...(hasPreferences && { byHash }),
-    ...(isSome && { lasting }),
+    ...(lasting && { lasting }),
     ...(unavailable.length > 0 && { unavailable }),
     ...(terminating && { terminating }),
     outOfTheRunning: compact(outOfTheRunning.sort((a, b) => (a.node < b.node ? -1 : 1))),
   }
+}
+
+/** The same as `announce`, if nothing but cordons has changed. It judges no node again. */
+export function withCordons(before: Announcement, cordoned: ReadonlySet<string>): Announcement {
+  return { ...before, lasting: findLasting(listAvailable(before), cordoned, before.candidates.length) }
+}
+
+function findLasting(available: readonly string[], cordoned: ReadonlySet<string>, candidates: number): Announcement['lasting'] {
+  const uncordoned = without(available, cordoned)
+  const lasting = uncordoned.length > 0 ? uncordoned : available
+  return lasting.length > 0 && lasting.length < candidates ? lasting : undefined
 }
 
 /** The candidates against which nothing counts. If only cordoned or unavailable nodes have a ready pod, that does not count against them. */
@@ -102,8 +111,10 @@ const without = (names: readonly string[], others: ReadonlySet<string>): readonl
 
 /** The candidates of a decision that are in the order of their hashes for this address. */
 function formerOrder(before: Announcement | NotAnnounced | undefined, address: Ip): readonly string[] {
-  if (before === undefined || 'why' in before || before.ips[0] !== address) return []
-  const { candidates, byHash = candidates, unavailable } = before
+  return before === undefined || 'why' in before || before.ips[0] !== address ? [] : listAvailable(before)
+}
+
+function listAvailable({ candidates, byHash = candidates, unavailable }: Announcement): readonly string[] {
   return unavailable === undefined ? byHash : byHash.slice(0, -unavailable.length)
 }
 

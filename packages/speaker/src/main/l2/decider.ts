@@ -16,6 +16,7 @@ import {
   sameNames,
   type TableDelta,
   type TableEntry,
+  withCordons,
 } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Change, ClusterFacts } from '@clarion/kube'
@@ -48,6 +49,8 @@ export interface Decider {
 
 export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config }: DeciderOptions): Decider {
   const decisions = new Map<ServiceKey, AnnouncementDecision>()
+  /** Services whose pool is gone. They keep their last decision. */
+  const frozen = new Set<ServiceKey>()
   const table = new LiveTable()
   /** The nodes as they were when all Services were last decided. */
   let decidedNodes: ReadonlyMap<string, NodeView> = new Map()
@@ -64,21 +67,37 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
       rank,
       before,
     )
-    if (keepsServing(before, now)) return undefined
+    if (keepsServing(before, now)) return void frozen.add(key)
+    frozen.delete(key)
     if ('why' in now && (now.why === 'ServiceDeleted' || now.why === 'NotLoadBalancer')) decisions.delete(key)
     else decisions.set(key, now)
     return before !== undefined && sameDecision(before, now) ? undefined : { now, before }
+  }
+
+  const applyCordons = ({ nodes }: ClusterFacts): Pass['decided'] => {
+    const cordoned = new Set(nodes.values().flatMap(({ name, unschedulable }) => (unschedulable ? [name] : [])))
+    return [...decisions].flatMap(([key, before]) => {
+      if ('why' in before || frozen.has(key)) return []
+      const now = withCordons(before, cordoned)
+      decisions.set(key, now)
+      return sameNames(before.lasting, now.lasting) ? [] : { now, before }
+    })
   }
 
   return {
     pass(facts, changes, isConfigNew) {
       const { l2Advertisements } = config() ?? NO_CONFIG
       const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
-      const matters = (name: string) => !isSameForElections(decidedNodes.get(name), facts.nodes.get(name), l2Advertisements)
+      const matters = (name: string) =>
+        !isSameForElections(uncordon(decidedNodes.get(name)), uncordon(facts.nodes.get(name)), l2Advertisements)
+      const hasOtherCordons = changedNodes.some(
+        (name) => decidedNodes.get(name)?.unschedulable !== facts.nodes.get(name)?.unschedulable,
+      )
       const affectsAll = changes === undefined || isConfigNew || changedNodes.some(matters)
-      if (affectsAll) decidedNodes = new Map(facts.nodes)
+      if (affectsAll || hasOtherCordons) decidedNodes = new Map(facts.nodes)
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
-      const decided = [...keys].flatMap((key) => decide(facts, key) ?? [])
+      const elected = [...keys].flatMap((key) => decide(facts, key) ?? [])
+      const decided = hasOtherCordons ? [...elected, ...applyCordons(facts)] : elected
       const self = facts.nodes.get(node) ?? bareNode(node)
       const deltas = table.change({ decided, decisions, self, isAllOther: affectsAll || changedNodes.includes(node) })
       return { deltas, decided }
@@ -92,6 +111,9 @@ const NO_CONFIG: Configuration = { pools: [], l2Advertisements: [], bgp: undefin
 
 const everyKey = (facts: ClusterFacts, decisions: ReadonlyMap<ServiceKey, AnnouncementDecision>): ReadonlySet<ServiceKey> =>
   new Set([...facts.services.keys(), ...decisions.keys()])
+
+/** A cordon changes no candidates, so it needs no election. */
+const uncordon = (node: NodeView | undefined): NodeView | undefined => node && { ...node, unschedulable: false }
 
 /** Before its own Node object is known. */
 const bareNode = (name: string): NodeView => ({
