@@ -32,7 +32,8 @@ the values in docs/recipes.md, with the readiness probe of its chart. A run ends
 - \`one-replica\`, \`two-replicas\`: a Deployment is updated, and each new pod starts on another node. \`scale-down\`: the owner's pod of two is removed.
   With \`-abrupt\` the pods have no preStop sleep.
 - \`speakers\`: the speakers are updated. \`cordon\`: the owner is cordoned and uncordoned.
-- \`reboots\`: each node in turn is drained, all its processes get SIGTERM, and after 5 s it is off for 10 s.
+- \`reboots\`: each node in turn is drained, all its processes get SIGTERM, and after 5 s it is off for 10 s. With \`-excluded\` it first gets the
+  label that excludes it from load balancers.
 
 | event | subject | new connections failed, worst address | last one started after (s) | open connections broken | times each, at most | transfers cut | measured |
 |---|---|---|---|---|---|---|---|

@@ -1,5 +1,6 @@
 /** The events of an ordinary week, for a client of Traefik. Each leaves the cluster whole. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { EXCLUDE_LABEL } from '../../packages/core/src/announce/candidates.ts'
 import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
 import {
   asDeployment,
@@ -26,7 +27,8 @@ export const WEEK: Readonly<Record<string, readonly [IngressValues, IngressEvent
   'scale-down-abrupt': [asDeployment(2, false), scaleIngressDown],
   speakers: [RECIPE, ({ cluster }) => updateSpeakers(cluster)],
   cordon: [RECIPE, cordonOwner],
-  reboots: [RECIPE, rebootAll],
+  reboots: [RECIPE, (ingress) => rebootAll(ingress, false)],
+  'reboots-excluded': [RECIPE, (ingress) => rebootAll(ingress, true)],
 }
 
 /** With BGP each node has a share of the traffic. */
@@ -38,12 +40,14 @@ async function cordonOwner({ cluster, address, traffic }: Ingress): Promise<void
   }
 }
 
-async function rebootAll({ cluster, traffic }: Ingress): Promise<void> {
+async function rebootAll({ cluster, traffic }: Ingress, excludes: boolean): Promise<void> {
   for (const node of cluster.nodes) {
+    if (excludes) await cluster.kubectl(`label node ${node.host.name} ${EXCLUDE_LABEL}=`)
     await cluster.kubectl(`drain ${node.host.name} --ignore-daemonsets --delete-emptydir-data --timeout=120s`)
     await reboot(cluster, node)
     await cluster.kubectl(`uncordon ${node.host.name}`)
     await waitForPods(cluster)
+    if (excludes) await cluster.kubectl(`label node ${node.host.name} ${EXCLUDE_LABEL}-`)
     await traffic.waitForCalm()
   }
 }
