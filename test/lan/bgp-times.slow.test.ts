@@ -80,9 +80,10 @@ for (const externalTrafficPolicy of ['Cluster', 'Local'])
     }
   })
 
-clusterTest('BFD at 50 ms × 3 survives a blocked main thread, and two busy loops on each core', 'frr', 1, async (cluster) => {
+// The loops starve FRR too, which can pause for 150 ms. So this test uses the manual's 100 ms, and not 50 ms.
+clusterTest('BFD at 100 ms × 3 survives a blocked main thread, and two busy loops on each core', 'frr', 1, async (cluster) => {
   const n1 = cluster.lan.node('n1')
-  cluster.write('peers', peerWithBfd(50))
+  cluster.write('peers', peerWithBfd(100))
   const router = await cluster.startRouter('frr')
   const speaker = cluster.startSpeaker(n1, {
     nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')],
