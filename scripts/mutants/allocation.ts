@@ -74,7 +74,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a lowered quota takes addresses back',
-    file: 'packages/core/src/allocate/decide.ts',
+    file: 'packages/core/src/allocate/keep-addresses.ts',
     find: '    const refusal = index.whyNotHold(ip, service)\n',
     replace:
       '    const refusal = index.whyNotHold(ip, service) ?? index.restraints.counts.againstAny(pool.name, familyOf(ip), service.namespace)\n',
