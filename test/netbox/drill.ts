@@ -3,6 +3,7 @@
  * while the controller and the command die at random writes.
  * The history judges throughout that no address is doubled and that no person's data is gone.
  */
+import { DELIBERATE_MS } from '@clarion/core'
 import { expect } from '@jest/globals'
 import { isRestored, type RestoreReport, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
@@ -31,7 +32,7 @@ export async function playDrill(history: History): Promise<void> {
   const [cluster] = history.clusters
   const remains = await liveAndBackUp(history, cluster)
   const ips = [...remains.held.values()].flat()
-  const blockedAtBackup = ips.filter((ip) => !history.isShared && history.isBlocked(cluster, ip))
+  const blockedAtBackup = ips.filter((ip) => !history.isShared && history.isBlocked(cluster, ip) && cluster.closed.includes(ip))
   // Rows 1 and 2 of the order of precedence, by NetBox's own content.
   const outranked = new Set<string>()
   const isOutranked = (ip: string) =>
@@ -58,14 +59,15 @@ export async function playDrill(history: History): Promise<void> {
   if (reserved.length > 0)
     cluster.site.reserve('finance', { mode: 'Static', addresses: reserved, autoBindNamespaces: ['finance'] })
   const { doubled } = watchWrites(cluster.site, (write) => history.below(8) === 0 && Boolean(history.count(`died at ${write}`)))
-  for (const step of planRebuild(history, remains)) {
+  const isLost = (its: readonly string[]) => its.some((ip) => outranked.has(ip) || reserved.includes(ip))
+  noteOutranked()
+  for (const step of planRebuild(history, remains, isLost)) {
     await step()
     noteOutranked()
   }
   for (const [name, its] of remains.held) {
-    const isLost = its.some((ip) => outranked.has(ip) || reserved.includes(ip))
-    history.count(isLost ? 'outranked' : 'returned')
-    if (!isLost) expect([name, cluster.promised.get(name), cluster.site.addressesOf(name)]).toEqual([name, its, its])
+    history.count(isLost(its) ? 'outranked' : 'returned')
+    if (!isLost(its)) expect([name, cluster.promised.get(name), cluster.site.addressesOf(name)]).toEqual([name, its, its])
   }
   expect([...doubled, ...[...cluster.services.values()].flat().filter((ip) => reserved.includes(ip))]).toEqual([])
   await adopt(history, cluster, remains.id)
@@ -104,6 +106,7 @@ async function renamePool(history: History, cluster: Cluster): Promise<void> {
   site.pool(cluster.pool, RANGES, cluster.annotations)
   site.sim.folder.write(`pool-${former}.yaml`, undefined)
   if (await history.pass(cluster)) site.sim.folder.write(`netbox-${former}.yaml`, undefined)
+  await site.sim.after(DELIBERATE_MS) // Cool-downs that a change of pools has put in doubt end now, and not within a later pass.
   history.count('renamed')
 }
 
@@ -114,7 +117,11 @@ function reserveLate(history: History, { site, services }: Cluster): void {
   history.count('reserved late')
 }
 
-function planRebuild(history: History, { id: lostId, saved, held }: Remains): readonly Step[] {
+function planRebuild(
+  history: History,
+  { id: lostId, saved, held }: Remains,
+  isLost: (ips: readonly string[]) => boolean,
+): readonly Step[] {
   const [cluster, other] = history.clusters
   const { site, manifests } = cluster
   const hasPool = () => site.sim.folder.facts.config.pools.length > 0
@@ -137,8 +144,11 @@ function planRebuild(history: History, { id: lostId, saved, held }: Remains): re
   for (const step of [pass, pass, wait, wait, () => hasPool() && adopt(history, cluster, lostId)]) insert(step)
   for (const step of [() => history.annotate(cluster), () => history.useCluster(other), () => history.pass(other)]) insert(step)
   const earliest = fromGit === undefined || isLate ? 0 : steps.indexOf(restoreStep) + 1
-  for (const name of held.keys()) insert(() => history.create(cluster, manifests.get(name) ?? {}, name), earliest)
-  // In a full pool without spares, a new Service may take a restored address.
+  // In a full pool without spares, a new Service may take a restored address. So may one that has lost its own, which therefore comes last.
+  const comesLast = (ips: readonly string[]) => isLost(ips) && !history.isShared && !isLate
+  const create = (name: string) => () => history.create(cluster, manifests.get(name) ?? {}, name)
+  for (const [name, ips] of held) if (!comesLast(ips)) insert(create(name), earliest)
+  for (const [name, ips] of held) if (comesLast(ips)) steps.push(create(name))
   if (history.isShared) for (let i = 0; i < 3; i++) insert(() => history.create(cluster, {}), earliest)
   const settle = () => history.settle(cluster)
   if (isLate) return [...steps, settle, () => restoreLate(history, cluster, saved)]
@@ -159,13 +169,17 @@ async function restore(history: History, cluster: Cluster, saved: readonly Saved
 async function restoreLate(history: History, cluster: Cluster, saved: readonly Saved[]): Promise<void> {
   const { site, services } = cluster
   const withPasses: Gate = (what, request) => (what === 'WAIT' ? history.pass(cluster).then(request) : request())
-  if (renderRestore(await site.restore(saved, { dryRun: true })).includes('add a free address')) {
-    history.steps.push('the operator adds free addresses, as the command advises')
-    site.pool('spill', ['198.51.100.0/26', '2001:db8:1::/122'], {})
-    await history.settle(cluster)
-  }
+  const ranges = [...RANGES]
   for (let run = 0; run === 0 || cluster.moving.length > 0; run++) {
     expect(run).toBeLessThan(MOST_RUNS)
+    if (renderRestore(await site.restore(saved, { dryRun: true })).includes('add a free address')) {
+      history.steps.push('the operator adds free addresses, as the command advises')
+      const added = [`198.51.100.${32 * run}/27`, `2001:db8:${run + 1}::/123`]
+      for (const prefix of added) history.netbox.add('prefixes', { prefix, tags: [cluster.tag] })
+      ranges.push(...added)
+      site.pool(cluster.pool, ranges, cluster.annotations)
+      await history.settle(cluster)
+    }
     const served = [...services.keys()].filter((name) => site.addressesOf(name).length > 0)
     const preview = await site.restore(saved, { dryRun: true, move: true })
     notePromises(history, cluster, preview)

@@ -52,11 +52,17 @@ const isMarked = ({ site, adopt }: Cluster, one: FakeObject) =>
 const isOfMachine = ({ tag }: Cluster, one: FakeObject) => !one.tags?.includes(tag) || one.assigned_object_id !== undefined
 const isForeign = (cluster: Cluster, one: FakeObject) =>
   isOfMachine(cluster, one) || (one.description?.startsWith('clarion/') === true && !isMarked(cluster, one))
+/** The lost cluster's record of a Service that has the address again does not close it. */
+const closesAddress = (cluster: Cluster, one: FakeObject) => {
+  const named = one.description?.match(/(?<=shop\/)\w+/g) ?? []
+  const isBack = named.some((name) => cluster.services.get(name)?.includes(hostOf(one.address)))
+  return isBack ? isOfMachine(cluster, one) : isForeign(cluster, one)
+}
 const isOwn = (cluster: Cluster, one: FakeObject) =>
   cluster.created.has(one.id) && isMarked(cluster, one) && !isForeign(cluster, one)
 
 /** The rules of docs/netbox.md once more, for one address and by searching through everything. Returns undefined if it is closed. */
-function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string, closes = isForeign): number | null | undefined {
+function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string, closes = closesAddress): number | null | undefined {
   const isGrant = ({ tags, status = 'active' }: FakeObject) => tags?.includes(cluster.tag) && status === 'active'
   const around = [...netbox.lists.prefixes, ...netbox.lists['ip-ranges']].filter((one) => covers(one, ip))
   const [vrf, ...otherVrfs] = new Set(around.filter(isGrant).map((one) => one.vrf ?? null))
@@ -244,6 +250,7 @@ export class History {
       cluster.services.set(name, ips)
       return ips.filter((ip) => !before.includes(ip)).map((ip) => ({ name, ip }))
     })
+    inUse.push(...gained.flatMap(({ name, ip }) => (cluster.saved?.get(name)?.includes(ip) ? ip : [])))
     const elsewhere = this.clusters.flatMap((other) => (other === cluster ? [] : [...other.services.values()].flat()))
     for (const { name, ip } of gained) {
       this.count('assigned')
@@ -328,7 +335,8 @@ export class History {
    */
   async settle(cluster: Cluster): Promise<void> {
     const { site, services } = cluster
-    const claims = () => JSON.stringify([...site.sim.folder.facts.claims.values()].map(({ address, phase }) => [address, phase]))
+    const claims = () =>
+      JSON.stringify([...site.sim.folder.facts.claims.values()].map(({ address, phase, holders }) => [address, phase, holders]))
     const isTagged = [...this.netbox.lists.prefixes, ...this.netbox.lists['ip-ranges']].some(({ tags }) =>
       tags?.includes(cluster.tag),
     )

@@ -14,6 +14,10 @@ export function awaitedHolders({ restoredAt, awaited, holders }: ClaimView): rea
   return restoredAt === undefined ? [] : holders.filter(({ uid }) => awaited?.includes(uid) !== false)
 }
 
+export function awaitsAllHolders(claim: ClaimView | undefined): boolean {
+  return claim?.restoredAt !== undefined && awaitedHolders(claim).length === claim.holders.length
+}
+
 /** The uids of the holders that the claim still awaits after a change. Undefined: it was not restored. */
 export function awaitedAfter(claim: ClaimView, holders: readonly Holder[]): readonly string[] | undefined {
   if (claim.restoredAt === undefined) return undefined

@@ -5,6 +5,7 @@
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
+import { awaitsAllHolders } from '../addresses/restored-claims.ts'
 import { sharingGroup } from '../addresses/sharing.ts'
 import type { ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
@@ -243,7 +244,9 @@ export function addressIn(
   if (mine !== undefined) return mine
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
   const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
-  const shared = index.shared.lowest(pool.name, family, service, mayHold)
+  // An address with a person's data in NetBox is shared only while it is in use, which a restored one may not be.
+  const mayJoin = (ip: Ip) => mayHold(ip) && !(reserved.isKept(ip) && awaitsAllHolders(index.claimAt(ip)))
+  const shared = index.shared.lowest(pool.name, family, service, mayJoin)
   if (shared !== undefined) return shared
   if (reservation !== undefined) return index.lowestReserved(pool, family, reservation, request)
   const limit = index.whyNoMore(pool.name, family, service)

@@ -15,6 +15,7 @@ import { openMoveOf, restOfMove } from '../addresses/restored-claims.ts'
 import type { WaitsFor } from '../addresses/waiting.ts'
 import type { ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
+import { compareIps } from '../pools/sorted.ts'
 import { type AllocationRequest, type Granted, isRefusal, type Refusal, type Refused } from './decision.ts'
 import { type Found, findAddress, findSecondAddress } from './find-address.ts'
 import { poolToKeep, readRequest } from './keep-addresses.ts'
@@ -67,7 +68,7 @@ export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: num
 /** The addresses that a Service has yet to move to. There are none until the command has noted the move on all their claims. */
 function findOrderedIps({ key, ips: shown }: ServiceView, index: AddressIndex, now: number): readonly Ip[] {
   const move = index.movesOf(key, now).find(({ to }) => to.has(key))
-  const ips = move?.to.get(key) ?? []
+  const ips = move?.to.get(key)?.toSorted(compareIps) ?? []
   const isComplete = ips.every((ip) => openMoveOf(index.claimAt(ip), now)?.to.has(key))
   return isComplete && ips.some((ip) => !shown.includes(ip)) ? ips : []
 }

@@ -90,7 +90,10 @@ function withoutHolders(claim: ClaimView): ClaimView {
   return { ...claim, sharing: undefined, holders: [], phase: 'Resting', rest: { for: undefined, since: 0, until: 0 } }
 }
 
-/** A Service that only waits for another failing one gets a second try, because that one may then be evicted. */
+/**
+ * A Service that only waits for another failing one gets a second try, because that one may then be evicted. HasOther may hide such a wait
+ * for the other address of a dual-stack Service.
+ */
 function findHopeless({ prospects }: Outlook, returning: Returning): readonly ServiceKey[] {
   const failing = prospects.filter(({ service, remedy }) => remedy !== null && returning.has(service))
   const causes = failing.filter(({ by }) => by === null || !returning.has(by))

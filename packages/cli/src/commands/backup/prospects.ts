@@ -139,7 +139,9 @@ function describeTaken(address: Ip, by: ServiceKey, { view }: Rehearsed, { servi
     remedy: `${first}, and repeat the command`,
   })
   if (user?.request.ips.includes(address)) return taken(`${by} requests the address`, `remove that request from ${by}`)
-  const message = user?.ips.includes(address) ? `${by} has the address` : `the address goes to ${by}`
+  const message = user?.ips.includes(address)
+    ? `${by} has the address`
+    : `the address is kept for ${by}, or that Service takes it after five minutes`
   return taken(message, services.has(view.key) ? `add a free address for ${by} to its pool` : `create ${view.key}`)
 }
 
