@@ -44,6 +44,8 @@ export interface FaultyProxy {
   cut(): number
   /** Half-open: present connections stay open, and no byte passes on them any more. */
   freeze(): void
+  /** The same for the connections of watches only. */
+  freezeWatches(): void
   /** Ends watches regularly, as a server does that wants new ones. */
   endWatches(): void
   /** No program listens any more. */
@@ -184,6 +186,9 @@ export async function startProxy(server: ApiServer): Promise<FaultyProxy> {
     cut,
     freeze() {
       for (const socket of tlsSockets) frozen.add(socket)
+    },
+    freezeWatches() {
+      for (const answer of watches) frozen.add(answer.req.socket)
     },
     endWatches() {
       for (const answer of watches) answer.end()

@@ -16,10 +16,13 @@ export async function awaitVerdict(page: Page, level: string, hasText: string | 
     .catch(async () => assert.fail(`no verdict "${hasText}" (${level}) in:\n${await page.innerText('body')}`))
 }
 
-/** Resolves with the time at which the page first has this text. Playwright's own waits look only twice a second. */
 export const timeOfText = (page: Page, text: string): Promise<number> =>
+  timeOfCondition(page, `document.body.textContent.includes(${JSON.stringify(text)})`)
+
+/** Resolves with the time at which a change of the page first makes the expression true. Playwright's own waits look only twice a second. */
+export const timeOfCondition = (page: Page, expression: string): Promise<number> =>
   page.evaluate(`new Promise((resolve, reject) => {
-    const look = () => document.body.textContent.includes(${JSON.stringify(text)}) && resolve(Date.now())
+    const look = () => (${expression}) && resolve(Date.now())
     new MutationObserver(look).observe(document.body, { subtree: true, childList: true, characterData: true })
     setTimeout(() => reject(new Error(document.body.innerText)), 30000)
   })`)

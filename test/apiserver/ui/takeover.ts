@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { HTTP_PORT, UDP_PORT } from '../../lab/cluster/manifests.ts'
 import { listenToHeartbeats, serve, startMeter } from '../../lab/instruments/instruments.ts'
-import { partOf, timeOfText } from './reading.ts'
+import { partOf, timeOfCondition } from './reading.ts'
 import type { SmallCluster } from './small-cluster.ts'
 
 export interface Takeover {
@@ -21,16 +21,22 @@ export async function watchTakeover(page: Page, { lan, faults, lifetime }: Small
     node,
     addresses: await partOf(page, `Node ${node}`).locator('.code').allInnerTexts(),
   })
-  const cards = await Promise.all(lan.nodes.map(({ name }) => readCard(name)))
-  const { node, addresses } = cards.reduce((a, b) => (a.addresses.length >= b.addresses.length ? a : b))
+  const readCards = () => Promise.all(lan.nodes.map(({ name }) => readCard(name)))
   await Promise.all(lan.nodes.map((host) => serve(host, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
   const readSilences = await listenToHeartbeats(lan.client, lifetime)
-  const meter = await startMeter(lan.client, { address: addresses[0] ?? '', port: UDP_PORT, rate: 200 }, lifetime)
+  const { node, addresses } = (await readCards()).reduce((a, b) => (a.addresses.length >= b.addresses.length ? a : b))
+  const [address = ''] = addresses
+  const meter = await startMeter(lan.client, { address, port: UDP_PORT, rate: 200 }, lifetime)
   await meter.answeredBy(node, 10_000)
   await meter.lap()
-  const shown = timeOfText(page, `Came from ${node}`)
+  // "Came from" stays on the page for minutes after any earlier move, so only the measured address counts.
+  const arrivals = `[...document.querySelectorAll('.card:not([aria-label="Node ${node}"]) .came .code')]`
+  const shown = timeOfCondition(page, `${arrivals}.some((one) => one.textContent === '${address}')`)
+  const since = meter.program.log.mark()
   faults.pullCable(lan.node(node))
   const shownAt = await shown
+  const heir = (await readCards()).find((card) => card.node !== node && card.addresses.includes(address))
+  await meter.answeredBy(heir?.node ?? '', 10_000, since)
   const { longestGap } = await meter.stop()
   const lastHeartbeatAt = (await readSilences()).gaps.get(lan.node(node).mac)?.from ?? Number.NaN
   const outage = await partOf(page, 'Moves')

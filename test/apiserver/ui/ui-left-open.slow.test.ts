@@ -8,12 +8,14 @@ import { freeze } from '../../lab/machine/processes.ts'
 import { whyNoLan } from '../../lab/network/lane.ts'
 import { awaitVerdict } from './reading.ts'
 import { bindViewerRoles, openSmallCluster, type SmallCluster } from './small-cluster.ts'
+import { startTcpRelay, type TcpRelay } from './tcp-relay.ts'
 
 const ACCOUNTS_AT = '/api/v1/namespaces/default/serviceaccounts'
 
 describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480_000 }, () => {
   let cluster: SmallCluster
   let kubeconfig: string
+  let relay: TcpRelay
   let browser: Browser
   let ui: RunningUi
   let page: Page
@@ -30,7 +32,8 @@ describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? fal
 
   before(async () => {
     cluster = await openSmallCluster()
-    kubeconfig = cluster.lane.server.kubeconfig('stranger', cluster.lane.proxy.url)
+    relay = await startTcpRelay(cluster.lane.server.port, cluster.lifetime)
+    kubeconfig = cluster.lane.server.kubeconfig('stranger', relay.url)
     await bindViewerRoles(cluster, 'system:serviceaccount:default:operator')
     await logIn()
     ui = await startUi(['--kubeconfig', kubeconfig], cluster.lifetime)
@@ -45,17 +48,17 @@ describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? fal
   })
 
   test('connections die silently, as after a change of the VPN', async () => {
-    cluster.lane.proxy.freeze()
+    const thaw = relay.freeze()
     await addService()
-    await awaitVerdict(page, 'unknown', 'Not known since', 12_000)
+    await awaitVerdict(page, 'unknown', 'Not known since', 12_000).finally(thaw)
     await awaitWell()
   })
 
   test('the laptop sleeps, and its connections die meanwhile', async () => {
     const wake = freeze(ui)
-    cluster.lane.proxy.freeze()
+    const thaw = relay.freeze()
     await addService()
-    await awaitVerdict(page, 'unknown', 'clarion ui does not answer').finally(wake)
+    await awaitVerdict(page, 'unknown', 'clarion ui does not answer').finally(thaw).finally(wake)
     await awaitWell()
   })
 
@@ -65,5 +68,14 @@ describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? fal
     await addService()
     await logIn()
     await awaitWell()
+  })
+
+  test('only the watches die, behind a proxy that speaks HTTP/1.1', async () => {
+    const { server, proxy } = cluster.lane
+    await page.goto((await startUi(['--kubeconfig', server.kubeconfig('admin', proxy.url)], cluster.lifetime)).address)
+    await awaitWell()
+    proxy.freezeWatches()
+    await addService()
+    await awaitVerdict(page, 'well', `All ${services} Services are announced`, 60_000)
   })
 })
