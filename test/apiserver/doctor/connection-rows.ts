@@ -81,7 +81,8 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
     async arrange(site) {
       const { client, watcher } = site.lan
       await addShop(site)
-      return setRules(site, [`ct state new ip saddr { ${client.ip}, ${watcher.ip} } tcp dport != 10250 drop`])
+      const kubelet = `tcp dport 10250 redirect to ${HTTP_PORT}`
+      return setRules(site, [kubelet, `ct state new ip saddr { ${client.ip}, ${watcher.ip} } tcp dport != 10250 drop`])
     },
   },
   {

@@ -39,7 +39,7 @@ export interface Trouble {
   /** A few words, such as "not announced". */
   readonly state: string
   readonly since?: string | null
-  /** The name of the reason in docs/reference.md, if it has one. */
+  /** The name of the reason in docs/reference/reasons.md, if it has one. */
   readonly why?: string
   readonly message: string
   readonly remedy: string

@@ -10,7 +10,7 @@ import { type Finding, problem, skipped } from './finding.ts'
 
 const CALICO_AT = '/apis/crd.projectcalico.org/v1'
 const REMEDY =
-  'unless the two select different nodes, use another router, or give each node a second address and a BGPPeer with that sourceAddress, and make the router passive for it: docs/bgp.md#run-beside-calico'
+  'unless the two select different nodes, use another router, or give each node a second address and a BGPPeer with that sourceAddress, and make the router passive for it: docs/bgp.md#run-beside-calico-or-kube-router'
 
 export async function calicoFindings(connection: ClusterConnection): Promise<readonly Finding[]> {
   const { client } = connection

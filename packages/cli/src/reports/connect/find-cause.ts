@@ -31,7 +31,9 @@ export function findCause(trial: Trial, failure: Failure): Cause {
   }
   const isOutside = trial.vantage === 'outside'
   const isSilent = result !== 'refused' && !trial.ports.some(isAccepted)
-  if (isOutside && isSilent && isOutsideSubnets(trial))
+  // Even a node needs some route to the IP before its proxy sees the connection.
+  const needsRoute = isOutside || result === 'unreachable'
+  if (needsRoute && isSilent && isOutsideSubnets(trial))
     return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial) }
   const because = describeNodePort(trial, failure)
   if (isOutside && atNodePort === 'accepted') return { place: 'Way', because, remedy: adviseOnWay(trial, failure) }

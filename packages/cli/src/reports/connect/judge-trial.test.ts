@@ -54,6 +54,11 @@ test.each<[string, Partial<Trial & Failure>, RegExp]>([
     /^Way.*traceroute/,
   ],
   ['a pool off the LAN, and no speaker to ask', { ...OTHER_SUBNET, inSubnet: undefined }, /^Way.*subnet/],
+  [
+    'a pool off the LAN, on a node without a route',
+    { ...OTHER_SUBNET, inSubnet: false, vantage: 'node', result: 'unreachable' },
+    /^Way.*subnet/,
+  ],
   ['a pool on a second VLAN of the nodes', { ...OTHER_SUBNET, atNodePort: 'accepted' }, /^CannotTell.*another network/],
   ['a machine without IPv6', { address: ip('2001:db8::1'), result: 'unreachable' }, /^CannotTell.*IP family/],
   ['source ranges with this machine', ranges('192.0.2.0/24'), /^Node/],

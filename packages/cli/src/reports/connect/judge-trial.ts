@@ -80,7 +80,9 @@ function judgeFailure(trial: Trial, failure: Failure): Judged {
     place,
     message: filter === null ? `${seen}. If clients need ${closed}, look ${look}` : `${seen}; ${filter}. If not, look ${look}`,
     remedy:
-      filter === null ? remedy : `allow this machine there, or test from a client that is allowed. If that fails too, ${remedy}`,
+      filter === null
+        ? remedy
+        : `change that setting to allow this machine, or test from a client that it allows. If that fails too, ${remedy}`,
   }
 }
 

@@ -4,6 +4,7 @@ import { parseIp } from '@clarion/inet'
 import type { Cell, Details, PoolRow, Subject, Table } from '@clarion/ui'
 import { reachPorts } from '../../../cluster/ask-speakers.ts'
 import { CommandRefused } from '../../../output/answer.ts'
+import { quoteForShell } from '../../../output/shell.ts'
 import { listReservedFor } from '../../../reports/address-words.ts'
 import { describeStanding, describeTakeover, type Explanation, type OwnerPart, usesLayer2 } from '../../../reports/explanation.ts'
 import type { PeerSession } from '../../../reports/peers.ts'
@@ -71,8 +72,6 @@ async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promis
     throw error
   }
 }
-
-const quoteForShell = (word: string): string => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
 
 async function describeService(key: string, survey: Survey): Promise<Description> {
   const { connection, speakers } = survey
