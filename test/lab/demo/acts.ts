@@ -102,7 +102,7 @@ export const anOwnerIsElected = (stage: DemoStage, story: Story, ring: Ring, { w
       const [owner, other] = await Promise.all([ownerOf(web), ownerOf(voice)])
       const { because } = await announced(voiceOf(ring, owner), web, 0)
       const order = electionOrder(stage, web).map(({ name }) => name)
-      say(`A hash of node and address puts the nodes into an order, the same on each: ${listed(order)} for ${web}.`)
+      say(`Every speaker ranks the nodes for ${web} by the same hash: ${listed(order)}.`)
       if (because === 'BetterCandidate') say(`Another node was ready first, and ${owner.name} took the address from it.`)
       say(`${owner.name} answers for ${web}, ${other.name} for ${voice}.`)
       return { owner, because, others: order.filter((name) => name !== owner.name).map((node) => ({ node, why: 'NotOwner' })) }
@@ -132,7 +132,7 @@ export const aClientAsks = (
       const times = await stage.compareAnswerTimes(web, kernel.ip, ASKED)
       if (times.vip.unanswered > ASKED / 10) throw new Error(`${times.vip.unanswered} of ${ASKED} questions went unanswered`)
       say(
-        `Asked ${ASKED} times: ${medianOf(times.vip)} in the middle; the kernel of ${kernel.name}, for its own address, ${medianOf(times.kernel)}.`,
+        `The median of ${ASKED} ARP replies is ${medianOf(times.vip)}. For comparison, the kernel of ${kernel.name}: ${medianOf(times.kernel)}.`,
       )
       for (const host of [web, ...(web6 === undefined ? [] : [`[${web6}]`])]) {
         const { status, body, micros: took } = await stage.get(`http://${host}:${HTTP_PORT}/`)
@@ -238,7 +238,7 @@ export const theCableIsBack = (
       const returned = ({ ip, mac, at }: Claim) => ip === web && at > plugged && mac === owner.mac
       const frame = await ring.watch.waitFor(returned, `${owner.name} to answer again`, MOST_RETURN)
       say(
-        `${owner.name} answers for ${web} again after ${duration(frame.at - plugged)}: the others have to hear it for ${RETURN_AFTER} s (by default 90 s).`,
+        `${owner.name} answers for ${web} again after ${duration(frame.at - plugged)}. Failback waits ${RETURN_AFTER} s here (by default 90 s).`,
       )
       const last = machineOf(stage, await settledOwner(ring.watch, web, frame.at, MOST_RETURN))
       const result = await meter.stop()
@@ -250,9 +250,9 @@ export const theCableIsBack = (
       say(
         both === 0
           ? `${successor.name} had stopped by then.`
-          : `${successor.name} answered beside it for ${duration(both)}, then no more.`,
+          : `${successor.name} also answered for ${duration(both)}, and then stopped.`,
       )
-      say(`${thousands(result.lost)} of ${thousands(result.sent)} packets are lost on the way back.`)
+      say(`${thousands(result.lost)} of ${thousands(result.sent)} packets are lost during the failback.`)
       return { firstFrame: frame.at - plugged, both, meter: result }
     },
     ({ firstFrame, both, meter }) => ({ firstFrame, both, ...lossOf(meter) }),

@@ -26,8 +26,8 @@ the nodes answers for it, its cable is pulled, another node takes over.
   --nodes N   how many nodes, ${LEAST_NODES} to ${MOST_NODES} (default ${DEFAULT_NODES})
   --keep      leave the LAN up at the end, and say how to enter the client
   --json      one JSON object per act, and a closing one
-  --simulated the same rules in one process, without a network: what is played
-              anyway where nobody may make namespaces
+  --simulated the same rules in one process, without a network; this is the
+              default if you may not create network namespaces
   --bgp       announce by BGP to a real BIRD, which spreads traffic over the nodes
   --ui        show the LAN live in your browser, then let you pull and plug cables;
               --no-open and --port N are those of clarion ui

@@ -26,7 +26,7 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
   }
   if (args.ui !== undefined)
     return findSharedHome() === undefined ? await startWithPage(args.ui, build) : await perform(args, async () => {})
-  const why = args.simulated ? 'as was asked for' : whyNoNamespaces()
+  const why = args.simulated ? 'as you asked' : whyNoNamespaces()
   const whyNoBgp = args.bgp ? (why ?? whyNoRouter('bird')) : undefined
   if (whyNoBgp !== undefined) {
     complain(`--bgp needs network namespaces and BIRD: ${whyNoBgp}`)
@@ -68,7 +68,7 @@ async function perform(
     write: (line) => console.log(line),
     elapsed: () => performance.now() - begun,
   })
-  const lifetime = openLifetime((signal) => story.aside(`\n${signal}: everything is taken away again.`))
+  const lifetime = openLifetime((signal) => story.aside(`\n${signal}: removing everything that the demo has made.`))
   try {
     if (whySimulated !== undefined) story.aside(`Simulated, ${whySimulated}: the same rules in one process, no network.`)
     else await build()
@@ -82,7 +82,7 @@ async function perform(
       whySimulated === undefined
         ? openLanStage(nodes, findPrivileges(), lifetime, ui && findSharedHome())
         : openSimulatedStage(nodes, lifetime)
-    const figures = whySimulated === undefined ? conditions() : 'simulated, so no figure is of a network'
+    const figures = whySimulated === undefined ? conditions() : 'simulated, so no figure was measured on a network'
     await play(stage, story, randomBytes(16).toString('base64').replace(/=+$/, ''), figures)
     if (ui !== undefined) await takeCommands(stage)
     else if (keep && !stage.simulated) await stayUp(stage.wayIn)
