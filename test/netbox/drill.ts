@@ -3,7 +3,6 @@
  * while the controller and the command die at random writes.
  * The history judges throughout that no address is doubled and that no person's data is gone.
  */
-import { DELIBERATE_MS } from '@clarion/core'
 import { expect } from '@jest/globals'
 import { isRestored, type RestoreReport, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
@@ -106,7 +105,6 @@ async function renamePool(history: History, cluster: Cluster): Promise<void> {
   site.pool(cluster.pool, RANGES, cluster.annotations)
   site.sim.folder.write(`pool-${former}.yaml`, undefined)
   if (await history.pass(cluster)) site.sim.folder.write(`netbox-${former}.yaml`, undefined)
-  await site.sim.after(DELIBERATE_MS) // Cool-downs that a change of pools has put in doubt end now, and not within a later pass.
   history.count('renamed')
 }
 

@@ -1,4 +1,5 @@
 /** A random history of NetBox's editors, two clusters, and passes that are disturbed or killed at any request. */
+import { DELIBERATE_MS } from '@clarion/core'
 import { expect } from '@jest/globals'
 import { dice } from '../sim/dice.ts'
 import type { ServiceWords } from '../sim/manifests.ts'
@@ -52,17 +53,11 @@ const isMarked = ({ site, adopt }: Cluster, one: FakeObject) =>
 const isOfMachine = ({ tag }: Cluster, one: FakeObject) => !one.tags?.includes(tag) || one.assigned_object_id !== undefined
 const isForeign = (cluster: Cluster, one: FakeObject) =>
   isOfMachine(cluster, one) || (one.description?.startsWith('clarion/') === true && !isMarked(cluster, one))
-/** The lost cluster's record of a Service that has the address again does not close it. */
-const closesAddress = (cluster: Cluster, one: FakeObject) => {
-  const named = one.description?.match(/(?<=shop\/)\w+/g) ?? []
-  const isBack = named.some((name) => cluster.services.get(name)?.includes(hostOf(one.address)))
-  return isBack ? isOfMachine(cluster, one) : isForeign(cluster, one)
-}
 const isOwn = (cluster: Cluster, one: FakeObject) =>
   cluster.created.has(one.id) && isMarked(cluster, one) && !isForeign(cluster, one)
 
 /** The rules of docs/netbox.md once more, for one address and by searching through everything. Returns undefined if it is closed. */
-function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string, closes = closesAddress): number | null | undefined {
+function vrfOpening(netbox: FakeNetBox, cluster: Cluster, ip: string, closes = isForeign): number | null | undefined {
   const isGrant = ({ tags, status = 'active' }: FakeObject) => tags?.includes(cluster.tag) && status === 'active'
   const around = [...netbox.lists.prefixes, ...netbox.lists['ip-ranges']].filter((one) => covers(one, ip))
   const [vrf, ...otherVrfs] = new Set(around.filter(isGrant).map((one) => one.vrf ?? null))
@@ -250,7 +245,7 @@ export class History {
       cluster.services.set(name, ips)
       return ips.filter((ip) => !before.includes(ip)).map((ip) => ({ name, ip }))
     })
-    inUse.push(...gained.flatMap(({ name, ip }) => (cluster.saved?.get(name)?.includes(ip) ? ip : [])))
+    const regained = [...cluster.services].flatMap(([name, ips]) => ips.filter((ip) => cluster.saved?.get(name)?.includes(ip)))
     const elsewhere = this.clusters.flatMap((other) => (other === cluster ? [] : [...other.services.values()].flat()))
     for (const { name, ip } of gained) {
       this.count('assigned')
@@ -260,6 +255,8 @@ export class History {
       if (!mayShare) expect([...cluster.services].flatMap(([user, ips]) => (ips.includes(ip) ? user : []))).toEqual([name])
       expect(cluster.ofMachines.filter((one) => cluster.closed.includes(one))).not.toContain(ip)
       if (cluster.saved?.get(name)?.includes(ip)) continue
+      // A Service may share a regained address, which only the lost cluster's record has closed.
+      if (regained.includes(ip) && !this.isClosedForRestore(cluster, ip)) continue
       expect(cluster.closed).not.toContain(ip)
       if ((mayShare && inUse.includes(ip)) || 'metallb.io/loadBalancerIPs' in annotations) continue
       expect([name, this.#stillNoted(cluster, cluster.noted).filter((one) => covers(one, ip))]).toEqual([name, []])
@@ -340,6 +337,8 @@ export class History {
     const isTagged = [...this.netbox.lists.prefixes, ...this.netbox.lists['ip-ranges']].some(({ tags }) =>
       tags?.includes(cluster.tag),
     )
+    await site.sim.after(DELIBERATE_MS) // For so long after a change of pools, the controller ends no cool-down.
+    this.judgeServices(cluster)
     for (let passes = 0, before = ''; before !== claims(); passes++) {
       expect(passes).toBeLessThanOrEqual(services.size + 1)
       before = claims()
