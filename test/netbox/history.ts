@@ -345,7 +345,9 @@ export class History {
       expect(await this.pass(cluster)).toBe(isTagged)
     }
     if (!isTagged) return
+    const settled = claims()
     await this.pass(cluster)
+    if (claims() !== settled) return this.settle(cluster) // A restarted controller has ended a cool-down meanwhile.
     expect(writesOf(site)).toEqual([])
     this.count('quiet')
     const users = Map.groupBy(
