@@ -1,7 +1,7 @@
 import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteSentence } from '@clarion/core'
 import { type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
 import type { Evidence } from './evidence.ts'
-import { describeStop, describeUnready } from './pod-words.ts'
+import { describeStop, describeUnready, REACH_API_SERVER } from './pod-words.ts'
 import type { Trouble } from './trouble.ts'
 
 const REFUSED_WRITE_REMEDY =
@@ -62,6 +62,6 @@ function whyNotLeading(
   if (missing?.length) return describeUnready(missing)
   return {
     message: 'it does not renew the Lease',
-    remedy: `read the reason in its log (kubectl -n ${namespace} logs ${pod}). Usually etcd is full, RBAC forbids the write, or the API server is out of reach`,
+    remedy: `read the reason in its log (kubectl -n ${namespace} logs ${pod}). If its writes are refused, usually etcd is full or RBAC forbids them. If it does not reach the API server, ${REACH_API_SERVER}`,
   }
 }
