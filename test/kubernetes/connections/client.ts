@@ -1,7 +1,7 @@
 /**
  * `client.ts HELD RATE ADDRESS…` holds HELD connections to the echo at each address, and opens RATE new ones a second. It prints
  * {msg: failed, address, at} for a new connection without an answer, and {msg: broken, address, at, slot} for a held one, which it then
- * opens again. A line of input is answered by {msg: checked} when all earlier attempts have ended and every held connection works.
+ * opens again. A line of input is answered by {msg: checked} when every held connection works, and all attempts until then have ended.
  *
  * An ADDRESS that begins with http:// gets HTTP requests, and also transfers: {msg: cut, address, at} is one that did not finish.
  */
@@ -96,8 +96,8 @@ async function holdConnection(slot: (typeof slots)[number], index: number): Prom
 
 async function checkConnections(): Promise<void> {
   const since = epoch()
-  await Promise.all(attempts)
   while (slots.some(({ answeredAt }) => answeredAt < since)) await sleep(HELD_EVERY_MS)
+  await Promise.all(attempts) // A transfer that began before the address worked fails only at its deadline.
   print({ msg: 'checked' })
 }
 
