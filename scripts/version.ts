@@ -1,7 +1,7 @@
 /**
  * Writes the version of package.json to every file that repeats it. npm calls it when the version changes:
  *
- *     npm version 0.6.0 --no-git-tag-version
+ *     npm version minor --no-git-tag-version
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -198,4 +198,11 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     replace: 'standsIn === true',
     tests: ['test/chaos/stand-in'],
   },
+  {
+    name: 'a terminating pod keeps the address although another is ready',
+    file: 'packages/speaker/src/worker/l2/election.ts',
+    find: 'this.#prefersReady ? entry.terminating : undefined',
+    replace: 'undefined',
+    tests: ['test/chaos/histories'],
+  },
 ]
