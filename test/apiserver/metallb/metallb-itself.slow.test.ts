@@ -213,10 +213,9 @@ describe('from MetalLB itself, and back', {
       const since = epoch()
       for (const ready of lan.nodes) {
         await terminateAllBut([ready])
-        for (const ip of shown.values()) {
-          const [first] = inOrder(ip)
-          await answeredOnlyBy(first === theirs || ready === theirs ? first : ready, ip)
-        }
+        // MetalLB's speaker neither gives nor takes an address for a ready pod, so the others then stay where they are.
+        const holder = ready === theirs ? ours.at(-1) : ready
+        for (const ip of shown.values()) await answeredOnlyBy(inOrder(ip)[0] === theirs ? theirs : holder, ip)
       }
       await terminateAllBut(lan.nodes)
       await answeredInOrder(READY_MS)
