@@ -10,16 +10,23 @@ export interface AcceptedBreach {
   readonly times: number
 }
 
+/** Both clients see each of these addresses move once. */
+const movesIn = (seed: number, ...addresses: readonly string[]): readonly AcceptedBreach[] =>
+  addresses.map((address) => ({ seed, kind: 'NeedlessMove', address, times: 2 }))
+
 const ACCEPTED: readonly AcceptedBreach[] = [
-  { seed: 374, kind: 'NeedlessMove', address: '192.0.2.151', times: 2 },
-  { seed: 374, kind: 'NeedlessMove', address: '192.0.2.152', times: 2 },
-  { seed: 494, kind: 'NeedlessMove', address: '192.0.2.160', times: 2 },
-  { seed: 640, kind: 'NeedlessMove', address: '192.0.2.166', times: 2 },
-  { seed: 983, kind: 'NeedlessMove', address: '192.0.2.165', times: 2 },
-  { seed: 1033, kind: 'NeedlessMove', address: '2001:db8:1::158', times: 2 },
-  { seed: 1246, kind: 'NeedlessMove', address: '192.0.2.155', times: 2 },
-  { seed: 1999, kind: 'NeedlessMove', address: '2001:db8:1::142', times: 2 },
-]
+  movesIn(258, '192.0.2.71', '192.0.2.74', '192.0.2.77', '192.0.2.83', '192.0.2.89', '192.0.2.101'),
+  movesIn(374, '192.0.2.151', '192.0.2.152'),
+  movesIn(494, '192.0.2.160'),
+  movesIn(640, '192.0.2.166'),
+  movesIn(983, '192.0.2.165'),
+  movesIn(1033, '2001:db8:1::158'),
+  movesIn(1072, '192.0.2.89', '192.0.2.91', '192.0.2.92', '192.0.2.93', '192.0.2.94'),
+  movesIn(1072, '192.0.2.95', '192.0.2.96', '192.0.2.97', '192.0.2.98', '192.0.2.100'),
+  movesIn(1246, '192.0.2.155'),
+  movesIn(1331, '192.0.2.42'),
+  movesIn(1999, '2001:db8:1::142'),
+].flat()
 
 /** `stale` has a breach for each entry that occurs less often than it says. A history without a seed has no entries. */
 export function compareWithAccepted(
