@@ -157,9 +157,6 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     async arrange(site) {
       await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n2'])
       site.faults.pullCable(site.lan.node('n2'))
-      const blamesCable = async () =>
-        /^skipped +ring .*"carrier"/m.test((await site.clarion('lan', 'doctor', '-o', 'wide')).printed)
-      await eventually('doctor blames the cable for the lost gossip, and not a firewall', blamesCable, 60_000)
       return () => site.faults.plugCable(site.lan.node('n2'))
     },
   },

@@ -30,10 +30,7 @@ export function findGossipTroubles(evidence: Evidence, found: readonly Trouble[]
     message: 'its speaker cannot exchange gossip (memberlist) with other speakers',
     remedy: `open port ${ports}, TCP and UDP, between the nodes in both directions`,
   }
-  return findOutsiders(apart).map((name) => {
-    const ofNode = found.filter((one) => one.name === name)
-    return { kind: 'gossip', name, is: 'node', ...words, follows: findCause(ofNode, 'link') }
-  })
+  return findOutsiders(apart).map((name) => ({ kind: 'gossip', name, is: 'node', ...words }))
 }
 
 /** Takes pairs of nodes that cannot talk, and returns the nodes that are in the most pairs. Both sides of a pair blame the other. */
