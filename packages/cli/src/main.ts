@@ -1,3 +1,4 @@
+import { endAfterAnswer } from './output/end-after-answer.ts'
 import { endAtFault } from './output/end-at-fault.ts'
 import { endWithReader } from './output/end-with-reader.ts'
 import { otherProgram } from './programs.ts'
@@ -8,6 +9,7 @@ if (other === undefined) {
   process.on('uncaughtException', (error) => endAtFault(error, process.stderr, process.exit))
   for (const stream of [process.stdout, process.stderr]) endWithReader(stream, process.exit)
   process.exitCode = await runCommand(process.argv.slice(2), process.env, process.stdout, process.stderr)
+  endAfterAnswer(process.stdout, process.stderr, () => process.exit())
 } else {
   process.argv.splice(2, 1)
   await import(other)
