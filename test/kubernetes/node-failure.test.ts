@@ -71,10 +71,11 @@ describe('the prediction for a dead node', { skip: whyNoKubelets() ?? false, tim
   let predicted: ReadonlyMap<string, NodeFailure>
   let seen: ReadonlyMap<string, Harm | undefined>
 
-  const plan = (...args: readonly string[]) => {
-    const command = ['netns', 'exec', cluster.lan.others[0]?.ns ?? '', process.execPath, CLARION, 'plan']
-    return outputOf('ip', [...command, '--kubeconfig', cluster.kubeconfig('admin'), '--node-failure', ...args])
+  const clarion = (...args: readonly string[]) => {
+    const command = ['netns', 'exec', cluster.lan.others[0]?.ns ?? '', process.execPath, CLARION]
+    return outputOf('ip', [...command, ...args, '--kubeconfig', cluster.kubeconfig('admin')])
   }
+  const plan = (...args: readonly string[]) => clarion('plan', '--node-failure', ...args)
   const predict = async (...args: readonly string[]) => {
     const { services }: { services: readonly NodeFailure[] } = JSON.parse(await plan(...args, '-o', 'json'))
     return new Map(services.map((one) => [one.service.split('/')[1] ?? '', one]))
@@ -105,6 +106,9 @@ describe('the prediction for a dead node', { skip: whyNoKubelets() ?? false, tim
     // The operator asks for the worst node, and follows the fix.
     console.log(await plan())
     assert.equal((await predict()).get('fixed')?.remedy, 'set externalTrafficPolicy: Local in the Service')
+    const explained = await clarion('explain', 'fixed')
+    console.log(explained)
+    assert.match(explained, /^If a node dies\n.*set externalTrafficPolicy: Local in the Service/ms)
     await kubectl.run(['patch', 'service', 'fixed', '-p', JSON.stringify({ spec: LOCAL })])
     const isSettled = async () => {
       predicted = await predict('n1')

@@ -1,10 +1,13 @@
 /** Admission: the API server's answers while a controller with its own role checks, converts, and renews its certificates. */
 
 import assert from 'node:assert/strict'
+import { X509Certificate } from 'node:crypto'
 import { after, before, describe, test } from 'node:test'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import { NAMESPACE } from '../../lab/cluster/manifests.ts'
+import { getHttp } from '../../lab/instruments/instruments.ts'
 import type { ApiServerAnswer } from '../support/bare-client.ts'
+import { freePorts } from '../support/free-port.ts'
 import { eventually, MERGE, objectOf, refusedRequests } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
 import { numberedNames, openStage, type Stage } from '../support/stage.ts'
@@ -19,6 +22,7 @@ describe('admission', { timeout: 240_000 }, () => {
   let stage: Stage
   let webhooks: WebhookStage
   let controller: RunningProgram
+  let metricsPort: number
   let ask: ReturnType<typeof asking>
   const failed: string[] = []
   /** The stored object, or the sentence of the refusal. */
@@ -50,9 +54,18 @@ describe('admission', { timeout: 240_000 }, () => {
   })
 
   test('once it is ready, a pool can be created', async () => {
-    controller = await webhooks.start()
+    metricsPort = (await freePorts(1))[0] ?? 0
+    controller = await webhooks.start(['--port', String(metricsPort)])
     await webhooks.ready(controller)
     accepted(await ask.pool('first', { addresses: ['198.51.100.0/25'] }))
+  })
+
+  test('a metric gives the end of the certificate', async () => {
+    const { lane, lifetime } = stage
+    const leaf = new X509Certificate(Buffer.from(textAt(await lane.admin('GET', SECRET_AT), 'data', 'tls.crt') ?? '', 'base64'))
+    const { body } = await getHttp(undefined, `https://127.0.0.1:${metricsPort}/metrics`, lifetime, lane.server.token('admin'))
+    const end = /^clarion_webhook_certificate_expiration_timestamp_seconds (.*)/m.exec(body)?.[1]
+    assert.equal(Number(end), leaf.validToDate.getTime() / 1_000)
   })
 
   test('a faulty pool is refused with all its faults, also as a dry run', async () => {
