@@ -19,6 +19,8 @@
 - `restore` also reads the output of `kubectl get -o yaml`, and folders of such files. It leaves out an object that would make the configuration invalid, such
   as a pool that was renamed since. Its results are `Has`, `Gets`, `Awaited`, `HasOther`, `NotClaimed`, `NotOurs`, and the reasons why a Service has no IP.
   `Awaited` assumes the Service's former manifest. `restore` moves running Services only with `--move`. The result `NotMoved` means that the controller did not make a move in time.
+- `restore --move` does not bring back a saved cool-down of an IP that another Service has by now. In a pool with a strict cool-down, each IP to which a
+  Service has stepped aside stays blocked until its cool-down ends.
 - `netbox` reports `NotAdopted` if this cluster holds IPs that another cluster has recorded with the same tag. Its action `keep` takes an IP with
   [your own data](netbox.md#add-your-own-data-to-a-record) out of automatic assignment.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
