@@ -1,4 +1,4 @@
-/** The rows about Clarion itself, and all quick ones. table.ts says how to choose rows. */
+/** The rows about Services and healthy clusters, and all quick ones. table.ts says how to choose rows. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { run } from '../../lab/machine/run.ts'
@@ -10,7 +10,8 @@ import { SERVICE_ROWS } from './service-rows.ts'
 import { testRows } from './table.ts'
 
 describe('clarion doctor', { skip: whyNoLan() ?? false }, () => {
-  const rows = [...SERVICE_ROWS, ...INSTALLATION_ROWS, ...CONNECTION_ROWS.filter(({ isQuick }) => isQuick), ...HEALTHY_ROWS]
+  const quick = [...INSTALLATION_ROWS, ...CONNECTION_ROWS].filter(({ isQuick }) => isQuick)
+  const rows = [...SERVICE_ROWS, ...quick, ...HEALTHY_ROWS]
   const table = testRows(rows, (process.env.CLARION_ROW ?? process.env.CLARION_LONG) !== undefined)
 
   test('doctor opens eight connections without data to a Service on three nodes and one to its node, and none with --no-connect', async () => {

@@ -1,0 +1,10 @@
+/** The rows about Clarion's own programs and their nodes. table.ts says how to choose rows. */
+import { describe } from 'node:test'
+import { whyNoLan } from '../../lab/network/lane.ts'
+import { INSTALLATION_ROWS } from './installation-rows.ts'
+import { testRows } from './table.ts'
+
+describe('clarion doctor in a broken installation', { skip: whyNoLan() ?? false }, () => {
+  const rows = INSTALLATION_ROWS.filter(({ isQuick }) => !isQuick)
+  testRows(rows, true)
+})
