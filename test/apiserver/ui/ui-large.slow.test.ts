@@ -25,10 +25,10 @@ describe('the page with 10,000 Services on 200 nodes', { skip: whyNoBrowser() ??
     lifetime.end()
   })
 
-  test('needs little at rest, and shows a change of one Service at once', async (t) => {
+  test('needs little at rest, and shows a change of one Service at once', async () => {
     const { tab, command } = await measureRest(browser, cluster.ui, 10_000)
     const delayMs = await cluster.changeService(page, 'nowhere')
-    t.diagnostic(JSON.stringify({ tab, command, delayMs }))
+    console.log(`  figures: ${JSON.stringify({ tab, command, delayMs })}`)
     assert.ok(tab.megabytes < 100 && tab.cpuPercent < 20, JSON.stringify(tab))
     assert.ok(command.cpuPercent < 20, JSON.stringify(command))
     assert.ok(delayMs < 4_000, `${delayMs} ms`)

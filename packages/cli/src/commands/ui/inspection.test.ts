@@ -12,7 +12,7 @@ test('a calm cluster is inspected every 30 s, a change at once, and none after t
   }
   const repeating = repeatCalmly(work, systemClock)
   repeating.notice(['calm'])
-  expect(await countWithin(31_000)).toBe(5)
+  expect(await countWithin(31_000)).toBe(3)
   repeating.notice(['calm'])
   expect(await countWithin(60_000)).toBe(2)
   repeating.notice(['changed'])

@@ -18,6 +18,8 @@ import type { Inspection, Survey } from './view/survey.ts'
 
 const FIRST_PAUSE_MS = 2_000
 const LONGEST_PAUSE_MS = 30_000
+/** A run asks up to a hundred speakers, so the pauses grow quickly. */
+const GROWTH = 4
 
 export async function inspectCluster({ connection, services, speakers }: Survey, options: CommonOptions): Promise<Inspection> {
   const { client, facts, settings } = connection
@@ -54,7 +56,7 @@ export function repeatCalmly(work: () => Promise<void>, clock: Clock): Repeating
     await work()
     if (isEnded) return
     cancel = clock.after(pauseMs, run)
-    pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)
+    pauseMs = Math.min(GROWTH * pauseMs, LONGEST_PAUSE_MS)
   }
 
   cancel = clock.after(0, run)
@@ -62,7 +64,7 @@ export function repeatCalmly(work: () => Promise<void>, clock: Clock): Repeating
     notice(subject) {
       if (isDeepStrictEqual(subject, last)) return
       last = subject
-      const isLongPause = cancel !== undefined && pauseMs > 2 * FIRST_PAUSE_MS
+      const isLongPause = cancel !== undefined && pauseMs > GROWTH * FIRST_PAUSE_MS
       pauseMs = FIRST_PAUSE_MS
       if (!isLongPause) return
       cancel?.()

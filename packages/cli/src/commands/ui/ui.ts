@@ -39,8 +39,8 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
   let inspections: Repeating | undefined
   const getSurvey = (): Survey => {
     allocation ??= surveyAllocation(connection)
-    survey ??= { ...surveyCluster(connection, allocation, feed.report()), inspection }
-    return survey
+    survey ??= surveyCluster(connection, allocation, feed.report())
+    return { ...survey, inspection }
   }
   const noteChange = (change?: Change): void => {
     if (change !== undefined && affectsAllocation(change)) allocation = undefined
@@ -54,7 +54,7 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
       if (!(error instanceof CommandRefused)) throw error
       return undefined
     })
-    noteChange()
+    stream.refresh()
   }
   const stream = createViewStream((last) => {
     const view = buildView(getSurvey(), last, Date.now())
