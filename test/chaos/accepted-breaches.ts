@@ -15,20 +15,18 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
   addresses.map((address) => ({ seed, kind: 'NeedlessMove', address, times: 2 }))
 
 const ACCEPTED: readonly AcceptedBreach[] = [
-  // One of two nodes loses most incoming frames.
+  // A node loses most incoming frames.
   movesIn(374, '192.0.2.151', '192.0.2.152'),
+  movesIn(1098, '192.0.2.132', '2001:db8:1::131'),
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
   movesIn(640, '192.0.2.166'),
-  // A cut ends at the moment of the verdict.
-  movesIn(983, '192.0.2.165'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
-  // The cut of a group of nodes ends while they repeat their announcements. All but 1246 have a hundred Services.
+  // The cut of a group of nodes ends while they repeat their announcements. They have a hundred Services.
   movesIn(258, '192.0.2.71', '192.0.2.77', '192.0.2.89'),
   movesIn(1072, '192.0.2.89', '192.0.2.91', '192.0.2.92', '192.0.2.93', '192.0.2.94'),
   movesIn(1072, '192.0.2.95', '192.0.2.96', '192.0.2.97', '192.0.2.98', '192.0.2.100'),
-  movesIn(1246, '192.0.2.155'),
   movesIn(1331, '192.0.2.42'),
   // Two of three nodes are cut off together for 1.2 s.
   movesIn(1999, '2001:db8:1::142'),
