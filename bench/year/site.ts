@@ -36,6 +36,8 @@ export const PASSING_IPS = Array.from({ length: 64 }, (_, i) => `192.0.2.${32 + 
 export const RETURN_AFTER_MS = 2_000
 /** The programs remember former addresses. These pools use all of theirs in turn, within the first quarter of the year. */
 const IN_TURN = { 'clarion.dev/order': 'least-recently-used' }
+/** By default BIRD refuses a session for a minute after a fault, so the first sample would miss one. */
+const RETRY = 'error wait time 1, 1;'
 const OWN_IP = '192.0.2.1'
 const READY = { within: 180_000 }
 
@@ -150,7 +152,8 @@ async function addConfiguration(lane: ApiServerLane, { nodes, others: [host] }: 
   for (const object of JSON.parse(JSON.stringify(objects))) await lane.admin('POST', collectionAt(object), object)
   for (const node of nodes) await makeNode(lane, node)
   const sessions = nodes.map(
-    ({ ip }) => `protocol bgp { local as 64500; neighbor ${ip} as 64512; passive; bfd; ipv4 { import all; export none; }; }`,
+    ({ ip }) =>
+      `protocol bgp { local as 64500; neighbor ${ip} as 64512; passive; bfd; ${RETRY} ipv4 { import all; export none; }; }`,
   )
   return startRouter('bird', host, ['protocol device {}', 'protocol bfd {}', ...sessions].join('\n'), lifetime)
 }
