@@ -16,7 +16,6 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
 
 const ACCEPTED: readonly AcceptedBreach[] = [
   // A node loses most incoming frames.
-  movesIn(374, '192.0.2.151', '192.0.2.152'),
   movesIn(1098, '192.0.2.132', '2001:db8:1::131'),
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
@@ -24,12 +23,9 @@ const ACCEPTED: readonly AcceptedBreach[] = [
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
   // The cut of a group of nodes ends while they repeat their announcements. They have a hundred Services.
-  movesIn(258, '192.0.2.71', '192.0.2.77', '192.0.2.89'),
   movesIn(1072, '192.0.2.89', '192.0.2.91', '192.0.2.92', '192.0.2.93', '192.0.2.94'),
   movesIn(1072, '192.0.2.95', '192.0.2.96', '192.0.2.97', '192.0.2.98', '192.0.2.100'),
   movesIn(1331, '192.0.2.42'),
-  // Two of three nodes are cut off together for 1.2 s.
-  movesIn(1999, '2001:db8:1::142'),
 ].flat()
 
 /** `stale` has a breach for each entry that occurs less often than it says. A history without a seed has no entries. */
