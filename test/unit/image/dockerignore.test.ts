@@ -9,9 +9,9 @@ const RULES = readFileSync(join(ROOT, '.dockerignore'), 'utf8')
   .filter((line) => line !== '' && !line.startsWith('#'))
 
 /** The last rule that matches a file or one of its folders decides. */
-function isCopied(file) {
+function isCopied(file: string): boolean {
   const rule = RULES.findLast((line) => ['', '/**'].some((below) => matchesGlob(file, line.replace(/^!/, '') + below)))
-  return rule.startsWith('!')
+  return rule?.startsWith('!') ?? true
 }
 
 test('a build in a container gets every file from which a release makes its manifests and charts', () => {
