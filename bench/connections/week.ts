@@ -52,7 +52,7 @@ async function rebootAll({ cluster, traffic }: Ingress, excludes: boolean): Prom
   }
 }
 
-/** All processes of the machine get SIGTERM at once, as without the kubelet's graceful node shutdown. */
+/** The machine's programs and containers get SIGTERM at once, as without the kubelet's graceful node shutdown. */
 async function reboot(cluster: KubeCluster, node: KubeNode): Promise<void> {
   const faults = faultsOf(cluster.lan)
   const ingress = `pods -l app=ingress --field-selector spec.nodeName=${node.host.name}`

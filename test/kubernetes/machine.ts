@@ -22,7 +22,10 @@ export interface NodeMachine {
   readonly inside: readonly string[]
   /** A command, run to its end: returns its output. */
   run(command: string, args: readonly string[]): Promise<string>
-  /** Sends SIGTERM to each process in its cgroup but the first, as a shutdown does. */
+  /**
+   * Sends SIGTERM to the processes in its cgroup, as a shutdown does. Like containerd's systemd unit, it spares the shims:
+   * containerd kills a container whose shim has ended.
+   */
   terminateAll(): void
   /** Ends everything on it at once. Its kernel still works (ARP for its own address, forwarding), so the cable must be pulled too. */
   powerOff(): Promise<void>
@@ -88,13 +91,21 @@ export async function startMachine({ host, home, cgroup, init }: MachineOptions,
     },
     run: (command, args) => outputOf(inside[0], [...inside.slice(1), command, ...args]),
     terminateAll() {
-      const others = cgroup.listProcesses().filter((pid) => pid !== first)
+      const others = cgroup.listProcesses().filter((pid) => pid !== first && !isShim(pid))
       spawnSync('kill', ['-TERM', ...others.map(String)]) // It skips those that have ended meanwhile.
     },
     async powerOff() {
       if (on) process.kill(first, 'SIGKILL')
       await shell.ended
     },
+  }
+}
+
+function isShim(pid: number): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/comm`, 'utf8').startsWith('containerd-shim')
+  } catch {
+    return false // It has ended.
   }
 }
 
