@@ -7,10 +7,11 @@
  *
  * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
  */
+
+import { earlierRelease } from '@clarion/lab/cluster/release'
+import { continueIsolated } from '@clarion/lab/network/isolation'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { metallbModule } from '../test/apiserver/metallb/module.ts'
-import { earlierRelease } from '../test/lab/cluster/release.ts'
-import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { readOptions } from './cluster/options.ts'
 
 const { metallb, released, shapes } = readOptions(process.argv.slice(2))

@@ -4,12 +4,12 @@
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { summarize } from '@clarion/lab/judges/measure'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { POOL_MANIFEST } from '../test/kubernetes/clarion.ts'
 import type { KubeCluster } from '../test/kubernetes/cluster.ts'
 import { renderService, waitForPods } from '../test/kubernetes/connections/site.ts'
-import { epoch } from '../test/lab/instruments/epoch.ts'
-import { summarize } from '../test/lab/judges/measure.ts'
-import { nodeProgram, start } from '../test/lab/machine/processes.ts'
 import { measureSubjects, SUBJECTS } from './connections/subjects.ts'
 
 const RUNS = 20

@@ -3,6 +3,10 @@
  * kubelets, which have their images already. The steps are those of the quick start.
  */
 import { join } from 'node:path'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { summarize } from '@clarion/lab/judges/measure'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { ROOT } from '../scripts/tools.ts'
 import { manifestFile } from '../test/apiserver/metallb/manifest.ts'
 import { metallbModule, whyNoMetalLB } from '../test/apiserver/metallb/module.ts'
@@ -10,10 +14,6 @@ import type { KubeCluster } from '../test/kubernetes/cluster.ts'
 import { readComplaints } from '../test/kubernetes/complaints.ts'
 import { renderService, waitForPods } from '../test/kubernetes/connections/site.ts'
 import { bringImages, configure } from '../test/kubernetes/metallb.ts'
-import { NAMESPACE } from '../test/lab/cluster/manifests.ts'
-import { epoch } from '../test/lab/instruments/epoch.ts'
-import { summarize } from '../test/lab/judges/measure.ts'
-import { nodeProgram, start } from '../test/lab/machine/processes.ts'
 import { measureSubjects } from './connections/subjects.ts'
 
 const RUNS = 3

@@ -10,10 +10,10 @@
  * It rewrites bench/results/year.md after each step, and exits with 1 if a step fails or a goal is missed.
  */
 import { parseArgs } from 'node:util'
+import { whyNoRouter } from '@clarion/lab/bgp/routers'
+import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../scripts/build.ts'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
-import { whyNoRouter } from '../test/lab/bgp/routers.ts'
-import { continueIsolated } from '../test/lab/network/isolation.ts'
 import { measureYear } from './year/measure.ts'
 
 const { values } = parseArgs({

@@ -83,12 +83,12 @@ const lazyBuiltins: Plugin = {
 
 /** The demo with the programs of its lab, for the npm package. */
 const DEMO = {
-  'demo/main': 'test/lab/demo/packaged.ts',
-  'demo/flows': 'test/lab/bgp/flows.ts',
+  'demo/main': 'packages/lab/src/demo/packaged.ts',
+  'demo/flows': 'packages/lab/src/bgp/flows.ts',
   ...Object.fromEntries(
     ['arp-latency', 'arp-watch', 'ask-http', 'backend', 'connections', 'meter', 'relay'].map((name) => [
       `demo/${name}`,
-      `test/lab/instruments/${name}.ts`,
+      `packages/lab/src/instruments/${name}.ts`,
     ]),
   ),
 }

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { installDebianPackages } from './apt.mjs'
+import { installDebianPackages } from '../packages/lab/src/machine/apt.mjs'
 
 export const PNPM = 'pnpm@12.21.0'
 const SYSTEM = `${process.platform}-${process.arch}`

@@ -31,7 +31,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/clarion
-          key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'test/lab/cluster/release.ts') }}
+          key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'packages/lab/src/cluster/release.ts') }}
       - run: chown -R root . # Git refuses a repository of another user.
       - run: mount -o remount,exec /dev/shm # Docker mounts it with noexec, and the second kernel keeps its memory there.
       - run: .ci/run

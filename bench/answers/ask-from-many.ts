@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
-import type { AnswerTimes } from '../../test/lab/instruments/instruments.ts'
-import { nodeProgram, start } from '../../test/lab/machine/processes.ts'
+import type { LanCluster } from '@clarion/lab/cluster/lan-cluster'
+import type { AnswerTimes } from '@clarion/lab/instruments/instruments'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
 
 const PATIENCE = { within: 10_000 }
 

@@ -8,12 +8,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Ip, parseIp } from '@clarion/inet'
 import { ndpProbe } from '@clarion/l2/rules'
 import { encodeNdpFrame } from '@clarion/l2/wire'
+import { question } from '@clarion/lab/instruments/arp-frame'
+import { linkNamed } from '@clarion/lab/instruments/arp-port'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { summarize } from '@clarion/lab/judges/measure'
 import { openPacketSocket } from '@clarion/link/net'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
-import { question } from '../../test/lab/instruments/arp-frame.ts'
-import { linkNamed } from '../../test/lab/instruments/arp-port.ts'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
-import { summarize } from '../../test/lab/judges/measure.ts'
 
 /** A client asks again after this time (neigh/default/retrans_time_ms): a later answer is none. */
 const PATIENCE_MS = 1_000

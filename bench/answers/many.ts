@@ -1,13 +1,13 @@
 /** Thousands of Services that have their addresses already, all with an endpoint on n1. */
 
-import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
-import { NAMESPACE } from '../../test/lab/cluster/manifests.ts'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
-import { type ArpWatch, watchArp } from '../../test/lab/instruments/instruments.ts'
-import type { Claim } from '../../test/lab/judges/history.ts'
-import { eventually } from '../../test/lab/machine/eventually.ts'
-import { judge } from '../../test/lab/machine/processes.ts'
-import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '../lab/many-services.ts'
+import type { LanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '@clarion/lab/cluster/many-services'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
+import type { Claim } from '@clarion/lab/judges/history'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { judge } from '@clarion/lab/machine/processes'
 
 const MOST_READING_MS = 300_000
 /** A speaker announces at most 100 times a second after the first time, and refreshes with a quarter of it (packages/l2/src/rules). */

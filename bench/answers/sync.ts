@@ -1,8 +1,8 @@
 /** Whether a speaker answers every request while its main thread reads thousands of new Services and other programs keep all cores busy. */
 
-import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
-import { occupyCores } from '../lab/busy-cores.ts'
+import type { LanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { occupyCores } from '@clarion/lab/machine/busy-cores'
 import { askFromMany, type FamilyTimes, type Requests } from './ask-from-many.ts'
 import { addServices, watchAnnouncements } from './many.ts'
 

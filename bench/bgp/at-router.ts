@@ -1,25 +1,17 @@
 /** The rows that need only a folder and a router. Clarion and BIRD take turns, so that both meet the same load. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
+import { cutNode, drainNode, restartSpeaker } from '@clarion/lab/bgp/events'
+import { bgpPeer, manyServices, metallbObject, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { birdAnnouncer, type Router, startRouter } from '@clarion/lab/bgp/routers'
+import { manyAddress } from '@clarion/lab/cluster/many-services'
+import { earlierRelease, RELEASE_WITHOUT_BGP } from '@clarion/lab/cluster/release'
+import { thousands } from '@clarion/lab/demo/table'
+import { residentMegabytes } from '@clarion/lab/machine/usage'
+import type { Host } from '@clarion/lab/network/topology'
 import { NODE_FLAG, NODE_SURROUNDINGS } from '../../scripts/build.ts'
-import type { BgpCluster } from '../../test/lab/bgp/bgp-cluster.ts'
-import { cutNode, drainNode, restartSpeaker } from '../../test/lab/bgp/events.ts'
-import {
-  bgpPeer,
-  manyServices,
-  metallbObject,
-  peerWithBfd,
-  serviceObjects,
-  WEB_IP,
-  WEB_ROUTE,
-} from '../../test/lab/bgp/objects.ts'
-import { becomes } from '../../test/lab/bgp/routed-lan.ts'
-import { birdAnnouncer, type Router, startRouter } from '../../test/lab/bgp/routers.ts'
-import { earlierRelease, RELEASE_WITHOUT_BGP } from '../../test/lab/cluster/release.ts'
-import { thousands } from '../../test/lab/demo/table.ts'
-import type { Host } from '../../test/lab/network/topology.ts'
-import { manyAddress } from '../lab/many-services.ts'
-import { residentMegabytes } from '../lab/usage.ts'
 import { describeTimes, type Measured, median, SETTLE_MS } from './figures.ts'
 
 const RUNS = 10

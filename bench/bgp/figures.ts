@@ -1,5 +1,5 @@
-import { duration } from '../../test/lab/demo/table.ts'
-import { percentile } from '../../test/lab/judges/measure.ts'
+import { duration } from '@clarion/lab/demo/table'
+import { percentile } from '@clarion/lab/judges/measure'
 
 export interface Measured {
   readonly figures: string

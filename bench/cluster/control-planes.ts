@@ -5,6 +5,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { watchArp } from '@clarion/lab/instruments/instruments'
+import { type Summary, summarize } from '@clarion/lab/judges/measure'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { freeze } from '@clarion/lab/machine/processes'
 import { parseAllDocuments } from 'yaml'
 import { ROOT } from '../../scripts/tools.ts'
 import { listMarked, makeBackend, makeSlice, setReady } from '../../test/apiserver/announcing/marking-stage.ts'
@@ -12,11 +17,6 @@ import { openRig, type Rig, SERVERS } from '../../test/apiserver/histories/rig.t
 import { collectionAt } from '../../test/apiserver/support/manifest.ts'
 import { makeServed } from '../../test/apiserver/support/nodes.ts'
 import type { Stage } from '../../test/apiserver/support/stage.ts'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
-import { watchArp } from '../../test/lab/instruments/instruments.ts'
-import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
-import { eventually } from '../../test/lab/machine/eventually.ts'
-import { freeze } from '../../test/lab/machine/processes.ts'
 
 const RUNS = 5
 const SETTLE_MS = 8_000

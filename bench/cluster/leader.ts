@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
-import type { Program } from '../../test/lab/machine/processes.ts'
+import { type Summary, summarize } from '@clarion/lab/judges/measure'
+import type { Program } from '@clarion/lab/machine/processes'
 import { inside } from './inside.ts'
 import { listed } from './services.ts'
 import { type Setting, SYSTEM } from './setting.ts'

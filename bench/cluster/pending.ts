@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
-import type { Program } from '../../test/lab/machine/processes.ts'
-import { cpuSeconds } from '../lab/usage.ts'
+import { type Summary, summarize } from '@clarion/lab/judges/measure'
+import type { Program } from '@clarion/lab/machine/processes'
+import { cpuSeconds } from '@clarion/lab/machine/usage'
 import type { Setting } from './setting.ts'
 
 const ALL_WITHIN = 900_000

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Program } from '../../test/lab/machine/processes.ts'
+import type { Program } from '@clarion/lab/machine/processes'
 import { inside } from './inside.ts'
 import { requestCounter, writesIn } from './requests.ts'
 import { createService, deleteService, listed, SERVICES_PATH } from './services.ts'

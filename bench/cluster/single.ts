@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Summary, summarize } from '../../test/lab/judges/measure.ts'
+import { type Summary, summarize } from '@clarion/lab/judges/measure'
 import { CLAIMS, count, createService, deleteService, each } from './services.ts'
 import type { Setting } from './setting.ts'
 

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
 
 const ECHO_PORT = 7
 const EVERY_MS = 10

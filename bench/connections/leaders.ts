@@ -1,9 +1,9 @@
 /** Finds and moves the leaders of a cluster whose nodes are control planes. */
 import { leaseName } from '@clarion/core'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
 import { callEtcd } from '../../test/kubernetes/control-plane.ts'
-import { NAMESPACE } from '../../test/lab/cluster/manifests.ts'
-import { eventually } from '../../test/lab/machine/eventually.ts'
 
 const ELECTED_WITHIN_MS = 90_000
 

@@ -1,9 +1,9 @@
 /** The tables in bench/results/connections.md and deaths.md. A new measurement replaces the line of its event and subject. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { RELEASED } from '@clarion/lab/cluster/release'
 import { UNTIL_NOTICED_MS } from '../../test/kubernetes/connections/power-cut.ts'
 import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
-import { RELEASED } from '../../test/lab/cluster/release.ts'
 import { measuredOn } from '../results/measured-on.ts'
 import type { HarmOfKind } from './deaths.ts'
 import { TRAEFIK_VERSION } from './traefik.ts'

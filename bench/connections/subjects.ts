@@ -1,4 +1,7 @@
 /** The load balancers that the benchmarks install on three kubelets, one after the other. */
+
+import { startRouter, whyNoRouter } from '@clarion/lab/bgp/routers'
+import { earlierRelease, imageOf, whyNoRelease } from '@clarion/lab/cluster/release'
 import { bundle } from '../../scripts/build.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { metallbModule, whyNoMetalLB } from '../../test/apiserver/metallb/module.ts'
@@ -11,8 +14,6 @@ import { buildImages } from '../../test/kubernetes/images.ts'
 import { installMetalLBsChart } from '../../test/kubernetes/metallb.ts'
 import { openShell } from '../../test/kubernetes/shell.ts'
 import { whyNoKubelets } from '../../test/kubernetes/why-no-kubelets.ts'
-import { startRouter, whyNoRouter } from '../../test/lab/bgp/routers.ts'
-import { earlierRelease, imageOf, whyNoRelease } from '../../test/lab/cluster/release.ts'
 
 const STAY_ON_CORDON = { speaker: { moveOnCordon: false } }
 

@@ -1,12 +1,12 @@
 /** Real Traefik as the ingress controller, with an Ingress and an application that survives drains. */
 import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder } from '../../scripts/cache-folder.ts'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { installFromConda } from '@clarion/lab/machine/conda'
 import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
 import type { Server } from '../../test/kubernetes/connections/ingress.ts'
 import { importImages } from '../../test/kubernetes/containerd.ts'
 import { imageOfProgram, runtimeLayer, WEB_IMAGE } from '../../test/kubernetes/images.ts'
-import { installFromConda } from '../../test/lab/machine/conda.ts'
 
 export const TRAEFIK_VERSION = '3.7.1'
 

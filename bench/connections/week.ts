@@ -1,5 +1,6 @@
 /** The events of an ordinary week, for a client of Traefik. Each leaves the cluster whole. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { faultsOf } from '@clarion/lab/network/faults'
 import { EXCLUDE_LABEL } from '../../packages/core/src/announce/candidates.ts'
 import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
 import {
@@ -12,7 +13,6 @@ import {
   updateIngress,
 } from '../../test/kubernetes/connections/ingress.ts'
 import { findOwner, updateSpeakers, waitForPods } from '../../test/kubernetes/connections/site.ts'
-import { faultsOf } from '../../test/lab/network/faults.ts'
 
 const SHUTDOWN_MS = 5_000
 const BOOT_MS = 10_000

@@ -1,9 +1,9 @@
 import { NODE_OFFSET } from '@clarion/heartbeat'
+import { ipBatch } from '@clarion/lab/machine/run'
 import { loadNative, type OpenPacketSocket, openPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
 import { mac } from '../../packages/inet/src/testing/addresses.ts'
-import { ipBatch } from '../../test/lab/machine/run.ts'
 
 /** Further cards on the same cable, each as if it were of another machine. */
 export function cards(cable: Link, count: number): readonly Link[] {

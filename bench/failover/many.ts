@@ -1,14 +1,14 @@
 /** A cluster of thousands of Services: how long until others announce all addresses of a node that was cut off. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LanCluster } from '../../test/lab/cluster/lan-cluster.ts'
-import { UDP_PORT } from '../../test/lab/cluster/manifests.ts'
-import { epoch } from '../../test/lab/instruments/epoch.ts'
-import { startMeter, watchArp } from '../../test/lab/instruments/instruments.ts'
-import type { Claim } from '../../test/lab/judges/history.ts'
-import { percentile } from '../../test/lab/judges/measure.ts'
-import { ownerAlone, RATE, type Result, type TakeoverSeries, timeOfFault } from '../../test/lab/judges/takeover.ts'
-import type { Host } from '../../test/lab/network/topology.ts'
-import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '../lab/many-services.ts'
+import type { LanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '@clarion/lab/cluster/many-services'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { startMeter, watchArp } from '@clarion/lab/instruments/instruments'
+import type { Claim } from '@clarion/lab/judges/history'
+import { percentile } from '@clarion/lab/judges/measure'
+import { ownerAlone, RATE, type Result, type TakeoverSeries, timeOfFault } from '@clarion/lab/judges/takeover'
+import type { Host } from '@clarion/lab/network/topology'
 
 const ASK_EVERY = 20 // ms
 const MOST_ALLOCATING = 240_000 // ms

@@ -6,9 +6,9 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { parseIp } from '@clarion/inet'
 import { createResponder } from '@clarion/l2'
+import { linkNamed } from '@clarion/lab/instruments/arp-port'
 import { openPacketSocket } from '@clarion/link/net'
 import { systemClock as clock } from '@clarion/program'
-import { linkNamed } from '../../test/lab/instruments/arp-port.ts'
 import { addressOf } from './addresses.ts'
 
 const LAST = 100

@@ -2,11 +2,11 @@
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 import { createMemberlist } from '../../packages/memberlist-ts/src/index.ts'
 import { gossipKey } from '../../packages/speaker/src/main/gossip-key.ts'
 import { encodeMeta } from '../../packages/speaker/src/worker/gossip/meta.ts'
-import { SPEAKER_LABELS } from '../../test/lab/cluster/manifests.ts'
-import { SYSTEM_ENV } from '../../test/lab/machine/run.ts'
 import { PASSING_IPS, PODS_AT, type Site } from './site.ts'
 
 const LIFE_MS = 500

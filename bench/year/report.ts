@@ -1,5 +1,5 @@
 /** The figures of a year as text, with a verdict on each goal. */
-import type { ConnectionsResult } from '../../test/lab/instruments/connections.ts'
+import type { ConnectionsResult } from '@clarion/lab/instruments/connections'
 import { table } from '../cluster/table.ts'
 import type { Counts, ProgramSample, Sample } from './sample.ts'
 

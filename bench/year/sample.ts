@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { getHttp } from '@clarion/lab/instruments/instruments'
+import { cpuSeconds } from '@clarion/lab/machine/usage'
 import { at, isPlainObject, type PlainObject, textAt } from '../../packages/kinds/src/plain.ts'
-import { getHttp } from '../../test/lab/instruments/instruments.ts'
-import { cpuSeconds } from '../lab/usage.ts'
 import type { Site, Subject } from './site.ts'
 
 /** The programs notice within two periods of 5 s that their work has ended, and then give memory back. */

@@ -1,8 +1,8 @@
 /** Services with new names come and go. Each is deleted when it has its address, or, if it has endpoints, when a speaker reports it. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { at, textAt } from '../../packages/kinds/src/plain.ts'
 import { METALLB_AT, SERVICES_AT } from '../../test/apiserver/support/lane.ts'
-import { UDP_PORT } from '../../test/lab/cluster/manifests.ts'
 import { FIXED_IP, ROUTED, type Site } from './site.ts'
 
 const SLICES_AT = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices'

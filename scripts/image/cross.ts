@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { installDebianPackages } from '../apt.mjs'
+import { installDebianPackages } from '@clarion/lab/machine/apt.mjs'
 import { rawSocketFolders } from '../raw-socket.ts'
 import { ROOT } from '../tools.ts'
 import type { Architecture } from './architecture.ts'

@@ -1,8 +1,8 @@
 /** The promises of the histories speak of answers. These cases are about the announcements on the way, and about the chosen node. */
 
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { expect, test } from '@jest/globals'
-import { ipOf, rank } from '../sim/speaker.ts'
 import { Facts } from './history.ts'
 import { macOf } from './network.ts'
 import { nextWorld } from './play.ts'

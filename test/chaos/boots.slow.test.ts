@@ -1,7 +1,7 @@
 /** A node boots, and Cilium's agent on it does not get ready. These cases are about the nodes that announce an address meanwhile. */
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { expect, test } from '@jest/globals'
-import { ipOf, rank } from '../sim/speaker.ts'
 import { followOwners } from './follow-owners.ts'
 
 const NODES = ['n1', 'n2', 'n3']

@@ -1,7 +1,7 @@
 /** One case for each rule of calm. The judges watch all of them; these tests also say where the address is, and when. */
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { describe, expect, test } from '@jest/globals'
-import { ipOf, rank } from '../sim/speaker.ts'
 import { Facts } from './history.ts'
 import { allCards, macOf } from './network.ts'
 import { nextWorld } from './play.ts'

@@ -1,5 +1,5 @@
 /** The Kubernetes objects that the facts describe, and what Kubernetes makes of each speaker. */
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { type Facts, isAmong } from './history.ts'
 import { gossipAddress, lanInterface } from './network.ts'
 import { peersOf } from './routers.ts'

@@ -1,5 +1,5 @@
 /** Draws a history from a seed: first the setting, then faults that come alone and overlap. */
-import { dice } from '../sim/dice.ts'
+import { dice } from '@clarion/lab/sim/dice'
 import { Facts, type History } from './history.ts'
 
 class Dice {

@@ -5,10 +5,10 @@
 
 import { DONE } from '@clarion/cluster'
 import type { BackendSlice, MarkingFacts, PodRef, ProbeAnswer } from '@clarion/core'
+import { simLog } from '@clarion/lab/sim/log'
+import { ipOf } from '@clarion/lab/sim/speaker'
 import { Marker } from '../../packages/controller/src/marking/marker.ts'
 import { controllerMetrics } from '../../packages/controller/src/metrics.ts'
-import { simLog } from '../sim/log.ts'
-import { ipOf } from '../sim/speaker.ts'
 import { hasPod, hasProcess, reachesApi, servicesOf } from './cluster.ts'
 import { Facts } from './history.ts'
 import { type Breach, runningNodes } from './judge-answers.ts'

@@ -8,7 +8,7 @@
  * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (judge-outages.ts).
  * With BGP it also checks the paths of the routers (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
-import { RELEASED } from '../lab/cluster/release.ts'
+import { RELEASED } from '@clarion/lab/cluster/release'
 import { mayAnswer, nextSpeaker, reachesApi, servicesOf } from './cluster.ts'
 import { Facts, type History, waitOf } from './history.ts'
 import {

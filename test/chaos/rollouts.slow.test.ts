@@ -1,7 +1,7 @@
 /** The pods of a Local Service terminate. These cases are about the node that gets its address, and about the reason that operators see. */
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { describe, expect, test } from '@jest/globals'
-import { ipOf, rank } from '../sim/speaker.ts'
 import { followOwners } from './follow-owners.ts'
 
 const NODES = ['n1', 'n2', 'n3']

@@ -1,7 +1,7 @@
 /** Connections break when a client learns another MAC. So these tests follow the nodes that answers and announcements name. */
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { describe, expect, test } from '@jest/globals'
-import { ipOf, rank } from '../sim/speaker.ts'
 import { servicesOf } from './cluster.ts'
 import { Facts } from './history.ts'
 import { allCards } from './network.ts'

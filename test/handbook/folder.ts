@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 import { TOOL_NAMES, toolPath } from '../apiserver/kubernetes/kubectl.ts'
-import type { Lifetime } from '../lab/machine/lifetime.ts'
-import { SYSTEM_ENV } from '../lab/machine/run.ts'
 
 const ROOT = join(import.meta.dirname, '..', '..')
 /** Folders that a page may use as if it ran in the root of the repository. */

@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { unpackImage } from '@clarion/lab/containers/unpack-image'
+import { ensure } from '@clarion/lab/machine/requirements'
 import { bundle } from '../../scripts/build.ts'
 import { type BuiltImage, buildImage } from '../../scripts/image/build-image.ts'
-import { unpackImage } from '../lab/containers/unpack-image.ts'
-import { ensure } from '../lab/machine/requirements.ts'
 
 const QEMU = 'qemu-aarch64-static'
 const WITHIN = 120_000 // ms; a start takes some 5 s under emulation

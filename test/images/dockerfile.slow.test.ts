@@ -5,13 +5,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { ensure } from '@clarion/lab/machine/requirements'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 import { VERSION } from '@clarion/program'
 import { NODE_FLAG, NODE_SURROUNDINGS } from '../../scripts/build.ts'
-import { cacheFolder } from '../../scripts/cache-folder.ts'
 import { NOBODY } from '../../scripts/image/contents.ts'
 import { ROOT } from '../../scripts/tools.ts'
-import { ensure } from '../lab/machine/requirements.ts'
-import { SYSTEM_ENV } from '../lab/machine/run.ts'
 
 const NEEDS = ['buildah', 'debootstrap'].map((name) => ({ command: name, apt: name }))
 const skip = process.getuid?.() === 0 ? (ensure(NEEDS, console.error) ?? false) : 'debootstrap needs root.'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { awaitPageAddress } from '../lab/machine/browser.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { start } from '../lab/machine/processes.ts'
+import { awaitPageAddress } from '@clarion/lab/machine/browser'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { start } from '@clarion/lab/machine/processes'
 import type { Unprivileged } from './unprivileged.ts'
 
 /** An installed `clarion ui` has the files of its page, and reads a folder with the pool `lan`. */

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { run } from '@clarion/lab/machine/run'
 import { joinImages, packImage } from '../../scripts/image/oci.ts'
 import { pushLayout } from '../../scripts/image/push.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { run } from '../lab/machine/run.ts'
 import { HTPASSWD, startRegistry, whyNoRegistry } from './registry.ts'
 
 const INSECURE = { insecureRegistry: true }

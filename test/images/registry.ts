@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Lifetime } from '../lab/machine/lifetime.ts'
-import { start } from '../lab/machine/processes.ts'
-import { ensure, type Requirement } from '../lab/machine/requirements.ts'
-import { run } from '../lab/machine/run.ts'
-import type { Host } from '../lab/network/topology.ts'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { start } from '@clarion/lab/machine/processes'
+import { ensure, type Requirement } from '@clarion/lab/machine/requirements'
+import { run } from '@clarion/lab/machine/run'
+import type { Host } from '@clarion/lab/network/topology'
 
 const NEEDS: readonly Requirement[] = ['docker-registry', 'skopeo', 'openssl'].map((name) => ({ command: name, apt: name }))
 const LISTENING = /listening on ([\d.]+:\d+)/

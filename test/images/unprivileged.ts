@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
-import type { Start } from '../lab/machine/processes.ts'
+import type { Start } from '@clarion/lab/machine/processes'
 
 const NOBODY = 65534
 const isRoot = process.getuid?.() === 0

@@ -1,7 +1,7 @@
 /** A cgroup of its own in every hierarchy (cgroup v1), for a machine and all that runs on it. */
 import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Lifetime } from '../lab/machine/lifetime.ts'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
 
 const MOUNTS = '/sys/fs/cgroup'
 const NEEDED = ['cpu', 'cpuset', 'devices', 'freezer', 'memory', 'pids', 'systemd']

@@ -1,4 +1,4 @@
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import type { Kubectl } from './kubectl.ts'
 
 /** Returns the warnings and errors in the logs of the controllers and the speakers. */

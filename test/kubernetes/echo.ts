@@ -2,8 +2,8 @@
  * An echo behind an address, with its pod on the last node in the order of owners: the test measures the answering node, not the place of
  * the pod.
  */
-import { electionOrder } from '../lab/cluster/election.ts'
-import type { Host } from '../lab/network/topology.ts'
+import { electionOrder } from '@clarion/lab/cluster/election'
+import type { Host } from '@clarion/lab/network/topology'
 import { waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 

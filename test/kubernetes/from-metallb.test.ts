@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { writeChart } from '../apiserver/kubernetes/helm.ts'
 import { manifestFile } from '../apiserver/metallb/manifest.ts'
@@ -12,7 +13,6 @@ import {
   OLD_METALLB_VERSION,
   whyNoMetalLB,
 } from '../apiserver/metallb/module.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
 import { applyClarion, rolledOut, runLeave, waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'

@@ -1,6 +1,7 @@
 /** The images of the lane, as archives in a folder: a pause, Clarion's own, and a workload that answers with its name. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { run } from '@clarion/lab/machine/run'
 import { build } from 'esbuild'
 import { DIST } from '../../scripts/build.ts'
 import { architectureOf } from '../../scripts/image/architecture.ts'
@@ -8,7 +9,6 @@ import { buildImage } from '../../scripts/image/build-image.ts'
 import { layersOf } from '../../scripts/image/contents.ts'
 import { type ImageSpec, packImage } from '../../scripts/image/oci.ts'
 import { partsFor } from '../../scripts/image/parts.ts'
-import { run } from '../lab/machine/run.ts'
 import { PAUSE_IMAGE } from './containerd.ts'
 
 export const WEB_IMAGE = 'localhost/web:1'

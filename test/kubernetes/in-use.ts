@@ -1,7 +1,7 @@
 /** A cluster in use: 1,000 datagrams and 100 connections a second to an address, during an action on the cluster. */
 import assert from 'node:assert/strict'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { assertNothingLost, type Cost, openStream, type TrafficStream, timed } from '../lab/judges/stream.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { assertNothingLost, type Cost, openStream, type TrafficStream, timed } from '@clarion/lab/judges/stream'
 import { curl, installClarion } from './clarion.ts'
 import { type ClusterOptions, type KubeCluster, openCluster } from './cluster.ts'
 import { type EchoService, exposeEcho } from './echo.ts'

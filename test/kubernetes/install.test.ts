@@ -1,7 +1,7 @@
 /** From an empty cluster to a page fetched by a client on the LAN, with the commands that a user types; in both modes of kube-proxy. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { eventually } from '../lab/machine/eventually.ts'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { curl, installClarion, ownerSeenBy, POOL, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { ProxyMode } from './kube-proxy.ts'

@@ -1,5 +1,5 @@
 /** kube-proxy on a machine, in one of its modes. */
-import type { Program } from '../lab/machine/processes.ts'
+import type { Program } from '@clarion/lab/machine/processes'
 import { POD_RANGE } from './containerd.ts'
 import type { NodeMachine } from './machine.ts'
 

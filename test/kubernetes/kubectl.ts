@@ -1,8 +1,8 @@
 /** kubectl, as the administrator calls it, on a host of the LAN. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Host } from '@clarion/lab/network/topology'
 import { toolPath } from '../apiserver/kubernetes/kubectl.ts'
-import type { Host } from '../lab/network/topology.ts'
 import { outputOf } from './output-of.ts'
 
 const PAUSE = 200 // ms between two tries

@@ -1,7 +1,7 @@
 /** The kubelet of a machine. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Program } from '../lab/machine/processes.ts'
+import type { Program } from '@clarion/lab/machine/processes'
 import { RUNTIME } from './containerd.ts'
 import type { NodeMachine } from './machine.ts'
 

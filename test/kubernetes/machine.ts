@@ -5,9 +5,9 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Lifetime } from '../lab/machine/lifetime.ts'
-import { type Program, type Start, start } from '../lab/machine/processes.ts'
-import { type Host, setSysctl } from '../lab/network/topology.ts'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { type Program, type Start, start } from '@clarion/lab/machine/processes'
+import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import type { Cgroup } from './cgroups.ts'
 import { outputOf } from './output-of.ts'
 

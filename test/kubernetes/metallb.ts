@@ -2,10 +2,10 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { manifestFile } from '../apiserver/metallb/manifest.ts'
 import type { MetalLBModule } from '../apiserver/metallb/module.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { eventually } from '../lab/machine/eventually.ts'
 import { POOL_MANIFEST, rolledOut } from './clarion.ts'
 import type { KubeCluster, KubeNode } from './cluster.ts'
 import { importImages } from './containerd.ts'

@@ -1,10 +1,10 @@
 /** `clarion plan --node-failure` agrees with what a client sees when that node loses power. One death tests all kinds of Service. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import type { NodeFailure, Outcome } from '../../packages/cli/src/reports/node-failure/outage.ts'
 import { CLARION } from '../apiserver/support/clarion.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { eventually } from '../lab/machine/eventually.ts'
 import type { KubeCluster } from './cluster.ts'
 import { findAddressOf, measurePowerCut, UNTIL_NOTICED_MS } from './connections/power-cut.ts'
 import { installChart, LAN_POOL, openSite, waitForPods } from './connections/site.ts'

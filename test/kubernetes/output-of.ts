@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { SYSTEM_ENV } from '../lab/machine/run.ts'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 
 const LONGEST = 120_000 // ms
 

@@ -1,11 +1,11 @@
 /** The commands of the README end in an HTTP answer without a registry. Those of the manual then install a release from one. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { VERSION } from '@clarion/program'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { startRegistry, whyNoRegistry } from '../images/registry.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
 import { rolledOut, waitForAddress } from './clarion.ts'
 import { openCluster } from './cluster.ts'
 import { readComplaints } from './complaints.ts'

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { eventually } from '../lab/machine/eventually.ts'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { answerers, curl, echo, installClarion, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { Kubectl } from './kubectl.ts'

@@ -8,7 +8,7 @@ import { createServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { unreadDatagrams } from '../lab/judges/unread-datagrams.ts'
+import { unreadDatagrams } from '@clarion/lab/judges/unread-datagrams'
 
 const name = hostname()
 const plain = (address = '') => address.replace(/^::ffff:/, '')

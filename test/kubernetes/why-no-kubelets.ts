@@ -1,7 +1,7 @@
+import { ensure, type Requirement } from '@clarion/lab/machine/requirements'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { findPrivileges } from '@clarion/lab/network/privileges'
 import { whyNoKubectl } from '../apiserver/kubernetes/kubectl.ts'
-import { ensure, type Requirement } from '../lab/machine/requirements.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { findPrivileges } from '../lab/network/privileges.ts'
 import { whyNoCgroups } from './cgroups.ts'
 
 const NEEDS: readonly Requirement[] = [

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
-import { IPV6_MANIFESTS } from '../lab/cluster/manifests.ts'
-import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
-import { run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import type { Host } from '../lab/network/topology.ts'
+import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { IPV6_MANIFESTS } from '@clarion/lab/cluster/manifests'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import type { Host } from '@clarion/lab/network/topology'
 
 const SIX = '2001:db8:1:0:8000::'
 const READY_MS = 20_000

@@ -1,9 +1,8 @@
 /** Routes follow large and frequent changes of the cluster, and changes of the node's links, within one session. */
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { NODE_FLAG } from '../../scripts/build.ts'
 import {
   bgpAdvertisement,
   bgpPeer,
@@ -14,14 +13,16 @@ import {
   serviceObjects,
   WEB_ROUTE,
   WEB_ROUTE6,
-} from '../lab/bgp/objects.ts'
-import { becomes, ROUTED_POOLS } from '../lab/bgp/routed-lan.ts'
-import { settleBfd } from '../lab/bgp/routers.ts'
-import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { ipBatch, run } from '../lab/machine/run.ts'
-import { setSysctl } from '../lab/network/topology.ts'
-import { dice } from '../sim/dice.ts'
+} from '@clarion/lab/bgp/objects'
+import { becomes, ROUTED_POOLS } from '@clarion/lab/bgp/routed-lan'
+import { settleBfd } from '@clarion/lab/bgp/routers'
+import { assertTime, clusterTest, startScriptedPeer } from '@clarion/lab/bgp/suite'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { setSysctl } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
+import { dice } from '@clarion/lab/sim/dice'
+import { NODE_FLAG } from '../../scripts/build.ts'
 
 clusterTest('a temporary or deprecated address is a next hop only if there is no other', 'bird', 1, async (cluster) => {
   const n1 = cluster.lan.node('n1')
@@ -130,7 +131,7 @@ clusterTest('10,000 routes come and go in full messages, and never hold the fast
   const objects = manyServices(9_999, [n1])
   for (let i = 0; i < objects.length; i += 200) cluster.write(`many-${i}`, objects.slice(i, i + 200))
   const { complaints: turns } = cluster.startSpeaker(n1, {
-    nodeFlags: [NODE_FLAG, '--import', join(import.meta.dirname, '..', 'lab', 'bgp', 'time-turns.mjs')],
+    nodeFlags: [NODE_FLAG, '--import', pathInLab('bgp/time-turns.mjs')],
   })
   await listener.log.message('update', { within: 300_000 }, ({ announced }) => String(announced) === '')
   await becomes(countPrefixes, before + 10_000)

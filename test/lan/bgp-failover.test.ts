@@ -1,10 +1,10 @@
 /** A client behind the router counts its losses while nodes fail or leave. `npm run bench -- bgp` measures the times. */
 import assert from 'node:assert/strict'
-import { cutNode, drainNode, flowsDuring, restartSpeaker } from '../lab/bgp/events.ts'
-import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes } from '../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
-import { run } from '../lab/machine/run.ts'
+import { cutNode, drainNode, flowsDuring, restartSpeaker } from '@clarion/lab/bgp/events'
+import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
+import { run } from '@clarion/lab/machine/run'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const BFD_MS = 300

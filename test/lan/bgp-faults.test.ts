@@ -1,14 +1,14 @@
 /** Peers that misbehave or are configured wrongly. Each costs at most its own session: a session with BIRD and layer 2 run beside them. */
 import assert from 'node:assert/strict'
-import { residentMegabytes } from '../../bench/lab/usage.ts'
+import { bgpPeer, manyServices, metallbObject, peerWithBfd, serviceObjects, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { birdAnnouncer, startRouter } from '@clarion/lab/bgp/routers'
+import { clusterTest, startScriptedPeer } from '@clarion/lab/bgp/suite'
+import { watchArp } from '@clarion/lab/instruments/instruments'
+import type { LogLines } from '@clarion/lab/machine/log-lines'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { residentMegabytes } from '@clarion/lab/machine/usage'
 import { FAULTY_VECTORS } from '../../packages/bgp/src/testing/vectors.ts'
-import { bgpPeer, manyServices, metallbObject, peerWithBfd, serviceObjects, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes } from '../lab/bgp/routed-lan.ts'
-import { birdAnnouncer, startRouter } from '../lab/bgp/routers.ts'
-import { clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { watchArp } from '../lab/instruments/instruments.ts'
-import type { LogLines } from '../lab/machine/log-lines.ts'
-import { ipBatch, run } from '../lab/machine/run.ts'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const PATIENCE = { within: 600_000 }

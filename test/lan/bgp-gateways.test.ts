@@ -1,13 +1,13 @@
 /** One BGPPeer for two racks, with BIRD and FRR as their default gateways. */
 import assert from 'node:assert/strict'
-import { bgpPeer, gatewayPeer, peerWithBfd, WEB_ROUTE, WEB_ROUTE6 } from '../lab/bgp/objects.ts'
-import { addressIn, gatewayOf, Racks } from '../lab/bgp/racks.ts'
-import { becomes } from '../lab/bgp/routed-lan.ts'
-import { whyNoRouter } from '../lab/bgp/routers.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
-import { earlierRelease, RELEASE_WITHOUT_GATEWAYS, whyNoRelease } from '../lab/cluster/release.ts'
-import { eventually } from '../lab/machine/eventually.ts'
-import { ipBatch, run } from '../lab/machine/run.ts'
+import { bgpPeer, gatewayPeer, peerWithBfd, WEB_ROUTE, WEB_ROUTE6 } from '@clarion/lab/bgp/objects'
+import { addressIn, gatewayOf, Racks } from '@clarion/lab/bgp/racks'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { whyNoRouter } from '@clarion/lab/bgp/routers'
+import { clusterTest } from '@clarion/lab/bgp/suite'
+import { earlierRelease, RELEASE_WITHOUT_GATEWAYS, whyNoRelease } from '@clarion/lab/cluster/release'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { ipBatch, run } from '@clarion/lab/machine/run'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { describe } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { bgpPeer, metallbObject, peerWithBfd, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes } from '../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
+import { bgpPeer, metallbObject, peerWithBfd, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
 
 const onNode = (name: string) => ({ nodeSelectors: [{ matchLabels: { 'kubernetes.io/hostname': name } }] })
 

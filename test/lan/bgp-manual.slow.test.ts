@@ -1,11 +1,11 @@
 /** The examples of docs/bgp.md do what the page says, at routers with the configuration that `clarion peers` prints for them. */
 import assert from 'node:assert/strict'
+import { cutNode, drainNode, restartSpeaker } from '@clarion/lab/bgp/events'
+import { serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
 import { parseAllDocuments } from 'yaml'
 import { readExample } from '../handbook/example.ts'
-import { cutNode, drainNode, restartSpeaker } from '../lab/bgp/events.ts'
-import { serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
 
 /** Without graceful restart, a dead node's routes last this long. With it, stale routes would last 30 s more. */
 const HOLD_MS = 9_000

@@ -1,8 +1,8 @@
 /** Nodes with two uplinks, and routers that decide before the MED. The router's kernel judges. */
-import { bgpPeer, metallbObject, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { addUplink, becomes, linkLocalOn, portOf, UPLINKS } from '../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
-import { ipBatch } from '../lab/machine/run.ts'
+import { bgpPeer, metallbObject, nodeObjects, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { addUplink, becomes, linkLocalOn, portOf, UPLINKS } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
+import { ipBatch } from '@clarion/lab/machine/run'
 
 const IS_LONG = process.env.CLARION_LONG !== undefined
 const SOON = { connectTime: '1s' }

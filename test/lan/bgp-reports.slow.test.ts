@@ -1,10 +1,10 @@
 /** Users of MetalLB have reported these situations. */
 import assert from 'node:assert/strict'
-import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, WEB_ROUTE, WEB_ROUTE6 } from '../lab/bgp/objects.ts'
-import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import { assertTime, clusterTest } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { ipBatch } from '../lab/machine/run.ts'
+import { bgpAdvertisement, bgpPeer, nodeObjects, peerWithBfd, WEB_ROUTE, WEB_ROUTE6 } from '@clarion/lab/bgp/objects'
+import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import { assertTime, clusterTest } from '@clarion/lab/bgp/suite'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { ipBatch } from '@clarion/lab/machine/run'
 
 clusterTest('reported situations', 'bird', 1, async (cluster, t) => {
   const { lan } = cluster

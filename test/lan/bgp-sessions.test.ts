@@ -1,10 +1,10 @@
 /** Each kind of session, between a built speaker and FRR or BIRD. The router's own table and kernel judge. */
 import assert from 'node:assert/strict'
-import type { BgpCluster } from '../lab/bgp/bgp-cluster.ts'
-import { bgpAdvertisement, bgpPeer, peerWithBfd, secretObject, WEB_ROUTE, WEB_ROUTE6 } from '../lab/bgp/objects.ts'
-import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import type { RouterKind } from '../lab/bgp/routers.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
+import type { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
+import { bgpAdvertisement, bgpPeer, peerWithBfd, secretObject, WEB_ROUTE, WEB_ROUTE6 } from '@clarion/lab/bgp/objects'
+import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import type { RouterKind } from '@clarion/lab/bgp/routers'
+import { clusterTest } from '@clarion/lab/bgp/suite'
 
 const [N1, N1_SIX, N1_LINK_LOCAL] = ['192.0.2.11', '2001:db8:1::11', 'fe80::ff:fe00:211']
 const PATH = { nextHop: N1, asPath: '64512', med: 0, localPref: 100, communities: '' }

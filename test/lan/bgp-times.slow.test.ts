@@ -1,16 +1,17 @@
 /** These tests print how long sessions and failovers take, and repeat the failovers twenty times. */
+
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { occupyCores } from '../../bench/lab/busy-cores.ts'
-import { cutNode, drainNode, flowsDuring } from '../lab/bgp/events.ts'
-import { bgpPeer, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import { settleBfd } from '../lab/bgp/routers.ts'
-import { assertTime, clusterTest } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { percentile } from '../lab/judges/measure.ts'
-import { freeze } from '../lab/machine/processes.ts'
+import { cutNode, drainNode, flowsDuring } from '@clarion/lab/bgp/events'
+import { bgpPeer, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import { settleBfd } from '@clarion/lab/bgp/routers'
+import { assertTime, clusterTest } from '@clarion/lab/bgp/suite'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { percentile } from '@clarion/lab/judges/measure'
+import { occupyCores } from '@clarion/lab/machine/busy-cores'
+import { freeze } from '@clarion/lab/machine/processes'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 
 const RUNS = 20
 /** FRR refuses connections for four seconds after it has read a configuration. */
@@ -86,7 +87,7 @@ clusterTest('BFD at 100 ms × 3 survives a blocked main thread, and two busy loo
   cluster.write('peers', peerWithBfd(100))
   const router = await cluster.startRouter('frr')
   const speaker = cluster.startSpeaker(n1, {
-    nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')],
+    nodeFlags: ['--import', pathInLab('cluster/block-main.mjs')],
   })
   await cluster.startEchoes()
   await settleBfd(router)

@@ -1,16 +1,17 @@
 /** Sessions that cannot come up or fall silent, and sessions under load. These tests wait for real timers. */
+
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { cutNode, restartSpeaker } from '../lab/bgp/events.ts'
-import { bgpPeer, manyServices, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes, ROUTER } from '../lab/bgp/routed-lan.ts'
-import { settleBfd } from '../lab/bgp/routers.ts'
-import { assertTime, clusterTest, startScriptedPeer } from '../lab/bgp/suite.ts'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { freeze } from '../lab/machine/processes.ts'
-import { ipBatch } from '../lab/machine/run.ts'
-import { setSysctl } from '../lab/network/topology.ts'
+import { cutNode, restartSpeaker } from '@clarion/lab/bgp/events'
+import { bgpPeer, manyServices, peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import { settleBfd } from '@clarion/lab/bgp/routers'
+import { assertTime, clusterTest, startScriptedPeer } from '@clarion/lab/bgp/suite'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { freeze } from '@clarion/lab/machine/processes'
+import { ipBatch } from '@clarion/lab/machine/run'
+import { setSysctl } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 
 const SECOND_ADDRESS = '192.0.2.111'
 const MISTAKES: Readonly<Record<string, object>> = {
@@ -153,7 +154,7 @@ clusterTest(
     cluster.write('listener', [bgpPeer({ peerAddress: lan.client.ip, peerASN: 64_502 }, 'listener')])
     cluster.write('many', manyServices(999, [n1]))
     const speaker = cluster.startSpeaker(n1, {
-      nodeFlags: ['--import', join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')],
+      nodeFlags: ['--import', pathInLab('cluster/block-main.mjs')],
     })
     const log = cluster.watchLog(n1)
     await listener.log.message('update', { within: 60_000 }, ({ announced }) => String(announced) === '')

@@ -1,6 +1,9 @@
 /** Wireshark's decoder reads random messages of ours from a file, and must find the values that were encoded. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { ensure, TSHARK } from '@clarion/lab/machine/requirements'
+import { run } from '@clarion/lab/machine/run'
+import { dice } from '@clarion/lab/sim/dice'
 import { ROUTER_OPEN } from '../../packages/bgp/src/testing/memory-router.ts'
 import { readUpdate } from '../../packages/bgp/src/testing/read-update.ts'
 import { encodeMessage, type Message } from '../../packages/bgp/src/wire/message.ts'
@@ -8,9 +11,6 @@ import { shutdownNotification } from '../../packages/bgp/src/wire/notification.t
 import { announcement, endOfRib, type Path, packUpdate, withdrawal } from '../../packages/bgp/src/wire/update.ts'
 import { BITS, cidrOf, cidrText, type Family, ipToInt } from '../../packages/inet/src/index.ts'
 import { ip } from '../../packages/inet/src/testing/addresses.ts'
-import { ensure, TSHARK } from '../lab/machine/requirements.ts'
-import { run } from '../lab/machine/run.ts'
-import { dice } from '../sim/dice.ts'
 
 /** A message, and the values of tshark's fields in it. */
 type Sample = readonly [Message, Readonly<Record<string, unknown>>]

@@ -1,8 +1,8 @@
 /** The main path of BGP on real sockets. It needs no root. */
 import assert from 'node:assert/strict'
-import { peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '../lab/bgp/objects.ts'
-import { becomes } from '../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../lab/bgp/suite.ts'
+import { peerWithBfd, serviceObjects, WEB_IP, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
 
 clusterTest('the route follows the endpoints, and ends with the speaker', 'bird', 1, async (cluster) => {
   const { lan } = cluster

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { nodeProgram, start } from '../lab/machine/processes.ts'
-import { run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { removeLeftovers } from '../lab/network/leftovers.ts'
-import { buildLan } from '../lab/network/topology.ts'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
+import { run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { removeLeftovers } from '@clarion/lab/network/leftovers'
+import { buildLan } from '@clarion/lab/network/topology'
 
 /** Another run of this file must not see or remove the namespaces of this one. */
 const ours = (name: string) => `clarion-${name}${process.pid}`

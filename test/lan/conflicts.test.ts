@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { judge, start } from '../lab/machine/processes.ts'
-import { run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import type { Host } from '../lab/network/topology.ts'
+import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge, start } from '@clarion/lab/machine/processes'
+import { run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import type { Host } from '@clarion/lab/network/topology'
 
 const READY_MS = 20_000
 /** Between two checks of a conflict, with some reserve. */

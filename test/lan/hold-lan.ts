@@ -1,7 +1,7 @@
 /** `hold-lan.ts PREFIX`: builds a LAN with a backend in it and keeps it until this program is ended, in any way. */
-import { serve } from '../lab/instruments/instruments.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { buildLan } from '../lab/network/topology.ts'
+import { serve } from '@clarion/lab/instruments/instruments'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { buildLan } from '@clarion/lab/network/topology'
 
 const [prefix = 'clarion-held'] = process.argv.slice(2)
 const lifetime = openLifetime()

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { judge } from '../lab/machine/processes.ts'
-import { ipBatch } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { findPrivileges, inOwnNamespaces } from '../lab/network/privileges.ts'
-import { buildLan, type Host } from '../lab/network/topology.ts'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge } from '@clarion/lab/machine/processes'
+import { ipBatch } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { findPrivileges, inOwnNamespaces } from '@clarion/lab/network/privileges'
+import { buildLan, type Host } from '@clarion/lab/network/topology'
 
 /** With an empty folder of programs, a start that passes the guard fails at its next step. */
 const START_API_SERVER = [

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { serve, startMeter } from '../lab/instruments/instruments.ts'
-import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
-import { freeze, judge, type Program } from '../lab/machine/processes.ts'
-import { run } from '../lab/machine/run.ts'
-import { type Faults, faultsOf } from '../lab/network/faults.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { buildLan, type Host, type Lan } from '../lab/network/topology.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { serve, startMeter } from '@clarion/lab/instruments/instruments'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { freeze, judge, type Program } from '@clarion/lab/machine/processes'
+import { run } from '@clarion/lab/machine/run'
+import { type Faults, faultsOf } from '@clarion/lab/network/faults'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 
 const VIP = '192.0.2.128'
 const VIP6 = '2001:db8:1:0:8000::1'
@@ -29,7 +29,7 @@ async function reachesSoon(from: Host, address: string) {
   while (performance.now() < until) if (reaches(from, address)) return true
   return false
 }
-const curl = (at: Host, url: string) => judge(at, process.execPath, ['test/lab/instruments/ask-http.ts', url]).output
+const curl = (at: Host, url: string) => judge(at, process.execPath, ['packages/lab/src/instruments/ask-http.ts', url]).output
 /** A counter of the host's kernel for received packets, IPv4. */
 function counter(host: Host, protocol: 'Icmp' | 'Udp', name: string): number {
   const [names = '', values = ''] = judge(host, 'grep', [`^${protocol}:`, '/proc/net/snmp']).output.split('\n')

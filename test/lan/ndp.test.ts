@@ -1,14 +1,14 @@
 /** An IPv6 address on a LAN: kernels as clients, a switch that forwards only to members of a group, and an owner that dies. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { type LanCluster, openLanCluster } from '../lab/cluster/lan-cluster.ts'
-import { IPV6_MANIFESTS, UDP_PORT } from '../lab/cluster/manifests.ts'
-import { startMeter } from '../lab/instruments/instruments.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { judge } from '../lab/machine/processes.ts'
-import { run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { type Host, setSysctl } from '../lab/network/topology.ts'
+import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { IPV6_MANIFESTS, UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { startMeter } from '@clarion/lab/instruments/instruments'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge } from '@clarion/lab/machine/processes'
+import { run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { type Host, setSysctl } from '@clarion/lab/network/topology'
 
 const VIP = '2001:db8:1:0:8000::'
 const READY_MS = 20_000

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import { clusterManifests } from '../lab/cluster/manifests.ts'
-import { DIST, openPrograms } from '../lab/cluster/programs.ts'
-import { eventually } from '../lab/machine/eventually.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { judge, type Program } from '../lab/machine/processes.ts'
-import { ipBatch, run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { addClusterNetwork, buildLan, DOCUMENTATION, type Host, type Lan, setSysctl } from '../lab/network/topology.ts'
+import { clusterManifests } from '@clarion/lab/cluster/manifests'
+import { DIST, openPrograms } from '@clarion/lab/cluster/programs'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge, type Program } from '@clarion/lab/machine/processes'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { addClusterNetwork, buildLan, DOCUMENTATION, type Host, type Lan, setSysctl } from '@clarion/lab/network/topology'
 
 const ADDRESSES = ['192.0.2.128', '2001:db8:1:0:8000::']
 const PATIENCE = { within: 40_000 }

@@ -6,8 +6,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
-import { clusterManifests } from '../lab/cluster/manifests.ts'
-import { DIST } from '../lab/cluster/programs.ts'
+import { clusterManifests } from '@clarion/lab/cluster/manifests'
+import { DIST } from '@clarion/lab/cluster/programs'
 
 const home = mkdtempSync(join(tmpdir(), 'clarion-systems-'))
 after(() => rmSync(home, { recursive: true }))

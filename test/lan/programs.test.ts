@@ -1,23 +1,24 @@
 /** The programs on a real LAN: the answering node, and the effect of failures. The kernel, arping and the ARP watcher check the results. */
+
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { inElectionOrder, rankBy } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
-import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from '../lab/cluster/manifests.ts'
-import { openPrograms, type Programs } from '../lab/cluster/programs.ts'
-import { epoch } from '../lab/instruments/epoch.ts'
-import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '../lab/instruments/instruments.ts'
-import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '../lab/judges/history.ts'
-import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
-import { judge, type Program } from '../lab/machine/processes.ts'
-import { type Faults, faultsOf } from '../lab/network/faults.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { buildLan, type Host, type Lan } from '../lab/network/topology.ts'
+import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from '@clarion/lab/cluster/manifests'
+import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '@clarion/lab/instruments/instruments'
+import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '@clarion/lab/judges/history'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge, type Program } from '@clarion/lab/machine/processes'
+import { type Faults, faultsOf } from '@clarion/lab/network/faults'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 
-const BLOCK_MAIN = join(import.meta.dirname, '..', 'lab', 'cluster', 'block-main.mjs')
+const BLOCK_MAIN = pathInLab('cluster/block-main.mjs')
 /** Heartbeats notice a death after 0.35 s, gossip after 4 to 7 s. */
 const NOTICED_MS = 2_000
 const GRACE_MS = 2_000

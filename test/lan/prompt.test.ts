@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
-import { nodeProgram, type Program, refusal, start } from '../lab/machine/processes.ts'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, type Program, refusal, start } from '@clarion/lab/machine/processes'
 
 const DIST = join(import.meta.dirname, '..', '..', 'dist')
 

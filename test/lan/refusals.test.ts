@@ -1,4 +1,5 @@
 /** Refusals of the programs, survived faults, and their reports, for a person at the prompt and in the log. */
+
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,13 +9,14 @@ import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inElectionOrder, rankBy } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
-import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '../lab/cluster/manifests.ts'
-import { openPrograms, type Programs } from '../lab/cluster/programs.ts'
-import { getHttp } from '../lab/instruments/instruments.ts'
-import { type Lifetime, openLifetime } from '../lab/machine/lifetime.ts'
-import { judge, nodeProgram, type Program, refusal, start } from '../lab/machine/processes.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import { buildLan, type Host, type Lan } from '../lab/network/topology.ts'
+import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '@clarion/lab/cluster/manifests'
+import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
+import { getHttp } from '@clarion/lab/instruments/instruments'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge, nodeProgram, type Program, refusal, start } from '@clarion/lab/machine/processes'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 
 const READY_MS = 15_000
 const SECRET = 'two-and-twenty-letters'
@@ -195,14 +197,7 @@ describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: 240_0
       {
         name: 'noise',
         host: lan.client,
-        ...nodeProgram(join(import.meta.dirname, '..', 'lab', 'instruments', 'throw-noise.ts'), [
-          'eth0',
-          has.ip,
-          '192.0.2.128',
-          '50000',
-          '400',
-          '50000',
-        ]),
+        ...nodeProgram(pathInLab('instruments/throw-noise.ts'), ['eth0', has.ip, '192.0.2.128', '50000', '400', '50000']),
       },
       lifetime,
     )

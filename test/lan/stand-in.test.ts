@@ -1,13 +1,13 @@
 /** The stand-in between real kernels: the client accepts its answers, and the absent node answers its probes. */
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
-import { openLanCluster } from '../lab/cluster/lan-cluster.ts'
-import { eventually } from '../lab/machine/eventually.ts'
-import { openLifetime } from '../lab/machine/lifetime.ts'
-import { judge } from '../lab/machine/processes.ts'
-import { ipBatch, run } from '../lab/machine/run.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
-import type { Host } from '../lab/network/topology.ts'
+import { openLanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { judge } from '@clarion/lab/machine/processes'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import type { Host } from '@clarion/lab/network/topology'
 
 const PATIENCE = { within: 30_000 }
 

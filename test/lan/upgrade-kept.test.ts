@@ -5,6 +5,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import * as ourRules from '@clarion/core'
+import {
+  earlierRelease,
+  RELEASE_WITHOUT_BGP,
+  RELEASE_WITHOUT_GATEWAYS,
+  RELEASED,
+  whyNoRelease,
+} from '@clarion/lab/cluster/release'
 import { PEER, ROUTE } from '../../packages/bgp/src/testing/samples.ts'
 import {
   advertisementObject,
@@ -19,7 +26,6 @@ import * as ourConfig from '../../packages/kinds/src/clarion/kept-configuration.
 import { textAt } from '../../packages/kinds/src/plain.ts'
 import { packBgp, unpackBgp } from '../../packages/speaker/src/main/bgp/kept-bgp.ts'
 import * as ourFacts from '../../packages/speaker/src/main/kept-facts.ts'
-import { earlierRelease, RELEASE_WITHOUT_BGP, RELEASE_WITHOUT_GATEWAYS, RELEASED, whyNoRelease } from '../lab/cluster/release.ts'
 
 const skip = whyNoRelease(RELEASE_WITHOUT_BGP) ?? false
 const importEarlier = (path: string, release = RELEASE_WITHOUT_BGP) =>

@@ -4,8 +4,8 @@ import {
   RELEASE_BEFORE_LAST,
   RELEASE_WITHOUT_BGP,
   RELEASE_WITHOUT_GATEWAYS,
-} from '../lab/cluster/release.ts'
-import { upgradeSuite } from '../lab/cluster/upgrade-suite.ts'
+} from '@clarion/lab/cluster/release'
+import { upgradeSuite } from '@clarion/lab/cluster/upgrade-suite'
 
 upgradeSuite(RELEASE_BEFORE_LAST)
 upgradeSuite(RELEASE_WITHOUT_GATEWAYS)

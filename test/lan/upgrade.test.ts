@@ -1,4 +1,4 @@
-import { RELEASED } from '../lab/cluster/release.ts'
-import { upgradeSuite } from '../lab/cluster/upgrade-suite.ts'
+import { RELEASED } from '@clarion/lab/cluster/release'
+import { upgradeSuite } from '@clarion/lab/cluster/upgrade-suite'
 
 upgradeSuite(RELEASED)

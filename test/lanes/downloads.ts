@@ -2,6 +2,20 @@
  * What tests need from the network. The lane fetches it first, because a test at an API server has no network, and neither has a test on a
  * LAN that an ordinary user runs.
  */
+
+import { whyNoRouter } from '@clarion/lab/bgp/routers'
+import {
+  earlierRelease,
+  FIRST_RELEASE,
+  FIRST_RELEASE_WITH_BGP,
+  RELEASE_BEFORE_LAST,
+  RELEASE_WITHOUT_BGP,
+  RELEASES_WITHOUT_MOVES,
+  whyNoRelease,
+} from '@clarion/lab/cluster/release'
+import { whyNoBrowser } from '@clarion/lab/machine/browser'
+import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '@clarion/lab/machine/requirements'
+import { whyNoLan } from '@clarion/lab/network/lane'
 import { FULL, kubernetesBinaries } from '../apiserver/kubernetes/binaries.ts'
 import { whyNoKubectl } from '../apiserver/kubernetes/kubectl.ts'
 import { findInPrometheus } from '../apiserver/kubernetes/prometheus.ts'
@@ -14,19 +28,6 @@ import {
   whyNoMetalLB,
 } from '../apiserver/metallb/module.ts'
 import { buildFlannel, whyNoFlannel } from '../kubernetes/flannel.ts'
-import { whyNoRouter } from '../lab/bgp/routers.ts'
-import {
-  earlierRelease,
-  FIRST_RELEASE,
-  FIRST_RELEASE_WITH_BGP,
-  RELEASE_BEFORE_LAST,
-  RELEASE_WITHOUT_BGP,
-  RELEASES_WITHOUT_MOVES,
-  whyNoRelease,
-} from '../lab/cluster/release.ts'
-import { whyNoBrowser } from '../lab/machine/browser.ts'
-import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '../lab/machine/requirements.ts'
-import { whyNoLan } from '../lab/network/lane.ts'
 
 const progress = (line: string): void => console.log(`  ${line}`)
 

@@ -1,8 +1,8 @@
 /** Runs test files on a real clock, each in a process of its own. They mostly wait, so several run side by side. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import type { Surroundings } from '@clarion/lab/network/privileges'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
-import type { Surroundings } from '../lab/network/privileges.ts'
 import { addTallies, collectTally, type Tally } from './tally.ts'
 
 export interface RunOptions extends Surroundings {

@@ -1,7 +1,7 @@
 /** A random history of NetBox's editors, two clusters, and passes that are disturbed or killed at any request. */
 import { DELIBERATE_MS } from '@clarion/core'
+import { dice } from '@clarion/lab/sim/dice'
 import { expect } from '@jest/globals'
-import { dice } from '../sim/dice.ts'
 import type { ServiceWords } from '../sim/manifests.ts'
 import { covers, endsOf, FakeNetBox, type FakeObject, hostOf, stampsOf } from './fake.ts'
 import { type Gate, openSite, type Site, writesOf } from './site.ts'

@@ -1,7 +1,8 @@
 /** `clarion restore --move` beside the controller's real loop, after the Services have got other addresses. */
+
+import { dice } from '@clarion/lab/sim/dice'
 import { expect, test } from '@jest/globals'
 import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
-import { dice } from '../sim/dice.ts'
 import type { ServiceWords } from '../sim/manifests.ts'
 import { killAfterWrites, watchWrites } from './failures.ts'
 import { FakeNetBox } from './fake.ts'

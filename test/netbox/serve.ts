@@ -6,7 +6,7 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { run } from '../lab/machine/run.ts'
+import { run } from '@clarion/lab/machine/run'
 import { type FakeNetBox, textOf } from './fake.ts'
 
 export interface Served {

@@ -2,6 +2,8 @@
 import { spanText } from '@clarion/core'
 import { NETBOX_REPORT, netBoxReportText, type PlainObject, textAt } from '@clarion/kinds'
 import type { ApiAnswer, ApiRequest } from '@clarion/kube'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { parse } from 'yaml'
 import { readSaved } from '../../packages/cli/src/commands/backup/backup.ts'
 import { type RestoreTarget, restoreSaved } from '../../packages/cli/src/commands/backup/restore.ts'
@@ -13,9 +15,7 @@ import type { Saved } from '../../packages/kube/src/backup-port.ts'
 import { answered } from '../../packages/kube/src/client/failure.ts'
 import { type HttpRequest, netBoxClient, type SendHttp } from '../../packages/netbox/src/client.ts'
 import { type PassCluster, type PassOptions, type PassResult, runPass } from '../../packages/netbox/src/pass.ts'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
 import { type PoolWords, poolYaml, type ServiceWords, serviceYaml } from '../sim/manifests.ts'
-import { type Simulation, simulate } from '../sim/simulate.ts'
 import { type FakeNetBox, TOKEN, textOf } from './fake.ts'
 
 /** It stands between the pass and each request, to NetBox or to the cluster. `what` is a method and a path. */

@@ -1,5 +1,5 @@
 /** Random edits of a crowded cluster: `clarion plan` predicts each, then the real controller gets it. */
-import { dice } from '../sim/dice.ts'
+import { dice } from '@clarion/lab/sim/dice'
 import { idOf, type Manifest, namespace, openStage, pool, quota, reservation, service } from './stage.ts'
 
 const EDITS_PER_SEED = 5

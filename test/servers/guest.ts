@@ -7,8 +7,8 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { ensure, JUDGES, LAB_NEEDS, type Requirement } from '../lab/machine/requirements.ts'
-import { SYSTEM_ENV } from '../lab/machine/run.ts'
+import { ensure, JUDGES, LAB_NEEDS, type Requirement } from '@clarion/lab/machine/requirements'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 
 const NEEDS: readonly Requirement[] = [
   { command: 'linux.uml', apt: 'user-mode-linux' },

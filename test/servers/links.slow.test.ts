@@ -4,9 +4,9 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { eventually } from '../lab/machine/eventually.ts'
-import { start } from '../lab/machine/processes.ts'
-import { ipBatch, succeeds } from '../lab/machine/run.ts'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { start } from '@clarion/lab/machine/processes'
+import { ipBatch, succeeds } from '@clarion/lab/machine/run'
 import {
   addBond,
   askLan,

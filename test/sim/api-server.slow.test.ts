@@ -4,14 +4,14 @@
  */
 import { CONTROLLER_KINDS, type PlainObject } from '@clarion/kinds'
 import { openApiCluster } from '@clarion/kube'
+import { type SimController, startController } from '@clarion/lab/sim/controller'
+import { dice } from '@clarion/lab/sim/dice'
+import { leash } from '@clarion/lab/sim/leash'
+import { simLog } from '@clarion/lab/sim/log'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { at, mergePatch, textAt } from '../../packages/kinds/src/plain.ts'
 import { type SimApiServer, simApiServer } from './api-server.ts'
-import { type SimController, startController } from './controller.ts'
-import { dice } from './dice.ts'
-import { leash } from './leash.ts'
-import { simLog } from './log.ts'
 
 const NAMES = ['a', 'b', 'c', 'd']
 const STEPS = 40

@@ -1,11 +1,12 @@
 /** The guards of the controller, on its real loop and a folder in memory: mass releases are blocked, another allocator is left alone. */
+
+import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
+import { ipOf } from '@clarion/lab/sim/speaker'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { stringify } from 'yaml'
 import { claimFile, serviceFile } from '../../packages/folder/src/state/state-files.ts'
 import { claimObject } from '../../packages/kinds/src/clarion/address-claim.ts'
 import * as manifests from './manifests.ts'
-import { type Simulation, simulate } from './simulate.ts'
-import { ipOf } from './speaker.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f']
 const CONTROLLER_STATE = '.clarion/controller/configurationstates/controller.yaml'

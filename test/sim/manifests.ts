@@ -1,7 +1,7 @@
 /** The shortest useful manifests, as YAML texts. */
 
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { stringify } from 'yaml'
-import { NAMESPACE } from '../lab/cluster/manifests.ts'
 
 type Plain = Readonly<Record<string, unknown>>
 

@@ -3,11 +3,11 @@
  * random times. A plain model of these events computes the expected state once more.
  */
 import { createHash } from 'node:crypto'
+import { conflicts } from '@clarion/lab/judges/history'
+import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { conflicts } from '../lab/judges/history.ts'
 import * as manifests from './manifests.ts'
-import { type Simulation, simulate } from './simulate.ts'
 
 const NAMES = ['a', 'b', 'c', 'd']
 const KEYS = ['shop/one', 'shop/two', 'shop/three']

@@ -1,9 +1,10 @@
 /** Reservations and quotas on the controller's real loop and a folder in memory: addresses, choices, writes and events. */
+
+import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { stringify } from 'yaml'
 import { isPlainObject, type PlainObject } from '../../packages/kinds/src/plain.ts'
 import * as manifests from './manifests.ts'
-import { type Simulation, simulate } from './simulate.ts'
 
 const RESERVATIONS = '.clarion/controller/addressreservations'
 const QUOTAS = '.clarion/controller/addressquotas'

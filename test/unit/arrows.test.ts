@@ -68,8 +68,8 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
     /^(@clarion\/(l2|link|speaker)|memberlist-ts)/,
     'the controller assigns addresses, and the speaker announces them',
   ],
-  ['packages/!(controller)/src/**/*.ts', /^@clarion\/controller/, PROGRAMS],
-  ['packages/!(speaker)/src/**/*.ts', /^@clarion\/speaker/, PROGRAMS],
+  ['packages/!(controller|lab)/src/**/*.ts', /^@clarion\/controller/, PROGRAMS],
+  ['packages/!(speaker|lab)/src/**/*.ts', /^@clarion\/speaker/, PROGRAMS],
   ['packages/!(cli)/src/**/*.ts', /^@clarion\/cli/, PROGRAMS],
   ['packages/ui/src/**/*.{ts,tsx}', /^(node:|@clarion\/|memberlist-ts)/, 'the command line decides, and the page only lays out'],
   ['packages/cli/src/**/*.ts', /^memberlist-ts/, 'the command line is no gossip member'],
@@ -77,7 +77,13 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
   ['packages/cli/src/{feed,reports,cluster,output}/**/*.ts', /\/troubles\//, FLOORS],
   ['packages/cli/src/{reports,cluster,output}/**/*.ts', /\/feed\//, FLOORS],
   ['packages/cli/src/{cluster,output}/**/*.ts', /\/reports\//, FLOORS],
-  ['packages/*/src/**/*.ts', /\.\.\/\.\.\/[a-z0-9-]+\/src\//, 'packages meet at their exports'],
+  ['packages/!(lab)/src/**/*.ts', /^@clarion\/lab/, 'the lab runs the product, and the product does not know it'],
+  ['packages/*/src/**/*.{ts,tsx,mjs}', /\.\.\/(scripts|test|bench)\//, 'everything that ships lies in a package'],
+  ['scripts/**/*.{ts,mjs}', /\.\.\/(test|bench)\//, 'a release is built without tests and benchmarks'],
+  ['test/**/*.{ts,mjs}', /\.\.\/bench\//, 'benchmarks use the stages of tests, never the other way'],
+  ['{scripts,test,bench}/**/*.ts', /\.\.\/packages\/lab\//, 'the lab is imported by its name'],
+  // The lab assembles the programs from their parts, so it alone may reach into other packages.
+  ['packages/!(lab)/src/**/*.ts', /\.\.\/\.\.\/[a-z0-9-]+\/src\//, 'packages meet at their exports'],
 ]
 
 const IMPORT =
@@ -85,8 +91,11 @@ const IMPORT =
 
 const importsOf = (source: string): string[] => [...source.matchAll(IMPORT)].map((m) => m[1] ?? m[2] ?? m[3] ?? '')
 
+/** The tests of a package may import what its code may not. */
+const isTestOfPackage = (file: string): boolean => /^packages\/.*(\.test\.ts$|\/testing\/)/.test(file)
+
 const sources = (pattern: string): string[] =>
-  globSync(pattern, { cwd: ROOT }).filter((file) => !file.endsWith('.test.ts') && !file.includes('/testing/'))
+  globSync(pattern, { cwd: ROOT, exclude: (path) => path.endsWith('node_modules') }).filter((file) => !isTestOfPackage(file))
 
 /** Returns a chain of imports for each cycle that a depth-first walk meets. */
 function findCycles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
@@ -105,7 +114,8 @@ describe('cycles', () => {
     importsOf(readFileSync(join(ROOT, file), 'utf8')).map((name) => join(dirname(file), name))
 
   test('no files import each other, not even for types: move what they share into a file below both', () => {
-    expect(findCycles(new Map(sources('packages/*/src/**/*.{ts,tsx}').map((file) => [file, importedFiles(file)])))).toEqual([])
+    const files = sources('{packages/*/src,scripts,test,bench}/**/*.{ts,tsx}')
+    expect(findCycles(new Map(files.map((file) => [file, importedFiles(file)])))).toEqual([])
   })
 
   test('no folders of core import each other', () => {
@@ -151,9 +161,13 @@ describe('arrows', () => {
       ['packages/l2/src/**/*.ts', '@clarion/core'],
       ['packages/{kube,folder}/src/**/*.ts', '@clarion/folder'],
       ['packages/{kube,folder}/src/**/*.ts', '@clarion/kube'],
+      ['packages/!(lab)/src/**/*.ts', '@clarion/lab/sim/dice'],
+      ['packages/*/src/**/*.{ts,tsx,mjs}', '../../../../scripts/build.ts'],
+      ['scripts/**/*.{ts,mjs}', '../test/lanes/suites.ts'],
+      ['test/**/*.{ts,mjs}', '../../bench/failover/many.ts'],
       ['packages/program/src/**/*.ts', '@clarion/inet'],
-      ['packages/*/src/**/*.ts', '../../inet/src/ip.ts'],
-      ['packages/*/src/**/*.ts', '../../l2/src/index.ts'],
+      ['packages/!(lab)/src/**/*.ts', '../../inet/src/ip.ts'],
+      ['packages/!(lab)/src/**/*.ts', '../../l2/src/index.ts'],
       ['packages/cli/src/!(commands)/**/*.ts', '../commands/owners.ts'],
     ]
     for (const [from, name = ''] of offences) expect(BANS.some(([f, ban]) => f === from && ban.test(name))).toBe(true)

@@ -25,7 +25,7 @@ test('apt-get may remove nothing, and only the service of a new package is stopp
   for (const name of ['apt-get', 'service', 'systemctl', 'update-rc.d'])
     fake(name, `echo noise; echo ${name} "$@" >> "${bin}/calls"`)
   fake('dpkg', '[ "$2" = frr ] && echo "Status: install ok installed"')
-  const script = "(await import('./scripts/apt.mjs')).installDebianPackages(['bird2', 'frr', 'nftables'])"
+  const script = "(await import('./packages/lab/src/machine/apt.mjs')).installDebianPackages(['bird2', 'frr', 'nftables'])"
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', script], { cwd: ROOT, env: { PATH: bin } })
   const calls = readFileSync(join(bin, 'calls'), 'utf8').trim().split('\n')
   rmSync(bin, { recursive: true })

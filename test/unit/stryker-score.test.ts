@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { describeScore } from '../../scripts/stryker-score.ts'
+import { describeScore } from '../mutants/stryker-score.ts'
 
 test('time-outs are named, and do not raise the score', () => {
   const mutants = [

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { at, isPlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { CLAIMS_AT, MERGE, refusedRequests } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
 import { ALL_SERVICES, auditedWrites, openStage, POOLS_AT, STATES_AT, type Stage } from '../support/stage.ts'

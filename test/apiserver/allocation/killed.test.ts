@@ -6,9 +6,9 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { dice } from '@clarion/lab/sim/dice'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { at } from '../../../packages/kinds/src/plain.ts'
-import { dice } from '../../sim/dice.ts'
 import { CLAIMS_AT, MERGE } from '../support/lane.ts'
 import { ALL_SERVICES, LEASE_AT, listOf, numberedNames, openStage, type Stage } from '../support/stage.ts'
 import { addressOfClaim, faults, holdsClaim, statusAddresses, unfinished, upheavals } from './assignments.ts'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freeze } from '../../lab/machine/processes.ts'
+import { freeze } from '@clarion/lab/machine/processes'
 import { inside } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
 import { ALL_SERVICES, LEASE_AT, openStage, type Stage } from '../support/stage.ts'

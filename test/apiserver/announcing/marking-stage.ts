@@ -1,7 +1,8 @@
 /** An API server with the rights and the policy of early marking. The tests play the kubelets and the controller of EndpointSlices. */
+
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { conditionsOf } from '../../../packages/kinds/src/metallb/configuration-state.ts'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { askKubectl } from '../kubernetes/ask-kubectl.ts'
 import { openHelm } from '../kubernetes/helm.ts'
 import { type ApiServerLane, MERGE } from '../support/lane.ts'

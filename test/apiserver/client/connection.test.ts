@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { rootCertificates } from 'node:tls'
 import { connectApi } from '@clarion/kube'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { systemClock } from '@clarion/program/clock'
 import { ApiClient } from '../../../packages/kube/src/client/client.ts'
 import { inCluster } from '../../../packages/kube/src/client/kubeconfig/in-cluster.ts'
-import { type Lifetime, openLifetime } from '../../lab/machine/lifetime.ts'
 import { type ApiServer, startApiServer } from '../support/apiserver.ts'
 
 describe('a connection', { timeout: 120_000 }, () => {

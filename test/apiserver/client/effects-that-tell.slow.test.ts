@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { SPEAKER_KINDS } from '@clarion/kinds'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { DONE } from '../../../packages/cluster/src/cluster.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { eventually, inside, METALLB_AT, objectOf, refusedRequests } from '../support/lane.ts'
 import { effectStage } from './effect-stage.ts'
 

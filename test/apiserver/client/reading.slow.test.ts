@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { CONTROLLER_KINDS, SPEAKER_KINDS } from '@clarion/kinds'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import {
   type ApiServerLane,
   CLAIMS_AT,

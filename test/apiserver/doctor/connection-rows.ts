@@ -1,7 +1,8 @@
 /** Services that are announced, and that a machine cannot reach. Rules of nftables on the nodes play kube-proxy and the firewalls. */
+
+import { HTTP_PORT } from '@clarion/lab/cluster/manifests'
+import { run } from '@clarion/lab/machine/run'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { HTTP_PORT } from '../../lab/cluster/manifests.ts'
-import { run } from '../../lab/machine/run.ts'
 import { addShop, advertisement, endpoints, type Heal, pool, type Row, service } from './row.ts'
 import type { Site } from './site.ts'
 

@@ -1,7 +1,7 @@
 /** The rows about connections, and about the machine and the user that run the command. table.ts says how to choose rows. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { whyNoLan } from '../../lab/network/lane.ts'
+import { whyNoLan } from '@clarion/lab/network/lane'
 import { CONNECTION_ROWS } from './connection-rows.ts'
 import { addShop, service } from './row.ts'
 import { testRows } from './table.ts'

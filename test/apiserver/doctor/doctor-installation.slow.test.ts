@@ -1,6 +1,6 @@
 /** The rows about Clarion's own programs and their nodes. table.ts says how to choose rows. */
 import { describe } from 'node:test'
-import { whyNoLan } from '../../lab/network/lane.ts'
+import { whyNoLan } from '@clarion/lab/network/lane'
 import { INSTALLATION_ROWS } from './installation-rows.ts'
 import { testRows } from './table.ts'
 

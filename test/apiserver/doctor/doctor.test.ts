@@ -1,8 +1,8 @@
 /** The rows about Services and healthy clusters, and all quick ones. table.ts says how to choose rows. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { run } from '../../lab/machine/run.ts'
-import { whyNoLan } from '../../lab/network/lane.ts'
+import { run } from '@clarion/lab/machine/run'
+import { whyNoLan } from '@clarion/lab/network/lane'
 import { CONNECTION_ROWS } from './connection-rows.ts'
 import { HEALTHY_ROWS } from './healthy-rows.ts'
 import { INSTALLATION_ROWS } from './installation-rows.ts'

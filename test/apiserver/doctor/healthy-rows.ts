@@ -1,8 +1,8 @@
 /** Installations that look odd, and work. */
 import assert from 'node:assert/strict'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { run } from '@clarion/lab/machine/run'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { run } from '../../lab/machine/run.ts'
 import { listOf } from '../support/stage.ts'
 import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED, workload } from './row.ts'
 import { NODES } from './site.ts'

@@ -1,6 +1,7 @@
 /** The form of a row, and the objects that rows apply. */
+
+import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { HTTP_PORT, NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { NODES, type Place, type Site } from './site.ts'
 
 /** It does what the remedy says. For a healthy row it brings the usual installation back. */

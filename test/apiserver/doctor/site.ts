@@ -6,14 +6,15 @@
 import assert from 'node:assert/strict'
 import { get } from 'node:http'
 import { join } from 'node:path'
+import { HTTP_PORT, NAMESPACE, UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { serve } from '@clarion/lab/instruments/instruments'
+import { startUi } from '@clarion/lab/machine/browser'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import { type Faults, faultsOf } from '@clarion/lab/network/faults'
+import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
-import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/cluster/manifests.ts'
-import { serve } from '../../lab/instruments/instruments.ts'
-import { startUi } from '../../lab/machine/browser.ts'
-import { eventually } from '../../lab/machine/eventually.ts'
-import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
-import { type Faults, faultsOf } from '../../lab/network/faults.ts'
-import { buildLan, type Host, type Lan } from '../../lab/network/topology.ts'
 import { CLARION } from '../support/clarion.ts'
 import { MERGE, METALLB_AT } from '../support/lane.ts'
 import { collectionAt, inManifest } from '../support/manifest.ts'
@@ -23,7 +24,7 @@ import { listOf, openStage, type Stage } from '../support/stage.ts'
 
 const HEALTH_PORT = 17_472
 const READY_WITHIN_MS = 60_000
-const RELAY = join(import.meta.dirname, '..', '..', 'lab', 'instruments', 'relay.ts')
+const RELAY = pathInLab('instruments/relay.ts')
 const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
 const WITH_GOSSIP = ['--ml-secret-name=memberlist']
 export const NODES = ['n1', 'n2', 'n3']

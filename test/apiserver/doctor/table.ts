@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
-import { eventually } from '../../lab/machine/eventually.ts'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { assertAgreement } from './agreement.ts'
 import { ADVERTISEMENT } from './healthy-rows.ts'
 import { endpoints, type Row, service } from './row.ts'

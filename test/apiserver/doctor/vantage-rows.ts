@@ -1,8 +1,8 @@
 /** A cluster without a fault, seen from the machines and networks on which people run `doctor`. */
-import { HTTP_PORT, NAMESPACE, UDP_PORT } from '../../lab/cluster/manifests.ts'
-import { serve } from '../../lab/instruments/instruments.ts'
-import { ipBatch, run } from '../../lab/machine/run.ts'
-import { type Host, setSysctl } from '../../lab/network/topology.ts'
+import { HTTP_PORT, NAMESPACE, UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { serve } from '@clarion/lab/instruments/instruments'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import { METALLB_AT } from '../support/lane.ts'
 import { addRouter } from '../support/router.ts'
 import { numberedNames } from '../support/stage.ts'

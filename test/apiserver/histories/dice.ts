@@ -1,4 +1,4 @@
-import { dice } from '../../sim/dice.ts'
+import { dice } from '@clarion/lab/sim/dice'
 
 export interface Dice {
   /** From 0 up to 1. */

@@ -3,10 +3,10 @@
  * meanwhile. The cluster must do its work while the faults last, because one server, one controller and two speakers are left.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../lab/instruments/epoch.ts'
-import { watchArp } from '../../lab/instruments/instruments.ts'
-import { freeze } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { watchArp } from '@clarion/lab/instruments/instruments'
+import { freeze } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import { type Dice, diceOf } from './dice.ts'
 import { ASK_EVERY_MS, Judge } from './judge.ts'
 import { ALL_ADDRESSES, Operator } from './operator.ts'

@@ -1,9 +1,9 @@
 /** Judges a cluster by its API and its LAN. It knows nothing of Clarion's rules, logs or metrics. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../lab/instruments/epoch.ts'
-import type { ArpWatch } from '../../lab/instruments/instruments.ts'
-import { neverUnansweredLongerThan } from '../../lab/judges/history.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import type { ArpWatch } from '@clarion/lab/instruments/instruments'
+import { neverUnansweredLongerThan } from '@clarion/lab/judges/history'
 import { statusAddresses, upheavals } from '../allocation/assignments.ts'
 import { nameOf } from '../allocation/backup.ts'
 import { readAudit } from '../install/audit.ts'

@@ -7,11 +7,11 @@
  *    ─┴─────────────────────┴─────────────────────┴──────────┴─  the LAN
  */
 import { join } from 'node:path'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
-import { ipBatch, run } from '../../lab/machine/run.ts'
-import { type Faults, faultsOf } from '../../lab/network/faults.ts'
-import { buildLan, type Host, type Lan } from '../../lab/network/topology.ts'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { type Faults, faultsOf } from '@clarion/lab/network/faults'
+import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { METALLB_AT } from '../support/lane.ts'
 import { makeNode } from '../support/nodes.ts'
 import { openStage, type Stage } from '../support/stage.ts'

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { type Sample, sampleObject } from '../../../packages/kinds/src/crd/testing/samples.ts'
 import { isPlainObject, type PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import type { ApiServerAnswer, BareClient } from '../support/bare-client.ts'
 import { objectOf } from '../support/lane.ts'
 

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { cacheFolder } from '../../../scripts/cache-folder.ts'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { buildGo } from '../support/build-go.ts'
 
 const MODULE = dirname(fileURLToPath(import.meta.url))

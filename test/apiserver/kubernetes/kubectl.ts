@@ -1,8 +1,8 @@
 /** kubectl and helm for the tests: those on the PATH if they are new enough, and otherwise conda-forge's, in the cache. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { cacheFolder } from '../../../scripts/cache-folder.ts'
-import { installFromConda } from '../../lab/machine/conda.ts'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { installFromConda } from '@clarion/lab/machine/conda'
 
 const TOOLS = {
   kubectl: { oldest: '1.34', conda: 'kubernetes-client', versionArgs: ['version', '--client'] },

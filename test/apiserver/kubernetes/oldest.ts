@@ -1,6 +1,6 @@
 /** The API server of the oldest Kubernetes that Clarion supports, and an etcd for it, from conda-forge. */
-import { cacheFolder } from '../../../scripts/cache-folder.ts'
-import { installFromConda } from '../../lab/machine/conda.ts'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { installFromConda } from '@clarion/lab/machine/conda'
 import { LEAN } from './binaries.ts'
 
 const VERSION = '1.31'

@@ -3,8 +3,8 @@
  * routes depend on the first new speaker while the second is replaced.
  */
 import assert from 'node:assert/strict'
-import type { BgpCluster } from '../../lab/bgp/bgp-cluster.ts'
-import { flowsDuring } from '../../lab/bgp/events.ts'
+import type { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
+import { flowsDuring } from '@clarion/lab/bgp/events'
 import {
   bgpAdvertisement,
   bgpPeer,
@@ -14,12 +14,12 @@ import {
   serviceObjects,
   WEB_IP,
   WEB_ROUTE,
-} from '../../lab/bgp/objects.ts'
-import { becomes } from '../../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../../lab/bgp/suite.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { judge, type Program, start } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
+} from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { judge, type Program, start } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import { askKubectl } from '../kubernetes/ask-kubectl.ts'
 import { clarion } from '../support/clarion.ts'
 import { freePorts } from '../support/free-port.ts'

@@ -1,5 +1,5 @@
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 
 const MEMBERLIST = ['TCP', 'UDP'].map((protocol) => ({
   name: `memberlist-${protocol.toLowerCase()}`,

@@ -1,8 +1,8 @@
 /** The same objects give a router the same routes from Clarion's speaker on n1 as from MetalLB's FRR mode on n2. */
 import assert from 'node:assert/strict'
-import { bgpAdvertisement, metallbObject, peerWithBfd, WEB_IP, WEB_IP6, WEB_ROUTE, WEB_ROUTE6 } from '../../lab/bgp/objects.ts'
-import { becomes } from '../../lab/bgp/routed-lan.ts'
-import { clusterTest } from '../../lab/bgp/suite.ts'
+import { bgpAdvertisement, metallbObject, peerWithBfd, WEB_IP, WEB_IP6, WEB_ROUTE, WEB_ROUTE6 } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { clusterTest } from '@clarion/lab/bgp/suite'
 import { openBgpStage, whyNoFrrMode } from './bgp-stage.ts'
 
 const ADVERTISEMENTS = [

@@ -1,9 +1,9 @@
 /** A cluster with MetalLB's objects, as its manifest and its controller leave it. No code of MetalLB runs. */
 
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { parse, stringify } from 'yaml'
 import { crdFiles } from '../../../packages/kinds/src/crd/crd-object.ts'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { openTwin } from '../install/crd-objects.ts'
 import type { RunKubectl } from '../kubernetes/ask-kubectl.ts'
 import { type ApiServerLane, METALLB_AT, objectOf, SERVICES_AT, serviceObject } from '../support/lane.ts'

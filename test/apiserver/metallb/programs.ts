@@ -1,11 +1,11 @@
 /** MetalLB's programs at an API server, as its manifest starts them: native mode, without its webhooks. */
 
+import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
+import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { type Program, start } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE, SPEAKER_LABELS } from '../../lab/cluster/manifests.ts'
-import { OWN_SHARE } from '../../lab/cluster/programs.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { type Program, start } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
 import { type MetalLBModule, OLD_METALLB_VERSION } from './module.ts'
 
 const POD = 'controller-0'

@@ -4,10 +4,10 @@
  */
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import type { Program } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import { RECORDING_FILE, recordingText } from '../../../scripts/generate/dashboard/recording.ts'
-import { epoch } from '../../lab/instruments/epoch.ts'
-import type { Program } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
 import { makeServed } from '../support/nodes.ts'
 import type { Stage } from '../support/stage.ts'
 import type { Prometheus } from './monitoring-prometheus.ts'

@@ -1,9 +1,9 @@
 /** The controller beside programs that own Services, change its writes or refuse them. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { BACKUP } from '../../../packages/kinds/src/clarion/backup.ts'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
 import { RESERVATIONS_AT } from '../allocation/backup.ts'
 import { bareClient } from '../support/bare-client.ts'
 import { clarion } from '../support/clarion.ts'

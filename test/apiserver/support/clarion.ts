@@ -1,7 +1,7 @@
 /** The command line as a process. */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { SYSTEM_ENV } from '../../lab/machine/run.ts'
+import { SYSTEM_ENV } from '@clarion/lab/machine/run'
 
 export const CLARION = join(import.meta.dirname, '..', '..', '..', 'dist', 'clarion.mjs')
 

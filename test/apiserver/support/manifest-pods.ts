@@ -1,12 +1,12 @@
 /** Pods of the manifest without a kubelet: the object that the cluster would have, and its program as a process. */
 
 import { join } from 'node:path'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { at } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
 import { type ApiServerLane, MERGE, objectOf } from './lane.ts'
 import { envOf, inManifest, podOf } from './manifest.ts'
 

@@ -1,8 +1,8 @@
 /** Nodes of a LAN as the cluster has them: Node objects, their speakers' pods, and Services with an endpoint on each. */
 
+import { HTTP_PORT, NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
+import type { Host } from '@clarion/lab/network/topology'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
-import { HTTP_PORT, NAMESPACE, SPEAKER_LABELS } from '../../lab/cluster/manifests.ts'
-import type { Host } from '../../lab/network/topology.ts'
 import { type ApiServerLane, MERGE, METALLB_AT } from './lane.ts'
 import { listOf, type Stage } from './stage.ts'
 

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { connect } from 'node:net'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { WebSocketServer } from 'ws'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
 import type { ApiServer } from './apiserver.ts'
 
 export interface PortCarrier {

@@ -1,10 +1,10 @@
 /** Clarion's own programs at an API server: the bundles, as processes, with the tokens of their roles. */
 
 import { join } from 'node:path'
-import { NAMESPACE, SPEAKER_LABELS } from '../../lab/cluster/manifests.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { nodeProgram, type Program, start } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
+import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import type { ApiServer } from './apiserver.ts'
 import { freePorts } from './free-port.ts'
 

@@ -1,12 +1,13 @@
 /** An API server on the loopback address of this namespace, reached from the loopback addresses of others, byte for byte. */
-import { connect, createServer } from 'node:net'
-import { join } from 'node:path'
-import { joinBoth } from '../../lab/instruments/join-both.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { nodeProgram, start } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
 
-const FORWARD = join(import.meta.dirname, '..', '..', 'lab', 'instruments', 'forward.ts')
+import { connect, createServer } from 'node:net'
+import { joinBoth } from '@clarion/lab/instruments/join-both'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
+import { pathInLab } from '@clarion/lab/path-in-lab'
+
+const FORWARD = pathInLab('instruments/forward.ts')
 
 /** On these hosts, 127.0.0.1:PORT leads to 127.0.0.1:PORT here from now on; `socket` is a path for the connection between them. */
 export async function makeReachable(port: number, hosts: readonly Host[], socket: string, lifetime: Lifetime): Promise<void> {

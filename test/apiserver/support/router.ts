@@ -1,10 +1,10 @@
 /** A real router for the dashboard and the page. */
 
-import { bgpAdvertisement, peerWithBfd } from '../../lab/bgp/objects.ts'
-import { startRouter } from '../../lab/bgp/routers.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import type { Program } from '../../lab/machine/processes.ts'
-import type { Host } from '../../lab/network/topology.ts'
+import { bgpAdvertisement, peerWithBfd } from '@clarion/lab/bgp/objects'
+import { startRouter } from '@clarion/lab/bgp/routers'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import type { Program } from '@clarion/lab/machine/processes'
+import type { Host } from '@clarion/lab/network/topology'
 import type { Stage } from './stage.ts'
 
 const BFD_MS = 1_000

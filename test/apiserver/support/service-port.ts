@@ -1,7 +1,7 @@
 /** The effect of kube-proxy for clients of a Service: a new connection goes to the next endpoint, and stays with it. */
 import { connect, createServer, type Socket } from 'node:net'
 import { Transform } from 'node:stream'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
 
 export interface ServicePort {
   /** The endpoints for new connections, in turn. */

@@ -1,9 +1,9 @@
 /** A lane with programs on it: the API server, pools, and a witness of every write to Services and claims. */
 
 import { readFileSync } from 'node:fs'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { type Lifetime, openLifetime } from '../../lab/machine/lifetime.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
 import { type ApiServerLane, CLAIMS_AT, MERGE, METALLB_AT, openLane, SERVICES_AT, serviceObject } from './lane.ts'
 import { type ApiPrograms, openApiPrograms } from './programs.ts'

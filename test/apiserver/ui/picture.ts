@@ -1,9 +1,9 @@
 /** `npm run ui-picture` writes docs/ui.png: the real page, after a real takeover. It looks best with Debian's fonts-inter. */
 import { join } from 'node:path'
+import { openBrowser, startUi } from '@clarion/lab/machine/browser'
+import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../../../scripts/build.ts'
 import { ROOT } from '../../../scripts/tools.ts'
-import { openBrowser, startUi } from '../../lab/machine/browser.ts'
-import { continueIsolated } from '../../lab/network/isolation.ts'
 import { downloadFor } from '../../lanes/downloads.ts'
 import { awaitVerdict, partOf } from './reading.ts'
 import { FROM_FULL_POOL, openSmallCluster } from './small-cluster.ts'

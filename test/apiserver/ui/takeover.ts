@@ -1,6 +1,6 @@
+import { HTTP_PORT, UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { listenToHeartbeats, serve, startMeter } from '@clarion/lab/instruments/instruments'
 import type { Page } from 'playwright-core'
-import { HTTP_PORT, UDP_PORT } from '../../lab/cluster/manifests.ts'
-import { listenToHeartbeats, serve, startMeter } from '../../lab/instruments/instruments.ts'
 import { partOf, timeOfCondition } from './reading.ts'
 import type { SmallCluster } from './small-cluster.ts'
 

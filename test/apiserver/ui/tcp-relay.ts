@@ -1,7 +1,7 @@
 /** Passes bytes to the API server as a VPN does. Unlike the lane's proxy it leaves TLS alone, so the client gets HTTP/2. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
 
 export interface TcpRelay {
   readonly url: string

@@ -1,13 +1,14 @@
 /** `npm run demo -- --ui` as a person uses it: with a browser and a terminal. */
-import assert from 'node:assert/strict'
-import { join } from 'node:path'
-import { test } from 'node:test'
-import { awaitPageAddress, openBrowser, whyNoBrowser } from '../../lab/machine/browser.ts'
-import { openLifetime } from '../../lab/machine/lifetime.ts'
-import { nodeProgram, start } from '../../lab/machine/processes.ts'
-import { whyNoLan } from '../../lab/network/lane.ts'
 
-const DEMO = join(import.meta.dirname, '..', '..', 'lab', 'demo', 'packaged.ts')
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { awaitPageAddress, openBrowser, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { pathInLab } from '@clarion/lab/path-in-lab'
+
+const DEMO = pathInLab('demo/packaged.ts')
 const skip = whyNoLan() ?? whyNoBrowser() ?? false
 
 test('the page of the demo shows the takeover of the story, and a cable that the user pulls', {

@@ -2,11 +2,11 @@
 import { type Ip, isDrop, macAt } from '@clarion/inet'
 import { ndpAnnouncement, ndpProbe } from '@clarion/l2/rules'
 import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeNdpFrame, encodeArpFrame, encodeNdpFrame } from '@clarion/l2/wire'
+import { question } from '@clarion/lab/instruments/arp-frame'
 import type { OpenPacketSocket, PacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import type { Clock } from '@clarion/program'
-import { question } from '../../lab/instruments/arp-frame.ts'
 
 /** A frame that tells a client where an address is. */
 export interface Claim {

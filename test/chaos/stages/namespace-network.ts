@@ -4,15 +4,15 @@
  */
 import { writeFileSync } from 'node:fs'
 import type { Mac } from '@clarion/inet'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { assertIsolated } from '@clarion/lab/network/isolation'
+import { namespaceName } from '@clarion/lab/network/leftovers'
+import { setSysctl } from '@clarion/lab/network/topology'
 import { openPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { encodeEthernet } from '@clarion/link/wire'
 import { aLink } from '../../../packages/link/src/testing/links.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { ipBatch, run } from '../../lab/machine/run.ts'
-import { assertIsolated } from '../../lab/network/isolation.ts'
-import { namespaceName } from '../../lab/network/leftovers.ts'
-import { setSysctl } from '../../lab/network/topology.ts'
 import type { Facts } from '../history.ts'
 import {
   allCards,

@@ -1,6 +1,6 @@
 /** The routers of a history as BIRDs. */
-import { startRouter } from '../../lab/bgp/routers.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
+import { startRouter } from '@clarion/lab/bgp/routers'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import type { Facts } from '../history.ts'
 import { AS_NUMBERS, lanCard, linkLocalOf } from '../network.ts'
 import { bgpRoutersOf, type Router } from '../routers.ts'

@@ -1,7 +1,7 @@
 /** The speaker of an earlier release. The simulated one is loaded from that release's own source. Its reports are not read. */
 import { join } from 'node:path'
-import { earlierRelease, RELEASED, type Release } from '../../lab/cluster/release.ts'
-import type { SimSpeaker, SpeakerOptions } from '../../sim/speaker.ts'
+import { earlierRelease, RELEASED, type Release } from '@clarion/lab/cluster/release'
+import type { SimSpeaker, SpeakerOptions } from '@clarion/lab/sim/speaker'
 import type { Facts } from '../history.ts'
 
 export type StartSpeaker = (options: SpeakerOptions) => SimSpeaker

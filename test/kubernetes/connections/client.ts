@@ -8,7 +8,7 @@
 import { connect, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { epoch } from '../../lab/instruments/epoch.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
 
 const ECHO_PORT = 7
 const HTTP = 'http://'

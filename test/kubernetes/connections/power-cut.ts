@@ -1,8 +1,8 @@
 /** A node of the site loses power, while a client opens new connections to the echoes of several Services. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { electionOrder } from '../../lab/cluster/election.ts'
-import { faultsOf } from '../../lab/network/faults.ts'
+import { electionOrder } from '@clarion/lab/cluster/election'
+import { faultsOf } from '@clarion/lab/network/faults'
 import type { KubeCluster, KubeNode } from '../cluster.ts'
 import { waitForPods } from './site.ts'
 import { type Harm, startTraffic } from './traffic.ts'

@@ -4,11 +4,11 @@
  *     client ── 198.51.100.0/24 ── router ── LAN ── n1, n2, n3, control plane
  */
 import assert from 'node:assert/strict'
+import { electionOrder } from '@clarion/lab/cluster/election'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { ipBatch } from '@clarion/lab/machine/run'
+import { type Host, type Lan, setSysctl } from '@clarion/lab/network/topology'
 import { ROOT } from '../../../scripts/tools.ts'
-import { electionOrder } from '../../lab/cluster/election.ts'
-import { NAMESPACE } from '../../lab/cluster/manifests.ts'
-import { ipBatch } from '../../lab/machine/run.ts'
-import { type Host, type Lan, setSysctl } from '../../lab/network/topology.ts'
 import { ownerSeenBy, POOL, POOL_MANIFEST } from '../clarion.ts'
 import { type ClusterOptions, type KubeCluster, openCluster } from '../cluster.ts'
 import { openClusterHelm } from '../helm.ts'

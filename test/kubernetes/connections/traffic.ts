@@ -1,9 +1,9 @@
 /** The connections of a client, and the harm that an action on the cluster does to them. */
 import { join } from 'node:path'
-import { epoch } from '../../lab/instruments/epoch.ts'
-import { eventually } from '../../lab/machine/eventually.ts'
-import type { LogLine } from '../../lab/machine/log-lines.ts'
-import { nodeProgram, start } from '../../lab/machine/processes.ts'
+import { epoch } from '@clarion/lab/instruments/epoch'
+import { eventually } from '@clarion/lab/machine/eventually'
+import type { LogLine } from '@clarion/lab/machine/log-lines'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import type { KubeCluster } from '../cluster.ts'
 
 export const HELD_PER_ADDRESS = 20

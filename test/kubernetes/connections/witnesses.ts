@@ -1,12 +1,12 @@
 /** Watches the router, the API server and the controllers' logs while a test acts on the cluster. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { eventually } from '@clarion/lab/machine/eventually'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { start } from '@clarion/lab/machine/processes'
+import { ipBatch } from '@clarion/lab/machine/run'
+import type { Host } from '@clarion/lab/network/topology'
 import { toolPath } from '../../apiserver/kubernetes/kubectl.ts'
-import { eventually } from '../../lab/machine/eventually.ts'
-import type { Lifetime } from '../../lab/machine/lifetime.ts'
-import { start } from '../../lab/machine/processes.ts'
-import { ipBatch } from '../../lab/machine/run.ts'
-import type { Host } from '../../lab/network/topology.ts'
 import type { KubeCluster } from '../cluster.ts'
 
 const WITHIN_MS = 30_000

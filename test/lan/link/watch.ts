@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
+import { succeeds } from '@clarion/lab/machine/run'
 import { loadNative, openLinkCounters, watchLinks } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
-import { succeeds } from '../../lab/machine/run.ts'
 import { rawSender, runIp } from './cable.ts'
 
 const PATIENCE_MS = 5_000

@@ -1,9 +1,9 @@
 /** A part of the search. `npm run test:search` plays all of it. */
 import { inElectionOrder } from '@clarion/core'
+import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { expect, test } from '@jest/globals'
 import { servicesOf } from '../../chaos/cluster.ts'
 import { Facts, parseHistory } from '../../chaos/history.ts'
-import { ipOf, rank } from '../speaker.ts'
 import { historyOf, judgeCase, listCases, OFFSETS_MS } from './explore.ts'
 import { SmallLan } from './lan.ts'
 

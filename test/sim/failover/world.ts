@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto'
 import type { AddressCandidates, Failover, Heartbeat, HeartbeatEffect } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
-import { dice } from '../dice.ts'
+import { dice } from '@clarion/lab/sim/dice'
 import { type Port, SimulatedLan } from './lan.ts'
 import { SimulatedNode } from './machine.ts'
 

@@ -1,7 +1,8 @@
 /** The commands of a scenario. */
+
+import type { Simulation } from '@clarion/lab/sim/simulate'
 import { serviceFile as stateFile } from '../../../packages/folder/src/state/state-files.ts'
 import * as manifests from '../manifests.ts'
-import type { Simulation } from '../simulate.ts'
 import type { Command } from './parse.ts'
 import { endpointsFile, nodeFile, openScenario, type ScenarioStage, type StageOptions, serviceManifestFile } from './stage.ts'
 import { labels, milliseconds, parted } from './words.ts'

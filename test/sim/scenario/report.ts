@@ -1,7 +1,7 @@
 /** The state of a simulation, as lines. */
 import { familyOf, type Ip } from '@clarion/inet'
-import { conflicts, gaps } from '../../lab/judges/history.ts'
-import type { Simulation } from '../simulate.ts'
+import { conflicts, gaps } from '@clarion/lab/judges/history'
+import type { Simulation } from '@clarion/lab/sim/simulate'
 import type { ScenarioStage } from './stage.ts'
 import { milliseconds } from './words.ts'
 

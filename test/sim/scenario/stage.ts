@@ -1,5 +1,5 @@
+import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import * as manifests from '../manifests.ts'
-import { type Simulation, simulate } from '../simulate.ts'
 
 /** A running scenario. */
 export interface ScenarioStage {

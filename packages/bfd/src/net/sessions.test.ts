@@ -1,6 +1,6 @@
+import { dice } from '@clarion/lab/sim/dice'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { dice } from '../../../../test/sim/dice.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { memoryUdp } from '../testing/memory-udp.ts'
 import type { WantedSession } from './neighbor.ts'

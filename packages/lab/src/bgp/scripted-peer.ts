@@ -4,12 +4,12 @@
  */
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
-import { ROUTER_OPEN } from '../../../packages/bgp/src/testing/memory-router.ts'
-import { readUpdate } from '../../../packages/bgp/src/testing/read-update.ts'
-import { FAULTY_VECTORS, VECTORS } from '../../../packages/bgp/src/testing/vectors.ts'
-import { decodeMessage, encodeMessage, type Message, MessageReader } from '../../../packages/bgp/src/wire/message.ts'
-import { dice } from '../../sim/dice.ts'
+import { ROUTER_OPEN } from '../../../bgp/src/testing/memory-router.ts'
+import { readUpdate } from '../../../bgp/src/testing/read-update.ts'
+import { FAULTY_VECTORS, VECTORS } from '../../../bgp/src/testing/vectors.ts'
+import { decodeMessage, encodeMessage, type Message, MessageReader } from '../../../bgp/src/wire/message.ts'
 import { epoch } from '../instruments/epoch.ts'
+import { dice } from '../sim/dice.ts'
 
 const [script = '', count] = process.argv.slice(2)
 const KEEPALIVE = encodeMessage({ type: 'keepalive' })

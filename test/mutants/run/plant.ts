@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { collectTally, TIMED_OUT } from '../../../test/lanes/tally.ts'
-import { JEST_ENV, ROOT, TOOL_ENV } from '../../tools.ts'
+import { JEST_ENV, ROOT, TOOL_ENV } from '../../../scripts/tools.ts'
+import { collectTally, TIMED_OUT } from '../../lanes/tally.ts'
 import type { Mutant } from '../mutant.ts'
 
 const COPIED = ['packages', 'test', 'scripts', 'docs', 'charts', 'kustomize', 'package.json', 'jest.config.mjs']
@@ -15,8 +15,8 @@ const LONGEST_RUN_MS = 300_000
 const LONGEST_CONTROL_RUN_MS = 1_800_000
 const UNTIL_FIRST_FAILURE = [
   '--bail',
-  '--env=./scripts/mutants/run/first-failure.mjs',
-  '--setupFiles=./scripts/mutants/run/no-shrinking.ts',
+  '--env=./test/mutants/run/first-failure.mjs',
+  '--setupFiles=./test/mutants/run/no-shrinking.ts',
 ]
 
 /** The copy is removed when this process ends. */

@@ -3,14 +3,15 @@
  * the real one, so that the story takes as long as on a LAN. It shows the protocols and the election, but not the cost of computing and of
  * a network. HTTP and UDP are imitated: the node in the client's ARP table serves, if its cable is in.
  */
-import type { SimLine } from '../../sim/log.ts'
-import { type Simulation, simulate } from '../../sim/simulate.ts'
+
 import type { AnswerTimes } from '../instruments/instruments.ts'
 import { MeterCount } from '../instruments/meter-count.ts'
 import type { Claim } from '../judges/history.ts'
 import { summarize } from '../judges/measure.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
 import { type LogLine, LogLines } from '../machine/log-lines.ts'
+import type { SimLine } from '../sim/log.ts'
+import { type Simulation, simulate } from '../sim/simulate.ts'
 import { type DemoStage, type LanMachine, RETURN_AFTER, type StageMeter } from './stage.ts'
 
 const STEP_MS = 5

@@ -2,9 +2,9 @@
 import type { Mac } from '@clarion/inet'
 import type { MemoryLan } from '@clarion/link/net'
 import type { Clock } from '@clarion/program'
-import { aLink } from '../../packages/link/src/testing/links.ts'
-import { ARP_ETHERTYPE, claimIn, question } from '../lab/instruments/arp-frame.ts'
-import type { Claim } from '../lab/judges/history.ts'
+import { aLink } from '../../../link/src/testing/links.ts'
+import { ARP_ETHERTYPE, claimIn, question } from '../instruments/arp-frame.ts'
+import type { Claim } from '../judges/history.ts'
 
 /** A claim, and its LAN. */
 export interface Heard extends Claim {

@@ -1,5 +1,6 @@
 /** `npm run demo`, in a checkout. */
-import { bundle } from '../../../scripts/build.ts'
-import { runDemo } from './run-demo.ts'
+
+import { runDemo } from '@clarion/lab/demo/run-demo'
+import { bundle } from './build.ts'
 
 process.exitCode = await runDemo('npm run demo --', bundle)

@@ -1,6 +1,6 @@
 /** What has changed in this tree, according to git. Nothing has changed in a source archive. */
 import { spawnSync } from 'node:child_process'
-import { ROOT } from './tools.ts'
+import { ROOT } from '../../scripts/tools.ts'
 
 const RECENT_SECONDS = 24 * 3_600
 

@@ -5,11 +5,11 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findQuickUnitTests, SUITE_ENV } from '../test/lanes/suites.ts'
-import { cacheFolder } from './cache-folder.ts'
-import { findChangedLines } from './changed-files.ts'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { JEST_FLAGS, ROOT, TOOL_ENV } from '../../scripts/tools.ts'
+import { findChangedLines } from '../lanes/changed-files.ts'
+import { findQuickUnitTests, SUITE_ENV } from '../lanes/suites.ts'
 import { describeScore } from './stryker-score.ts'
-import { JEST_FLAGS, ROOT, TOOL_ENV } from './tools.ts'
 
 const VERSION = '10.1.1'
 const HOME = cacheFolder('stryker', VERSION)
@@ -18,7 +18,7 @@ const STRYKER = join(HOME, 'node_modules', '.bin', 'stryker')
 
 const [base = 'HEAD'] = process.argv.slice(2)
 const mutate = findChangedLines(base).filter(
-  (range) => /^packages\/.*(?<!\.test|\.d)\.ts(:|$)/.test(range) && !range.includes('/testing/'),
+  (range) => /^packages\/(?!lab\/).*(?<!\.test|\.d)\.ts(:|$)/.test(range) && !range.includes('/testing/'),
 )
 if (mutate.length === 0) {
   console.error(`No line of a package differs from ${base}. Name the commit before your change: npm run test:stryker -- HEAD~`)

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
-import type { Lifetime } from '../../test/lab/machine/lifetime.ts'
-import { start } from '../../test/lab/machine/processes.ts'
+import type { Lifetime } from './lifetime.ts'
+import { start } from './processes.ts'
 
 /** Starts a program on each core that never waits; the returned function ends them. */
 export function occupyCores(lifetime: Lifetime): () => Promise<unknown> {

@@ -20,14 +20,14 @@ import {
   startFastWorker,
 } from '@clarion/speaker'
 import { lanConfig, type Transport, type TransportFactory } from 'memberlist-ts'
-import { memoryUdp } from '../../packages/bfd/src/testing/memory-udp.ts'
-import type { Transport as BgpTransport } from '../../packages/bgp/src/net/transport.ts'
-import { MemoryRouter } from '../../packages/bgp/src/testing/memory-router.ts'
-import { type SpeakerFlags, speakerFlags } from '../../packages/speaker/src/flags.ts'
-import type { KeptFacts } from '../../packages/speaker/src/main/kept-facts.ts'
-import { createState, type State } from '../../packages/speaker/src/main/state.ts'
-import { heartbeatOptions } from '../../packages/speaker/src/speaker.ts'
-import { BgpAnnouncer } from '../../packages/speaker/src/worker/bgp/bgp-announcer.ts'
+import { memoryUdp } from '../../../bfd/src/testing/memory-udp.ts'
+import type { Transport as BgpTransport } from '../../../bgp/src/net/transport.ts'
+import { MemoryRouter } from '../../../bgp/src/testing/memory-router.ts'
+import { type SpeakerFlags, speakerFlags } from '../../../speaker/src/flags.ts'
+import type { KeptFacts } from '../../../speaker/src/main/kept-facts.ts'
+import { createState, type State } from '../../../speaker/src/main/state.ts'
+import { heartbeatOptions } from '../../../speaker/src/speaker.ts'
+import { BgpAnnouncer } from '../../../speaker/src/worker/bgp/bgp-announcer.ts'
 import type { Leash } from './leash.ts'
 
 export const rank: Rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))

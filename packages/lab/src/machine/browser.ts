@@ -7,7 +7,7 @@ import { nodeProgram, type Program, start } from './processes.ts'
 import { ensure } from './requirements.ts'
 import { run } from './run.ts'
 
-const CLARION = join(import.meta.dirname, '..', '..', '..', 'dist', 'clarion.mjs')
+const CLARION = join(import.meta.dirname, '..', '..', '..', '..', 'dist', 'clarion.mjs')
 
 /** Installs Chromium if it can, or says in one sentence that it is missing. */
 export const whyNoBrowser = (): string | undefined => ensure([{ command: 'chromium', apt: 'chromium' }], console.error)

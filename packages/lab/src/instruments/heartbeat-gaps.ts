@@ -8,7 +8,7 @@
  */
 import { createInterface } from 'node:readline'
 import { openPacketSocket } from '@clarion/link/net'
-import { mac } from '../../../packages/inet/src/testing/addresses.ts'
+import { mac } from '../../../inet/src/testing/addresses.ts'
 import { linkNamed } from './arp-port.ts'
 import { epoch } from './epoch.ts'
 import type { HeartbeatGap } from './instruments.ts'

@@ -1,4 +1,4 @@
-import FastGlobalsEnvironment from '../../../test/lanes/jest-environment.mjs'
+import FastGlobalsEnvironment from '../../lanes/jest-environment.mjs'
 
 /** One failure shows that a bug is noticed, so the further tests of the file are skipped. Jest's `--bail` skips only further files. */
 export default class FirstFailureEnvironment extends FastGlobalsEnvironment {

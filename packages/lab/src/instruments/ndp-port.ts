@@ -5,7 +5,7 @@ import { ndpProbe } from '@clarion/l2/rules'
 import { decodeNdpFrame, encodeNdpFrame } from '@clarion/l2/wire'
 import { openPacketSocket } from '@clarion/link/net'
 import { ETHERTYPE_IPV6 } from '@clarion/link/wire'
-import { aLink } from '../../../packages/link/src/testing/links.ts'
+import { aLink } from '../../../link/src/testing/links.ts'
 import type { ArpPort } from './arp-port.ts'
 import { epoch } from './epoch.ts'
 

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { installDebianPackages } from '../../../scripts/apt.mjs'
+import { installDebianPackages } from './apt.mjs'
 import { SYSTEM_ENV, succeeds } from './run.ts'
 
 /** A program of the system that the lab needs, and its Debian package. */

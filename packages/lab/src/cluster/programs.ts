@@ -8,7 +8,7 @@ import type { Host } from '../network/topology.ts'
 import { NAMESPACE, SPEAKER_LABELS } from './manifests.ts'
 
 /** The bundles of this working tree. In the packaged demo this file is itself a part of dist/demo. */
-export const DIST = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../../../dist' : '..')
+export const DIST = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../../../../dist' : '..')
 
 /** A node has CPUs of its own. Here it has a fixed share of this machine's (sched(7), autogroup), if that is allowed. */
 export const OWN_SHARE = ['setsid', 'sh', '-c', '{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"', 'sh']

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder } from '../../../scripts/cache-folder.ts'
+import { cacheFolder } from '../machine/cache-folder.ts'
 import { run } from '../machine/run.ts'
 
 /** The release that clusters run before this one. */
@@ -14,7 +14,7 @@ export const RELEASE_WITHOUT_GATEWAYS = 'a29b015'
 export const FIRST_RELEASE_WITH_BGP = '5bc1f88'
 export const RELEASE_WITHOUT_BGP = 'aefe146'
 export const FIRST_RELEASE = '3359be8'
-const ROOT = join(import.meta.dirname, '..', '..', '..')
+const ROOT = join(import.meta.dirname, '..', '..', '..', '..')
 const LONGEST = 600_000 // ms, with packages to fetch
 
 export interface Release {

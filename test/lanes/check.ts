@@ -2,10 +2,11 @@
  * The checks to run while working: lint, types, and the quick unit tests that your change can affect. Arguments go to Jest, and
  * replace that choice.
  */
-import { findAffectedTests, packageOf } from '../test/lanes/affected.ts'
-import { SUITE_ENV } from '../test/lanes/suites.ts'
+
+import { jest, lint, types } from '../../scripts/tools.ts'
+import { findAffectedTests, packageOf } from './affected.ts'
 import { findFilesInWork } from './changed-files.ts'
-import { jest, lint, types } from './tools.ts'
+import { SUITE_ENV } from './suites.ts'
 
 /** These tests read the whole repository, so any change concerns them. */
 const ALWAYS = ['test/unit', 'test/handbook']

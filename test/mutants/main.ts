@@ -7,8 +7,8 @@
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { formatTally } from '../../test/lanes/tally.ts'
-import { findRecentFiles } from '../changed-files.ts'
+import { findRecentFiles } from '../lanes/changed-files.ts'
+import { formatTally } from '../lanes/tally.ts'
 import type { Mutant } from './mutant.ts'
 import { findStaleMutants, MUTANTS } from './mutants.ts'
 import { copyTree, findFalseAlarms, plantBug } from './run/plant.ts'

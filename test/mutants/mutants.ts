@@ -1,6 +1,6 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT } from '../tools.ts'
+import { ROOT } from '../../scripts/tools.ts'
 import { ALLOCATION_MUTANTS } from './allocation.ts'
 import { FAILOVER_MUTANTS } from './failover.ts'
 import type { Mutant } from './mutant.ts'
@@ -17,7 +17,7 @@ export function findStaleMutants(lists: Readonly<Record<string, readonly Mutant[
   for (const [list, mutants] of Object.entries(lists)) {
     for (const mutant of mutants) {
       const fault = whyStale(mutant, testFiles)
-      if (fault !== undefined) stale.set(mutant, `scripts/mutants/${list}: "${mutant.name}" ${fault}, or delete the entry.`)
+      if (fault !== undefined) stale.set(mutant, `test/mutants/${list}: "${mutant.name}" ${fault}, or delete the entry.`)
     }
   }
   return stale
