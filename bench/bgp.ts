@@ -1,5 +1,6 @@
-/** `npm run bench -- bgp [ROW…]`: BGP beside BIRD and MetalLB. Each row replaces its line in bench/results/bgp.md. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+/** `npm run bench -- bgp [ROW…]`: BGP beside BIRD and MetalLB. With `--save`, a row replaces its line in bench/results/bgp.md. */
+
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
@@ -13,6 +14,7 @@ import { frrExporter, metallbModule } from '../test/apiserver/metallb/module.ts'
 import { measureCut, measureIdleMemory, measurePlanned, measureTable } from './bgp/at-router.ts'
 import { measureChange, measureMemory } from './bgp/beside-metallb.ts'
 import { measuredOn } from './results/measured-on.ts'
+import { saveIfAsked } from './results/save.ts'
 
 const FILE = join(import.meta.dirname, 'results', 'bgp.md')
 const HEAD = `# BGP
@@ -81,7 +83,7 @@ const ROWS = [
 function keepLine(line: string): void {
   const lines = [line, ...(existsSync(FILE) ? readFileSync(FILE, 'utf8').split('\n') : [])]
   const newest = ROWS.flatMap(({ name }) => lines.find((one) => one.startsWith(`| \`${name}\``)) ?? [])
-  writeFileSync(FILE, `${HEAD}${newest.join('\n')}\n`)
+  saveIfAsked(FILE, `${HEAD}${newest.join('\n')}\n`)
 }
 
 const named = process.argv.slice(2)

@@ -1,17 +1,20 @@
 /**
  * `npm run bench [NAME…] [-- OPTION…]`: each file of this folder is a program that measures one thing beside its baseline; all, or those
- * named. Its output replaces bench/results/NAME.md. The words after `failover`, `bgp` and `connections` are their rows;
+ * named. With `--save`, its output replaces bench/results/NAME.md. The words after `failover`, `bgp` and `connections` are their rows;
  * these run only by name.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { ROOT } from '../scripts/tools.ts'
 import { measuredOn } from './results/measured-on.ts'
+import { SAVE_VARIABLE, saveIfAsked } from './results/save.ts'
 
-const given = process.argv.slice(2)
+process.env[SAVE_VARIABLE] = String(process.argv.includes('--save'))
+const given = process.argv.slice(2).filter((word) => word !== '--save')
 /** They store their results themselves, row by row. */
 const ALONE = ['failover', 'bgp', 'connections', 'year']
 const first = ALONE.includes(given[0] ?? '') ? 1 : given.findIndex((word) => word.startsWith('-'))
@@ -20,11 +23,12 @@ const options = first < 0 ? [] : given.slice(first)
 const files = readdirSync(join(ROOT, 'bench')).filter((file) => file.endsWith('.ts') && file !== 'main.ts')
 const names = files.map((file) => file.replace(/\.ts$/, '')).sort()
 if (given.includes('--help')) {
-  console.log('Usage: npm run bench -- [NAME…] [OPTION…]\n')
+  console.log('Usage: npm run bench -- [NAME…] [OPTION…] [--save]\n')
   console.log(`${names.map((name) => `  ${name}`).join('\n')}\n`)
   console.log(
     `Without a name, all but ${ALONE.join(', ')} run. The first lines of bench/NAME.ts describe a benchmark and its options.`,
   )
+  console.log('With --save, the figures replace the published ones in bench/results.')
   process.exit()
 }
 const unknown = wanted.filter((name) => !names.includes(name))
@@ -56,5 +60,5 @@ function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
   const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${printed.trim()}\n\`\`\`\n`
   const file = options.includes('--shapes') ? `${name}-shapes.md` : `${name}.md`
-  writeFileSync(join(ROOT, 'bench', 'results', file), text)
+  saveIfAsked(join(ROOT, 'bench', 'results', file), text)
 }

@@ -7,7 +7,7 @@
  * and one of ten has endpoints and is announced, which costs more. With `--minutes`, a quarter that runs out of time leaves Services out,
  * and says so.
  *
- * It rewrites bench/results/year.md after each step, and exits with 1 if a step fails or a goal is missed.
+ * With `--save` it rewrites bench/results/year.md after each step. It exits with 1 if a step fails or a goal is missed.
  */
 import { parseArgs } from 'node:util'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'

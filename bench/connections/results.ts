@@ -1,10 +1,12 @@
 /** The tables in bench/results/connections.md and deaths.md. A new measurement replaces the line of its event and subject. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RELEASED } from '@clarion/lab/cluster/release'
 import { UNTIL_NOTICED_MS } from '../../test/kubernetes/connections/power-cut.ts'
 import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
 import { measuredOn } from '../results/measured-on.ts'
+import { saveIfAsked } from '../results/save.ts'
 import type { HarmOfKind } from './deaths.ts'
 import { TRAEFIK_VERSION } from './traefik.ts'
 import { WEEK } from './week.ts'
@@ -84,7 +86,8 @@ export function keepRow(event: string, subject: string, runs: readonly Harm[]): 
 function replaceRow(file: string, head: string, names: readonly string[], columns: readonly (readonly unknown[])[]): void {
   const key = `| ${names.map((name) => `\`${name}\``).join(' | ')} |`
   const row = `${key} ${columns.map((figures) => figures.join(', ')).join(' | ')} | ${measuredOn()} |`
+  console.log(row)
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
   const others = lines.filter((line) => line.startsWith('| `') && !line.startsWith(key))
-  writeFileSync(file, `${head}${[...others, row].sort().join('\n')}\n`)
+  saveIfAsked(file, `${head}${[...others, row].sort().join('\n')}\n`)
 }

@@ -1,9 +1,11 @@
 /** The table of all rows, in bench/results/failover.md: a new measurement replaces the row's line. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { OUTAGES, renderOutages } from '../../scripts/generate/outages.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { measuredOn } from '../results/measured-on.ts'
+import { saveIfAsked } from '../results/save.ts'
 
 const FILE = join(import.meta.dirname, '..', 'results', 'failover.md')
 const HEAD = `# Failover
@@ -31,9 +33,8 @@ export function keep({ row, fault, nodes, runs, void: voided, figures, goal }: L
   lines.set(row, `| ${cells.join(' | ')} |`)
   const place = (name: string) => (order.includes(name) ? order.indexOf(name) : order.length)
   const sorted = [...lines].toSorted(([a], [b]) => place(a) - place(b)).map(([, line]) => line)
-  mkdirSync(dirname(FILE), { recursive: true })
-  writeFileSync(FILE, `${HEAD}${sorted.join('\n')}\n`)
-  writeFileSync(join(ROOT, OUTAGES), renderOutages())
+  saveIfAsked(FILE, `${HEAD}${sorted.join('\n')}\n`)
+  saveIfAsked(join(ROOT, OUTAGES), renderOutages())
 }
 
 const known = (): readonly string[] =>

@@ -1,5 +1,5 @@
 /** The course of the year. A step that fails is noted, and the steps after it still run. */
-import { writeFileSync } from 'node:fs'
+
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,6 +13,7 @@ import type { LogLine } from '@clarion/lab/machine/log-lines'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { CLAIMS_AT, METALLB_AT } from '../../test/apiserver/support/lane.ts'
 import { measuredOn } from '../results/measured-on.ts'
+import { saveIfAsked } from '../results/save.ts'
 import { LINKS_AT_ONCE, passLinks, passNode } from './passing.ts'
 import { describeCounts, judge, QUARTERS, type Results, renderResults, renderSamples } from './report.ts'
 import { count, listAt, takeSample } from './sample.ts'
@@ -116,7 +117,7 @@ class Year {
     this.#noteFacts()
     const command = ['npm run bench -- year', ...process.argv.slice(2)].join(' ')
     const text = `# year\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${renderResults(this.results)}\n\`\`\`\n`
-    writeFileSync(join(import.meta.dirname, '..', 'results', 'year.md'), text)
+    saveIfAsked(join(import.meta.dirname, '..', 'results', 'year.md'), text)
   }
 
   /** Nodes and links keep pace with the Services. */
