@@ -47,7 +47,7 @@ test('the kept configuration opens after an upgrade, and without BGP after a rol
   assert.deepEqual(ourConfig.readKeptConfig(keptBy(earlier)), layer2)
   assert.deepEqual(earlier.readKeptConfig(keptBy(ourConfig)), layer2)
 
-  const last: typeof ourConfig = await importEarlier('kube/src/kinds/kept-configuration.ts', RELEASED)
+  const last: typeof ourConfig = await importEarlier('kinds/src/clarion/kept-configuration.ts', RELEASED)
   assert.deepEqual(ourConfig.readKeptConfig(keptBy(last)), ourConfig.readKeptConfig(keptBy(ourConfig)))
   assert.deepEqual(last.readKeptConfig(keptBy(ourConfig)), last.readKeptConfig(keptBy(last)))
 })

@@ -6,10 +6,10 @@
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import {
   earlierRelease,
-  FIRST_RELEASE,
-  FIRST_RELEASE_WITH_BGP,
-  RELEASE_BEFORE_LAST,
+  OLDER_RELEASES,
   RELEASE_WITHOUT_BGP,
+  RELEASE_WITHOUT_GATEWAYS,
+  RELEASED,
   RELEASES_WITHOUT_MOVES,
   whyNoRelease,
 } from '@clarion/lab/cluster/release'
@@ -31,6 +31,10 @@ import { buildFlannel, whyNoFlannel } from '../kubernetes/flannel.ts'
 
 const progress = (line: string): void => console.log(`  ${line}`)
 
+function buildReleases(commits: readonly string[]): void {
+  for (const commit of commits) if (whyNoRelease(commit) === undefined) earlierRelease(progress, commit)
+}
+
 /** A function `whyNo…` installs the Debian packages that it misses. */
 const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])[] = [
   [/\/(lan|apiserver)\//, whyNoLan],
@@ -51,13 +55,11 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/bgp-tshark/, () => ensure([TSHARK], progress)],
   [/\/servers\/links/, () => ensure([OPEN_VSWITCH], progress)],
   [/\/servers\/kernel/, () => whyNoRouter('bird') ?? ensure([IPVSADM], progress)],
-  [/commands\/late-restore/, () => RELEASES_WITHOUT_MOVES.map((name) => whyNoRelease(name) ?? earlierRelease(progress, name))],
-  [/upgrade/, () => whyNoRelease() ?? earlierRelease(progress)],
-  [/upgrade(-controller|-kept|\.slow)/, () => whyNoRelease('a29b015') ?? earlierRelease(progress, 'a29b015')],
-  [/\/lan\/upgrade(\.slow|-kept)/, () => whyNoRelease(RELEASE_WITHOUT_BGP) ?? earlierRelease(progress, RELEASE_WITHOUT_BGP)],
-  [/\/lan\/upgrade\.slow/, () => whyNoRelease(RELEASE_BEFORE_LAST) ?? earlierRelease(progress, RELEASE_BEFORE_LAST)],
-  [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE_WITH_BGP) ?? earlierRelease(progress, FIRST_RELEASE_WITH_BGP)],
-  [/\/lan\/upgrade\.slow/, () => whyNoRelease(FIRST_RELEASE) ?? earlierRelease(progress, FIRST_RELEASE)],
+  [/commands\/late-restore/, () => buildReleases(RELEASES_WITHOUT_MOVES)],
+  [/upgrade/, () => buildReleases([RELEASED])],
+  [/upgrade-(controller|kept)/, () => buildReleases([RELEASE_WITHOUT_GATEWAYS])],
+  [/\/lan\/upgrade-kept/, () => buildReleases([RELEASE_WITHOUT_BGP])],
+  [/\/lan\/upgrade\.slow/, () => buildReleases(OLDER_RELEASES)],
 ]
 
 export async function downloadFor(files: readonly string[]): Promise<void> {

@@ -5,15 +5,24 @@ import { join } from 'node:path'
 import { cacheFolder } from '../machine/cache-folder.ts'
 import { run } from '../machine/run.ts'
 
+/** The commit of each version. */
+export const RELEASES = {
+  '0.1': '3359be8',
+  '0.2': 'aefe146',
+  '0.3': '5bc1f88',
+  '0.4': 'a29b015',
+  '0.5': '89e586f',
+  '0.6': 'e847c0f',
+  '0.7': 'd1fb213',
+  '0.8': 'b8ba0c9',
+}
 /** The release that clusters run before this one. */
-export const RELEASED = 'd1fb213'
-export const RELEASE_BEFORE_LAST = 'e847c0f'
+export const RELEASED = RELEASES['0.8']
+export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** They have `clarion backup`, but no late restore. */
-export const RELEASES_WITHOUT_MOVES = ['89e586f', 'e847c0f']
-export const RELEASE_WITHOUT_GATEWAYS = 'a29b015'
-export const FIRST_RELEASE_WITH_BGP = '5bc1f88'
-export const RELEASE_WITHOUT_BGP = 'aefe146'
-export const FIRST_RELEASE = '3359be8'
+export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
+export const RELEASE_WITHOUT_GATEWAYS = RELEASES['0.4']
+export const RELEASE_WITHOUT_BGP = RELEASES['0.2']
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..')
 const LONGEST = 600_000 // ms, with packages to fetch
 
