@@ -1,4 +1,4 @@
-/** The rules of one node alone; random histories of many nodes are in test/sim/failover. */
+/** The rules of one node alone; random histories of many nodes are in test/chaos. */
 import type { Ip, Mac } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import type { Heartbeat } from '../wire/heartbeat.ts'
@@ -389,4 +389,16 @@ test('without gossip, replaced nodes are forgotten after a thousand, and a dead 
   expect([list('replaced', 'a'), list('dead', 'a')]).toEqual([undefined, undefined])
   for (let n = 0; n < 1_000; n++) hear(`passing-${n}`)
   expect([list('dead', 'a'), list('replaced', 'a')]).toEqual([undefined, 'replaced'])
+})
+
+test.each([
+  ['a', [LINK]],
+  ['b', []],
+])('of two holders with equal terms, the better rank keeps the address: %s', (best, held) => {
+  const { rules, now: begun } = holder((node) => (node === best ? '1' : '2'))
+  const now = hearB(rules, begun, 1_000, [])
+  const own = rules.tick(now + 100).flatMap((effect) => (effect.do === 'send' ? effect.heartbeat.holds : []))
+  expect(own).toHaveLength(1)
+  hearB(rules, now + 100, 300, own)
+  expect(rules.holdsOn(VIP)).toEqual(held)
 })

@@ -32,3 +32,8 @@ test('when many members are silent at once, a few get requests at a time, each i
   expect(asked.map((names) => names.length)).toEqual(Array(8).fill(3))
   expect(new Set(asked.flat()).size).toBe(20)
 })
+
+test('two members that do not hear each other are each told of the other', () => {
+  const pairs = Array.from(members(2).apart(10), ({ to, of }) => `${to.node} of ${of.node}`)
+  expect(pairs).toEqual(['n0 of n1', 'n1 of n0'])
+})
