@@ -8,7 +8,7 @@ import { ROOT } from './tools.ts'
 /** The folders of the package and of the headers that its addon is compiled with; undefined if it is not installed. */
 export function rawSocketFolders(): { readonly home: string; readonly nan: string } | undefined {
   try {
-    const home = dirname(createRequire(join(ROOT, 'packages', 'cli', 'package.json')).resolve('raw-socket/package.json'))
+    const home = dirname(createRequire(join(ROOT, 'packages', 'diagnosis', 'package.json')).resolve('raw-socket/package.json'))
     return { home, nan: dirname(createRequire(join(home, 'package.json')).resolve('nan/package.json')) }
   } catch {
     return undefined

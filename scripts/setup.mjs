@@ -124,7 +124,7 @@ function compileAddon(home) {
  * fits only the Node version that it is compiled for.
  */
 function compileRawSocket(home) {
-  const folder = folderOf('raw-socket', join(root, 'packages', 'cli'))
+  const folder = folderOf('raw-socket', join(root, 'packages', 'diagnosis'))
   const nan = folder && folderOf('nan', folder)
   if (nan === undefined) return
   const tried = join(folder, 'build', 'Release')

@@ -1,8 +1,8 @@
 /** Log, metrics, `clarion explain` and the condition of a Service say what the wire shows. */
 import type { ServiceState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { reportedPart } from '../../packages/cli/src/reports/announcement-part.ts'
 import { announcedCondition } from '../../packages/core/src/status/announced-condition.ts'
+import { reportedPart } from '../../packages/diagnosis/src/reports/announcement-part.ts'
 import { type L2StatusView, serviceL2StatusSchema, viewL2Status } from '../../packages/kinds/src/metallb/service-l2-status.ts'
 import { type Service, servicesOf } from './cluster.ts'
 import { type Breach, reaches, type Sight } from './judge-answers.ts'

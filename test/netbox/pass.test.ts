@@ -1,11 +1,12 @@
 /** Whole passes between a simulated cluster and the fake NetBox. */
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import type { ClusterConnection } from '../../packages/cli/src/cluster/connection.ts'
 import { listAddresses, renderAddresses } from '../../packages/cli/src/commands/addresses.ts'
-import { netBoxFindings } from '../../packages/cli/src/commands/doctor/netbox-findings.ts'
-import { explainService } from '../../packages/cli/src/commands/explain/explain-service.ts'
 import { renderPass } from '../../packages/cli/src/commands/netbox/netbox.ts'
 import { describeAddressUse } from '../../packages/cli/src/commands/ui/view/address-map.ts'
+import { netBoxFindings } from '../../packages/diagnosis/src/checks/settings/netbox-findings.ts'
+import type { ClusterConnection } from '../../packages/diagnosis/src/cluster/connection.ts'
+import { SETTINGS } from '../../packages/diagnosis/src/cluster/testing/test-cluster.ts'
+import { explainService } from '../../packages/diagnosis/src/explain/explain-service.ts'
 import type { SendHttp } from '../../packages/netbox/src/client.ts'
 import { FakeNetBox, type FakePlan, stampsOf, TOKEN } from './fake.ts'
 import { type Gate, openSite, type Site, sendTo, writesOf } from './site.ts'
@@ -54,6 +55,7 @@ const connection = () =>
     unread: new Map(),
     ask: async () => [],
     speakers: () => [],
+    settings: SETTINGS,
   }) as unknown as ClusterConnection
 const findings = () => netBoxFindings(connection(), now).map(({ level, message }) => `${level} ${message}`)
 
@@ -363,12 +365,12 @@ describe('what operators see', () => {
     netbox.add('ip-addresses', { address: '192.0.2.129/24', description: 'camera\n\u001b[31m<b>\u202e' })
     await site.pass()
     await site.create('new', fixed('192.0.2.129'))
-    expect(renderAddresses(listAddresses(connection(), undefined, { pools: [] }), 'table')).toMatch(
+    expect(renderAddresses(listAddresses(connection(), { pools: [] }), 'table')).toMatch(
       /192\.0\.2\.129 +1 +lan +excluded +- +closed by NetBox: recorded for camera \[31m<b>\n/,
     )
-    const { entries } = listAddresses(connection(), undefined, { pools: [], state: 'excluded' })
+    const { entries } = listAddresses(connection(), { pools: [], state: 'excluded' })
     expect(entries.map(describeAddressUse)).toEqual(['excluded, closed by NetBox: recorded for camera [31m<b>'])
-    const explain = (key: string) => explainService(key, connection(), { lbClass: undefined, ignoreExcludeLB: false, at: '' })
+    const explain = (key: string) => explainService(key, connection(), '')
     expect((await explain('shop/new')).decision.no?.remedy).toContain('closed by NetBox: recorded for camera')
     expect((await explain('shop/old')).notes).toContainEqual(expect.stringContaining('closed by NetBox: recorded for printer'))
     expect(JSON.stringify(site.sim.folder.events)).toMatch(/^(?!.*camera).*192\.0\.2\.129 is excluded/)

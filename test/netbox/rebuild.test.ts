@@ -1,9 +1,9 @@
 /** What `clarion restore`, the passes and `doctor` say in a rebuilt cluster, and what its controller then does. */
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import type { ClusterConnection } from '../../packages/cli/src/cluster/connection.ts'
 import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
-import { netBoxFindings } from '../../packages/cli/src/commands/doctor/netbox-findings.ts'
 import { renderPass } from '../../packages/cli/src/commands/netbox/netbox.ts'
+import { netBoxFindings } from '../../packages/diagnosis/src/checks/settings/netbox-findings.ts'
+import type { ClusterConnection } from '../../packages/diagnosis/src/cluster/connection.ts'
 import { watchWrites } from './failures.ts'
 import { FakeNetBox } from './fake.ts'
 import { openSite, type Site } from './site.ts'

@@ -2,8 +2,8 @@
 import type { Decision, Refusal } from '@clarion/core'
 import { familyOf } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
-import { decideAll } from '../../packages/cli/src/cluster/decide.ts'
-import { decisionReason, lossReason } from '../../packages/cli/src/reports/decision-part.ts'
+import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
+import { decisionReason, lossReason } from '../../packages/diagnosis/src/reports/decision-part.ts'
 import { type Manifest, NAMESPACE, namespace, openStage, pool, quota, reservation, type StageOptions, service } from './stage.ts'
 
 const [ONE, TWO, ELSEWHERE, SIX] = ['192.0.2.1', '192.0.2.2', '198.51.100.1', '2001:db8::1'] as const

@@ -72,11 +72,8 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
   ['packages/!(speaker|lab)/src/**/*.ts', /^@clarion\/speaker/, PROGRAMS],
   ['packages/!(cli)/src/**/*.ts', /^@clarion\/cli/, PROGRAMS],
   ['packages/ui/src/**/*.{ts,tsx}', /^(node:|@clarion\/|memberlist-ts)/, 'the command line decides, and the page only lays out'],
-  ['packages/cli/src/**/*.ts', /^memberlist-ts/, 'the command line is no gossip member'],
+  ['packages/{cli,diagnosis}/src/**/*.ts', /^memberlist-ts/, 'the command line is no gossip member'],
   ['packages/cli/src/!(commands)/**/*.ts', /\/commands\//, 'shared code never imports a command'],
-  ['packages/cli/src/{feed,reports,cluster,output}/**/*.ts', /\/troubles\//, FLOORS],
-  ['packages/cli/src/{reports,cluster,output}/**/*.ts', /\/feed\//, FLOORS],
-  ['packages/cli/src/{cluster,output}/**/*.ts', /\/reports\//, FLOORS],
   ['packages/!(lab)/src/**/*.ts', /^@clarion\/lab/, 'the lab runs the product, and the product does not know it'],
   ['packages/*/src/**/*.{ts,tsx,mjs}', /\.\.\/(scripts|test|bench)\//, 'everything that ships lies in a package'],
   ['scripts/**/*.{ts,mjs}', /\.\.\/(test|bench)\//, 'a release is built without tests and benchmarks'],
@@ -84,6 +81,9 @@ const BANS: readonly (readonly [from: string, ban: RegExp, because: string])[] =
   ['{scripts,test,bench}/**/*.ts', /\.\.\/packages\/lab\//, 'the lab is imported by its name'],
   // The lab assembles the programs from their parts, so it alone may reach into other packages.
   ['packages/!(lab)/src/**/*.ts', /\.\.\/\.\.\/[a-z0-9-]+\/src\//, 'packages meet at their exports'],
+  ['packages/diagnosis/src/{evidence,connect,prediction,feed,reports,cluster,words}/**/*.ts', /\/checks\//, FLOORS],
+  ['packages/diagnosis/src/{reports,cluster,words}/**/*.ts', /\/feed\//, FLOORS],
+  ['packages/diagnosis/src/{cluster,words}/**/*.ts', /\/reports\//, FLOORS],
 ]
 
 const IMPORT =

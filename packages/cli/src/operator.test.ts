@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { VERSION } from '@clarion/program'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { advertisementYaml, nodeYaml, poolYaml, reservationYaml, serviceYaml } from './cluster/testing/test-cluster.ts'
+import {
+  advertisementYaml,
+  nodeYaml,
+  poolYaml,
+  reservationYaml,
+  serviceYaml,
+} from '../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { toCsv } from './commands/addresses.ts'
 import { runCommand } from './run.ts'
 

@@ -1,33 +1,13 @@
 /** Options that every command has. */
 
 import { parseDuration } from '@clarion/core'
+import { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from '@clarion/diagnosis'
 import { type ClusterLocation, clusterLocation, FlagRefused } from '@clarion/program'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { FORMATS, type Format } from './output/answer.ts'
 
-/** The options that describe the installation. At an API server their defaults come from its pods. */
-export interface Settings {
-  /** Clarion's namespace. */
-  readonly namespace: string
-  /** The value of -n, if it is not Clarion's namespace. */
-  readonly serviceNamespace?: string | undefined
-  readonly lbClass?: string | undefined
-  readonly ignoreExcludeLb: boolean
-  readonly speakerLabels: string
-  readonly healthPort: number
-}
-
-export interface CommonOptions extends Settings {
+export interface CommonOptions extends ClusterOptions {
   readonly output: Format
-  /** The command only reads the present state, so -n may name the namespace of Services, as for kubectl. */
-  readonly acceptsServiceNamespace?: boolean
-  readonly allNamespaces?: boolean
-  readonly cluster: ClusterLocation
-  readonly kubeconfig?: string
-  readonly context?: string
-  readonly speakerSockets?: string
-  /** The names of the options that stand on the command line. */
-  readonly given: ReadonlySet<string>
 }
 
 export interface ConnectOptions extends CommonOptions {
@@ -68,9 +48,6 @@ export function duration(text: string): number {
   return ms
 }
 
-export const USUAL_NAMESPACE = 'metallb-system'
-export const DEFAULT_HEALTH_PORT = 17_472
-
 export const SHARED_OPTIONS = 'Shared options:'
 
 export function addCommonOptions(command: Command, formats: readonly string[] = FORMATS): Command {
@@ -91,9 +68,11 @@ export function addClusterOptions(command: Command): Command {
   ]
   if (command.getOptionValue('acceptsServiceNamespace'))
     usual.push(new Option('-A, --all-namespaces', 'the Services of all namespaces, even with -n'))
+  const ignoreExclude = new Option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb').default(false)
+  ignoreExclude.attributeName = () => 'ignoreExcludeLB' // The rules spell it so.
   const rare = [
     new Option('--lb-class <name>', 'the --lb-class of the controller and the speakers'),
-    new Option('--ignore-exclude-lb', 'the speakers run with --ignore-exclude-lb').default(false),
+    ignoreExclude,
     new Option('--speaker-labels <selector>', 'label selector of the speakers’ pods').default('app=metallb,component=speaker'),
     new Option('--health-port <port>', 'the speakers’ --health-probe-port').default(DEFAULT_HEALTH_PORT).argParser(parsed(port)),
     new Option(

@@ -1,11 +1,21 @@
 /** The command line: words and options in, one answer out. */
 
 import { ADDRESS_STATES } from '@clarion/core'
+import {
+  type ClusterConnection,
+  connectCluster,
+  isProblem,
+  type KindsToRead,
+  MOST_PORTS,
+  ownerReports,
+  peerReports,
+  readFiles,
+  surveyPools,
+} from '@clarion/diagnosis'
 import { objectsOf } from '@clarion/folder'
 import { BGP_KINDS } from '@clarion/kinds'
 import { CommandRefused, VERSION } from '@clarion/program'
 import { Argument, Command, Option } from 'commander'
-import { type ClusterConnection, connectCluster, type KindsToRead, readFiles } from './cluster/connection.ts'
 import {
   type AddressFilter,
   listAddresses,
@@ -21,7 +31,7 @@ import { completion, listNames, NAME_KINDS, type NameKind, SHELLS, type Shell } 
 import { convert, renderConversion } from './commands/convert/convert.ts'
 import { type DiagnoseOptions, diagnose, renderDiagnosis } from './commands/diagnose/diagnose.ts'
 import { type DoctorOptions, runDoctor } from './commands/doctor/doctor.ts'
-import { isProblem, renderFindings } from './commands/doctor/finding.ts'
+import { renderFindings } from './commands/doctor/render.ts'
 import { runExplain } from './commands/explain/explain.ts'
 import { type LeaveOptions, leaveCluster, renderLeave } from './commands/leave.ts'
 import { type NetBoxOptions, parseClusterId, renderPass, runNetBox } from './commands/netbox/netbox.ts'
@@ -49,10 +59,6 @@ import {
 } from './options.ts'
 import { type Answer, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
-import { MOST_PORTS } from './reports/connect/try-services.ts'
-import { ownerReports } from './reports/owners.ts'
-import { peerReports } from './reports/peers.ts'
-import { surveyPools } from './reports/survey-pools.ts'
 
 /** Called with the result of the command. */
 export type Take = (answer: Answer, options: Pick<CommonOptions, 'output'>) => void
@@ -124,8 +130,8 @@ function addReportCommands({ program, take, say }: Commands): void {
         'with -o nftables: where clients’ packets arrive; repeatable (default: the interface of the node’s route to the address)',
         (name, before?: readonly string[]) => several(parsed(parseInterface)(name), before),
       ),
-    async (connection, { lbClass, output, namespace, interface: interfaces = [] }: PoolsOptions, names) => {
-      const survey = surveyPools(connection, lbClass, names)
+    async (connection, { output, namespace, interface: interfaces = [] }: PoolsOptions, names) => {
+      const survey = surveyPools(connection, names)
       const reports = poolReports(survey)
       if (String(output) === 'nftables') return { value: reports, text: () => renderNftables(survey.plan, interfaces), code: 0 }
       return { value: reports, text: (paint) => renderPools(reports, output === 'wide', namespace, paint), code: 0 }
@@ -144,7 +150,7 @@ function addReportCommands({ program, take, say }: Commands): void {
           .conflicts('state'),
       ),
     async (connection, options: CommonOptions & Omit<AddressFilter, 'pools'>, pools) => {
-      const list = listAddresses(connection, options.lbClass, { ...options, pools })
+      const list = listAddresses(connection, { ...options, pools })
       const code = list.entries.length < (options.free ?? 0) ? 1 : 0
       return { value: reportAddresses(list), text: () => renderAddresses(list, options.output), code }
     },
@@ -156,8 +162,7 @@ function addReportCommands({ program, take, say }: Commands): void {
     .action(async (options: CommonOptions & { readonly watch: boolean }) => {
       if (options.watch) return watchOwners(options, say)
       const connection = await connectCluster(options)
-      const { lbClass } = connection.settings ?? options
-      const reports = await ownerReports(connection, lbClass, new Date().toISOString()).finally(connection.close)
+      const reports = await ownerReports(connection, new Date().toISOString()).finally(connection.close)
       take({ value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }, options)
     })
   answering(
@@ -217,7 +222,7 @@ function addCheckCommands({ program, take, warn }: Commands): void {
     .action(async (options: PlanOptions & NodeFailureOptions) => {
       if (options.nodeFailure !== undefined) {
         const connection = await connectCluster(options, { ...WITH_BGP, mayMiss: ['AddressClaim'] })
-        return take(await planNodeFailure(connection, { ...options, ...connection.settings }).finally(connection.close), options)
+        return take(await planNodeFailure(connection, options).finally(connection.close), options)
       }
       const report = await planManifests(options)
       const { faults, bgpFaults, warnings, changes } = report

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
-import { poolYaml, serviceYaml } from './cluster/testing/test-cluster.ts'
+import { poolYaml, serviceYaml } from '../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { runCommand } from './run.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'clarion-run-'))

@@ -2,9 +2,9 @@
 import { addAbortSignal, pipeline, Readable, Transform } from 'node:stream'
 import type { Ip } from '@clarion/inet'
 import { virtualClock } from 'memberlist-ts'
-import type { SpeakerPort } from '../../../packages/cli/src/cluster/ask-speakers.ts'
-import { AT, nodeYaml, serviceYaml, testCluster } from '../../../packages/cli/src/cluster/testing/test-cluster.ts'
-import { followSpeakers } from '../../../packages/cli/src/feed/follow-speakers.ts'
+import type { SpeakerPort } from '../../../packages/diagnosis/src/cluster/ask-speakers.ts'
+import { AT, nodeYaml, serviceYaml, testCluster } from '../../../packages/diagnosis/src/cluster/testing/test-cluster.ts'
+import { followSpeakers } from '../../../packages/diagnosis/src/feed/follow-speakers.ts'
 import { aLink } from '../../../packages/link/src/testing/links.ts'
 import { createObserved } from '../../../packages/speaker/src/main/l2/observed.ts'
 import { OwnersPage } from '../../../packages/speaker/src/main/owners/owners-page.ts'
@@ -79,10 +79,7 @@ export async function openStage() {
     /** `shown` is the report as of the last `onChange`. */
     async follow(ports: readonly SpeakerPort[] = speakers.map(({ port }) => port)) {
       const onChange = (): void => void Object.assign(screen, { shown: feed.report(), changes: screen.changes + 1 })
-      const feed = followSpeakers(
-        { ...cluster, facts, speakers: () => ports },
-        { lbClass: undefined, onChange, clock, wallNow: clock.now },
-      )
+      const feed = followSpeakers({ ...cluster, facts, speakers: () => ports }, { onChange, clock, wallNow: clock.now })
       const screen = {
         feed,
         shown: feed.report(),

@@ -8,14 +8,22 @@ import {
   spanOf,
   whyNotForNamespace,
 } from '@clarion/core'
+import {
+  type AddressRow,
+  type ClusterConnection,
+  describeRow,
+  type PoolSurvey,
+  type Reason,
+  rangeText,
+  renderHeldRelease,
+  shortCount,
+  surveyPools,
+  toAddressRow,
+} from '@clarion/diagnosis'
 import { BITS } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
-import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Format } from '../output/answer.ts'
 import { table } from '../output/table.ts'
-import { type AddressRow, describeRow, rangeText, renderHeldRelease, shortCount, toAddressRow } from '../reports/address-words.ts'
-import type { Reason } from '../reports/explanation.ts'
-import { type PoolSurvey, surveyPools } from '../reports/survey-pools.ts'
 
 export const SHEET_FORMATS = ['csv', 'netbox'] as const
 export const MOST_LISTED = 65_536
@@ -39,9 +47,9 @@ export interface AddressList extends Pick<AddressReport, 'held' | 'notes'> {
   readonly entries: readonly PlannedAddress[]
 }
 
-export function listAddresses(connection: ClusterConnection, lbClass: string | undefined, filter: AddressFilter): AddressList {
+export function listAddresses(connection: ClusterConnection, filter: AddressFilter): AddressList {
   const { pools: names, serviceNamespace, state, free } = filter
-  const survey = surveyPools(connection, lbClass, names)
+  const survey = surveyPools(connection, names)
   const labels = connection.facts.namespaces.get(serviceNamespace ?? '')
   const all = listStretches(survey).filter(
     (entry) =>

@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { connectCluster } from '@clarion/diagnosis'
 import type { Command, Option } from 'commander'
 import { parse } from 'yaml'
 import * as z from 'zod'
-import { connectCluster } from '../cluster/connection.ts'
 import type { CommonOptions } from '../options.ts'
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const

@@ -1,9 +1,9 @@
 /** Removes Clarion's changes from a cluster, except for the addresses: for a move to MetalLB, or to another load balancer. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LeaseView, leaseName, OUR_CONDITIONS, type Outcome } from '@clarion/core'
+import type { ClusterConnection } from '@clarion/diagnosis'
 import { type ApiClient, cleanService, dropBgpStatuses, dropClaim, dropKeptConfig, leasePort, leftBehind } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
-import type { ClusterConnection } from '../cluster/connection.ts'
 import type { CommonOptions } from '../options.ts'
 
 export interface LeaveOptions extends CommonOptions {

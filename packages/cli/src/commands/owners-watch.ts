@@ -1,17 +1,26 @@
 /** `clarion owners --watch`: the table, the known moves, and then a line for each change. `-o json` prints one event per line. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  cannotSeeOwners,
+  describeCause,
+  describeTroubles,
+  followCluster,
+  followSpeakers,
+  isInScope,
+  type LiveConnection,
+  type Move,
+  nameSome,
+  type OwnerReport,
+  type SpeakersReport,
+  silenceNotes,
+  timeText,
+  whyUnread,
+} from '@clarion/diagnosis'
 import { CommandRefused } from '@clarion/program'
 import { stringify } from 'yaml'
-import { whyUnread } from '../cluster/connection.ts'
-import { followCluster, type LiveConnection } from '../cluster/follow-cluster.ts'
-import { nameSome, silenceNotes } from '../cluster/speaker-answers.ts'
-import { followSpeakers } from '../feed/follow-speakers.ts'
-import type { Move, SpeakersReport } from '../feed/report.ts'
 import type { CommonOptions } from '../options.ts'
 import type { Format } from '../output/answer.ts'
 import { PLAIN } from '../output/paint.ts'
-import { timeText } from '../output/times.ts'
-import { cannotSeeOwners, describeCause, describeTroubles, isInScope, type OwnerReport } from '../reports/owners.ts'
 import { renderOwners } from './owners.ts'
 
 /** The reports of several speakers about one move arrive within this time. */
@@ -37,7 +46,7 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
     connection.close()
     throw new CommandRefused(whyUnread(unreadServices))
   }
-  const feed = followSpeakers(connection, { lbClass: connection.settings.lbClass, onChange })
+  const feed = followSpeakers(connection, { onChange })
   const findEvents = trackEvents()
   await feed.ready
   for (let isFirst = true; ; isFirst = false) {

@@ -1,9 +1,9 @@
 import type { AnnouncingNode, ServiceKey } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
-import type { ClusterConnection } from '../cluster/connection.ts'
-import { AT, poolYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import type { ClusterConnection } from '../../../diagnosis/src/cluster/connection.ts'
+import { AT, poolYaml, serviceYaml, testCluster } from '../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { ownerReports } from '../../../diagnosis/src/reports/owners.ts'
 import { PLAIN } from '../output/paint.ts'
-import { ownerReports } from '../reports/owners.ts'
 import { renderOwners } from './owners.ts'
 
 const LAN = poolYaml('lan', '192.0.2.128/30')
@@ -36,7 +36,7 @@ const says = (node: string, held: readonly string[], more: object = {}, inSubnet
   },
 })
 
-const rendered = async (connection: ClusterConnection) => renderOwners(await ownerReports(connection, undefined, AT), PLAIN)
+const rendered = async (connection: ClusterConnection) => renderOwners(await ownerReports(connection, AT), PLAIN)
 const withStatuses = (
   connection: ClusterConnection,
   announced: ReadonlyMap<ServiceKey, readonly AnnouncingNode[]>,
@@ -62,7 +62,7 @@ describe('owners', () => {
     ],
   ])('of two holders with the address in their subnets: %j, are %j', async (inSubnets, nodes) => {
     const replies = inSubnets.map((inSubnet, i) => says(`n${i + 1}`, ['192.0.2.128'], {}, inSubnet))
-    const { owners } = await ownerReports(await testCluster(LAN + WEB, {}, replies), undefined, AT)
+    const { owners } = await ownerReports(await testCluster(LAN + WEB, {}, replies), AT)
     expect(owners.map(({ node }) => node)).toEqual(nodes)
   })
 
@@ -113,14 +113,14 @@ ADDRESS       SERVICE    NODE   INTERFACES   SINCE   WHY
     for (const [held, from] of [[[], 'status'] as const, [['192.0.2.128'], 'speaker'] as const]) {
       const { addresses } = says('n1', held).answer.body
       const connection = await testCluster(LAN + WEB, {}, [says('n1', held, { addresses: { ...addresses, more: 1 } })])
-      expect((await ownerReports(withStatuses(connection, said), undefined, AT)).owners).toMatchObject([{ node: 'n1', from }])
+      expect((await ownerReports(withStatuses(connection, said), AT)).owners).toMatchObject([{ node: 'n1', from }])
     }
   })
 
   test('after a power loss the status of the dead node does not count, although gossip still lists it', async () => {
     const said = new Map([['shop/web', ['n1', 'n2'].map((node) => ({ node, interfaces: ['eth0'] }))]])
     const connection = withStatuses(await testCluster(LAN + WEB, {}, [says('n2', ['192.0.2.128'])]), said)
-    expect((await ownerReports(connection, undefined, AT)).owners).toMatchObject([{ node: 'n2' }])
+    expect((await ownerReports(connection, AT)).owners).toMatchObject([{ node: 'n2' }])
   })
 
   test('two answering nodes are two lines, and the speakers’ own problems are shown', async () => {
@@ -137,9 +137,9 @@ ADDRESS       SERVICE    NODE   INTERFACES   SINCE   WHY
 
   test('manifests without the pods of speakers: a note says that explain computes the owners', async () => {
     const silent = [{ from: '127.0.0.1:1', answer: { failure: 'no speaker listens there' } }]
-    const { notes } = await ownerReports(await testCluster(LAN + WEB, {}, silent), undefined, AT)
+    const { notes } = await ownerReports(await testCluster(LAN + WEB, {}, silent), AT)
     expect(notes).toContain('no pod of a speaker is in the test: `clarion explain` computes which node would answer')
-    const { notes: inCluster } = await ownerReports(await testCluster(LAN + WEB, { client: {} as never }, silent), undefined, AT)
+    const { notes: inCluster } = await ownerReports(await testCluster(LAN + WEB, { client: {} as never }, silent), AT)
     expect(inCluster).toEqual(['127.0.0.1:1 did not answer: no speaker listens there'])
   })
 

@@ -1,8 +1,8 @@
 /** The table of `clarion owners`. */
+
+import { age, describeCause, type OwnerReports } from '@clarion/diagnosis'
 import type { Paint } from '../output/paint.ts'
 import { table } from '../output/table.ts'
-import { age } from '../output/times.ts'
-import { describeCause, type OwnerReports } from '../reports/owners.ts'
 
 export function renderOwners({ at, owners, notes, isBlind }: OwnerReports, paint: Paint): string {
   const rows = owners.map((one) => {

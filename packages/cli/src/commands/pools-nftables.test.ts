@@ -1,7 +1,7 @@
 /** test/lan/pool-rules.test.ts loads the table into a kernel. */
 import { expect, test } from '@jest/globals'
-import { poolYaml, reservationYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
-import { surveyPools } from '../reports/survey-pools.ts'
+import { poolYaml, reservationYaml, serviceYaml, testCluster } from '../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { surveyPools } from '../../../diagnosis/src/reports/survey-pools.ts'
 import { parseInterface, renderNftables } from './pools-nftables.ts'
 
 test('the sets join neighbouring pools, and leave out excluded addresses and those of nodes', async () => {
@@ -14,7 +14,7 @@ test('the sets join neighbouring pools, and leave out excluded addresses and tho
     serviceYaml('web', { ip: '192.0.2.60' }),
     '---\n{apiVersion: v1, kind: Node, metadata: {name: n1}, status: {addresses: [{type: InternalIP, address: 192.0.2.8}]}}\n',
   ]
-  const table = renderNftables(surveyPools(await testCluster(manifests.join('')), undefined).plan, [])
+  const table = renderNftables(surveyPools(await testCluster(manifests.join(''))).plan, [])
   expect(table.match(/\S+(?=,$)/gm)).toEqual(['192.0.2.0/29', '192.0.2.9-192.0.2.191', '192.0.2.200', '2001:db8::/64'])
 })
 

@@ -1,12 +1,18 @@
 import { describe, expect, test } from '@jest/globals'
-import { poolYaml, reservationYaml, resting, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import {
+  poolYaml,
+  reservationYaml,
+  resting,
+  serviceYaml,
+  testCluster,
+} from '../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { surveyPools } from '../../../diagnosis/src/reports/survey-pools.ts'
 import { PLAIN } from '../output/paint.ts'
-import { surveyPools } from '../reports/survey-pools.ts'
 import { poolReports, renderPools } from './pools.ts'
 
 const reports = async (manifests: string, ...names: readonly string[]) => {
   const connection = await testCluster(manifests)
-  return poolReports(surveyPools(connection, undefined, names))
+  return poolReports(surveyPools(connection, names))
 }
 const POOLS =
   poolYaml('lan', '192.0.2.128/30') +
@@ -50,7 +56,7 @@ ADDRESS                   COUNT   POOL   STATE      SERVICE     NOTE
     const annotations = `annotations: {clarion.dev/rest-released: '${rests}'}, `
     const lan = poolYaml('lan', '192.0.2.128/29').replace('metadata: {', `metadata: {${annotations}`)
     const connection = await testCluster(lan + serviceYaml('web', { ip: '192.0.2.130' }), {}, [], resting(129, 'shop'))
-    const found = poolReports(surveyPools(connection, undefined))
+    const found = poolReports(surveyPools(connection))
     expect(found.pools[0]?.families[0]).toMatchObject({ size: 8, used: 1, resting: 1, free })
     const text = renderPools(found, true, 'metallb-system', PLAIN)
     expect(text).toContain(bar)

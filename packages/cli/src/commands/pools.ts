@@ -1,20 +1,20 @@
 /** The use of each pool, and the holders of its addresses, as a value. `-o json` prints it. */
 import { compareIps, type PoolPlan, type Stretch } from '@clarion/core'
-import { cidrText, type Family, type Ip } from '@clarion/inet'
-import type { Paint } from '../output/paint.ts'
-import { table } from '../output/table.ts'
-import { timeText } from '../output/times.ts'
 import {
   type AddressRow,
   type Count,
   listTeams,
+  type PoolSurvey,
+  type Reason,
   renderHeldRelease,
   shortCount,
+  timeText,
   toAddressRow,
   toCount,
-} from '../reports/address-words.ts'
-import type { Reason } from '../reports/explanation.ts'
-import type { PoolSurvey } from '../reports/survey-pools.ts'
+} from '@clarion/diagnosis'
+import { cidrText, type Family, type Ip } from '@clarion/inet'
+import type { Paint } from '../output/paint.ts'
+import { table } from '../output/table.ts'
 import { listStretches, tabulateAddresses } from './addresses.ts'
 
 export interface PoolReports {

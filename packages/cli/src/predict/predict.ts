@@ -4,8 +4,8 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Decision, isSameSet, type ServiceKey } from '@clarion/core'
+import { sha256 } from '@clarion/diagnosis'
 import type { Ip } from '@clarion/inet'
-import { sha256 } from '../cluster/decide.ts'
 import { copyObjects, type Edit, type Ending, Rehearsal, type Scene } from './rehearsal.ts'
 
 export interface Prediction extends Ending {

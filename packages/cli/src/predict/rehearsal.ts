@@ -24,7 +24,7 @@ import {
   type ServiceKey,
   whyWithheld,
 } from '@clarion/core'
-import { isOtherAllocatorActive, sha256 } from '../cluster/decide.ts'
+import { isOtherAllocatorActive, sha256 } from '@clarion/diagnosis'
 import { performInMemory } from './perform.ts'
 
 /** The objects that decide about addresses, by kind and name. */

@@ -1,13 +1,12 @@
 /** Saves the configuration, and which Service has which address, in one file. The file is complete, or it is not written. */
 import { randomUUID } from 'node:crypto'
 import { lstat, rename, rm, writeFile } from 'node:fs/promises'
+import { connectClient, findInstallation, readFiles, settingsOf } from '@clarion/diagnosis'
 import { objectsOf } from '@clarion/folder'
 import type { ApiClient } from '@clarion/kube'
 import { inNamespace, listSaved, passwordSecretsOf, SAVED_KINDS, type Saved, type SavedKind } from '@clarion/kube/backup'
 import { CommandRefused } from '@clarion/program'
 import { stringify } from 'yaml'
-import { connectClient, readFiles } from '../../cluster/connection.ts'
-import { findInstallation, settingsOf } from '../../cluster/installation.ts'
 import type { CommonOptions } from '../../options.ts'
 
 export interface BackupOptions extends CommonOptions {

@@ -20,11 +20,10 @@ import {
   whyNotKeep,
   whyNoWayOut,
 } from '@clarion/core'
+import { remedyFor, timeText } from '@clarion/diagnosis'
 import { familyOf, type Ip } from '@clarion/inet'
-import { timeText } from '../../output/times.ts'
 import { addressesOf, findEdits, rehearseGroups } from '../../predict/predict.ts'
 import { Rehearsal } from '../../predict/rehearsal.ts'
-import { remedyFor } from '../../reports/remedies.ts'
 import { describeOutranking, type Outranked } from './outranked-claims.ts'
 import { factsAfter, type Surroundings, standInFor } from './restored-facts.ts'
 

@@ -1,8 +1,8 @@
 /** What `clarion restore` reports, and its text. */
 
+import { nameSome, USUAL_NAMESPACE } from '@clarion/diagnosis'
 import { MOVE } from '@clarion/kube/backup'
-import { nameSome } from '../../cluster/speaker-answers.ts'
-import { type CommonOptions, USUAL_NAMESPACE } from '../../options.ts'
+import type { CommonOptions } from '../../options.ts'
 import { quoteForShell } from '../../output/shell.ts'
 import { table } from '../../output/table.ts'
 import type { MovePlan, ServiceMove } from './plan-moves.ts'

@@ -1,6 +1,6 @@
 /** What the moves of a restore do to Services besides giving them addresses: other sharers, and other pools. */
 import type { AddressIndex, ServiceKey, ServiceView } from '@clarion/core'
-import { nameSome } from '../../cluster/speaker-answers.ts'
+import { nameSome } from '@clarion/diagnosis'
 
 export interface SideEffect {
   readonly service: ServiceKey

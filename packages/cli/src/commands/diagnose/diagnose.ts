@@ -2,9 +2,8 @@
 import { writeFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { connectClient, findInstallation, settingsOf } from '@clarion/diagnosis'
 import { CommandRefused, type TarEntry, tar, VERSION } from '@clarion/program'
-import { connectClient } from '../../cluster/connection.ts'
-import { findInstallation, settingsOf } from '../../cluster/installation.ts'
 import type { CommonOptions } from '../../options.ts'
 import { collect } from './collect.ts'
 

@@ -1,26 +1,43 @@
 /** Checks everything that can be checked from its place, and names the skipped checks. */
+
+import {
+  type ClusterConnection,
+  clusterFindings,
+  connectCluster,
+  connectFindings,
+  type Evidence,
+  type Examination,
+  examineMachine,
+  examineSettings,
+  type Finding,
+  findForbidden,
+  findTroubles,
+  findWantedNodes,
+  gatherEvidence,
+  indexKnownFaults,
+  inOrder,
+  isDown,
+  isInScope,
+  isProblem,
+  judgeInstallation,
+  nameSome,
+  note,
+  reachHere,
+  readStates,
+  readWorkloads,
+  type SpeakerStates,
+  sessionFindings,
+  skipped,
+  type Trouble,
+  trySample,
+  webhookFindings,
+  whyUnread,
+} from '@clarion/diagnosis'
 import { type Ip, parseIp } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import { reachHere } from '../../cluster/ask-speakers.ts'
-import { type ClusterConnection, connectCluster, findForbidden, whyUnread } from '../../cluster/connection.ts'
-import { readWorkloads } from '../../cluster/service-objects.ts'
-import { nameSome, readStates, type SpeakerStates } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions, ConnectOptions } from '../../options.ts'
-import { isInScope } from '../../reports/owners.ts'
-import { judgeInstallation } from '../../reports/verdict.ts'
-import { type Evidence, gatherEvidence } from '../../troubles/evidence.ts'
-import { findTroubles } from '../../troubles/find-troubles.ts'
-import { indexKnownFaults, isDown, type Trouble } from '../../troubles/trouble.ts'
-import { clusterFindings } from './cluster-findings.ts'
-import { connectFindings, trySample } from './connect-findings.ts'
-import { examineSettings } from './examine-settings.ts'
-import { type Examination, type Finding, inOrder, isProblem, note, skipped } from './finding.ts'
-import { examineMachine } from './machine-findings.ts'
-import { findWantedNodes } from './neighbour-findings.ts'
 import { repeatUntilHealthy } from './repeat.ts'
-import { sessionFindings } from './session-findings.ts'
-import { webhookFindings } from './webhook-findings.ts'
 
 export interface DoctorOptions extends ConnectOptions {
   /** In milliseconds. */
@@ -69,7 +86,7 @@ async function examine(
   const [connections, ofWebhook, ofMachine] = await Promise.all([
     evidence && connects ? trySample(evidence, named, known) : [],
     hasLeader ? webhookFindings(connection) : [],
-    examineMachine(connection, options, { named, here, states: answers.states, troubles, neighbours: evidence?.neighbours }),
+    examineMachine(connection, { named, here, states: answers.states, troubles, neighbours: evidence?.neighbours }),
   ])
   const announced = evidence?.services.announced.length
   const ofConnections = options.connect
@@ -87,7 +104,7 @@ async function examineCluster(
   answers: SpeakerStates,
   options: CommonOptions,
 ): Promise<{ readonly findings: readonly Finding[]; readonly troubles: readonly Trouble[]; readonly evidence: Evidence }> {
-  const gathered = narrowToScope(await gatherEvidence(connection, answers, options))
+  const gathered = narrowToScope(await gatherEvidence(connection, answers))
   const { neighbours, services } = gathered
   const wantedNodes = neighbours && findWantedNodes(connection, neighbours, options)
   const evidence = { ...gathered, wantedNodes, workloads: await readWorkloads(services.idle, connection.client) }

@@ -1,6 +1,11 @@
 import { type Ip, type Mac, parseIp, parseMac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
-import { readStates, summarizeState } from '../../cluster/speaker-answers.ts'
+import { clusterFindings } from '../../../../diagnosis/src/checks/cluster-findings.ts'
+import { findTroubles } from '../../../../diagnosis/src/checks/find-troubles.ts'
+import { type Finding, inOrder } from '../../../../diagnosis/src/checks/finding.ts'
+import { arpFindings, echoFindings } from '../../../../diagnosis/src/checks/machine/lan-findings.ts'
+import { kernelFindings, nodeFindings, type Sockets } from '../../../../diagnosis/src/checks/machine/node-findings.ts'
+import { readStates, summarizeState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
 import {
   AT,
   advertisementYaml,
@@ -9,16 +14,12 @@ import {
   poolYaml,
   serviceYaml,
   testCluster,
-} from '../../cluster/testing/test-cluster.ts'
-import { findMissed } from '../../cluster/weigh-testimonies.ts'
+} from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { findMissed } from '../../../../diagnosis/src/cluster/weigh-testimonies.ts'
+import { gatherEvidence } from '../../../../diagnosis/src/evidence/evidence.ts'
+import { judgeInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
-import { judgeInstallation } from '../../reports/verdict.ts'
-import { gatherEvidence } from '../../troubles/evidence.ts'
-import { findTroubles } from '../../troubles/find-troubles.ts'
-import { clusterFindings } from './cluster-findings.ts'
-import { type Finding, inOrder, renderFindings } from './finding.ts'
-import { arpFindings, echoFindings } from './lan-findings.ts'
-import { kernelFindings, nodeFindings, type Sockets } from './node-findings.ts'
+import { renderFindings } from './render.ts'
 
 const problems = (findings: readonly Finding[]) =>
   findings.filter(({ level }) => level === 'problem').map(({ message }) => message)
@@ -60,12 +61,12 @@ describe('findings about the cluster', () => {
   /** n1 answers for the address. `more` changes the states of n1 and n2. */
   async function examine(more: readonly object[] = [{}, {}], manifests = LIVE): Promise<readonly Finding[]> {
     const said = answers(...more.map((one, i) => state(`n${i + 1}`, ['n1', 'n2'], i === 0 ? ['192.0.2.128'] : [], one)))
-    const evidence = await gatherEvidence(await testCluster(manifests), said, { ignoreExcludeLb: false })
+    const evidence = await gatherEvidence(await testCluster(manifests), said)
     return inOrder(clusterFindings(evidence, findTroubles(evidence), []))
   }
   test('says that only some speakers were asked', async () => {
     const cluster = await testCluster(LIVE, { speakers: () => Array(503) })
-    const evidence = await gatherEvidence(cluster, answers(state('n1', ['n1'], [])), { ignoreExcludeLb: false })
+    const evidence = await gatherEvidence(cluster, answers(state('n1', ['n1'], [])))
     const findings = clusterFindings(evidence, [], [{ from: 'n2', failure: 'late' }])
     expect(findings.map(({ message }) => message)).toContain('only 2 of 503 speakers were asked')
   })
@@ -130,7 +131,7 @@ describe('findings about the cluster', () => {
     const connection = await testCluster(LIVE)
     const announcedCondition = { status: 'False', reason: 'NoSpeakerAnnounces', message: '' } as const
     Object.assign(connection.facts.services.get('shop/web') ?? {}, { announcedCondition })
-    const evidence = await gatherEvidence(connection, answers(), { ignoreExcludeLb: false })
+    const evidence = await gatherEvidence(connection, answers())
     expect(findTroubles(evidence)).toMatchObject([{ name: 'shop/web', state: 'not announced' }])
     expect(of(await examine([]), 'owners')).toEqual(['skipped'])
   })

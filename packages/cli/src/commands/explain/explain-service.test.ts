@@ -8,19 +8,18 @@ import {
   resting,
   serviceYaml,
   testCluster,
-} from '../../cluster/testing/test-cluster.ts'
+} from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { explainService } from '../../../../diagnosis/src/explain/explain-service.ts'
 import { PLAIN } from '../../output/paint.ts'
-import { explainService } from './explain-service.ts'
 import { renderExplanation } from './render.ts'
 
-const OPTIONS = { lbClass: undefined, ignoreExcludeLB: false, at: AT }
 const LAN = poolYaml('lan', '192.0.2.128/32') + advertisementYaml('lan')
 const NODES = nodeYaml('n1') + nodeYaml('n2') + nodeYaml('n3', ", node.kubernetes.io/exclude-from-external-load-balancers: ''")
 
 const WITH_ADDRESS = serviceYaml('web', { ip: '192.0.2.128' })
 
 const explained = async (...args: Parameters<typeof testCluster>) => {
-  const explanation = await explainService('shop/web', await testCluster(...args), OPTIONS)
+  const explanation = await explainService('shop/web', await testCluster(...args), AT)
   return { explanation, text: renderExplanation(explanation, PLAIN) }
 }
 
@@ -246,7 +245,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
       const candidates = { items: [{ node: 'n9', rank: 1, standing: 'NoSpeaker' }], more: 0 }
       const connection = await testCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n3', owner, { candidates })])
       const facts = { ...connection.facts, services: connection.facts.services, announced: new Map([['shop/web', reports]]) }
-      return renderExplanation(await explainService('shop/web', { ...connection, facts }, OPTIONS), PLAIN)
+      return renderExplanation(await explainService('shop/web', { ...connection, facts }, AT), PLAIN)
     }
     expect(await ask('n2')).toContain('\n  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost\n')
     expect(await ask('n2')).not.toContain('n9 says')
@@ -257,7 +256,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const announced = new Map([['shop/web', ['n1', 'n2'].map((node) => ({ node, interfaces: ['eth0'] }))]])
     const connection = await testCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n2', 'n2')])
     const facts = { ...connection.facts, services: connection.facts.services, announced }
-    const { announcement } = await explainService('shop/web', { ...connection, facts }, OPTIONS)
+    const { announcement } = await explainService('shop/web', { ...connection, facts }, AT)
     expect(announcement).toMatchObject({ owners: [{ node: 'n2' }], notes: [] })
   })
 
@@ -314,11 +313,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
     const unread = new Map([['EndpointSlice', { unread: 'EndpointSlice', why: 'Forbidden', message } as const]])
     const connection = await testCluster(LAN + NODES + serviceYaml('web', { ip: '192.0.2.128' }))
     const announced = new Map([['shop/web', [{ node: 'n2', interfaces: ['eth0'] }]]])
-    const explanation = await explainService(
-      'shop/web',
-      { ...connection, facts: { ...connection.facts, announced }, unread },
-      OPTIONS,
-    )
+    const explanation = await explainService('shop/web', { ...connection, facts: { ...connection.facts, announced }, unread }, AT)
     expect(renderExplanation(explanation, PLAIN)).toContain(`Announcement, as ServiceL2Status objects reported at ${AT}
   n2 announces 192.0.2.128 on eth0 with ARP
   the nodes that may announce it cannot be computed: EndpointSlice may not be listed
@@ -329,8 +324,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
   })
 
   test('a missing Service gives one sentence, with the one that is probably meant', async () => {
-    const missing = (key: string, manifests: string) =>
-      testCluster(manifests).then((there) => explainService(key, there, OPTIONS))
+    const missing = (key: string, manifests: string) => testCluster(manifests).then((there) => explainService(key, there, AT))
     await expect(missing('shop/web', LAN)).rejects.toThrow(/^There is no Service shop\/web of type LoadBalancer in the test\.$/)
     const there = LAN + serviceYaml('web')
     for (const key of ['default/web', 'svc/web', 'shop/wbe'])
@@ -338,7 +332,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
   })
 
   test('a Service that cannot be read is not called missing', async () => {
-    const explaining = async (manifests: string) => explainService('shop/web', await testCluster(manifests), OPTIONS)
+    const explaining = async (manifests: string) => explainService('shop/web', await testCluster(manifests), AT)
     const mistyped = serviceYaml('web').replace('type: LoadBalancer', 'type: Loadbalancer')
     await expect(explaining(LAN + mistyped + serviceYaml('wbe'))).rejects.toThrow(
       /^The Service shop\/web cannot be read: .*all\.yaml:\d+: Service shop\/web: spec\.type: /,

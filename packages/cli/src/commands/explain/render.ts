@@ -1,24 +1,25 @@
 /** An explanation for a person: the verdict, the addresses and their reason, then the announcing node. Each refusal comes with its remedy. */
 
 import { isIPv6 } from 'node:net'
-import { nameSome } from '../../cluster/speaker-answers.ts'
-import type { Paint } from '../../output/paint.ts'
-import { table } from '../../output/table.ts'
-import { age } from '../../output/times.ts'
-import type { Attempt } from '../../reports/connect/trial.ts'
 import {
   type AnnouncementPart,
+  type Attempt,
+  age,
   type BgpPart,
   type DecisionPart,
+  describeOutage,
   describeStanding,
   describeTakeover,
   type Explanation,
+  type NodeFailure,
+  nameSome,
   type OwnerPart,
   type ReadyPods,
   type Reason,
   usesLayer2,
-} from '../../reports/explanation.ts'
-import { describeOutage, type NodeFailure } from '../../reports/node-failure/outage.ts'
+} from '@clarion/diagnosis'
+import type { Paint } from '../../output/paint.ts'
+import { table } from '../../output/table.ts'
 
 export function renderExplanation(explanation: Explanation, paint: Paint): string {
   const { verdict, service, addresses, ports, readyPods, claims, rests, decision, announcement, bgp, connection, notes } =

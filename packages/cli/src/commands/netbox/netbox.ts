@@ -1,9 +1,9 @@
 /** `clarion netbox`: reads the options, runs one pass, and prints its result. */
 import { readFile } from 'node:fs/promises'
+import { connectClient } from '@clarion/diagnosis'
 import type { Conflict } from '@clarion/netbox'
 import { netBoxClient, type PassOptions, type PassResult, runPass, sendOverHttp } from '@clarion/netbox'
 import { CommandRefused, decodeText, FlagRefused } from '@clarion/program'
-import { connectClient } from '../../cluster/connection.ts'
 import type { CommonOptions } from '../../options.ts'
 import { table } from '../../output/table.ts'
 import { CLUSTER_ID_LENGTH, openPassCluster } from './pass-cluster.ts'

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { exclusionNameOf, type Span, spanText } from '@clarion/core'
+import { locateInstallation, whyUnread } from '@clarion/diagnosis'
 import { BITS } from '@clarion/inet'
 import type { Fits, MisfitsOf, V1Namespace } from '@clarion/kinds'
 import { NETBOX_REPORT, netBoxReportText, type WatchedKind } from '@clarion/kinds'
@@ -9,8 +10,6 @@ import { type ApiClient, type ApiRequest, readApi } from '@clarion/kube'
 import type { PassCluster } from '@clarion/netbox'
 import { CommandRefused } from '@clarion/program'
 import * as z from 'zod'
-import { whyUnread } from '../../cluster/connection.ts'
-import { locateInstallation } from '../../cluster/installation.ts'
 import type { CommonOptions } from '../../options.ts'
 
 export const CLUSTER_ID_LENGTH = 8

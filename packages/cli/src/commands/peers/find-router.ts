@@ -10,11 +10,10 @@ import {
   peersOn,
   readConfig,
 } from '@clarion/core'
+import { type ClusterConnection, refuseUnknownPeers } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrOf, cidrText, type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import type { ClusterConnection } from '../../cluster/connection.ts'
-import { refuseUnknownPeers } from '../../reports/peers.ts'
 import type { Router, RouterSession } from './router-config.ts'
 
 /** Collects the sessions and prefixes of a router. `names` are the BGPPeers of that router; without names, all peers are. */

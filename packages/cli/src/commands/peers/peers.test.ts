@@ -1,14 +1,21 @@
 import type { SessionReport } from '@clarion/core'
 import { cidrText } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
-import { statusesOf } from '../../cluster/statuses.ts'
-import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
+import { sessionFindings } from '../../../../diagnosis/src/checks/session-findings.ts'
+import { calicoFindings } from '../../../../diagnosis/src/checks/settings/shared-router-findings.ts'
+import { statusesOf } from '../../../../diagnosis/src/cluster/statuses.ts'
+import {
+  AT,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { explainService } from '../../../../diagnosis/src/explain/explain-service.ts'
+import { ownerReports } from '../../../../diagnosis/src/reports/owners.ts'
+import { peerReports } from '../../../../diagnosis/src/reports/peers.ts'
 import { PLAIN } from '../../output/paint.ts'
-import { ownerReports } from '../../reports/owners.ts'
-import { peerReports } from '../../reports/peers.ts'
-import { sessionFindings } from '../doctor/session-findings.ts'
-import { calicoFindings } from '../doctor/shared-router-findings.ts'
-import { explainService } from '../explain/explain-service.ts'
 import { renderExplanation } from '../explain/render.ts'
 import { renderOwners } from '../owners.ts'
 import { findRouter } from './find-router.ts'
@@ -23,7 +30,6 @@ const ROUTED =
   yaml('v1beta1', 'BGPAdvertisement', 'all', 'aggregationLength: 30') +
   peer('tor', '192.0.2.1')
 const NODES = nodeYaml('n1') + nodeYaml('n2') + nodeYaml('n3')
-const OPTIONS = { lbClass: undefined, ignoreExcludeLB: false, at: AT }
 const UP: SessionReport = {
   peer: 'tor',
   established: true,
@@ -98,7 +104,7 @@ test('a router gets the nearest address of each node, and a filter that takes th
 
 test('explain shows the routes of each node, and asks for no L2Advertisement', async () => {
   const web = serviceYaml('web', { ip: '203.0.113.1', spec: ', externalTrafficPolicy: Local' }) + endpointsYaml('web', 'n1', 'n2')
-  const explanation = await explainService('shop/web', await withSessions(web), OPTIONS)
+  const explanation = await explainService('shop/web', await withSessions(web), AT)
   expect(explanation).toMatchObject({ announcement: { no: null }, bgp: { sentTo: ['tor'], warning: { why: 'AggregateOnly' } } })
   const text = renderExplanation(explanation, PLAIN)
   expect(text).toMatch(/n1 +tor +203\.0\.113\.0\/30 +Sent .*\n +n2 +tor .* ShutDownByPeer .*\n +n3 .* NoLocalEndpoints/)
@@ -109,7 +115,7 @@ test('explain warns the Service whose shared address goes to a node without its 
   const local = { ip: '203.0.113.1', spec: ', externalTrafficPolicy: Local' }
   const endpoints = endpointsYaml('web', 'n1', 'n2') + endpointsYaml('dns', 'n2')
   const cluster = await withSessions(serviceYaml('web', local) + serviceYaml('dns', local) + endpoints)
-  const warningOf = async (name: string) => (await explainService(name, cluster, OPTIONS)).bgp?.warning?.why
+  const warningOf = async (name: string) => (await explainService(name, cluster, AT)).bgp?.warning?.why
   expect([await warningOf('shop/dns'), await warningOf('shop/web')]).toEqual(['SharedAddressLocal', 'AggregateOnly'])
 })
 
@@ -119,8 +125,8 @@ test('without the right to list peers, explain and owners read the condition', a
   const unread = new Map([['BGPPeer', { unread: 'BGPPeer', why: 'Forbidden', message: 'no' } as const]])
   const cluster = await testCluster(ROUTED + NODES + web, { unread })
   Object.assign(cluster.facts.services.get('shop/web') ?? {}, { announcedCondition })
-  expect((await explainService('shop/web', cluster, OPTIONS)).bgp?.sentTo).toEqual(['tor'])
-  const owners = renderOwners(await ownerReports(cluster, undefined, AT), PLAIN)
+  expect((await explainService('shop/web', cluster, AT)).bgp?.sentTo).toEqual(['tor'])
+  const owners = renderOwners(await ownerReports(cluster, AT), PLAIN)
   expect(owners).toMatch(/sent by BGP to tor\n$/)
   expect(owners).not.toContain('nobody')
 })
@@ -139,7 +145,7 @@ test('peers, explain and the configuration of a router follow the reported gatew
   const cluster = await withSessions(GATEWAY + web, node('n1') + node('n2'))
   Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, peer: 'gw', gateways: ['192.0.2.9'] }]]]) })
   expect(renderPeers(peerReports(cluster, ['gw'], AT), PLAIN)).toMatch(/gw +n1 +Up .* gateway 192\.0\.2\.9\n/)
-  expect(renderExplanation(await explainService('shop/web', cluster, OPTIONS), PLAIN)).toMatch(/n1 +gw \(192\.0\.2\.9\) .* Sent/)
+  expect(renderExplanation(await explainService('shop/web', cluster, AT), PLAIN)).toMatch(/n1 +gw \(192\.0\.2\.9\) .* Sent/)
   expect(findRouter(cluster, ['gw']).sessions).toMatchObject([{ nodes: [{ address: '192.0.2.11' }, { address: '10.0.0.1' }] }])
 })
 
@@ -157,7 +163,7 @@ test('explain shows the routes of healthy nodes beside a node with a faulty peer
   const faulty = yaml('v1beta2', 'BGPPeer', 'b', 'myASN: 1, peerAddress: 192.0.2.2, nodeSelectors: [{matchLabels: {rack: b}}]')
   const inRack = '---\n{apiVersion: v1, kind: Node, metadata: {name: n2, labels: {rack: b}}}\n'
   const web = serviceYaml('web', { ip: '203.0.113.1' }) + endpointsYaml('web', 'n1')
-  const explanation = await explainService('shop/web', await withSessions(faulty + web, nodeYaml('n1') + inRack), OPTIONS)
+  const explanation = await explainService('shop/web', await withSessions(faulty + web, nodeYaml('n1') + inRack), AT)
   expect(explanation.bgp).toMatchObject({ sentTo: ['tor'], routes: [{ standing: 'Sent' }, { standing: 'BGPConfigRefused' }] })
   expect(explanation.notes).toContainEqual(expect.stringContaining('(this affects only n2)'))
 })

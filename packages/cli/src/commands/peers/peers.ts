@@ -1,8 +1,8 @@
 /** The table of `clarion peers`. */
+
+import { age, type PeerReports } from '@clarion/diagnosis'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
-import { age } from '../../output/times.ts'
-import type { PeerReports } from '../../reports/peers.ts'
 
 export function renderPeers({ at, sessions, notes }: PeerReports, paint: Paint): string {
   const rows = sessions.map(({ peer, node, state, since, families, gateways, detail, problem }) => [

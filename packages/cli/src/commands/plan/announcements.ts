@@ -2,9 +2,9 @@
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
+import type { Reason } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrContains, cidrOf } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
-import type { Reason } from '../../reports/explanation.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
 import { type Announced, electorOn, type InForce } from './elector.ts'
 

@@ -2,8 +2,8 @@
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ConfigObjects, isOurs, validatePool } from '@clarion/core'
+import type { ClusterConnection } from '@clarion/diagnosis'
 import { textAt } from '@clarion/kinds'
-import type { ClusterConnection } from '../../cluster/connection.ts'
 import { someOf } from './render.ts'
 import type { PlanReport } from './report.ts'
 

@@ -6,7 +6,7 @@ import {
   poolYaml,
   serviceYaml,
   testCluster,
-} from '../../cluster/testing/test-cluster.ts'
+} from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { compareClusters } from './compare.ts'
 import { overlay, takenOver } from './overlay.ts'

@@ -13,10 +13,9 @@ import {
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
-import { judgeable } from '../../cluster/decide.ts'
+import { decisionReason, judgeable, lossReason, reasonOf, type Surroundings } from '@clarion/diagnosis'
 import { addressesOf, type Prediction, predict } from '../../predict/predict.ts'
 import type { Ending } from '../../predict/rehearsal.ts'
-import { decisionReason, lossReason, reasonOf, type Surroundings } from '../../reports/decision-part.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'

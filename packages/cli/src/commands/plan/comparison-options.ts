@@ -1,5 +1,5 @@
 /** What a comparison needs to know beside the two clusters. */
-import type { ClusterConnection } from '../../cluster/connection.ts'
+import type { ClusterConnection } from '@clarion/diagnosis'
 import type { ElectorOptions } from './elector.ts'
 
 export interface ComparisonOptions extends ElectorOptions {

@@ -13,8 +13,7 @@ import {
   type ServiceKey,
   unanswered,
 } from '@clarion/core'
-import { rank } from '../../cluster/decide.ts'
-import type { Reason } from '../../reports/explanation.ts'
+import { type Reason, rank } from '@clarion/diagnosis'
 import { asIfServed } from './overlay.ts'
 
 export interface Announced {

@@ -1,10 +1,16 @@
 import { describe, expect, test } from '@jest/globals'
 import { parseAllDocuments, stringify } from 'yaml'
-import type { ClusterConnection } from '../../cluster/connection.ts'
-import type { InstalledProgram } from '../../cluster/installation.ts'
-import { advertisementYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
+import type { ClusterConnection } from '../../../../diagnosis/src/cluster/connection.ts'
+import type { InstalledProgram } from '../../../../diagnosis/src/cluster/installation.ts'
+import {
+  advertisementYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import type { NodeFailure } from '../../../../diagnosis/src/prediction/outage.ts'
 import { PLAIN } from '../../output/paint.ts'
-import type { NodeFailure } from '../../reports/node-failure/outage.ts'
 import { type NodeFailureOptions, planNodeFailure } from './node-failure.ts'
 
 const LOCAL = ', externalTrafficPolicy: Local'
@@ -66,7 +72,7 @@ async function plan(setting: Setting, nodeFailure: string | true = true) {
   const programs = [...Object.keys(nodes).map(program('speaker')), ...controllers.map(program('controller'))]
   const client = { request } as unknown as ClusterConnection['client']
   const cluster = await testCluster(manifests, { client, installation: { programs, isKnown: true }, ...setting.connection })
-  const answer = await planNodeFailure(cluster, { nodeFailure, strict: true, ignoreExcludeLb: false } as NodeFailureOptions)
+  const answer = await planNodeFailure(cluster, { nodeFailure, strict: true, ignoreExcludeLB: false } as NodeFailureOptions)
   const [row] = (answer.value as { services: NodeFailure[] }).services
   return { ...row, code: answer.code, text: answer.text(PLAIN) }
 }

@@ -1,13 +1,18 @@
 /** `clarion plan --node-failure`: one row for each Service, and the fixes below the table. */
+
+import {
+  ACCEPTED_SECONDS,
+  type ClusterConnection,
+  describeOutage,
+  type NodeFailure,
+  predictNodeFailures,
+} from '@clarion/diagnosis'
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import type { ClusterConnection } from '../../cluster/connection.ts'
 import type { CommonOptions } from '../../options.ts'
 import type { Answer } from '../../output/answer.ts'
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
-import { ACCEPTED_SECONDS, describeOutage, type NodeFailure } from '../../reports/node-failure/outage.ts'
-import { predictNodeFailures } from '../../reports/node-failure/predict.ts'
 
 export interface NodeFailureOptions extends CommonOptions {
   /** It is true if the option has no value. */
@@ -27,8 +32,7 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
   if (node !== undefined && !facts.nodes.has(node) && !unread.has('Node'))
     throw new CommandRefused(`There is no node ${node}${didYouMean(node, [...facts.nodes.keys()]) || '.'}`)
   const views = [...facts.services.values()].sort((a, b) => a.key.localeCompare(b.key))
-  const question = { node, lbClass: options.lbClass, ignoreExcludeLB: options.ignoreExcludeLb }
-  const services = await predictNodeFailures(connection, views, question)
+  const services = await predictNodeFailures(connection, views, node)
   const code = options.strict && services.some(isLong) ? 1 : 0
   return { value: { node: node ?? null, services }, text: (paint) => renderNodeFailures(services, paint), code }
 }

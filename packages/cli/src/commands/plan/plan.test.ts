@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { advertisementYaml, poolYaml, serviceYaml } from '../../cluster/testing/test-cluster.ts'
+import { advertisementYaml, poolYaml, serviceYaml } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { runCommand } from '../../run.ts'
 
 let folder: string

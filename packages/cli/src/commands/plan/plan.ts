@@ -7,11 +7,10 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
+import { type ClusterConnection, connectCluster, connectFolder, readFiles, whyUnjudged } from '@clarion/diagnosis'
 import { type FoundObjects, factsOf, objectsOf, type Sources, whyServerRefuses } from '@clarion/folder'
 import { BGP_KINDS, unknownIn } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import { type ClusterConnection, connectCluster, connectFolder, readFiles } from '../../cluster/connection.ts'
-import { whyUnjudged } from '../../cluster/decide.ts'
 import type { CommonOptions } from '../../options.ts'
 import {
   UNCHECKED_OFFLINE,
@@ -128,7 +127,7 @@ function comparisonOf(
   options: PlanOptions,
   { name, unread, installation }: Pick<ClusterConnection, 'name' | 'unread' | 'installation'>,
 ): ComparisonOptions {
-  const { namespace, filename, lbClass, ignoreExcludeLb: ignoreExcludeLB } = options
+  const { namespace, filename, lbClass, ignoreExcludeLB } = options
   const isBgpOff =
     installation?.programs.some(({ flags, env }) => (flags.get('bgp') ?? env.get('CLARION_BGP')) === 'false') === true
   return { cluster: name, unread, namespace, folder: filename?.join(', ') ?? null, lbClass, ignoreExcludeLB, isBgpOff }

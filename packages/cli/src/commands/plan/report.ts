@@ -1,5 +1,5 @@
 /** The effect of new manifests, or of Clarion instead of MetalLB, on one Service, as a value. `-o json` prints it. */
-import type { Reason } from '../../reports/explanation.ts'
+import type { Reason } from '@clarion/diagnosis'
 
 export interface PlanReport {
   readonly cluster: string

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { advertisementYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
+import { advertisementYaml, poolYaml, serviceYaml, testCluster } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { compareClusters } from './compare.ts'
 import { overlay } from './overlay.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'

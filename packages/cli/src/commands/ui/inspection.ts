@@ -1,19 +1,21 @@
 /** The checks of `doctor` need more than the page follows: workloads, other programs, and the speakers' full states. They are read again and again. */
 
 import { isDeepStrictEqual } from 'node:util'
+import {
+  askControllers,
+  examineSettings,
+  findDeadNodes,
+  findInstallation,
+  findWantedNodes,
+  isProblem,
+  listLost,
+  reachPorts,
+  readNeighbours,
+  readStates,
+  readWorkloads,
+} from '@clarion/diagnosis'
 import type { Clock } from '@clarion/program'
-import { askControllers } from '../../cluster/ask-controllers.ts'
-import { reachPorts } from '../../cluster/ask-speakers.ts'
-import { findDeadNodes } from '../../cluster/dead-nodes.ts'
-import { findInstallation } from '../../cluster/installation.ts'
-import { readNeighbours } from '../../cluster/read-neighbours.ts'
-import { readWorkloads } from '../../cluster/service-objects.ts'
-import { readStates } from '../../cluster/speaker-answers.ts'
 import type { CommonOptions } from '../../options.ts'
-import { listLost } from '../../troubles/evidence.ts'
-import { examineSettings } from '../doctor/examine-settings.ts'
-import { isProblem } from '../doctor/finding.ts'
-import { findWantedNodes } from '../doctor/neighbour-findings.ts'
 import type { Inspection, Survey } from './view/survey.ts'
 
 const FIRST_PAUSE_MS = 2_000

@@ -10,10 +10,9 @@
  */
 import { spawn } from 'node:child_process'
 import type { Change } from '@clarion/cluster'
+import { followCluster, followSpeakers } from '@clarion/diagnosis'
 import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
 import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
-import { followCluster } from '../../cluster/follow-cluster.ts'
-import { followSpeakers } from '../../feed/follow-speakers.ts'
 import type { CommonOptions } from '../../options.ts'
 import { inspectCluster, type Repeating, repeatCalmly } from './inspection.ts'
 import { servePage } from './server.ts'
@@ -63,7 +62,7 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     return view
   }, systemClock)
   const connection = await followCluster(options, noteChange)
-  const feed = followSpeakers(connection, { lbClass: connection.settings.lbClass, onChange: noteChange })
+  const feed = followSpeakers(connection, { onChange: noteChange })
   collectWhenCalm(mainHeap(), backgroundClock)
   try {
     await feed.ready

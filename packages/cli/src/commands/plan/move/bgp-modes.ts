@@ -1,10 +1,10 @@
 /** MetalLB's three BGP modes do more than their objects of metallb.io say. The plan names the parts that Clarion lacks. */
 
 import type { BgpObjects } from '@clarion/core'
+import type { InstalledProgram } from '@clarion/diagnosis'
 import type { Fits, MisfitsOf, V1ConfigMap } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
-import type { InstalledProgram } from '../../../cluster/installation.ts'
 import { someOf } from '../render.ts'
 import type { PlanReport } from '../report.ts'
 

@@ -2,11 +2,12 @@
  * Clarion's CRDs replace MetalLB's, and the API server then drops each field that they lack. A later MetalLB can have any new field, so the
  * plan compares the cluster's schemas with ours.
  */
+
+import { readObjects } from '@clarion/diagnosis'
 import { isPlainObject, type PlainObject, textAt } from '@clarion/kinds'
 import { compareCrd, crdObject, DEFINITIONS, usesField } from '@clarion/kinds/crd'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
-import { readObjects } from '../../../cluster/read-objects.ts'
 import { someOf } from '../render.ts'
 import type { Caveats } from './bgp-modes.ts'
 

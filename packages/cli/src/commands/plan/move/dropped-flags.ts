@@ -1,6 +1,7 @@
 /** Clarion's manifest replaces the arguments of MetalLB's containers, and with them what an operator has added. */
+
+import type { InstalledProgram } from '@clarion/diagnosis'
 import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
-import type { InstalledProgram } from '../../../cluster/installation.ts'
 
 /** Clarion does the same without these flags. */
 const DEFAULTS: ReadonlySet<string> = new Set([

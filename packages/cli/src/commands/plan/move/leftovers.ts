@@ -1,9 +1,10 @@
 /** What stays on Services when another load balancer is removed: its own writes, and the annotations that were meant for it. */
+
+import { readObjects } from '@clarion/diagnosis'
 import type { Fits, MisfitsOf, V1Service } from '@clarion/kinds'
 import { hasRequest, serviceHints } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
-import { readObjects } from '../../../cluster/read-objects.ts'
 import { someOf } from '../render.ts'
 import type { Caveats } from './bgp-modes.ts'
 

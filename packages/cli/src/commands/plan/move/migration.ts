@@ -1,9 +1,9 @@
 /** The way from MetalLB depends on its version, and on the tool that has installed it. */
 import type { ConfigObjects } from '@clarion/core'
+import type { InstalledProgram } from '@clarion/diagnosis'
 import type { Fits, MisfitsOf, V1DaemonSet } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
-import type { InstalledProgram } from '../../../cluster/installation.ts'
 import type { Manager, Migration } from '../report.ts'
 import type { Caveats } from './bgp-modes.ts'
 

@@ -1,7 +1,7 @@
 /** The address plan on the page: a grid for a small pool, stretches for a large one, and the details of one address or reservation. */
 import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
+import { type AddressRow, describeRow, listTeams, rangeText, toAddressRow } from '@clarion/diagnosis'
 import { type Cell, formatCount, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
-import { type AddressRow, describeRow, listTeams, rangeText, toAddressRow } from '../../../reports/address-words.ts'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 
 export const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }

@@ -2,12 +2,16 @@
 
 import type { Change, ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, few, heldByReservation, quotaStatus, reservationStatusIn } from '@clarion/core'
+import {
+  type Assignments,
+  decideCluster,
+  type LiveConnection,
+  listAssignments,
+  listReservedFor,
+  type PoolSurvey,
+  surveyPools,
+} from '@clarion/diagnosis'
 import type { PoolRow, Table } from '@clarion/ui'
-import { decideAll, judgeable } from '../../../cluster/decide.ts'
-import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
-import { listReservedFor } from '../../../reports/address-words.ts'
-import { type PoolSurvey, surveyPools } from '../../../reports/survey-pools.ts'
-import { type Assignments, listAssignments } from '../../../troubles/evidence.ts'
 import { countPool, FAMILY_NAMES } from './address-map.ts'
 import { bad, code, link, plain, soft, tabulate } from './cells.ts'
 
@@ -24,12 +28,11 @@ const MOST_RESTRAINTS = 20
 export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
 
 export function surveyAllocation(connection: LiveConnection): Allocation {
-  const { facts, unread } = connection
-  const { lbClass } = connection.settings
-  const decided = decideAll(facts, lbClass, { written: judgeable(facts.config, unread) })
+  const { facts } = connection
+  const decided = decideCluster(connection)
   const { config, index } = decided
-  const assignments = listAssignments(connection, decided, lbClass)
-  const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, lbClass, [], decided)
+  const assignments = listAssignments(connection, decided)
+  const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, [], decided)
   return {
     ...assignments,
     pools: pools && { ...pools, rows: pools.plan.pools.flatMap(countPool) },

@@ -3,8 +3,9 @@
 import { bgpWords } from '@clarion/core'
 import { readRoute, SUBJECT_KINDS, type Subject, type View } from '@clarion/ui'
 import { expect, test } from '@jest/globals'
-import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
-import { readWorkloads, type Workload } from '../../../cluster/service-objects.ts'
+import { problem } from '../../../../../diagnosis/src/checks/finding.ts'
+import type { LiveConnection } from '../../../../../diagnosis/src/cluster/follow-cluster.ts'
+import { readWorkloads, type Workload } from '../../../../../diagnosis/src/cluster/service-objects.ts'
 import {
   AT,
   advertisementYaml,
@@ -12,13 +13,13 @@ import {
   nodeYaml,
   poolYaml,
   reservationYaml,
+  SETTINGS,
   serviceYaml,
   testCluster,
-} from '../../../cluster/testing/test-cluster.ts'
-import type { Move, NodeReport, SpeakersReport } from '../../../feed/report.ts'
-import { type OwnerReport, reportOwners } from '../../../reports/owners.ts'
-import type { PeerSession } from '../../../reports/peers.ts'
-import { problem } from '../../doctor/finding.ts'
+} from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import type { Move, NodeReport, SpeakersReport } from '../../../../../diagnosis/src/feed/report.ts'
+import { type OwnerReport, reportOwners } from '../../../../../diagnosis/src/reports/owners.ts'
+import type { PeerSession } from '../../../../../diagnosis/src/reports/peers.ts'
 import { surveyAllocation } from './allocation.ts'
 import { buildView } from './build-view.ts'
 import { describeSubject } from './details.ts'
@@ -59,7 +60,7 @@ const down = (why: string): PeerSession => ({
 })
 
 async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Promise<Survey> {
-  const settings = { namespace: 'metallb-system', ignoreExcludeLb: false, speakerLabels: '', healthPort: 0 }
+  const settings = SETTINGS
   const connection: LiveConnection = {
     ...(await testCluster(manifests)),
     settings,
@@ -68,7 +69,7 @@ async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Pr
     away: undefined,
   }
   const calm = { disagreements: [], unsteady: [], moves: [], sessions: [], silent: [], notes: [], isForbidden: false }
-  const heard = { owners: reportOwners(connection, [], undefined), nodes: [N1], isLive: true, heardAt: AT, movesSince: AT }
+  const heard = { owners: reportOwners(connection, []), nodes: [N1], isLive: true, heardAt: AT, movesSince: AT }
   const workloads = await readWorkloads([...connection.facts.services.values()], undefined)
   return {
     ...surveyCluster(connection, surveyAllocation(connection), { ...calm, ...heard, ...said }),

@@ -1,4 +1,16 @@
 /** Turns a survey into the view. Its size does not grow with the number of Services. */
+
+import {
+  describeCause,
+  hasOtherAnnouncer,
+  isFaulty,
+  MOST_NAMED,
+  type Move,
+  type NodeReport,
+  nameNodes,
+  type OwnerReport,
+  type PeerSession,
+} from '@clarion/diagnosis'
 import {
   type AddressRow,
   countOf,
@@ -12,16 +24,11 @@ import {
   type Verdict,
   type View,
 } from '@clarion/ui'
-import type { Move, NodeReport } from '../../../feed/report.ts'
-import { MOST_NAMED, nameNodes } from '../../../output/name-nodes.ts'
-import { describeCause, type OwnerReport } from '../../../reports/owners.ts'
-import type { PeerSession } from '../../../reports/peers.ts'
-import { hasOtherAnnouncer } from '../../../troubles/evidence.ts'
 import { code, compare, link, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
 import { listPools } from './pools.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findDoubts, findProblems, groupTroubles, isFaulty, listTroubles, type Problem, type Trouble } from './troubles.ts'
+import { findDoubts, findProblems, groupTroubles, listTroubles, type Problem, type Trouble } from './troubles.ts'
 
 const MOST_HEADLINES = 3
 const MOST_NEEDS_OF_A_KIND = 5

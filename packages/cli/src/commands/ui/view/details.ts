@@ -1,22 +1,29 @@
 /** Everything about one subject, from the reports of `explain`, `owners`, `pools` and `peers`. */
 import { lookUpAddress, parseSpan, spansWithin } from '@clarion/core'
+import {
+  describeStanding,
+  describeTakeover,
+  type Explanation,
+  explainService,
+  isFaulty,
+  listReservedFor,
+  type OwnerPart,
+  type PeerSession,
+  reachPorts,
+  surveyPools,
+  usesLayer2,
+} from '@clarion/diagnosis'
 import { parseIp } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
 import type { Cell, Details, PoolRow, Subject, Table } from '@clarion/ui'
-import { reachPorts } from '../../../cluster/ask-speakers.ts'
 import { quoteForShell } from '../../../output/shell.ts'
-import { listReservedFor } from '../../../reports/address-words.ts'
-import { describeStanding, describeTakeover, type Explanation, type OwnerPart, usesLayer2 } from '../../../reports/explanation.ts'
-import type { PeerSession } from '../../../reports/peers.ts'
-import { surveyPools } from '../../../reports/survey-pools.ts'
 import { listStretches } from '../../addresses.ts'
-import { explainService } from '../../explain/explain-service.ts'
 import { describeAddressUse, mapPool, tabulateStretches } from './address-map.ts'
 import { bad, code, link, plain, soft, tabulate, tabulatePage } from './cells.ts'
 import { describeMove, describeOutage } from './moves.ts'
 import { describePorts } from './services.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findProblems, groupTroubles, isFaulty, listTroubles, type Trouble } from './troubles.ts'
+import { findProblems, groupTroubles, listTroubles, type Trouble } from './troubles.ts'
 
 interface Description {
   readonly title?: string
@@ -85,9 +92,8 @@ async function describeService(key: string, survey: Survey): Promise<Description
     .filter(({ from }) => !unheard.has(from))
     .sort((a, b) => Number(owners.has(b.from)) - Number(owners.has(a.from)))
     .slice(0, MOST_ASKED)
-  const { lbClass, ignoreExcludeLb: ignoreExcludeLB } = connection.settings
-  const options = { lbClass, ignoreExcludeLB, at: new Date().toISOString() }
-  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked) }, options, listTroubles(survey))
+  const at = new Date().toISOString()
+  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked) }, at, listTroubles(survey))
   const view = connection.facts.services.get(key)
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   return {
@@ -180,8 +186,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
 }
 
 /** Throws the sentence of `clarion addresses` if the pools cannot be counted. */
-const planOf = ({ connection, allocation }: Survey) =>
-  (allocation.pools ?? surveyPools(connection, connection.settings.lbClass, [], allocation)).plan
+const planOf = ({ connection, allocation }: Survey) => (allocation.pools ?? surveyPools(connection, [], allocation)).plan
 
 function describePool(name: string, survey: Survey): Description {
   const pool = planOf(survey).pools.find(({ view }) => view.name === name)

@@ -1,6 +1,5 @@
+import { type Move, nameNodes } from '@clarion/diagnosis'
 import { countOf, type MoveRow } from '@clarion/ui'
-import type { Move } from '../../../feed/report.ts'
-import { nameNodes } from '../../../output/name-nodes.ts'
 
 const FRESH_MS = 10 * 60_000
 

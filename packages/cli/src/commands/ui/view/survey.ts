@@ -1,9 +1,13 @@
 /** Everything that is known at one moment. The view, the search and the details are read from it. */
-import type { LiveConnection } from '../../../cluster/follow-cluster.ts'
-import type { SpeakersReport } from '../../../feed/report.ts'
-import type { OwnerReport } from '../../../reports/owners.ts'
-import { type Evidence, groupServices, type ServiceGroups } from '../../../troubles/evidence.ts'
-import type { Finding } from '../../doctor/finding.ts'
+import {
+  type Evidence,
+  type Finding,
+  groupServices,
+  type LiveConnection,
+  type OwnerReport,
+  type ServiceGroups,
+  type SpeakersReport,
+} from '@clarion/diagnosis'
 import type { Allocation } from './allocation.ts'
 
 /** The page reads these objects from time to time, for the checks that it shares with `doctor`. */

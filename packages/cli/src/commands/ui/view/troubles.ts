@@ -1,17 +1,19 @@
 /** Arranges the troubles for "Needs attention", and adds the things that the page cannot see. */
 
 import type { Unread } from '@clarion/cluster'
+import {
+  type Trouble as Found,
+  findTroubles,
+  hasOtherAnnouncer,
+  isFaulty,
+  listLost,
+  MOST_NAMED,
+  type TroubleKind,
+} from '@clarion/diagnosis'
 import { isBgpKind } from '@clarion/kinds'
 import { type Cell, countOf, type Need } from '@clarion/ui'
-import { MOST_NAMED } from '../../../output/name-nodes.ts'
-import { hasOtherAnnouncer, listLost } from '../../../troubles/evidence.ts'
-import { findTroubles } from '../../../troubles/find-troubles.ts'
-import { isFaulty } from '../../../troubles/session-troubles.ts'
-import type { Trouble as Found, TroubleKind } from '../../../troubles/trouble.ts'
 import { code, link, plain } from './cells.ts'
 import type { Survey } from './survey.ts'
-
-export { isFaulty }
 
 export interface Trouble {
   readonly name: Cell
@@ -71,7 +73,7 @@ export function listTroubles({ inspection, ...survey }: Survey): readonly Found[
   const lost = listLost(survey.speakers.nodes)
   const deadNodes = new Set(lost.filter((node) => inspection?.deadNodes?.has(node)))
   const states = inspection?.states?.filter(({ node }) => !lost.includes(node)) ?? []
-  return findTroubles({ ...survey, workloads: new Map(), ...inspection, deadNodes, states, settings: survey.connection.settings })
+  return findTroubles({ ...survey, workloads: new Map(), ...inspection, deadNodes, states })
 }
 
 /** Causes come before their consequences. */

@@ -1,0 +1,104 @@
+/** The cluster for a command that keeps running: followed, never written. */
+
+import type { Change } from '@clarion/cluster'
+import { followFolder } from '@clarion/folder'
+import { BGP_KINDS } from '@clarion/kinds'
+import { followApi } from '@clarion/kube'
+import { CommandRefused, systemClock } from '@clarion/program'
+import { reachByForward } from './ask-speakers.ts'
+import {
+  type ClusterConnection,
+  connectClient,
+  KINDS_OF_ALL,
+  locateInFolder,
+  reachFolderSpeakers,
+  readFolder,
+  whyUnread,
+} from './connection.ts'
+import { followLease } from './follow-lease.ts'
+import { backsUpServices, locateInstallation } from './installation.ts'
+import type { ClusterOptions } from './settings.ts'
+
+/** Its fields always have the present state. A kind that may not be listed is no refusal: it stands in `unread`. */
+export interface LiveConnection extends ClusterConnection {
+  /** The context, server or folder: it tells this cluster from the user's others. */
+  readonly place: string
+  /** The kinds that are listed every 10 s, because they may not be watched. */
+  readonly polled: ReadonlySet<string>
+  /** A sentence that says why the API server does not answer. The facts are the last known ones then. */
+  readonly away: string | undefined
+  /** The last answer of the API server, in milliseconds since the epoch. */
+  readonly answeredAt?: number
+}
+
+type OnChange = (change: Change) => void
+
+/** `onChange` is called for each change, also before the promise resolves. */
+export function followCluster(options: ClusterOptions, onChange: OnChange): Promise<LiveConnection> {
+  const { cluster } = options
+  return cluster.at === 'api' ? followApiServer(options, onChange) : followManifests(cluster.path, options, onChange)
+}
+
+async function followManifests(path: string, options: ClusterOptions, onChange: OnChange): Promise<LiveConnection> {
+  const settings = await locateInFolder(path, options)
+  const { namespace, speakerLabels: speakerSelector } = settings
+  const followed = await readFolder(path, () => followFolder({ path, namespace, speakerSelector }, onChange))
+  return {
+    ...followed,
+    ...reachFolderSpeakers(options, () => followed.facts.speakers.values()),
+    name: `folder ${path}`,
+    namespace,
+    place: path,
+    settings,
+    unknownNames: [],
+    client: undefined,
+    lease: undefined,
+    away: undefined,
+  }
+}
+
+async function followApiServer(options: ClusterOptions, onChange: OnChange): Promise<LiveConnection> {
+  const client = await connectClient(options, { follows: true })
+  const parts: { close(): void }[] = [client]
+  const close = () => {
+    for (const part of parts.toReversed()) part.close()
+  }
+  try {
+    const { installation, settings } = await locateInstallation(client, options)
+    const { namespace, speakerLabels: speakerSelector, healthPort: port } = settings
+    const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
+    parts.push(leader)
+    if (leader.away !== undefined) throw new CommandRefused(leader.away)
+    const kinds = [...KINDS_OF_ALL, ...BGP_KINDS, 'ConfigurationState' as const]
+    const reading = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
+    const followed = await followApi(reading, onChange)
+    parts.push(followed)
+    leader.onReturn = followed.relist
+    return {
+      ...followed,
+      ...reachByForward({ client, namespace, port, pods: () => followed.facts.speakers.values() }),
+      name: 'the cluster',
+      place: client.context ?? new URL((await client.dialling('')).url).host,
+      namespace,
+      settings,
+      unknownNames: [],
+      client,
+      installation,
+      get lease() {
+        return leader.lease
+      },
+      get answeredAt() {
+        return leader.answeredAt
+      },
+      get away() {
+        // A broken watch tells it sooner than the next request for the Lease.
+        const services = followed.unread.get('Service')
+        return leader.away ?? (services?.why === 'Unavailable' ? whyUnread(services) : undefined)
+      },
+      close,
+    }
+  } catch (error) {
+    close()
+    throw error
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
+ * silent as one of a calm cluster. Over HTTP/1.1 or through a reverse proxy, the read may succeed on a new connection while the watches
+ * are dead. `followApi` notices that within 40 s.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
+import { textAt } from '@clarion/kinds'
+import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort } from '@clarion/kube'
+import type { Clock } from '@clarion/program'
+import { type ClusterConnection, whyUnread } from './connection.ts'
+import type { Settings } from './settings.ts'
+
+const READ_EVERY_MS = 3_000
+const ANSWER_WITHIN_MS = 6_000
+const CONFIRM_EVERY_MS = 300
+
+/** A standby has taken the Lease by then. */
+const expiresAfterMs = ({ seconds }: LeaseView): number => 1_000 * (Math.min(seconds, LEAD_TIMES.longest) + LEAD_TIMES.shortest)
+
+export interface FollowedLease {
+  /** A Lease that has expired has no holder here. */
+  lease: ClusterConnection['lease']
+  away: string | undefined
+  answeredAt: number
+  /** It is called when the API server answers again, after a failure or a long pause. */
+  onReturn?: () => void
+  close(): void
+}
+
+/** Resolves after the first answer or failure. A renewal is no change. */
+export async function followLease(
+  client: Pick<ApiClient, 'request'>,
+  { namespace, lbClass = '' }: Pick<Settings, 'namespace'> & Partial<Settings>,
+  clock: Clock,
+  onChange: () => void,
+): Promise<FollowedLease> {
+  let renewal = { version: '', seenAt: 0 }
+  let isClosed = false
+  let cancel = () => {}
+  const followed: FollowedLease = {
+    lease: undefined,
+    away: undefined,
+    answeredAt: 0,
+    close() {
+      isClosed = true
+      cancel()
+    },
+  }
+  const request = async (asked: ApiRequest) => {
+    const answer = await client.request(asked)
+    // The watches may have died while this machine slept. Only the wall clock counts that time.
+    const wasAway = followed.away !== undefined || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS
+    followed.away = whyAway(answer)
+    if (followed.away !== undefined) return answer
+    followed.answeredAt = Date.now()
+    if (wasAway) followed.onReturn?.()
+    return answer
+  }
+  const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+
+  function expire(lease: FollowedLease['lease']): FollowedLease['lease'] {
+    if (typeof lease !== 'object') return lease
+    if (lease.version !== renewal.version) renewal = { version: lease.version, seenAt: clock.now() }
+    return clock.now() - renewal.seenAt > expiresAfterMs(lease) ? { ...lease, holder: '' } : lease
+  }
+
+  async function read(): Promise<void> {
+    const before = summarize(followed)
+    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
+    if (isClosed) return
+    followed.lease = 'lease' in answer ? expire(answer.lease) : undefined
+    cancel = clock.after(READ_EVERY_MS, read)
+    if (summarize(followed) !== before) onChange()
+  }
+
+  await read()
+  return followed
+}
+
+/**
+ * Waits for one renewal, because the times in a Lease come from another clock. A Lease that expires meanwhile has no holder. There is no
+ * need to wait if the holder is ready, and our own clock agrees that it has just renewed.
+ */
+export async function confirmLease(
+  { client, lease, namespace, settings: { lbClass = '' } }: ClusterConnection,
+  isHolderReady: boolean,
+): Promise<ClusterConnection['lease']> {
+  if (client === undefined || typeof lease !== 'object' || lease.holder === '') return lease
+  let renewedAt = Number.NaN
+  const request = async (asked: ApiRequest) => {
+    const answer = await client.request(asked)
+    if (answer.ok) renewedAt = Date.parse(textAt(answer.body, 'spec', 'renewTime') ?? '')
+    return answer
+  }
+  const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+  const deadline = performance.now() + expiresAfterMs(lease)
+  while (true) {
+    const isLast = performance.now() > deadline
+    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
+    if (!('lease' in answer)) return undefined
+    if (answer.lease === 'absent' || answer.lease.version !== lease.version) return answer.lease
+    const isFresh = Math.abs(Date.now() - renewedAt) < (1_000 * lease.seconds) / 2
+    if (isHolderReady && isFresh) return lease
+    if (isLast) return { ...lease, holder: '' }
+    await sleep(CONFIRM_EVERY_MS)
+  }
+}
+
+const summarize = ({ lease, away }: FollowedLease): string => `${typeof lease === 'object' ? lease.holder : lease} ${away}`
+
+function whyAway(answer: ApiAnswer): string | undefined {
+  if (answer.ok || answer.status === 403 || answer.status === 404) return undefined
+  return whyUnread({ unread: 'Service', why: answer.status === 401 ? 'Unauthorized' : 'Unavailable', message: answer.message })
+}

@@ -1,0 +1,180 @@
+/** Finds the installed MetalLB or Clarion by its pods, so that users need not repeat its namespace and flags as options. */
+
+import type { Fits, MisfitsOf, V1Pod } from '@clarion/kinds'
+import { containerStatus, whyStopped } from '@clarion/kinds'
+import type { ApiClient } from '@clarion/kube'
+import { CommandRefused } from '@clarion/program'
+import * as z from 'zod'
+import { type ClusterOptions, type Settings, USUAL_NAMESPACE } from './settings.ts'
+
+/** A controller or a speaker. */
+export interface InstalledProgram {
+  readonly role: 'controller' | 'speaker'
+  readonly pod: string
+  /** It is empty while the pod is not scheduled. */
+  readonly node: string
+  /** The kubelet's reason why its container does not run. */
+  readonly stoppedBy: string | undefined
+  readonly image: string
+  readonly isClarion: boolean
+  readonly namespace: string
+  readonly lbClass: string | undefined
+  readonly labels: Readonly<Record<string, string>>
+  /** By name without dashes. A flag without a value has `true`. */
+  readonly flags: ReadonlyMap<string, string>
+  /** The variables whose values stand in the pod. */
+  readonly env: ReadonlyMap<string, string>
+}
+
+export interface Installation {
+  readonly programs: readonly InstalledProgram[]
+  /** False: no program was found, and some pods could not be listed. */
+  readonly isKnown: boolean
+}
+
+const COMPONENT_LABELS = ['component', 'app.kubernetes.io/component']
+const texts = z.array(z.string()).default([])
+const container = z.object({
+  name: z.string().default(''),
+  image: z.string().default(''),
+  command: texts,
+  args: texts,
+  env: z.array(z.object({ name: z.string(), value: z.string().optional() })).default([]),
+})
+const pod = z.object({
+  metadata: z.object({
+    name: z.string().default(''),
+    namespace: z.string(),
+    labels: z.record(z.string(), z.string()).default({}),
+  }),
+  spec: z.object({ nodeName: z.string().default(''), containers: z.array(container) }),
+  status: z
+    .object({ phase: z.string().optional(), containerStatuses: z.array(containerStatus).optional().catch(undefined) })
+    .default({}),
+})
+const podList = z.object({ items: z.array(pod) })
+
+type Client = Pick<ApiClient, 'request'>
+
+/** Finds the installation, also if -n names the namespace of a Service. */
+export async function locateInstallation(
+  client: Client,
+  options: ClusterOptions,
+): Promise<{ readonly installation: Installation; readonly settings: Settings }> {
+  const locate = async (given: ClusterOptions) => {
+    const installation = await findInstallation(client, given)
+    return { installation, settings: settingsOf(installation, given) }
+  }
+  const isThere = async ({ installation, settings }: Awaited<ReturnType<typeof locate>>) =>
+    installation.programs.length > 0 || (await hasPools(client, settings.namespace))
+  const named = await locate(options)
+  if (!mayNameServices(options) || (await isThere(named))) return named
+  const given = new Set([...options.given].filter((name) => name !== 'namespace'))
+  const usual = await locate({ ...options, namespace: USUAL_NAMESPACE, given })
+  return (await isThere(usual)) ? { ...usual, settings: { ...usual.settings, serviceNamespace: scopeOf(options) } } : named
+}
+
+export const mayNameServices = ({ acceptsServiceNamespace, given }: ClusterOptions): boolean =>
+  acceptsServiceNamespace === true && given.has('namespace')
+
+/** As in kubectl, -A wins over -n. */
+export const scopeOf = ({ allNamespaces, namespace }: ClusterOptions): string | undefined =>
+  allNamespaces ? undefined : namespace
+
+async function hasPools(client: Client, namespace: string): Promise<boolean> {
+  const path = `/apis/metallb.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/ipaddresspools?limit=1`
+  const answer = await client.request({ method: 'GET', path })
+  return answer.ok && z.object({ items: z.array(z.unknown()).min(1) }).safeParse(answer.body).success
+}
+
+/** Looks in the namespace of the options first. Other namespaces are searched only if the user named none. */
+export async function findInstallation(client: Client, options: ClusterOptions): Promise<Installation> {
+  const fits = ({ lbClass }: InstalledProgram) => !options.given.has('lbClass') || lbClass === options.lbClass
+  const near = await listPrograms(client, `/api/v1/namespaces/${encodeURIComponent(options.namespace)}/pods`)
+  const found = near?.some(fits) || options.given.has('namespace') ? near : await listPrograms(client, '/api/v1/pods')
+  // With a class that no installation has, the user asks what a change of the class would do.
+  const candidates = found?.some(fits) ? found.filter(fits) : (found ?? [])
+  const byOptions = Map.groupBy(candidates, optionsOf)
+  const isChosen = byOptions.size <= 1 || (options.given.has('namespace') && options.given.has('lbClass'))
+  const programs = isChosen ? candidates : byOptions.get(optionsOf(options))
+  if (programs !== undefined) return { programs, isKnown: found !== undefined }
+  throw new CommandRefused(`There are several installations. Choose one: ${[...byOptions.keys()].sort().join(', or ')}.`)
+}
+
+function optionsOf({ namespace, lbClass }: Pick<Settings, 'namespace' | 'lbClass'>): string {
+  return `--namespace ${namespace}${lbClass === undefined ? '' : ` --lb-class ${lbClass}`}`
+}
+
+async function listPrograms(client: Client, path: string): Promise<readonly InstalledProgram[] | undefined> {
+  const programs: InstalledProgram[] = []
+  for (const label of COMPONENT_LABELS) {
+    const query = new URLSearchParams({ labelSelector: `${label} in (controller,speaker)` })
+    const answer = await client.request({ method: 'GET', path: `${path}?${query}` })
+    const pods = answer.ok ? podList.safeParse(answer.body).data?.items : undefined
+    if (pods === undefined) return undefined
+    programs.push(...pods.flatMap((one) => viewProgram(one, label) ?? []))
+  }
+  return programs
+}
+
+/** Other projects have pods with these labels too. An evicted pod may have flags that were changed long ago. */
+function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: string): InstalledProgram | undefined {
+  const hasVariable = ({ env }: z.output<typeof container>, prefix: string) => env.some(({ name }) => name.startsWith(prefix))
+  const main = spec.containers.find((one) => hasVariable(one, 'METALLB_') || /metallb|clarion/.test(one.image))
+  if (main === undefined || status.phase === 'Failed' || status.phase === 'Succeeded') return undefined
+  const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))
+  const expand = (word: string) => word.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all)
+  const flags = parseGoFlags([...main.command, ...main.args].map(expand))
+  const seen = status.containerStatuses?.find(({ name }) => name === main.name)
+  return {
+    role: metadata.labels[label] === 'speaker' ? 'speaker' : 'controller',
+    pod: metadata.name,
+    node: spec.nodeName,
+    stoppedBy: seen && whyStopped(seen),
+    image: main.image,
+    isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'),
+    namespace: metadata.namespace,
+    lbClass: flags.get('lb-class') || undefined,
+    labels: metadata.labels,
+    flags,
+    env,
+  }
+}
+
+/** Go accepts one dash or two, and the value after `=` or as the next word. */
+function parseGoFlags(words: readonly string[]): ReadonlyMap<string, string> {
+  const flags = new Map<string, string>()
+  for (const [i, word] of words.entries()) {
+    const [, name, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? []
+    const next = words[i + 1]
+    if (name !== undefined) flags.set(name, value ?? (next === undefined || next.startsWith('-') ? 'true' : next))
+  }
+  return flags
+}
+
+/** Options that the user gave win over the installation, which wins over the defaults. */
+export function settingsOf({ programs }: Installation, options: ClusterOptions): Settings {
+  const speaker = programs.find(({ role }) => role === 'speaker')
+  const choose = <K extends keyof Settings>(name: K, installed: Settings[K] | undefined): Settings[K] =>
+    options.given.has(name) ? options[name] : (installed ?? options[name])
+  return {
+    namespace: choose('namespace', programs[0]?.namespace),
+    lbClass: choose('lbClass', programs[0]?.lbClass),
+    ignoreExcludeLB: choose('ignoreExcludeLB', /^(1|t|true)$/i.test(speaker?.flags.get('ignore-exclude-lb') ?? '')),
+    speakerLabels: choose('speakerLabels', speaker && selectorOf(speaker)),
+    healthPort: choose('healthPort', Number(speaker?.flags.get('health-probe-port')) || undefined),
+  }
+}
+
+/** Whether the controller reads the annotation for backups from Services. */
+export function backsUpServices({ programs }: Installation): boolean {
+  return !programs.some(({ flags }) => /^(0|f|false)$/i.test(flags.get('backup-annotation') ?? ''))
+}
+
+/** Speakers without gossip have no selector of their own. */
+function selectorOf({ flags, env, labels }: InstalledProgram): string {
+  const byComponent = `${COMPONENT_LABELS.find((label) => labels[label] === 'speaker')}=speaker`
+  return flags.get('ml-labels') || env.get('METALLB_ML_LABELS') || byComponent
+}
+
+export type Misfits = [Fits<MisfitsOf<typeof pod, V1Pod>>]

@@ -1,0 +1,83 @@
+/** What this machine saw when it connected to a Service, and what follows from it. */
+import type { ServiceView } from '@clarion/core'
+import type { Cidr, Ip } from '@clarion/inet'
+import type { DialResult, OwnAddress } from '../cluster/dial.ts'
+import type { Policy, ServicePort } from '../cluster/service-objects.ts'
+import type { NodeAddress, Vantage } from './vantage.ts'
+
+export interface Trial {
+  readonly service: Pick<ServiceView, 'key' | 'namespace' | 'name' | 'onlyLocalEndpoints' | 'healthCheckNodePort'>
+  readonly address: Ip
+  readonly ports: readonly PortResult[]
+  readonly untriedPorts: number
+  readonly own: readonly OwnAddress[]
+  readonly vantage: Vantage
+  /** The owner. A routed address has none, so this is a node with a pod of the Service. */
+  readonly node: Pick<NodeAddress, 'name' | 'ip'> | undefined
+  /** The node accepted a connection to its own address. */
+  readonly reachesNode: boolean
+  /** Sentences about what these connections cannot show. */
+  readonly unproven: readonly string[]
+  readonly isRouted: boolean
+  /** The owner's speaker says whether its node has the address's subnet. */
+  readonly inSubnet: boolean | undefined
+  /** The cluster knows a reason why connections fail. */
+  readonly known: KnownFault | undefined
+  readonly failure: Failure | undefined
+}
+
+export interface KnownFault {
+  readonly place: 'Way' | 'Node'
+  readonly message: string
+  readonly remedy: string
+}
+
+/** By Service. */
+export type KnownFaults = ReadonlyMap<string, KnownFault>
+
+/** The outcome of several connections to one port. */
+export interface Share {
+  /** It is `accepted` only if all were, and otherwise says how the first failed one ended. */
+  readonly result: DialResult
+  readonly tried: number
+  readonly accepted: number
+}
+
+export interface PortResult extends Share {
+  readonly port: number
+}
+
+/** The details of one port that failed. */
+export interface Failure extends Share {
+  readonly port: ServicePort
+  readonly atNodePort: Share | undefined
+  readonly lacksPort: boolean
+  readonly sourceRanges: readonly Cidr[]
+  readonly policy: Policy | undefined
+}
+
+/** Whether clients reach a Service, as far as this machine has seen. `-o json` prints it. */
+export interface Verdict {
+  readonly outcome: 'Works' | 'Fails' | 'CannotTell'
+  readonly message: string
+  /** If it works: sentences about the faults that the test cannot see. */
+  readonly unproven?: readonly string[]
+}
+
+/** `-o json` prints it. */
+export interface Attempt {
+  readonly service: string
+  /** `Reached`: at least one connection was accepted. `Failed`: none was. */
+  readonly result: 'Reached' | 'Failed' | 'Untried'
+  readonly verdict: Verdict
+  /** Why the result may not hold for clients. A failure with a caveat does not change the exit code of `doctor`. */
+  readonly caveat: string | null
+  readonly ports: readonly PortResult[]
+  readonly place: 'Way' | 'Node' | 'Pod' | null
+  readonly message: string
+  readonly remedy: string | null
+}
+
+export const isAccepted = ({ result }: Share): boolean => result === 'accepted'
+export const isOpen = ({ accepted }: Share): boolean => accepted > 0
+export const isErratic = (share: Share): boolean => isOpen(share) && !isAccepted(share)

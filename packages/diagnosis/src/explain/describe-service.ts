@@ -1,0 +1,45 @@
+/** The parts of an explanation that need only the Service's own namespace. */
+
+import type { EndpointView, ServiceView } from '@clarion/core'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { countPodsByNode } from '../cluster/ready-pods.ts'
+import { findWorkload, openLists } from '../cluster/service-objects.ts'
+import type { Explanation, ReadyPods, Reason } from '../reports/explanation.ts'
+import { type Circumstances, describeUnannounced } from '../reports/unannounced.ts'
+
+type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'pool' | 'ports' | 'readyPods'>
+
+export function describeService(view: ServiceView, { name, facts, unread }: ClusterConnection, at: string): Basics {
+  return {
+    service: view.key,
+    cluster: name,
+    at,
+    addresses: [...view.ips, ...view.unreadableIps],
+    pool: view.allocatedFromPool ?? null,
+    ports: view.ports
+      .map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
+      .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)),
+    readyPods: unread.has('EndpointSlice') ? null : countReadyPods(view, facts.endpoints.get(view.key) ?? []),
+  }
+}
+
+function countReadyPods({ clusterFamilies }: ServiceView, slices: readonly EndpointView[]): ReadyPods {
+  const ready = countPodsByNode(slices)
+  const isUncountable = slices.some(({ servingElsewhere }) => servingElsewhere) || (clusterFamilies.length > 1 && ready.size > 0)
+  return {
+    count: isUncountable ? null : ready.values().reduce((sum, count) => sum + count, 0),
+    nodes: [...ready.keys()].sort(),
+  }
+}
+
+/** Gives the reason of a part the same words that `doctor` has. */
+export async function nameCulprit<Part extends { readonly no: Reason | null }>(
+  part: Part,
+  view: ServiceView,
+  connection: ClusterConnection,
+  config: Circumstances['config'],
+): Promise<Part> {
+  const { client } = connection
+  const workload = client && part.no?.why === 'NoEndpoints' ? await findWorkload(view, openLists(client)) : undefined
+  return { ...part, no: part.no && describeUnannounced(part.no, view, { connection, config, workload }) }
+}

@@ -1,0 +1,75 @@
+/** Explains a Service to somebody who may read only its namespace. The controller has written its reasons into the Service's conditions. */
+
+import type { Unread } from '@clarion/cluster'
+import { nodesInCondition, peersInCondition, readUnanswered, type ServiceView } from '@clarion/core'
+import { parseIp } from '@clarion/inet'
+import { readApi } from '@clarion/kube'
+import { CommandRefused } from '@clarion/program'
+import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
+import type { ClusterOptions } from '../cluster/settings.ts'
+import { tryServices } from '../connect/try-services.ts'
+import type { AnnouncementPart, DecisionPart, Explanation } from '../reports/explanation.ts'
+import { judgeService, withConnection } from '../verdict.ts'
+import { describeService, nameCulprit } from './describe-service.ts'
+import { KIND, parseSubject } from './find-subject.ts'
+
+export async function explainInNamespace(
+  words: readonly string[],
+  whole: ClusterConnection,
+  options: ClusterOptions & { readonly connect: boolean },
+  forbidden: Unread,
+): Promise<Explanation> {
+  const { prefix, name } = parseSubject(words)
+  const given = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : 'default')
+  const namespace = prefix === undefined || KIND.test(prefix) ? given : prefix
+  const connection = await readNamespace(whole, namespace)
+  if (connection === undefined)
+    throw new CommandRefused(`${whyUnread(forbidden)} If you may read the Service’s namespace, name it with -n.`)
+  const view = connection.facts.services.values().find((one) => one.name === name || one.ips.some((ip) => ip === parseIp(name)))
+  if (view === undefined)
+    throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${namespace}.`)
+  const at = new Date().toISOString()
+  const sentTo = peersInCondition(view)?.split(', ')
+  const limit = `you may not read the whole cluster, so this comes from the Service’s conditions. They are out of date if the controller is down`
+  const parts = {
+    ...describeService(view, connection, at),
+    claims: [],
+    rests: [],
+    decision: readDecision(view),
+    announcement: await nameCulprit(readAnnouncement(view, at), view, connection, undefined),
+    bgp: sentTo && { sentTo, no: null, warning: null, advertisements: [], routes: [] },
+    notes: [limit, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
+  }
+  const explanation = { verdict: judgeService(parts), ...parts }
+  if (!options.connect) return explanation
+  const [attempt] = explanation.verdict.outcome === 'Fails' ? [] : await tryServices([view], connection, [], [])
+  return withConnection(explanation, attempt)
+}
+
+async function readNamespace(whole: ClusterConnection, name: string): Promise<ClusterConnection | undefined> {
+  const { client, namespace } = whole
+  if (client === undefined || !/^[a-z0-9-]+$/.test(name)) return undefined
+  const read = await readApi({ client, kinds: ['Service', 'EndpointSlice'], namespace, speakerSelector: '', servicesIn: name })
+  const unread = new Map(read.unread.map((one) => [one.unread, one]))
+  return unread.has('Service') ? undefined : { ...whole, facts: read.facts, unread }
+}
+
+function readDecision({ key, ips, allocatedFromPool, assignedCondition: said }: ServiceView): DecisionPart {
+  const remedy = `correct what the Service requests, or ask an administrator of the cluster to run: clarion explain ${key}`
+  const message =
+    said?.reason === 'OutsideEveryPool' ? `no pool offers the requested IP (${said.message})` : (said?.message ?? '')
+  const no = said?.status === 'False' ? { why: said.reason, message, remedy } : null
+  const isForeign = ips.length > 0 && allocatedFromPool === undefined
+  const decision = no !== null || ips.length === 0 ? 'Refused' : isForeign ? 'NotOurs' : 'Kept'
+  return { decision, addresses: ips, pool: allocatedFromPool ?? null, how: null, no, lost: null, additional: null, pools: [] }
+}
+
+function readAnnouncement({ ips, announcedCondition: said }: ServiceView, at: string): AnnouncementPart {
+  const no = said?.status === 'False' ? readUnanswered(said.message) : undefined
+  const nodes = nodesInCondition({ announcedCondition: said })
+  const owners = ips.flatMap((address) =>
+    nodes.map((node) => ({ address, node, interfaces: [], since: null, because: null, member: null })),
+  )
+  const notes = said !== undefined && no === undefined && nodes.length === 0 ? [said.message] : []
+  return { from: said ? 'statuses' : 'unknown', at, no: no ?? null, advertisements: [], candidates: [], owners, notes }
+}

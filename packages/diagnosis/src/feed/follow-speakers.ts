@@ -1,0 +1,88 @@
+/**
+ * Follows all speakers that can be reached, because only a node itself knows its links and the outages that it ended. Node n1 loses power:
+ *
+ *     followed-speaker.ts     the stream of n1 falls silent; that of n2 says that n1 is lost, and that n2 has taken 192.0.2.40
+ *     weigh-testimonies.ts    n1 has not been heard since, so only n2 answers for the address
+ *     move-log.ts             the addresses that n2 and n3 took from n1 become one move
+ */
+import { type Clock, systemClock } from '@clarion/program'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { HANDOVER_MS } from '../cluster/weigh-testimonies.ts'
+import { FollowedSpeaker, type Following, LEAST_SKEW_MS } from './followed-speaker.ts'
+import { MoveLog } from './move-log.ts'
+import type { SpeakersReport } from './report.ts'
+import { reportSpeakers } from './report-speakers.ts'
+
+const READY_WITHIN_MS = 3_000
+const COMPARE_PODS_MS = 500
+const BETWEEN_STARTS_MS = 5
+const LEAST_PAUSE_MS = 1_000
+/** Retries and polls send the API server 25 requests a second at most. */
+const PAUSE_PER_SPEAKER_MS = 40
+
+export interface FeedOptions {
+  /** The report may have changed. It is not called at rest, nor for changes of the connection's facts. */
+  readonly onChange: () => void
+  readonly clock?: Clock
+  readonly wallNow?: () => number
+}
+
+export interface SpeakerFeed {
+  /** Resolves when every speaker has answered or failed, or after 3 s. */
+  readonly ready: Promise<void>
+  /** Computes the report from the present facts of the connection. */
+  report(): SpeakersReport
+  close(): void
+}
+
+export function followSpeakers(connection: ClusterConnection, options: FeedOptions): SpeakerFeed {
+  const { onChange, clock = systemClock, wallNow = Date.now } = options
+  const followed = new Map<string, FollowedSpeaker>()
+  const moves = new MoveLog()
+  const ready = Promise.withResolvers<void>()
+  const cancelWait = clock.after(READY_WITHIN_MS, ready.resolve)
+  let cancelCompare = (): void => {}
+  let changedAt = 0
+
+  const following: Following = {
+    clock,
+    wallNow,
+    pauseMs: () => Math.max(LEAST_PAUSE_MS, followed.size * PAUSE_PER_SPEAKER_MS),
+    onMove: moves.add,
+    onChange() {
+      changedAt = wallNow()
+      if (followed.values().every(({ testimony, failure }) => (testimony ?? failure) !== undefined)) ready.resolve()
+      onChange()
+    },
+    onPing(since) {
+      // A ping soon after a change may confirm a report that the change has put in doubt.
+      if (since < changedAt + HANDOVER_MS + LEAST_SKEW_MS) onChange()
+    },
+  }
+
+  const comparePods = (): void => {
+    const ports = new Map(connection.speakers().map((port) => [`${port.from} ${port.pod}`, port]))
+    const gone = [...followed].filter(([key]) => !ports.has(key))
+    for (const [key, speaker] of gone) {
+      speaker.close()
+      followed.delete(key)
+    }
+    const added = [...ports].filter(([key]) => !followed.has(key))
+    for (const [i, [key, port]] of added.entries()) followed.set(key, new FollowedSpeaker(port, following, i * BETWEEN_STARTS_MS))
+    cancelCompare = clock.after(COMPARE_PODS_MS, comparePods)
+    if (gone.length > 0) following.onChange()
+  }
+  comparePods()
+  if (followed.size === 0) ready.resolve()
+
+  return {
+    ready: ready.promise,
+    report: () => reportSpeakers(connection, [...followed.values()], moves),
+    close() {
+      cancelWait()
+      cancelCompare()
+      ready.resolve()
+      for (const speaker of followed.values()) speaker.close()
+    },
+  }
+}

@@ -1,0 +1,124 @@
+/** Makes one report of the followed speakers and the facts of the cluster. */
+import { type AddressMove, type AddressState, findUnsteadyNodes, readConfig } from '@clarion/core'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { judgeable } from '../cluster/decide.ts'
+import { findRivals, nameSome } from '../cluster/speaker-answers.ts'
+import type { Testimony } from '../cluster/weigh-testimonies.ts'
+import { findHolders, findMissed, isHeardAfter, isReplaced, type MissedNodes } from '../cluster/weigh-testimonies.ts'
+import { listOwners } from '../reports/owners.ts'
+import { listSessions, type PeerSession } from '../reports/peers.ts'
+import type { FollowedSpeaker } from './followed-speaker.ts'
+import type { MoveLog } from './move-log.ts'
+import type { NodeReport, SpeakersReport } from './report.ts'
+
+export function reportSpeakers(
+  connection: ClusterConnection,
+  followed: readonly FollowedSpeaker[],
+  log: MoveLog,
+): SpeakersReport {
+  const all = followed.flatMap(({ testimony }) => testimony ?? [])
+  const names = listNodes(connection, all)
+  const missed = findMissed(
+    names,
+    all.map(({ speaker }) => speaker),
+  )
+  const heard = new Map(all.filter((one) => !isSilentSinceLoss(one, missed)).map((one) => [one.speaker.node, one]))
+  const holders = findHolders([...heard.values()], missed)
+  const standIns = Map.groupBy([...holders.values()].flat(), ({ standsInFor }) => standsInFor)
+  const heardAt = new Map(followed.map((one) => [one.testimony?.speaker.node ?? one.from, one.heardAt]))
+  const nodes = names.map((name): NodeReport => {
+    const since = missed.get(name)
+    const isLost = since !== undefined && !standIns.has(name) && !isReplaced(name, since, connection.facts)
+    const { version = null, links = [], missing = [] } = heard.get(name)?.speaker ?? {}
+    const neighbours = [...new Set(standIns.get(name)?.flatMap(({ owner }) => owner ?? []))].sort()
+    return {
+      name,
+      lost: isLost ? { since } : null,
+      standIns: neighbours,
+      heardAt: stamp(heardAt.get(name)),
+      version,
+      links,
+      missing,
+    }
+  })
+  log.retract((move) => isMoveToIsland(move, heard, missed))
+  const moves = log.list()
+  const histories = all.flatMap(({ speaker }) => speaker.movesSince ?? [])
+  return {
+    owners: listOwners(connection, { holders, heard, missed }),
+    disagreements: listDisagreements(holders),
+    nodes,
+    unsteady: findUnsteadyNodes(all.map(({ speaker }) => speaker.losses ?? [])),
+    moves,
+    movesSince: histories.length === 0 ? null : ([...histories, log.droppedUntil].sort().at(-1) ?? null),
+    sessions: listLiveSessions(connection, nodes),
+    silent: followed.flatMap(({ from, failure }) => (failure === undefined ? [] : { from, failure })),
+    isForbidden: followed.some(({ isForbidden }) => isForbidden),
+    isLive: all.length > 0,
+    heardAt: stamp(Math.max(0, ...followed.map((one) => one.heardAt ?? 0))),
+    notes: describeLimits(all, followed.length < names.length),
+  }
+}
+
+const stamp = (ms: number | undefined): string | null => (ms ? new Date(ms).toISOString() : null)
+
+/** The speakers of a folder may have no pods. The pod of a removed Node stays for a minute. */
+function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony[]): readonly string[] {
+  const names =
+    facts.speakers.size > 0
+      ? Array.from(facts.speakers.values(), ({ node }) => node)
+      : testimonies.flatMap(({ speaker }) => [speaker.node, ...(speaker.members ?? []), ...speaker.lost.map(({ node }) => node)])
+  return [...new Set(names)].filter((name) => facts.nodes.size === 0 || facts.nodes.has(name)).sort()
+}
+
+function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
+  const since = missed.get(testimony.speaker.node) ?? null
+  return since !== null && !isHeardAfter(testimony, since)
+}
+
+/** A node that is cut off takes all addresses. Nothing has moved if their holder is still among the others, and has never stopped. */
+function isMoveToIsland(
+  { address, from, to, at }: AddressMove,
+  heard: ReadonlyMap<string, Testimony>,
+  missed: MissedNodes,
+): boolean {
+  const former = heard.get(from)
+  const hold = former?.addresses.get(address)
+  if (former === undefined || hold?.owner !== from || hold.since >= at || missed.has(from)) return false
+  return missed.has(to) || (isHeardAfter(former, at) && heard.get(to)?.addresses.has(address) === false)
+}
+
+export function listDisagreements(holders: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
+  const shared = [...holders].filter(([, claims]) => claims.length > 1)
+  return shared.map(([address, claims]) => ({ address, nodes: findRivals(claims) })).filter(({ nodes }) => nodes.length > 0)
+}
+
+const SESSION_OF_LOST_NODE = {
+  state: 'Unknown',
+  since: null,
+  families: [],
+  detail: '',
+  problem: { why: 'MemberLost', message: 'the other speakers do not hear the node', remedy: 'check the node and its speaker' },
+} as const
+
+/** A lost node cannot report that its sessions have ended, and Kubernetes needs most of a minute to mark it. */
+function listLiveSessions(connection: ClusterConnection, nodes: readonly NodeReport[]): readonly PeerSession[] {
+  const { facts, unread } = connection
+  if (unread.has('ConfigurationState')) return []
+  const read = readConfig(judgeable(facts.config, unread), { nodes: facts.nodes })
+  const gone = new Set(nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name))
+  return listSessions(connection, 'config' in read ? read.config.bgp : undefined).map((session) =>
+    session.state === 'Up' && gone.has(session.node) ? { ...session, ...SESSION_OF_LOST_NODE } : session,
+  )
+}
+
+function describeLimits(testimonies: readonly Testimony[], hasUnasked: boolean): readonly string[] {
+  const earlier = testimonies.flatMap(({ speaker }) => (speaker.movesSince === null ? speaker.node : []))
+  const only = hasUnasked && testimonies.length === 1 ? testimonies[0]?.speaker.node : undefined
+  return [
+    ...(earlier.length > 0 ? [`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(earlier)}`] : []),
+    ...(only === undefined
+      ? []
+      : [`only the speaker of ${only} is asked, so the links and outages of other nodes are not known`]),
+  ]
+}

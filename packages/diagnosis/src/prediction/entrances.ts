@@ -1,0 +1,108 @@
+/** The nodes at which a Service's traffic enters the cluster, and how long clients keep using a dead one. */
+import {
+  announce,
+  answers,
+  type BgpPeerView,
+  expectedOwner,
+  NO_BGP,
+  routeService,
+  type ServiceView,
+  whyNotSent,
+} from '@clarion/core'
+import { rank } from '../cluster/decide.ts'
+import { statusesOf } from '../cluster/statuses.ts'
+import { ACCEPTED_SECONDS, isWorse, type Outage } from './outage.ts'
+import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
+
+const GOSSIP_SECONDS = 7
+const DEFAULT_HOLD_MS = 90_000
+const DEFAULT_BFD = { transmitInterval: 300, detectMultiplier: 3 }
+
+/** One protocol's way into the cluster. */
+export interface Entrance {
+  /** The nodes that may get traffic. */
+  readonly eligible: readonly string[]
+  /** The nodes that get it now. */
+  readonly used: readonly string[]
+  /** The nodes that get it once the loss of this one is noticed. */
+  usedWithout(dead: string): readonly string[]
+  /** The outage until then. */
+  switchFrom(dead: string): Outage
+}
+
+/** `view` can differ from the stored Service, to try a fix. */
+export function findEntrances(site: Site, view: ServiceView): readonly Entrance[] {
+  const asIf = { ...site, facts: { ...site.facts, services: new Map([[view.key, view]]) } }
+  return [enterByLayer2(asIf, view), enterByBgp(asIf, view)].flatMap((one) => (one?.used.length ? one : []))
+}
+
+function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceView): Entrance | undefined {
+  const announcement = announce(facts, key, rank)
+  if ('why' in announcement) return undefined
+  const eligible = announcement.candidates.filter((node) => speakers.has(node))
+  const elect = (dead?: string) => [expectedOwner(announcement, new Set(eligible.filter((node) => node !== dead))) ?? []].flat()
+  const reported = statusesOf(key, connection.facts).filter((status) => answers(status) && eligible.includes(status.node))
+  const used = reported.length > 0 ? reported.map(({ node }) => node) : elect()
+  return {
+    eligible,
+    used,
+    usedWithout: (dead) => (used.includes(dead) ? elect(dead) : used),
+    switchFrom(dead) {
+      const [next = ''] = elect(dead)
+      const [owner, successor] = [speakers.get(dead), speakers.get(next)]
+      if (sendsHeartbeats(owner) && sendsHeartbeats(successor))
+        return { outcome: 'BackWithinSecond', seconds: 1, share: 1, why: `${next} takes the IP`, remedy: null }
+      const remedy = 'run Clarion’s speakers on all nodes, with --fast-failure-detection'
+      const gossips = Boolean(successor?.flags.get('ml-labels') || successor?.env.get('METALLB_ML_LABELS'))
+      if (gossips && !readSwitch(successor, 'ml-wan-config'))
+        return { outcome: 'BackAfterGossip', seconds: GOSSIP_SECONDS, share: 1, why: 'only gossip notices the loss', remedy }
+      const why = gossips ? 'only gossip with its slow timing notices the loss' : 'the speakers have no heartbeats and no gossip'
+      return { outcome: 'CannotTell', seconds: Infinity, share: 1, why, remedy }
+    },
+  }
+}
+
+function enterByBgp(site: Site, { key }: ServiceView): Entrance {
+  const { facts, speakers, connection } = site
+  const { sessions = new Map() } = connection.facts
+  const senders = [...facts.nodes.values()].flatMap((node) => {
+    const speaker = speakers.get(node.name)
+    const routed = speaker && readSwitch(speaker, 'bgp', 'CLARION_BGP') !== false ? routeService(facts, key, node) : undefined
+    if (routed === undefined || 'why' in routed) return []
+    // MetalLB's speakers report no sessions.
+    const peers = routed.peers.filter((peer) => !speaker?.isClarion || whyNotSent(routed, peer, node, sessions) === undefined)
+    return peers.length === 0 ? [] : { node: node.name, peers, isLowered: routed.offers.every(({ lowered }) => lowered) }
+  })
+  const chooseBest = (dead?: string) => {
+    const living = senders.filter(({ node }) => node !== dead)
+    const preferred = living.filter(({ isLowered }) => !isLowered)
+    return (preferred.length > 0 ? preferred : living).map(({ node }) => node)
+  }
+  const used = chooseBest()
+  return {
+    eligible: senders.map(({ node }) => node),
+    used,
+    usedWithout: chooseBest,
+    switchFrom(dead) {
+      const names = senders.find(({ node }) => node === dead)?.peers ?? []
+      const peers = (facts.config.bgp ?? NO_BGP).peers.filter(({ name }) => names.includes(name))
+      return peers.map((peer) => awaitRouter(site, peer, 1 / used.length)).reduce((a, b) => (isWorse(b, a) ? b : a))
+    },
+  }
+}
+
+function awaitRouter({ facts }: Site, { name, bfdProfile, timers, gracefulRestart }: BgpPeerView, share: number): Outage {
+  const bfd = facts.config.bgp?.bfdProfiles.find((profile) => profile.name === bfdProfile)
+  if (bfd !== undefined) {
+    const { transmitInterval = DEFAULT_BFD.transmitInterval, detectMultiplier = DEFAULT_BFD.detectMultiplier } = bfd
+    const seconds = (transmitInterval * detectMultiplier) / 1_000
+    const remedy = seconds > ACCEPTED_SECONDS ? `shorten transmitInterval in BFDProfile ${bfd.name}` : null
+    return { outcome: 'BackAfterBFD', seconds, share, why: `${name} notices it by BFD`, remedy }
+  }
+  const remedy = `give BGPPeer ${name} a bfdProfile, and turn BFD on at the router`
+  const seconds = (timers.hold ?? DEFAULT_HOLD_MS) / 1_000
+  if (seconds === 0)
+    return { outcome: 'ShareFailsUntilNodeReturns', seconds: Infinity, share, why: `${name} has no hold time`, remedy }
+  const why = `${name} waits for the hold time${gracefulRestart ? '; some routers add the restart time' : ''}`
+  return { outcome: 'BackAfterHoldTime', seconds, share, why, remedy }
+}

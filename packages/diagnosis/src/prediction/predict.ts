@@ -1,0 +1,156 @@
+/**
+ * Predicts what the death of a node costs a Service's clients. The longest of three outages counts:
+ *
+ *     the way in       the IP must move, or the router must drop the route             entrances.ts
+ *     the dead pods    with the policy Cluster, the other nodes keep sending to them   marking.ts can end that early
+ *     nothing is left  no other node has a pod, or may announce
+ */
+import { peersInCondition, readConfig, type ServiceView } from '@clarion/core'
+import { BGP_KINDS } from '@clarion/kinds'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { isHandled, judgeable } from '../cluster/decide.ts'
+import { type Entrance, findEntrances } from './entrances.ts'
+import { findMarkingObstacle } from './marking.ts'
+import { isWorse, type NodeFailure, type Outage } from './outage.ts'
+import { chooseEndpoints, fetchBackends } from './read-backends.ts'
+import { describeSite, type Site, stopsControlPlane } from './site.ts'
+
+/** docs/performance.md#a-node-dies has the measurements. */
+const MARKED_SECONDS = 3
+/** etcd and kube-controller-manager may have to elect new leaders first. */
+const MARKED_CONTROL_PLANE_SECONDS = 21
+/** The default of kube-controller-manager's --node-monitor-grace-period. */
+const NOTICED_SECONDS = 50
+/** Pods tolerate an unreachable node for five minutes by default. */
+const REPLACED_SECONDS = NOTICED_SECONDS + 300
+const ZONE_LABEL = 'topology.kubernetes.io/zone'
+const SET_LOCAL = 'set externalTrafficPolicy: Local in the Service'
+
+/** Without `node`, each Service gets the node whose loss is worst. The Services of other load balancers are left out. */
+export async function predictNodeFailures(
+  connection: ClusterConnection,
+  views: readonly ServiceView[],
+  node?: string,
+): Promise<readonly NodeFailure[]> {
+  const ours = views.filter((view) => isHandled(view, connection))
+  const namespaces = [...new Set(ours.map(({ namespace }) => namespace))]
+  const site = await readSite(connection, namespaces.length === 1 ? namespaces[0] : undefined)
+  return ours.map((view) => {
+    const predicted = typeof site === 'string' ? cannotTell(site) : predict(site, view, node)
+    return { service: view.key, node: node ?? null, ...predicted }
+  })
+}
+
+/** Returns a sentence if a part of the cluster cannot be seen. */
+async function readSite(connection: ClusterConnection, namespace: string | undefined): Promise<Site | string> {
+  const { facts, unread, client, installation } = connection
+  const blind = ['Node', 'Pod', 'EndpointSlice'].find((kind) => unread.has(kind))
+  if (blind !== undefined) return `${blind}s cannot be listed`
+  if (client === undefined || !installation?.programs.some(({ role }) => role === 'speaker')) return 'no speaker is installed'
+  const read = readConfig(judgeable(facts.config, unread), facts)
+  if ('faults' in read || read.bgpFaults.length > 0) return 'the configuration has faults, so the speakers may use an older one'
+  const backends = await fetchBackends(client, namespace)
+  return typeof backends === 'string' ? backends : describeSite(connection, read.config, backends)
+}
+
+const cannotTell = (why: string): Outage => ({ outcome: 'CannotTell', seconds: Infinity, share: 1, why, remedy: null })
+const harmless = (outcome: Outage['outcome'], why: string): Outage => ({ outcome, seconds: 0, share: 0, why, remedy: null })
+const UNAFFECTED = harmless('Unaffected', 'its traffic does not use that node')
+
+function predict(site: Site, view: ServiceView, named: string | undefined): Outage & { readonly node?: string } {
+  const isBgpHidden = [...BGP_KINDS, 'ConfigurationState'].some((kind) => site.connection.unread.get(kind)?.why === 'Forbidden')
+  if (isBgpHidden && peersInCondition(view) !== undefined) return cannotTell('BGP announces it, and its peers cannot be listed')
+  const entrances = findEntrances(site, view)
+  if (entrances.length === 0) return harmless('NotAnnounced', 'no node announces it')
+  const podNodes = site.backends.ready.get(view.key)?.flatMap(({ nodeName }) => nodeName ?? []) ?? []
+  const nodes = named === undefined ? [...new Set([...entrances.flatMap(({ used }) => used), ...podNodes])].sort() : [named]
+  const judge = judgeLosses(site, view, entrances)
+  return nodes.map((node) => ({ node, ...judge(node) })).reduce((a, b) => (isWorse(b, a) ? b : a))
+}
+
+function judgeLosses(site: Site, view: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
+  const ready = site.backends.ready.get(view.key) ?? []
+  const ownFix = view.onlyLocalEndpoints ? undefined : adviseOnService(site, view, entrances)
+  const chosenBy = new Map<string, typeof ready>()
+  const shareOf = (dead: string, entry: string): number => {
+    const chosen = chosenBy.get(entry) ?? chooseEndpoints(ready, entry, site.facts.nodes.get(entry)?.labels.get(ZONE_LABEL))
+    chosenBy.set(entry, chosen)
+    return chosen.filter(({ nodeName }) => nodeName === dead).length / chosen.length
+  }
+  const judgeEntrance = (dead: string, { used, usedWithout, switchFrom }: Entrance): readonly Outage[] => {
+    const left = usedWithout(dead)
+    if (left.length === 0) return [loseLastEntrance(view)]
+    const isBalanced = !view.onlyLocalEndpoints && ready.some(({ nodeName }) => nodeName === dead)
+    const share = isBalanced ? left.reduce((sum, entry) => sum + shareOf(dead, entry), 0) / left.length : 0
+    return [
+      ...(used.includes(dead) ? [switchFrom(dead)] : []),
+      ...(share > 0 ? [loseSomePods(site, view, dead, share, ownFix)] : []),
+    ]
+  }
+  return (dead) => {
+    if (ready.length > 0 && ready.every(({ nodeName }) => nodeName === dead)) return loseAllPods(site, view, dead)
+    return entrances.flatMap((one) => judgeEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
+  }
+}
+
+function loseLastEntrance({ key, onlyLocalEndpoints }: ServiceView): Outage {
+  const remedy = `let a second node ${onlyLocalEndpoints ? 'with a pod ' : ''}announce it: clarion explain ${key} shows why none may`
+  return { outcome: 'NoOtherNode', seconds: Infinity, share: 1, why: 'no other node may announce it', remedy }
+}
+
+function loseAllPods(site: Site, view: ServiceView, dead: string): Outage {
+  const needsLocal = !view.onlyLocalEndpoints && !isShared(site, view)
+  const remedy = `run its pods on two nodes, with topologySpreadConstraints${needsLocal ? `, and ${SET_LOCAL}` : ''}`
+  return stopsControlPlane(site, dead)
+    ? {
+        outcome: 'DownUntilNodeReturns',
+        seconds: Infinity,
+        share: 1,
+        why: 'all its pods run there, and Kubernetes stops too',
+        remedy,
+      }
+    : { outcome: 'DownUntilPodReplaced', seconds: REPLACED_SECONDS, share: 1, why: 'all its pods run there', remedy }
+}
+
+function loseSomePods(site: Site, view: ServiceView, dead: string, share: number, ownFix: string | undefined): Outage {
+  const endless = (why: string, remedy: string): Outage => ({
+    outcome: 'ShareFailsUntilNodeReturns',
+    seconds: Infinity,
+    share,
+    why,
+    remedy: ownFix ?? remedy,
+  })
+  if (site.backends.neverUnready.has(view.key))
+    return endless('publishNotReadyAddresses keeps its dead pods in use', 'remove publishNotReadyAddresses from the Service')
+  if (stopsControlPlane(site, dead))
+    return endless('Kubernetes stops too, so its dead pods stay in use', 'run no pods of it there, or run three control planes')
+  const obstacle = findMarkingObstacle(site, view, dead)
+  if (obstacle !== undefined) {
+    const remedy =
+      ownFix ?? obstacle.remedy ?? 'run a pod on every node, and set trafficDistribution: PreferSameNode in the Service'
+    return {
+      outcome: 'ShareFailsUntilNoticed',
+      seconds: NOTICED_SECONDS,
+      share,
+      why: `its dead pods stay in use: ${obstacle.why}`,
+      remedy,
+    }
+  }
+  const isControlPlane = site.controlPlanes.includes(dead) || site.etcdMembers.includes(dead)
+  const seconds = isControlPlane ? MARKED_CONTROL_PLANE_SECONDS : MARKED_SECONDS
+  const why = isControlPlane ? 'early marking may wait for the other control planes' : 'early marking takes its dead pods out'
+  return { outcome: 'ShareFailsUntilMarked', seconds, share, why, remedy: ownFix ?? null }
+}
+
+/** One field of the Service that keeps its traffic on the node at which it enters, if its pods run where that needs them. */
+function adviseOnService(site: Site, view: ServiceView, now: readonly Entrance[]): string | undefined {
+  const asLocal = findEntrances(site, { ...view, onlyLocalEndpoints: true })
+  if (asLocal.length < now.length || asLocal.some(({ eligible }) => eligible.length < 2)) return undefined
+  if (!isShared(site, view)) return SET_LOCAL
+  const hasPodsEverywhere = asLocal.every(({ eligible }, i) => eligible.length === now[i]?.eligible.length)
+  return hasPodsEverywhere ? 'set trafficDistribution: PreferSameNode in the Service' : undefined
+}
+
+/** Services with the policy Local share an IP only if they have the same selector, so a change of the policy could cost the IP. */
+const isShared = ({ connection }: Site, { ips }: ServiceView): boolean =>
+  ips.some((ip) => (connection.facts.claims.get(ip)?.holders.length ?? 0) > 1)

@@ -1,0 +1,56 @@
+/** The cluster as a prediction sees it: the facts of the speakers' rules, the installed flags, and the control plane. */
+import { type AnnounceFacts, type Configuration, stoppedSpeakers } from '@clarion/core'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { toAnnounceFacts } from '../cluster/decide.ts'
+import type { InstalledProgram } from '../cluster/installation.ts'
+import type { Backends } from './read-backends.ts'
+
+const CONTROL_PLANE_LABELS = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']
+const ETCD_LABEL = 'node-role.kubernetes.io/etcd'
+
+export interface Site {
+  readonly connection: ClusterConnection
+  readonly facts: AnnounceFacts
+  readonly backends: Backends
+  /** The running speakers on ready nodes, by node. */
+  readonly speakers: ReadonlyMap<string, InstalledProgram>
+  readonly controllers: readonly InstalledProgram[]
+  /** The nodes that run an API server, and those that run etcd. Both are empty if the control plane runs elsewhere. */
+  readonly controlPlanes: readonly string[]
+  readonly etcdMembers: readonly string[]
+}
+
+export function describeSite(connection: ClusterConnection, config: Configuration, backends: Backends): Site {
+  const { nodes } = connection.facts
+  const stopped = stoppedSpeakers(connection.facts.speakers)
+  const living = connection.installation?.programs.filter(({ node }) => nodes.get(node)?.notReady === false) ?? []
+  const speakers = living.filter(({ role, node }) => role === 'speaker' && !stopped.has(node))
+  const labelled = (labels: readonly string[]) =>
+    [...nodes.values()].filter((node) => labels.some((label) => node.labels.has(label))).map(({ name }) => name)
+  const [controlPlanes, etcdMembers] = [labelled(CONTROL_PLANE_LABELS), labelled([ETCD_LABEL])]
+  return {
+    connection,
+    facts: toAnnounceFacts(connection, config),
+    backends,
+    speakers: new Map(speakers.map((speaker) => [speaker.node, speaker])),
+    controllers: living.filter(({ role }) => role === 'controller'),
+    controlPlanes,
+    etcdMembers: etcdMembers.length > 0 ? etcdMembers : controlPlanes, // kubeadm gives etcd no label of its own
+  }
+}
+
+/** Whether Kubernetes stops with this node: it has the last API server, or etcd loses its majority. */
+export function stopsControlPlane({ facts, controlPlanes, etcdMembers }: Site, dead: string): boolean {
+  const countLeft = (nodes: readonly string[]) => nodes.filter((name) => name !== dead && !facts.nodes.get(name)?.notReady).length
+  const isLastServer = controlPlanes.includes(dead) && countLeft(controlPlanes) === 0
+  return isLastServer || (etcdMembers.includes(dead) && 2 * countLeft(etcdMembers) <= etcdMembers.length)
+}
+
+/** The value of a boolean flag, which a variable can give too. It is undefined if the program has the default. */
+export function readSwitch(program: InstalledProgram | undefined, flag: string, variable = ''): boolean | undefined {
+  const value = program?.flags.get(flag) ?? program?.env.get(variable)
+  return value ? /^(1|t|true)$/i.test(value) : undefined
+}
+
+export const sendsHeartbeats = (speaker: InstalledProgram | undefined): boolean =>
+  speaker?.isClarion === true && readSwitch(speaker, 'fast-failure-detection', 'CLARION_FAST_FAILURE_DETECTION') !== false

@@ -1,0 +1,151 @@
+/** The node that answers for each address: from the speakers, else from their ServiceL2Status objects. `-o json` prints it. */
+import {
+  type AddressState,
+  type LinkState,
+  peersInCondition,
+  type ServiceView,
+  type SpeakerState,
+  whyUnannouncedInCondition,
+} from '@clarion/core'
+import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
+import { isHandled } from '../cluster/decide.ts'
+import { indexAnswering, readStates, silenceNotes, summarizeState } from '../cluster/speaker-answers.ts'
+import { statusesOf } from '../cluster/statuses.ts'
+import { findMissed, type MissedNodes, trustsStatus } from '../cluster/weigh-testimonies.ts'
+
+export interface OwnerReports {
+  readonly cluster: string
+  readonly at: string
+  readonly owners: readonly OwnerReport[]
+  /** Neither speakers nor their statuses were found, so an address without a node may have one. */
+  readonly isBlind: boolean
+  /** Speakers that could not be reached, problems that speakers report, and objects that cannot be read. */
+  readonly notes: readonly string[]
+}
+
+export interface OwnerReport {
+  readonly address: string
+  readonly service: string
+  /** Null: no node reports that it answers. */
+  readonly node: string | null
+  readonly interfaces: readonly string[]
+  readonly since: string | null
+  readonly because: string | null
+  readonly member: string | null
+  /** `node` answers with the MAC of this node, whose speaker restarts, so traffic stays there. */
+  readonly standsInFor: string | null
+  /** `speaker`: it reports it now. `status`: its last report. `bgp`: only routers are told, so it has no owner. `nobody`: none does */
+  readonly from: 'speaker' | 'status' | 'bgp' | 'nobody'
+}
+
+export async function ownerReports(connection: ClusterConnection, at: string): Promise<OwnerReports> {
+  const { states, silent } = readStates(await connection.ask('/state'))
+  const notes = [...states.flatMap(complaints), ...silenceNotes(silent)]
+  const { name, client, facts } = connection
+  const owners = reportOwners(connection, states).filter((owner) => isInScope(owner, connection))
+  const isUnknown = client === undefined && states.length === 0 && facts.speakers.size === 0
+  if (isUnknown && owners.some(({ from }) => from === 'nobody'))
+    notes.push(`no pod of a speaker is in ${name}: \`clarion explain\` computes which node would answer`)
+  const missing = connection.unread.get('ServiceL2Status')
+  if (missing !== undefined) notes.push(whyUnread(missing))
+  notes.push(...facts.faults.map(({ where, message }) => `${where}: ${message}`))
+  if (isElsewhere(connection))
+    notes.push(`the namespace ${connection.namespace} has no pool and no speaker: name Clarion’s with --namespace`)
+  return { cluster: connection.name, at, owners, notes, isBlind: states.length === 0 && cannotSeeOwners(connection) }
+}
+
+export const isInScope = ({ service }: Pick<OwnerReport, 'service'>, { settings }: ClusterConnection): boolean =>
+  settings.serviceNamespace === undefined || service.startsWith(`${settings.serviceNamespace}/`)
+
+const isElsewhere = ({ facts }: ClusterConnection): boolean =>
+  facts.config.pools.length + facts.speakers.size + facts.announced.size === 0
+
+/** Unless a speaker answers, the lack of a status proves nothing then. */
+export const cannotSeeOwners = (connection: ClusterConnection): boolean =>
+  connection.unread.has('ServiceL2Status') || isElsewhere(connection)
+
+/** One line per address and node that reports an answer for it. */
+export function reportOwners(connection: ClusterConnection, states: readonly SpeakerState[]): readonly OwnerReport[] {
+  // A speaker names only its first addresses, so its ServiceL2Status objects speak for the others.
+  const asked = new Set(states.filter(({ addresses }) => addresses.more === 0).map(({ node }) => node))
+  const writers = new Set([...connection.facts.announced.values()].flat().map(({ node }) => node))
+  const missed = findMissed(writers, states.map(summarizeState))
+  return listOwners(connection, { holders: indexAnswering(states), heard: asked, missed })
+}
+
+export interface OwnerSources {
+  /** The reports of the speakers that answer, by address. */
+  readonly holders: ReadonlyMap<string, readonly AddressState[]>
+  /** The nodes whose speakers have answered. */
+  readonly heard: Pick<ReadonlySet<string>, 'has'>
+  readonly missed: MissedNodes
+}
+
+export function listOwners(connection: ClusterConnection, sources: OwnerSources): readonly OwnerReport[] {
+  const services = [...connection.facts.services.values()].filter((view) => isHandled(view, connection) && view.ips.length > 0)
+  return services.flatMap((view) => view.ips.flatMap((ip) => ownersOf(ip, view, sources, connection))).sort(byServiceThenAddress)
+}
+
+/** Two rows if two nodes do: such cases are what the command is for. */
+function ownersOf(
+  address: string,
+  view: ServiceView,
+  { holders, heard, missed }: OwnerSources,
+  connection: ClusterConnection,
+): readonly OwnerReport[] {
+  const { key } = view
+  const said = (holders.get(address) ?? []).map((held): OwnerReport => {
+    const { owner: node, interfaces, since, because, member, standsInFor = null } = held
+    return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
+  })
+  const written = statusesOf(key, connection.facts).filter(
+    ({ node }) => !said.some((one) => one.node === node) && trustsStatus(node, holders.get(address) ?? [], heard, missed),
+  )
+  const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
+    const [because = null, member = null] = lastMove?.split(' ') ?? []
+    const standsInFor = because === 'StandsIn' ? member : null
+    return interfaces === undefined
+      ? []
+      : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }]
+  })
+  const all = [...said, ...last]
+  if (all.length > 0) return all
+  const unowned = { address, service: key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
+  const peers = peersInCondition(view)
+  const isOnlyRouted =
+    peers !== undefined && !statusesOf(key, connection.facts).some(({ unanswered }) => unanswered !== undefined)
+  return [
+    isOnlyRouted
+      ? { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }
+      : { ...unowned, because: whyUnannouncedInCondition(view), from: 'nobody' },
+  ]
+}
+
+function complaints({ node, missing, links, addresses }: SpeakerState): readonly string[] {
+  const unnamed = addresses.more > 0 ? [`${node} holds ${addresses.more} more addresses than it names`] : []
+  return [...describeTroubles(node, missing, links.items), ...unnamed]
+}
+
+export function describeTroubles(node: string, missing: readonly string[], links: readonly LinkState[]): readonly string[] {
+  const dark = links.filter(({ carrier }) => carrier === false).map(({ name }) => name)
+  return [
+    ...(missing.length > 0 ? [`${node} is not ready: ${missing.join(', ')}`] : []),
+    ...(dark.length > 0 ? [`${node} has no carrier on ${dark.join(', ')}`] : []),
+  ]
+}
+
+function byServiceThenAddress(a: OwnerReport, b: OwnerReport): number {
+  const [x, y] = a.service === b.service ? [a.node ?? '', b.node ?? ''] : [a.service, b.service]
+  return Number(x > y) - Number(x < y)
+}
+
+/** The member is the subject of MemberLost and its kin. For BetterCandidate it is the former owner. */
+export function describeBecause({ because, member }: Pick<OwnerReport, 'because' | 'member'>): string {
+  return [because ?? [], member ?? []].flat().join(because === 'BetterCandidate' ? ', from ' : ' ')
+}
+
+export function describeCause({ from, because, member, standsInFor }: OwnerReport): string {
+  if (from === 'nobody' || from === 'bgp') return because ?? '-'
+  const cause = standsInFor !== null ? `stands in for ${standsInFor}` : describeBecause({ because, member })
+  return from === 'speaker' ? cause : `${cause === '' ? '' : `${cause}, `}as its ServiceL2Status says`
+}

@@ -1,0 +1,40 @@
+/** The address plan of the cluster as it is, without what the controller is about to assign. */
+
+import { indexedFacts } from '@clarion/cluster'
+import { type AddressIndex, type AddressPlan, planAddresses, rebuildAddressIndex } from '@clarion/core'
+import { didYouMean } from '@clarion/kinds'
+import { CommandRefused } from '@clarion/program'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { type Decided, decideAll } from '../cluster/decide.ts'
+import { describeHeldRelease } from './address-words.ts'
+import type { Reason } from './explanation.ts'
+
+export interface PoolSurvey {
+  readonly plan: AddressPlan
+  readonly index: AddressIndex
+  readonly held: Reason | null
+  /** Objects that cannot be read: a missing pool may be among them. */
+  readonly notes: readonly string[]
+}
+
+/** With `names`, the plan has only these pools. */
+export function surveyPools(
+  { facts, unknownNames, namespace, settings: { lbClass } }: ClusterConnection,
+  names: readonly string[] = [],
+  { config, faults, blocked }: Pick<Decided, 'config' | 'faults' | 'blocked'> = decideAll(facts, lbClass),
+): PoolSurvey {
+  if (config === undefined)
+    throw new CommandRefused(`The configuration has faults, so its pools cannot be counted: ${faults[0]?.message}.`)
+  const index = rebuildAddressIndex({ ...indexedFacts(facts), config, lbClass })
+  const plan = planAddresses(index)
+  const known = config.pools.map(({ name }) => name)
+  const unknown = names.find((name) => !known.includes(name))
+  if (unknown !== undefined)
+    throw new CommandRefused(`There is no IPAddressPool ${JSON.stringify(unknown)}${didYouMean(unknown, known) || '.'}`)
+  return {
+    plan: names.length === 0 ? plan : { pools: plan.pools.filter(({ view }) => names.includes(view.name)), outside: [] },
+    index,
+    held: blocked === undefined ? null : describeHeldRelease(blocked, namespace),
+    notes: [...facts.faults.map(({ where, message }) => `${where}: ${message}`), ...unknownNames],
+  }
+}
