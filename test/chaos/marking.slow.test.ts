@@ -66,6 +66,21 @@ test.each(['cable-out', 'uplink-cut'])('a failed switch marks no pod, although o
   expect(await play(4_000, `end ${fault} n1 lan`, `end ${fault} n2 lan`)).toEqual([])
 })
 
+test.each([0, 300, 700].flatMap((afterMs) => [600, 1_800, 3_000].map((stallMs) => [stallMs, afterMs] as const)))(
+  'a dead node is marked within 5 s, although another speaker stalls for %i ms from %i ms after the death',
+  async (stallMs, afterMs) => {
+    const play = await begin('marking')
+    const early = [...(await play(afterMs, 'power-off n3')), ...(await play(stallMs, 'pause n2'))]
+    expect([...early, ...(await play(5_000 - afterMs - stallMs, 'end pause n2'))]).toEqual(['s1@n3'])
+  },
+)
+
+test('a node that has died while the switch was away is marked after the wait for its port', async () => {
+  const play = await begin('marking')
+  await play(6_000, 'cable-out n1 lan', 'cable-out n2 lan', 'power-off n3')
+  expect(await play(8_000, 'end cable-out n1 lan', 'end cable-out n2 lan')).toEqual(['s1@n3'])
+})
+
 test('a node that dies after its speaker is marked', async () => {
   const play = await begin('marking')
   await play(5_000, 'crash n3')

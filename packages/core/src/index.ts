@@ -203,7 +203,7 @@ export { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, BlockedNodes } from './mark/
 export { choosePods, type MarkingScope, type PodChoice } from './mark/choose-pods.ts'
 export type { BackendSlice, MarkingFacts, PodRef } from './mark/facts.ts'
 export { LOSS_VERDICTS, type Loss, Losses, type LossVerdict, type ProbeAnswer, type ProbeTry } from './mark/losses.ts'
-export { findLostNodes, type LostReport } from './mark/report-lost.ts'
+export { findLostNodes, type LostReport, NO_LOST_REPORT } from './mark/report-lost.ts'
 export { Pool, type PoolCounters, poolCounters } from './pools/pool.ts'
 export { whyNotForNamespace } from './pools/service-allocation.ts'
 export {

@@ -88,6 +88,8 @@ const MOVES: Readonly<Record<Because, string>> = {
 type Spared = Exclude<(typeof LOSS_VERDICTS)[number], 'Dead'> | 'LastEndpoint' | 'NamespaceNotListed' | 'WriteFailed'
 
 const SPARED: Readonly<Record<Spared, string>> = {
+  TooFewReports:
+    'Only one speaker reports the node. The others still hear it, stall, lack the API server, or have started after its death.',
   NodeAnswers: 'The node still accepts or refuses connections, so only its speaker is gone.',
   ReportersUnreachable:
     'The controller cannot reach two of the reporting speakers. It is cut off, or a firewall blocks port 7946.',

@@ -16,12 +16,13 @@ const DEATH = {
   reports: { n1: ['n3'], n2: ['n3'] } as Readonly<Record<string, readonly string[]>>,
   answers: { n3: 'silent' } as Readonly<Record<string, ProbeAnswer>>,
   unready: [] as readonly string[],
+  leaving: [] as readonly string[],
   notReady: false,
   isStale: false,
   outcome: DONE,
 }
 
-function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): MarkingFacts {
+function factsOf({ reports, unready, leaving, notReady, isStale }: typeof DEATH): MarkingFacts {
   const backends = NODES.map((node) => ({
     node,
     pod: { namespace: 'shop', name: node, uid: node },
@@ -29,7 +30,9 @@ function factsOf({ reports, unready, notReady, isStale }: typeof DEATH): Marking
   }))
   return {
     reports: new Map(Object.entries(reports)),
-    speakers: new Map(NODES.map((node) => [node, { node, ip: node as Ip, state: 'ready' }])),
+    speakers: new Map(
+      NODES.map((node) => [node, { node, ip: node as Ip, state: leaving.includes(node) ? 'terminating' : 'ready' }]),
+    ),
     nodes: new Map([['n3', { notReady }]]),
     services: new Map([['shop/web', WEB]]),
     slices: new Map([['web', { service: 'shop/web', ports: ['IPv4/'], backends }]]),
@@ -102,7 +105,7 @@ test.each<[string, Partial<typeof DEATH>]>([
   ['NodeAnswers', { answers: { n3: 'refused' } }],
   ['ReportersUnreachable', { answers: { n3: 'silent', n2: 'silent' } }],
   ['ReportersUnreachable', { answers: { n3: 'silent', n2: 'refused' } }],
-  ['TooManyLost', { reports: { n1: ['n3', 'n4'], n2: ['n3', 'n5'] } }],
+  ['TooFewReports', { reports: { n1: ['n3'] } }],
   ['FactsStale', { isStale: true }],
   ['LastEndpoint', { unready: ['n1', 'n2', 'n4', 'n5', 'n6'] }],
 ])('%s is logged once, and spares the pod while it lasts: %j', async (reason, change) => {
@@ -110,6 +113,29 @@ test.each<[string, Partial<typeof DEATH>]>([
   expect(await play(10_000, change)).toEqual([])
   expect(seen.reasons).toEqual([reason])
   expect(await play(2_600, DEATH)).toEqual(['n3'])
+})
+
+const THREE_REPORTED = { n1: ['n3', 'n4'], n2: ['n3', 'n5'] }
+
+test('each of too many reported nodes gets its reason once, and the pod is spared while that lasts', async () => {
+  const { play, seen } = await begin()
+  expect(await play(10_000, { reports: THREE_REPORTED })).toEqual([])
+  expect(seen.reasons).toEqual(['TooManyLost', 'TooFewReports', 'TooFewReports'])
+  expect(await play(2_600, DEATH)).toEqual(['n3'])
+})
+
+test.each([
+  ['n4', ['n3']],
+  ['n3', []],
+])('only other speakers that leave with notice do not count among too many: %s', async (node, marks) => {
+  const { play } = await begin()
+  expect(await play(1_100, { reports: THREE_REPORTED, leaving: [node] })).toEqual(marks)
+})
+
+test('a second report that is a second late begins the probes at once, without a warning', async () => {
+  const { play, seen } = await begin()
+  await play(1_100, { reports: { n1: ['n3'] } })
+  expect([await play(800, DEATH), await play(5_000), seen.reasons]).toEqual([['n3'], [], []])
 })
 
 test('a node that has never answered is spared, until it has answered in calm times', async () => {

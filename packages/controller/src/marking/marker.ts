@@ -21,6 +21,8 @@ const TRIES_AT_MS = [0, 250, 500]
 const ROUND_MS = 750
 const CALM_ANSWER_WITHIN_MS = 1_000
 const BETWEEN_ROUNDS_MS = 500
+/** The second report usually follows the first within this time, so its absence is no news before. */
+const AWAIT_SECOND_REPORT_MS = 2_000
 const CALM_PROBE_EVERY_MS = 10_000
 /** EndpointSlices change in bursts, which are read together. */
 const GATHER_MS = 20
@@ -103,6 +105,7 @@ export class Marker {
     const stands = () => !this.#isStopped && this.#losses.stands(loss)
     const results = new Map<string, PodResult>()
     let lastVerdict: LossVerdict | undefined
+    if (!loss.isConfirmed) await this.#wait(AWAIT_SECOND_REPORT_MS)
     while (stands()) {
       const tries = this.#losses.findVeto(loss, port.facts()) === undefined ? await this.#probeRound(loss) : []
       this.#followFacts()

@@ -2,7 +2,7 @@
  * Early marking takes the pods of a dead node out of their Services, most of a minute before Kubernetes does. Node n3 loses power:
  *
  *     0.35 s   report-lost.ts   the speakers of n1 and n2 hear n3 on no link, and say so in their ConfigurationStates
- *              follow           two reports begin a loss, and the controller tries the gossip ports of all three nodes
+ *              follow           two reports confirm a loss, and the controller tries the gossip ports of all three nodes
  *     1.2 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
  *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
  *
@@ -20,6 +20,7 @@ const SPARE_AFTER_UNDO_MS = 600_000
 /** Every verdict but `Dead` spares all pods of the node. */
 export const LOSS_VERDICTS = [
   'Dead',
+  'TooFewReports',
   'NodeAnswers',
   'ReportersUnreachable',
   'UnreachableBefore',
@@ -34,9 +35,11 @@ export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
 /** The answers of the lost node and its reporters, which were all tried at the same moment. */
 export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
 
-/** A loss lasts while two speakers report the node, and until Kubernetes notices it too. */
+/** A loss lasts while the node is reported, and until Kubernetes notices it too. A new one begins when it gains or loses its second report. */
 export interface Loss {
   readonly node: string
+  /** Enough speakers report the node. */
+  readonly isConfirmed: boolean
   reporters: readonly string[]
   /** The uids of the pods that were not ready at some time since the verdict `Dead`. It is undefined before that verdict. */
   unready: Set<string> | undefined
@@ -63,14 +66,23 @@ export class Losses {
 
   /** Takes the present facts, and returns the losses that begin with them. */
   follow(facts: MarkingFacts, now: number): readonly Loss[] {
-    const { confirmed, speakers } = tallyReports(facts)
-    const lost = new Map([...confirmed].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
-    for (const node of this.#losses.keys()) if (!lost.has(node)) this.#losses.delete(node)
+    const { confirmed, reported, speakers } = tallyReports(facts)
+    const lost = new Map([...reported].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
+    for (const { node, isConfirmed } of this.#losses.values())
+      if (!lost.has(node) || isConfirmed !== confirmed.has(node)) this.#losses.delete(node)
     for (const [node, until] of this.#sparedUntil) if (until <= now) this.#sparedUntil.delete(node)
     for (const node of this.#unanswered.keys()) if (!speakers.has(node) && !facts.nodes.has(node)) this.#unanswered.delete(node)
     const begun: Loss[] = []
     for (const [node, reporters] of lost) {
-      const loss = this.#losses.get(node) ?? { node, reporters, unready: undefined, marked: new Set(), isUndone: false }
+      const isConfirmed = confirmed.has(node)
+      const loss = this.#losses.get(node) ?? {
+        node,
+        isConfirmed,
+        reporters,
+        unready: undefined,
+        marked: new Set(),
+        isUndone: false,
+      }
       if (!this.stands(loss)) begun.push(loss)
       this.#losses.set(node, loss)
       loss.reporters = reporters
@@ -85,7 +97,7 @@ export class Losses {
   noteProbe(node: string, answer: ProbeAnswer): void {
     const before = this.#unanswered.get(node)
     if (answer !== 'silent') this.#unanswered.set(node, 0)
-    else if (before !== undefined && !this.#losses.has(node)) this.#unanswered.set(node, before + 1)
+    else if (before !== undefined && !this.#losses.get(node)?.isConfirmed) this.#unanswered.set(node, before + 1)
   }
 
   #wasReachable(node: string): boolean {
@@ -96,7 +108,9 @@ export class Losses {
   findVeto(loss: Loss, facts: MarkingFacts): LossVerdict | undefined {
     const { reported, speakers } = tallyReports(facts)
     if (facts.isStale) return 'FactsStale'
-    if (3 * reported.size > speakers.size) return 'TooManyLost'
+    if (!loss.isConfirmed) return 'TooFewReports'
+    const unexplained = [...reported.keys()].filter((node) => node === loss.node || !isLeaving(node, facts))
+    if (3 * unexplained.length > speakers.size) return 'TooManyLost'
     return loss.isUndone || this.#sparedUntil.has(loss.node) ? 'MarkUndone' : undefined
   }
 
@@ -107,7 +121,7 @@ export class Losses {
     if (!this.#wasReachable(loss.node)) return { verdict: 'UnreachableBefore', pods: [] }
     loss.unready ??= new Set()
     this.#noteReadiness(loss, facts, now)
-    const pods = choosePods(loss.node, tallyReports(facts).reported, facts, this.#scope)
+    const pods = choosePods(loss.node, new Set(tallyReports(facts).reported.keys()), facts, this.#scope)
     return { verdict, pods: pods.filter(({ pod }) => !loss.marked.has(pod.uid)) }
   }
 
@@ -120,6 +134,11 @@ export class Losses {
     loss.isUndone = ready.keys().some((uid) => unready.has(uid))
     if (loss.isUndone) this.#sparedUntil.set(node, now + SPARE_AFTER_UNDO_MS)
   }
+}
+
+/** A speaker whose pod is being deleted falls silent on a healthy node, so it is no sign of a larger fault. */
+function isLeaving(node: string, { speakers, nodes }: MarkingFacts): boolean {
+  return nodes.get(node)?.notReady !== true && speakers.values().some((pod) => pod.node === node && pod.state === 'terminating')
 }
 
 /** Reporters that accept every try prove that the controller's own network works, and that their reports are not left over. */
@@ -140,5 +159,5 @@ function tallyReports(facts: MarkingFacts) {
   }
   const confirmed = new Map([...reportersOf].filter(([, reporters]) => reporters.length >= REPORTS_NEEDED))
   const isReported = (node: string) => confirmed.has(node) || reportersOf.get(node)?.some((reporter) => !confirmed.has(reporter))
-  return { speakers, confirmed, reported: new Set(reportersOf.keys().filter(isReported)) }
+  return { speakers, confirmed, reported: new Map([...reportersOf].filter(([node]) => isReported(node))) }
 }

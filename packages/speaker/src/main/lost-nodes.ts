@@ -1,27 +1,27 @@
 /** Reports the nodes whose heartbeats have stopped, so that the controller can mark their pods. */
 import { hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { findLostNodes, type LostReport } from '@clarion/core'
+import { findLostNodes, type LostReport, NO_LOST_REPORT } from '@clarion/core'
 import type { FromWorker } from '../protocol.ts'
 import type { AnnouncerOptions } from './announcer.ts'
 
 type HeardMessage = Extract<FromWorker, { readonly type: 'verdict' | 'counters' }>
-type LostNodesOptions = Pick<AnnouncerOptions, 'node' | 'cluster' | 'log'>
+type LostNodesOptions = Pick<AnnouncerOptions, 'node' | 'cluster' | 'clock' | 'log'>
 
 const rank = (reporter: string, lost: string): string => hash('sha256', `${reporter}#${lost}`)
 
 /** A verdict brings the heard nodes at once. The counters bring them every second, also for a forgotten node, which returns without a verdict. */
 export function createLostNodesReporter(
-  { node: self, cluster: { facts }, log }: LostNodesOptions,
+  { node: self, cluster: { facts }, clock, log }: LostNodesOptions,
   write: (lost: readonly string[]) => void,
 ): (message: HeardMessage) => void {
-  let last: LostReport = { lost: [], known: [] }
+  let last: LostReport = NO_LOST_REPORT
   return (message) => {
     const { heardNodes: heard } = message.type === 'verdict' ? message : message.counters
     if (heard === undefined) return
     const speakers = new Set(facts.speakers.values().map(({ node }) => node))
-    const known = last.known.filter((node) => facts.nodes.has(node))
-    const report = findLostNodes({ self, speakers, heard, known, rank })
+    const heardAt = new Map([...last.heardAt].filter(([node]) => facts.nodes.has(node)))
+    const report = findLostNodes({ self, speakers, heard, rank, now: clock.now() }, { ...last, heardAt })
     if (!isDeepStrictEqual(report.lost, last.lost)) {
       log.info('lost nodes reported', { nodes: report.lost })
       write(report.lost)
