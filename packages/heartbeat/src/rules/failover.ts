@@ -12,7 +12,7 @@ import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker
 import type { HeartbeatEffect } from './effects.ts'
 import { Failbacks } from './failbacks.ts'
 import { chooseIntervals, type LinkLoad, type SlowLink } from './intervals.ts'
-import { hasWayBeside, isIsolated, listHeard, type Surroundings } from './isolation.ts'
+import { hasWayBeside, isIsolated, listStaying, type Surroundings } from './isolation.ts'
 import { Probes } from './lan/probes.ts'
 import { LinkRules } from './link-rules.ts'
 import { StandIns } from './stand-ins.ts'
@@ -246,7 +246,8 @@ export class Failover {
   }
 
   /** Two nodes that lose each other are both isolated, and neither is the worse way to the pods. */
-  isWorseThanOthers = (now: number): boolean => this.isIsolated && listHeard(this.#around, now).some(({ beat }) => !beat.isolated)
+  isWorseThanOthers = (now: number): boolean =>
+    this.isIsolated && listStaying(this.#around, now).some(({ beat }) => !beat.isolated)
 
   /** MACs of speakers that may answer for the address: their heartbeats name it, or their list of addresses is not complete here. */
   mayAnswer(address: Ip): ReadonlySet<Mac> {

@@ -22,9 +22,9 @@ export function isIsolated(around: Surroundings, now: number): boolean {
   const { gossip, way } = around
   if (way?.hasCarrier === false) return true
   const isCutOff = way === undefined ? gossip.isCutOff?.() === true : way.reception.isIsland(now)
-  if (isCutOff) return listHeard(around, now).length > 0
+  if (isCutOff) return listStaying(around, now).length > 0
   if (gossip.isAlone?.() !== true) return false
-  return listHeard(around, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
+  return listStaying(around, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
 }
 
 /** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */
@@ -32,10 +32,13 @@ export function hasWayBeside({ gossip, way }: Surroundings, node: NodeId): boole
   return (way !== undefined && way.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
 }
 
-/** Returns the members of other nodes that are heard on any link. */
-export function listHeard({ self, links }: Surroundings, now: number): readonly LinkMember[] {
+/**
+ * Returns the members of other nodes that are heard on any link, except for those that leave. A leaving speaker ends its gossip before its
+ * heartbeats, so it is no evidence that the fault is here.
+ */
+export function listStaying({ self, links }: Surroundings, now: number): readonly LinkMember[] {
   const members = [...links.values()].flatMap((link) => [...link.members.all()])
-  return members.filter((member) => member.node !== self && isHeard(member, now))
+  return members.filter((member) => member.node !== self && !member.beat.leaving && isHeard(member, now))
 }
 
 const isKnownForLong = ({ heardSince }: LinkMember, now: number): boolean => now - heardSince >= GOSSIP_MEETS_WITHIN_MS
