@@ -96,6 +96,16 @@ test.each([2_000, 5_000])('a switch that reboots, and forwards %i ms after the c
   expect([await play(10_000, ...end(uplinks)), play.holder()]).toEqual([[], SECOND])
 })
 
+test.each([1_000, 1_550, 1_600, 1_650, 4_000])(
+  'a switch that blocks four ports for %i ms, and opens the holder’s 0.2 s after the first, moves nothing',
+  async (ms) => {
+    const play = await begin(...THREE, ...nodes(FOURTH), 'gateway ipv4')
+    const [first, others] = [each([SECOND], 'uplink-cut', 'lan'), each([THIRD, FOURTH, FIRST], 'uplink-cut', 'lan')]
+    await play(ms, ...first, ...others)
+    expect([await play(200, ...end(first)), await play(5_000, ...end(others))]).toEqual([[], []])
+  },
+)
+
 test('an address that was taken on a silent LAN is confirmed when a member is heard, and stays when its former holder is back', async () => {
   const play = await begin(...THREE, `stop ${THIRD}`)
   expect(await play(10_000, `uplink-cut ${FIRST} lan`)).toEqual([SECOND])

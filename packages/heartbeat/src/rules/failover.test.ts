@@ -234,6 +234,16 @@ test('a node without a way to the pods takes what a better candidate leaves unan
   expect(rules.holdsOn(VIP)).toEqual([LINK])
 })
 
+test.each([true, false])('a speaker that gossip leaves alone is isolated, unless the other one leaves: %s', (leaving) => {
+  const { rules, now: from } = besideHolder()
+  rules.links([{ index: LINK, carrier: true }], LINK, from)
+  const now = hearB(rules, from, 6_000, [HELD])
+  rules.heartbeat(LINK, { ...beat(now, [HELD]), gossips: true, leaving }, MAC, now, now)
+  rules.gossip({ isAlive: (node) => node === 'a', isAlone: () => true }, now)
+  rules.tick(now)
+  expect([rules.isIsolated, rules.isWorseThanOthers(now)]).toEqual([!leaving, !leaving])
+})
+
 test('while many heartbeats are read, a speaker sends its own in time', () => {
   const { rules, now } = holder()
   const sent = Array.from({ length: 40 }, (_, i) => {

@@ -56,6 +56,14 @@ export class Gateway {
     return Math.max(dueAt(), probes.roomAt('gateway', this.#link.index))
   }
 
+  /**
+   * A member is about to be presumed lost. Our port may have opened since the last probe, while the member's is still blocked. Then only the
+   * gateway can show that clients would hear a blind takeover.
+   */
+  probeBeforeVerdict(now: number): void {
+    if (this.isReliable && now > this.#probedAt && this.#send(now)) this.#probedAt = now
+  }
+
   /** No decision needs the gateway, so earlier probes say nothing about the next silence. */
   rest(now: number): void {
     this.#answersInRow = 0

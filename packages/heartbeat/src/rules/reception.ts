@@ -191,6 +191,8 @@ export class Reception implements OwnLink {
     if (hearsNobody && !isMeetingAgain) this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
     if (!hearsNobody && this.side.isCalm) this.#gateway.rest(now)
     if (!hasGateway || !this.#common.needsProbes('verdict')) return
+    const getsLastRequest = ({ verdict, askedAt }: LinkMember) => verdict === 'AwaitsAnswer' && askedAt === now
+    if (hearsNobody && others.some(getsLastRequest)) this.#gateway.probeBeforeVerdict(now)
     if (this.side.needsGateway) this.#wakeAt = Math.min(this.#wakeAt, this.#gateway.probe(this.#link.intervalMs, now))
     else if (!hearsNobody && this.side.isCalm)
       this.#gateway.check(() => CHECK_GATEWAY_TURN_MS * others.filter(({ node }) => node < this.#common.self.node).length, now)
