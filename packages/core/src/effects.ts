@@ -200,6 +200,7 @@ export interface OnlyIfGone {
 export type OperatorEffect =
   | WriteL2Status
   | DeleteL2Status
+  | DeleteFormerL2Statuses
   | WriteBgpStatus
   | DeleteBgpStatus
   | WritePoolStatus
@@ -225,6 +226,13 @@ export interface DeleteL2Status {
   readonly do: 'delete-l2-status'
   readonly service: ServiceKey
   readonly node: string
+}
+
+/** Deletes the statuses that another node has left for these Services, as far as this node still answers for them. */
+export interface DeleteFormerL2Statuses {
+  readonly do: 'delete-former-l2-statuses'
+  readonly node: string
+  readonly services: readonly ServiceKey[]
 }
 
 /** ServiceBGPStatus of a Service on this node. As in MetalLB, it names the peers whether their sessions are up or not. */

@@ -83,6 +83,8 @@ export function performInFolder(effect: Effect, on: FolderWriter): Promise<Outco
       return on.store.edit(statusFile('l2', effect.service, on.writer).path, (now) =>
         now === undefined ? DONE : { remove: true },
       )
+    case 'delete-former-l2-statuses':
+      return Promise.resolve(DONE) // Each file has one writer, and no other program reads it.
     case 'write-bgp-status': {
       const { name, path } = statusFile('bgp', effect.service, on.writer)
       const { namespace, hash } = on

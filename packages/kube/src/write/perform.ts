@@ -69,6 +69,12 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
         ),
       )
     }
+    case 'delete-former-l2-statuses': {
+      const { l2Statuses, latest } = on
+      if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
+      l2Statuses.noteFormerOwner(effect.node, effect.services)
+      return latest.run(`ServiceL2Status of node ${effect.node}`, () => l2Statuses.removeOfFormerOwner(effect.node, latest))
+    }
     case 'write-bgp-status':
     case 'delete-bgp-status': {
       const { bgpStatuses } = on

@@ -62,6 +62,11 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     lastMove: observed.lastMove,
     unanswered: (service) => unanswered.text(service) ?? conflicts.remark(service),
     reportUnanswered: host.reportUnanswered,
+    absentNodes() {
+      if (ownAddresses === undefined) return [] // Without gossip, a silent node may be on another LAN.
+      const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])
+      return Array.from(facts.speakers.values(), (pod) => pod.node).filter((one) => !living.has(one))
+    },
     perform,
   })
   const unanswered = createUnanswered({

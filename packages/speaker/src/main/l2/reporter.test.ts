@@ -1,7 +1,7 @@
 import type { Effect, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Log } from '@clarion/program'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import type { OwnerChange } from '../../protocol.ts'
@@ -26,7 +26,9 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     if (effect.do === 'record-event') done.push(`${effect.reason} ${effect.service}`)
     else if (effect.do === 'write-l2-status') done.push(`says ${effect.service} on ${effect.interfaces.join()}`)
     else if (effect.do === 'delete-l2-status') done.push(`takes back ${effect.service}`)
+    else if (effect.do === 'delete-former-l2-statuses') done.push(`deletes ${effect.services} of ${effect.node}`)
   }
+  const absent: string[] = []
   const announced: SpeakerMetrics['announced'] = (now) => {
     counted = now
   }
@@ -41,6 +43,7 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     lastMove: () => undefined,
     unanswered: (service) => reasons.get(service),
     reportUnanswered: async (now) => void done.push(`reasons ${[...now].join(' ')}`),
+    absentNodes: () => absent,
     perform,
   })
   const owner = (service: ServiceKey, now: string | undefined, before?: string, address = VIP): OwnerChange => ({
@@ -55,6 +58,7 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     ...subject,
     counted: () => Array.from(counted(), ({ service, ip }) => `${service} ${ip}`),
     owner,
+    absent,
     decided: () => subject.decided(news.splice(0)),
     answering(changed: ReadonlyMap<Ip, readonly string[]>) {
       links.take({ type: 'answering', addresses: changed })
@@ -197,4 +201,39 @@ test('a Service has a status only while this node answers, and a reason only whi
   answering(new Map([[VIP, ['eth0']]]))
   clock.advance(1)
   expect(done()).toEqual(['nodeAssigned shop/http', 'says shop/http on eth0', 'reasons shop/https,NoEndpoints'])
+})
+
+describe('the statuses of other nodes', () => {
+  /** Returns a function that reports changes of a shared address, and returns the deletions of the next minute. */
+  function begin(...absent: readonly string[]) {
+    const clock = virtualClock()
+    const subject = reporter(quietLog(), new Map(), clock)
+    subject.absent.push(...absent)
+    for (const service of ['x/a', 'x/b']) subject.decide(service, [VIP])
+    return (...changes: readonly Partial<OwnerChange>[]) => {
+      subject.owners(changes.map((change) => ({ ...subject.owner('x/a', 'a'), ...change })))
+      clock.advance(60_000)
+      return subject.done().filter((line) => line.startsWith('deletes'))
+    }
+  }
+
+  test('are deleted once after a takeover', () => {
+    const play = begin()
+    expect([play({ before: 'b', member: 'b' }), play()]).toEqual([['deletes x/a,x/b of b'], []])
+  })
+
+  test('are deleted if their node died before this speaker started', () =>
+    expect(begin('c')({ because: 'Vacant' })).toEqual(['deletes x/a,x/b of c']))
+
+  test('stay until a stand-in becomes a takeover', () => {
+    const play = begin('b')
+    expect(play({ before: 'b', standsInFor: 'b' })).toEqual([])
+    expect(play({ before: 'a', member: 'b', because: 'StandInTimeUp' })).toEqual(['deletes x/a,x/b of b'])
+  })
+
+  test('stay if that node answers on another link', () =>
+    expect(begin()({ before: 'b', holders: new Map(Object.entries({ eth0: 'a', eth1: 'b' })) })).toEqual([]))
+
+  test('stay if the address has gone back meanwhile', () =>
+    expect(begin()({ before: 'b' }, { owner: 'b', before: 'a' })).toEqual([]))
 })

@@ -8,9 +8,10 @@ import type { FromWorker, OwnerChange } from '../../protocol.ts'
 import type { AnsweredFor, SpeakerMetrics } from '../metrics.ts'
 import { AnnouncedHere } from './announced-here.ts'
 import type { AnnouncementDecision } from './decider.ts'
+import { FormerOwners, type FormerOwnersOptions } from './former-owners.ts'
 import { createWorkerLog } from './worker-log.ts'
 
-export interface ReporterOptions {
+export interface ReporterOptions extends Pick<FormerOwnersOptions, 'absentNodes'> {
   readonly node: string
   readonly clock: Clock
   readonly log: Log
@@ -51,12 +52,15 @@ export function createReporter({
   lastMove,
   unanswered,
   reportUnanswered,
+  absentNodes,
   perform,
 }: ReporterOptions): Reporter {
   const lasting = lastingLog(log, clock)
   const logWorker = createWorkerLog({ clock, log, lasting, metrics })
   const here = new AnnouncedHere(node)
   const standingIn = new Set<Ip>()
+  const servicesAt = (address: Ip) => (here.holds(address) && !standingIn.has(address) ? here.letting(address) : [])
+  const formerOwners = new FormerOwners({ clock, servicesAt, absentNodes, perform })
   /** Services whose status waits for the links on which they are answered. */
   const unsaid = new Set<ServiceKey>()
   const statuses = new Map<ServiceKey, string>()
@@ -202,6 +206,7 @@ export function createReporter({
         const isAnswered = change.owner === node && change.silent === undefined
         const stoodIn = standingIn.delete(change.address)
         if (isAnswered && change.standsInFor !== undefined) standingIn.add(change.address)
+        if (isAnswered) formerOwners.noteTakeover(change)
         if (isAnswered && !here.holds(change.address)) gained(change)
         else if (!isAnswered && here.holds(change.address)) lost(change)
         else if (stoodIn && change.standsInFor === undefined) endStandIn(change)
@@ -232,12 +237,15 @@ export function createReporter({
     async end() {
       const services = [...statuses.keys()]
       statuses.clear()
+      formerOwners.stop()
       const hasReasons = reasons.size > 0 || cancelReasons !== undefined
       cancelReasons?.()
       const deletions = services.map((service) => perform({ do: 'delete-l2-status', service, node }))
       await Promise.all([...deletions, hasReasons && reportUnanswered(new Map())])
     },
     other(message) {
+      if (message.type === 'member' && message.change === 'lost')
+        for (const address of [...here.all.values()].flat()) formerOwners.note(address, [])
       if (message.type === 'announcement-ignored') ignored(message)
       else if (message.type === 'interface-missing') missing(message.address, message.interfaces, message.nowhere)
       else logWorker(message)
