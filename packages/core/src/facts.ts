@@ -143,6 +143,8 @@ export interface SpeakerPodView {
   readonly ip: Ip
   /** The address that the pod began with, if its node has another one now. The speaker may still be bound to it. */
   readonly formerIp?: Ip | undefined
+  /** The pod runs another program than Clarion. */
+  readonly isMetalLB?: true
   /** undefined: 7946. */
   readonly gossipPort?: number | undefined
   /** The limits of the speaker's container, if it has any. */

@@ -96,11 +96,21 @@ function testMigration(version: MetalLBModule['version']): void {
     const health = version === OLD_METALLB_VERSION ? [] : ['-health-probe-port', String(port)]
     controller = metallbController({ module, kubeconfig, lifetime }, [...gossip, ...health])
   }
-  const startMetalLBsSpeaker = (node: Host, user: 'speaker' | 'admin' = 'speaker') => {
+  /** Clarion accepts the key of 0.13 only while a pod runs MetalLB. */
+  const setImage = ({ name }: Host, image: string) =>
+    lane.admin(
+      'PATCH',
+      `${PODS_AT}/speaker-${name}`,
+      [{ op: 'replace', path: '/spec/containers/0/image', value: image }],
+      'application/json-patch+json',
+    )
+  const startMetalLBsSpeaker = async (node: Host, user: 'speaker' | 'admin' = 'speaker') => {
+    await setImage(node, `metallb/speaker:${version}`)
     const kubeconfig = lane.server.kubeconfig(user)
     speakers.set(node.name, metallbSpeaker({ module, kubeconfig, lifetime }, node, join(lane.server.folder, 'key')))
   }
   const startOurSpeaker = async (node: Host, ...flags: readonly string[]) => {
+    await setImage(node, 'clarion')
     const program = programs.speaker(node, lane.server.kubeconfig('speaker'), ['--failover-return-after=1', ...flags])
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
@@ -169,7 +179,7 @@ function testMigration(version: MetalLBModule['version']): void {
     writeFileSync(join(lane.server.folder, 'key', 'secretkey'), Buffer.from(textAt(secret, 'data', 'secretkey') ?? '', 'base64'))
     for (const name of SERVICES) await serve(name)
     watch = await watchArp(lan.watcher, await Promise.all(SERVICES.map(assigned)), 20, lifetime)
-    for (const node of lan.nodes) startMetalLBsSpeaker(node)
+    for (const node of lan.nodes) await startMetalLBsSpeaker(node)
   })
   after(async () => {
     witness?.close()
@@ -253,7 +263,7 @@ function testMigration(version: MetalLBModule['version']): void {
       watch.ask(await assigned('rotated'))
       await answeredInOrder(READY_MS)
       await stopSpeaker(theirs)
-      startMetalLBsSpeaker(theirs, 'admin') // It lists all Secrets of its namespace, which Clarion's role forbids.
+      await startMetalLBsSpeaker(theirs, 'admin') // It lists all Secrets of its namespace, which Clarion's role forbids.
       for (const ip of all()) await answeredOnlyBy(inOrder(ip)[0], ip)
       judge('the Secret replaced', since, SILENT_BACK_MS)
     })
@@ -275,7 +285,7 @@ function testMigration(version: MetalLBModule['version']): void {
     const since = epoch()
     for (const node of lan.nodes) {
       await stopSpeaker(node)
-      startMetalLBsSpeaker(node)
+      await startMetalLBsSpeaker(node)
       await answeredInOrder(READY_MS)
     }
     judge('all speakers replaced, back', since, SILENT_BACK_MS)

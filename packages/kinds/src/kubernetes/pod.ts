@@ -11,6 +11,7 @@ const quantity = z.coerce.string().optional()
 /** Only `clarion doctor` needs a container's words and limits, so a fault in them does not hide the pod. */
 const container = z.object({
   name: z.string().catch(''),
+  image: z.string().catch(''),
   command: z.array(z.string()).catch([]),
   args: z.array(z.string()).catch([]),
   env: z.array(z.object({ name: z.string(), value: z.string().default('') })).default([]),
@@ -75,7 +76,8 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
   const unready = status.conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')
   const state = metadata.deletionTimestamp !== undefined ? 'terminating' : unready === undefined ? 'ready' : 'starting'
   const port = Number(spec.containers.map(findGossipPort).find((text) => text !== undefined))
-  const { limits } = speakerAmong(spec.containers)?.resources ?? {}
+  const speaker = speakerAmong(spec.containers)
+  const { limits } = speaker?.resources ?? {}
   const lastSeen = speakerAmong(status.containerStatuses ?? [])
   const stoppedBy = lastSeen && whyStopped(lastSeen)
   const [cpuLimitCores, memoryLimitBytes] = [parseQuantity(limits?.cpu), parseQuantity(limits?.memory)]
@@ -87,6 +89,7 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
     ...(Number.isInteger(port) && port > 0 && port < 65_536 ? { gossipPort: port } : {}),
     ...(cpuLimitCores > 0 && { cpuLimitCores }),
     ...(memoryLimitBytes > 0 && { memoryLimitBytes }),
+    ...(speaker !== undefined && runsMetalLB(speaker) && { isMetalLB: true }),
     state,
     ...(lastSeen !== undefined && lastSeen.state.running === undefined && { isStopped: true }),
     ...(stoppedBy !== undefined && { stoppedBy }),
@@ -96,6 +99,10 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
 
 const speakerAmong = <T extends { readonly name: string }>(containers: readonly T[]): T | undefined =>
   containers.find(({ name }) => name === 'speaker') ?? containers[0]
+
+/** A mirror can give an image any name, but each of Clarion's manifests and charts sets a variable of its own. */
+const runsMetalLB = ({ image, env }: z.output<typeof container>): boolean =>
+  image !== '' && !image.includes('clarion') && !env.some(({ name }) => name.startsWith('CLARION_'))
 
 /** The last flag wins over the variable, as in the speaker. The kubelet replaces `$(NAME)` by a variable's value. */
 function findGossipPort({ command, args, env }: z.output<typeof container>): string | undefined {

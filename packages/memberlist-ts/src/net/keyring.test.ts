@@ -90,6 +90,15 @@ describe('a keyring', () => {
     expect([seals('b'), keyring.sealing.keys]).toEqual([[NEW], [NEW, NEW_ALIAS]])
   })
 
+  test('removes an alias that is in use, and never the newest key', () => {
+    const { keyring, seals } = open(OLD)
+    keyring.add(NEW, [NEW_ALIAS])
+    keyring.heard('b', NEW_ALIAS)
+    for (const key of [NEW_ALIAS, NEW]) keyring.remove(key.slice())
+    expect(keyring.sealing.keys).toEqual([NEW, OLD])
+    expect(seals('b')).toEqual([NEW, OLD])
+  })
+
   test('without a key stays without one', () => {
     const { keyring, seals } = open()
     keyring.add(NEW)

@@ -72,6 +72,11 @@ export class Keyring {
     this.#keys = [...new Set([...added, ...this.#keys])].slice(0, MOST_KEYS * added.length)
   }
 
+  /** The newest key cannot be removed. */
+  remove(bytes: Uint8Array): void {
+    this.#keepOnly((key) => key === this.#keys[0] || !isSame(key.bytes, bytes))
+  }
+
   heard(address: string, bytes: Uint8Array): void {
     const key = this.#keys.find((one) => one.bytes === bytes)
     if (key === undefined) return
@@ -120,7 +125,11 @@ export class Keyring {
     this.#forgetAt = now + FORGET_EVERY_MS
     const inUse = new Set<Key>()
     for (const { key, heardAt } of this.#uses.values()) if (now - heardAt < KEEP_FOR_ADDRESS_MS) inUse.add(key)
-    this.#keys = this.#keys.filter((key) => now - (key.replacedAt ?? now) < KEEP_MS || inUse.has(key))
+    this.#keepOnly((key) => now - (key.replacedAt ?? now) < KEEP_MS || inUse.has(key))
+  }
+
+  #keepOnly(stays: (key: Key) => boolean): void {
+    this.#keys = this.#keys.filter(stays)
     for (const [address, { key }] of this.#uses) if (!this.#keys.includes(key)) this.#uses.delete(address)
   }
 }

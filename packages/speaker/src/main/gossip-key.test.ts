@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Change } from '@clarion/cluster'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { findGossipSecret, gossipKey, metallbKeys, watchGossipSecret } from './gossip-key.ts'
+import { findGossipSecret, GossipKeys, gossipKey, watchGossipSecret } from './gossip-key.ts'
 
 let folder: string
 let warnings: string[]
@@ -130,3 +130,12 @@ describe('the mounted file', () => {
     expect(next).toBeUndefined()
   })
 })
+
+/** Returns the aliases that the worker gets beside MetalLB. */
+function metallbKeys(secret: Uint8Array): readonly Uint8Array[] {
+  const aliases: Uint8Array[] = []
+  const keys = new GossipKeys((message) => message.type === 'key' && aliases.push(...message.aliases))
+  keys.setMetalLB(true)
+  keys.setSecret(secret)
+  return aliases
+}

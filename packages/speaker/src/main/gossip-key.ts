@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Cluster, ClusterFacts } from '@clarion/cluster'
 import type { Clock, Log } from '@clarion/program'
 import { deriveGossipKey } from 'memberlist-ts/wire'
+import type { ToWorker } from '../protocol.ts'
 
 /** How often the mounted file is read: a kubelet renews it within two minutes. */
 const LOOK_MS = 10_000
@@ -15,10 +16,54 @@ const AES_128_BYTES = 16
 /** The key of Clarion's speakers, and of MetalLB 0.14 to 0.16.1. An empty secret has none, which means no encryption. */
 export const gossipKey = (secret: Uint8Array): Uint8Array | undefined => deriveGossipKey(secret)
 
-/** The keys that MetalLB since 0.16.2 and MetalLB 0.13 derive from the secret. Only gossip accepts them, and heartbeats do not. */
-export function metallbKeys(secret: Uint8Array): readonly Uint8Array[] {
-  const key = gossipKey(secret)
-  return key === undefined ? [] : [new Uint8Array(hash('sha256', secret, 'buffer')), key.slice(0, AES_128_BYTES)]
+/**
+ * Tells the worker which keys gossip accepts. MetalLB since 0.16.2 uses the hash of the secret, and MetalLB 0.13 only its first 16 bytes.
+ * Two secrets may begin alike, so that short key counts only while a pod of MetalLB exists. Heartbeats accept neither.
+ */
+export class GossipKeys {
+  readonly #send: (message: ToWorker) => void
+  #secret: Uint8Array | undefined
+  #hasMetalLB = false
+  /** The short keys that the worker has, also those of former secrets, by their text. */
+  readonly #shortKeys = new Map<string, Uint8Array>()
+
+  constructor(send: (message: ToWorker) => void) {
+    this.#send = send
+  }
+
+  get newest(): Uint8Array | undefined {
+    return this.#secret && gossipKey(this.#secret)
+  }
+
+  get hasMetalLB(): boolean {
+    return this.#hasMetalLB
+  }
+
+  setSecret(secret: Uint8Array): void {
+    if (secret.length === 0) return
+    this.#secret = secret
+    this.#sendKeys()
+  }
+
+  setMetalLB(hasMetalLB: boolean): void {
+    if (hasMetalLB === this.#hasMetalLB) return
+    this.#hasMetalLB = hasMetalLB
+    this.#sendKeys()
+  }
+
+  #sendKeys(): void {
+    const secretKey = this.newest
+    if (this.#secret === undefined || secretKey === undefined) return
+    const hashed = new Uint8Array(hash('sha256', this.#secret, 'buffer'))
+    if (this.#hasMetalLB) {
+      const short = secretKey.slice(0, AES_128_BYTES)
+      this.#shortKeys.set(short.join(), short)
+      this.#send({ type: 'key', secretKey, aliases: [hashed, short], revoked: [] })
+    } else {
+      this.#send({ type: 'key', secretKey, aliases: [hashed], revoked: [...this.#shortKeys.values()] })
+      this.#shortKeys.clear()
+    }
+  }
 }
 
 /** The bytes of `secretkey` in the mounted folder; undefined if there is none, as in an optional volume. */

@@ -25,6 +25,8 @@ export interface KeptFacts {
   readonly clusterUid: string | undefined
   /** Addresses where other speakers may be. */
   readonly peers: readonly string[]
+  /** One of them is MetalLB's. Versions before 0.9 ignore this field. */
+  readonly hasMetalLB?: boolean | undefined
   /** Versions without BGP ignore this field, so the file's version has not changed. */
   readonly bgp?: KeptBgp | undefined
 }
@@ -57,6 +59,7 @@ const body = z.object({
   ),
   clusterUid: z.string().optional(),
   peers: names,
+  hasMetalLB: z.boolean().optional(),
   bgp: keptBgpSchema.optional().catch(undefined),
 })
 
@@ -116,8 +119,8 @@ export async function readFacts(
   if (Math.abs(now - first.data.savedAt) > MOST_AGE_MS) return { refused: 'FactsTooOld' }
   const facts = body.safeParse(fromJson(rest))
   if (!facts.success) return { refused: 'FactsDamaged' }
-  const { entries, clusterUid, peers, bgp } = facts.data
-  return { entries, clusterUid, peers, bgp }
+  const { entries, clusterUid, peers, hasMetalLB, bgp } = facts.data
+  return { entries, clusterUid, peers, hasMetalLB, bgp }
 }
 
 function fromJson(text: string): unknown {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Change, Cluster } from '@clarion/cluster'
-import { rankBy } from '@clarion/core'
+import { rankBy, type SpeakerPodView } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
@@ -49,8 +49,19 @@ function stage(proxyChecks?: ProxyChecks) {
     close: async () => {},
   }
   const sent: string[] = []
+  const keys: string[] = []
+  const name = (key: Uint8Array) => `${Buffer.from(key.slice(0, 3))}/${key.length}`
+  const setPods = (...pods: readonly SpeakerPodView[]) => {
+    facts.speakers = new Map(pods.map((pod) => [pod.name, pod]))
+    onChange([{ kind: 'speakers' }])
+  }
   const send: MainThreadOptions['send'] = (message) => {
     if (message.type === 'serve') sent.push(`serve ${message.cluster}`)
+    if (message.type === 'serve' && message.secretKey) keys.push(`serve ${name(message.secretKey)}`)
+    if (message.type === 'key') {
+      const short = message.aliases.filter(({ length }) => length < 32)
+      keys.push([...[message.secretKey, ...short].map(name), ...message.revoked.map((key) => `no ${name(key)}`)].join(', '))
+    }
     if (message.type === 'kube-proxy') sent.push(`proxy ${message.isReady} [${[...message.waitsFor]}]`)
     if (message.type !== 'table') return
     const deltas = message.deltas.map((delta) => (delta.do === 'set' ? delta.entry.address : `no ${delta.address}`))
@@ -73,7 +84,7 @@ function stage(proxyChecks?: ProxyChecks) {
     proxyChecks,
     keep: (facts) => kept.push(facts),
   })
-  return { addLocalService, clock, now, main, kept, sent: () => sent.splice(0) }
+  return { addLocalService, facts, setPods, keys: () => keys.splice(0), clock, now, main, kept, sent: () => sent.splice(0) }
 }
 
 test('the worker gets the age of its table, also when only time has passed', async () => {
@@ -114,4 +125,36 @@ test('the worker hears of a wait for the proxy before it hears of the address, a
   addLocalService()
   clock.advance(2_000)
   expect(sent()).toEqual([`proxy true [${GONE}]`, `${GONE}, revision 7`, 'proxy true []'])
+})
+
+const [OLD, NEW] = [Buffer.from('old secret'), Buffer.from('new secret')]
+const POD: SpeakerPodView = { name: 'speaker', node: 'n2', ip: ip('192.0.2.12'), state: 'terminating' }
+
+test('short keys count only while a pod of MetalLB exists, also those of a former Secret', () => {
+  const { main, keys, setPods } = stage()
+  main.serve(OLD)
+  setPods(POD)
+  expect(keys()).toEqual(['old/32', 'serve old/32'])
+  setPods({ ...POD, isMetalLB: true })
+  main.newGossipSecret(NEW)
+  setPods(POD)
+  expect(keys()).toEqual(['old/32, old/16', 'new/32, new/16', 'new/32, no old/16, no new/16'])
+})
+
+test('a speaker that restarts without the API server remembers MetalLB’s pods, until the server is back', () => {
+  const [first, { main, keys }] = [stage(), stage()]
+  first.setPods({ ...POD, isMetalLB: true })
+  first.main.serve(OLD)
+  first.clock.advance(10_000)
+  for (const kept of first.kept) main.begin(kept, OLD)
+  expect(keys()).toContain('old/32, old/16')
+  main.serve(OLD)
+  expect(keys()).toContain('old/32, no old/16')
+})
+
+test('at a start, the Secret of the API server is newer than the mounted file', () => {
+  const { main, keys, facts } = stage()
+  facts.gossipSecret = NEW
+  main.serve(OLD)
+  expect(keys()).toEqual(['old/32', 'new/32', 'serve new/32'])
 })

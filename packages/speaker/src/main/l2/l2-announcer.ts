@@ -6,7 +6,7 @@ import type { Ip } from '@clarion/inet'
 import type { Log } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
 import { type Announcer, type AnnouncerHost, type AnnouncerOptions, touches } from '../announcer.ts'
-import { gossipKey, metallbKeys } from '../gossip-key.ts'
+import { GossipKeys } from '../gossip-key.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import { TableSender } from '../table-sender.ts'
 import { createConflictReport } from './conflict-report.ts'
@@ -129,14 +129,12 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   }
   host.proxy.onChange(sendProxy)
 
-  const newGossipSecret = (secret: Uint8Array) => {
-    const secretKey = gossipKey(secret)
-    if (secretKey !== undefined) send({ type: 'key', secretKey, aliases: metallbKeys(secret) })
-  }
+  const keys = new GossipKeys(send)
 
   const sendGossipFacts = (changes: readonly Change[] | undefined) => {
-    if (touches(changes, 'gossip-secret') && facts.gossipSecret !== undefined) newGossipSecret(facts.gossipSecret)
+    if (touches(changes, 'gossip-secret') && facts.gossipSecret !== undefined) keys.setSecret(facts.gossipSecret)
     if (touches(changes, 'speakers')) {
+      keys.setMetalLB(facts.speakers.values().some(({ isMetalLB }) => isMetalLB))
       const pods = [...facts.speakers.values()].filter(({ state }) => state !== 'terminating')
       state.hasPod = pods.some((pod) => pod.node === node)
       send({ type: 'pods', nodes: new Map(pods.map(({ node, state }) => [node, state === 'ready'])) })
@@ -163,6 +161,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     },
     begin(kept, secretKey) {
       sendProxy()
+      keys.setMetalLB(kept.hasMetalLB === true)
       begunWith = kept.entries.map(({ address }) => address)
       clusterUid = kept.clusterUid
       table.add(kept.entries.map((entry) => ({ do: 'set', entry })))
@@ -192,9 +191,10 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       const gone = begunWith.filter((address) => !decider.table().has(address))
       if (gone.length > 0) table.add(gone.map((address) => ({ do: 'delete', address })))
       watchRevision()
-      table.whenSent(() => send({ type: 'serve', secretKey, cluster: facts.clusterUid }))
+      // The mounted file may be older than the Secret that the API server has just brought.
+      table.whenSent(() => send({ type: 'serve', secretKey: secretKey && keys.newest, cluster: facts.clusterUid }))
     },
-    kept: () => ({ entries: [...decider.table().values()], clusterUid: facts.clusterUid, peers }),
+    kept: () => ({ entries: [...decider.table().values()], clusterUid: facts.clusterUid, peers, hasMetalLB: keys.hasMetalLB }),
     missing: () => [
       ...(state.links > 0 ? [] : ['NoLinks']),
       ...(state.joined ? [] : ['NotJoined']),
@@ -210,7 +210,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       cancelRevision()
       return reporter.end()
     },
-    newGossipSecret,
+    newGossipSecret: (secret) => keys.setSecret(secret),
     decisions: decider.decisions,
     unanswered: unanswered.why,
   }

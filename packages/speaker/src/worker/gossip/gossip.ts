@@ -52,7 +52,7 @@ export interface Gossip {
   /** The address of this speaker's pod, from the cluster. */
   podAddress(address: Ip | undefined): void
   /** The Secret was replaced: this key is the newest from now on. It may come before `open`. */
-  addKey(secretKey: Uint8Array, aliases?: readonly Uint8Array[]): void
+  addKey(secretKey: Uint8Array, aliases?: readonly Uint8Array[], revoked?: readonly Uint8Array[]): void
   setMeta(meta: Uint8Array): void
   /** Binds no address any more. */
   stop(): void
@@ -243,7 +243,10 @@ function rotateKeys(list: () => Memberlist | undefined, { clock, report }: Gossi
     if (addresses.length > 0) cancelReport = clock.after(FORMER_KEY_MS, reportFormerKeys)
   }
   const addWaiting = (): void => {
-    for (const key of list() === undefined ? [] : waiting.splice(0)) list()?.addKey(...key)
+    for (const [key, aliases, revoked = []] of list() === undefined ? [] : waiting.splice(0)) {
+      list()?.addKey(key, aliases)
+      for (const alias of revoked) list()?.removeKey(alias)
+    }
   }
   return {
     add(...key) {

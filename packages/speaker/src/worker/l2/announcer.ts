@@ -67,7 +67,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
 
   handle(message: Layer2Message): void {
     if (message.type === 'key') {
-      this.#gossip?.addKey(message.secretKey, message.aliases)
+      this.#gossip?.addKey(message.secretKey, message.aliases, message.revoked)
       this.#heartbeats?.addKey(message.secretKey)
     }
     if (message.type === 'cluster') this.#heartbeats?.addCluster(message.cluster)
