@@ -77,6 +77,21 @@ describe('the address of a node', () => {
     expect(tableOf(site)).toEqual({ web: gets })
   })
 
+  test.each([2, 9])('goes back to its Service if another one has it now, in a pool of %i', async (size) => {
+    const { site, saved, wanted, create } = await rebuild('web dns', size)
+    await create('dns web')
+    await addNode(site, at(1))
+    expect([isRestored(await site.restore(saved, { move: true })), tableOf(site)]).toEqual([true, wanted])
+  })
+
+  test('waits for its Service if the backup fills the pool', async () => {
+    const { site, saved, wanted, create } = await rebuild('web dns', 2)
+    await addNode(site, at(1))
+    expect(isRestored(await site.restore(saved))).toBe(true)
+    await create('web dns')
+    expect(tableOf(site)).toEqual(wanted)
+  })
+
   test('is restored if the pool has no other', async () => {
     const { site, saved, create } = await rebuild('web', 1)
     await addNode(site, at(1))

@@ -24,7 +24,7 @@ export {
 } from './addresses/address-plan.ts'
 export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './addresses/claim-rules.ts'
 export type { Decision, Refusal } from './addresses/decision.ts'
-export { OF_NETBOX } from './addresses/precedence.ts'
+export { OF_NETBOX, OF_NODE } from './addresses/precedence.ts'
 export { rebuildAddressIndex } from './addresses/rebuild-index.ts'
 export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
 export { awaitedAfter, awaitsUntil, CLAIM_RESTS_MS, CLAIM_WAITS_MS, openMoveOf, withMove } from './addresses/restored-claims.ts'

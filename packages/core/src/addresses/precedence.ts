@@ -34,6 +34,8 @@ export interface PrecedenceFacts {
 
 /** Among the reservations that a claim overrides, this stands for NetBox's exclusion, whose name changes with that of its pool. */
 export const OF_NETBOX = '(NetBox)'
+/** A claim that overrides this may have the address of a node. */
+export const OF_NODE = '(Node)'
 
 export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFacts, now: number): Precedence {
   if (hasAddress(ip, service, facts)) return { row: 'InUse' }
@@ -45,9 +47,10 @@ export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFa
     return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
   }
   const listing = [...facts.restraints.reserved.all()].filter((one) => reservationHas(one, ip))
-  const used = whyOfNode(ip, service, facts.records.pools) ?? whyInUse(ip, listing, facts)
-  if (used !== undefined) return { row: 'InUse', refusal: used }
   const overrides = move?.overrides ?? claim?.overrides
+  const ofNode = overrides?.includes(OF_NODE) ? undefined : whyOfNode(ip, service, facts.records.pools)
+  const used = ofNode ?? whyInUse(ip, listing, facts)
+  if (used !== undefined) return { row: 'InUse', refusal: used }
   const later = listing.find((one) => isLater(one, ip, overrides) && !facts.restraints.isFor(one, service))
   if (later !== undefined) return { row: 'Reserved', refusal: refusalBy(later, ip) }
   const unsynced = whyUnsynced(ip, listing, facts)

@@ -1,8 +1,16 @@
 /** Compares the claims of a backup with what has happened since. The controller's order of precedence decides. */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
-import { OF_NETBOX, type Refusal, type ReservationView, readReservations, reservationHas, type ServiceKey } from '@clarion/core'
-import type { Ip } from '@clarion/inet'
+import {
+  OF_NETBOX,
+  OF_NODE,
+  type Refusal,
+  type ReservationView,
+  readReservations,
+  reservationHas,
+  type ServiceKey,
+} from '@clarion/core'
+import { familyOf, type Ip } from '@clarion/inet'
 import { isSavedClaim, type Saved, withOverrides } from '@clarion/kube/backup'
 import { factsAfter, indexFacts, type Surroundings, standInFor } from './restored-facts.ts'
 
@@ -10,14 +18,33 @@ import { factsAfter, indexFacts, type Surroundings, standInFor } from './restore
 export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
 
 /** A Service keeps its address when that is reserved for others. So its claim overrides the reservations that the backup shows on it. */
-export function noteOverrides(saved: readonly Saved[], { reservations }: ClusterFacts): readonly Saved[] {
+export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, around: Surroundings): readonly Saved[] {
+  const ofNodes = findMeantNodeIps(saved, facts, around)
   const known = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
-  const names = new Map(known.map((one) => [one, findPresentNames(one.object, reservations)]))
+  const names = new Map(known.map((one) => [one, findPresentNames(one.object, facts.reservations)]))
   return saved.map((one) => {
     if (!isSavedClaim(one)) return one
     const listing = known.filter((reservation) => reservationHas(reservation, one.claim.address))
-    return withOverrides(one, [...new Set(listing.flatMap((reservation) => names.get(reservation) ?? []))])
+    const reservations = new Set(listing.flatMap((reservation) => names.get(reservation) ?? []))
+    return withOverrides(one, [...reservations, ...(ofNodes.has(one.claim.address) ? [OF_NODE] : [])])
   })
+}
+
+/**
+ * Returns the saved addresses of nodes that some Service will have in any case, so that a refusal would protect nothing. Either a Service
+ * has the address now, or the backup leaves no other one free in its pool.
+ */
+function findMeantNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: Surroundings): ReadonlySet<Ip> {
+  const claims = new Map(saved.filter(isSavedClaim).map(({ claim }) => [claim.address, claim]))
+  const present = new Set(facts.config.pools.map(({ name }) => name))
+  const missing = saved.filter(({ kind, name }) => kind === 'IPAddressPool' && !present.has(name))
+  const { pools } = indexFacts({ ...factsAfter(facts, missing, now), claims, services: new Map() }, lbClass)
+  const shown = new Set(facts.services.values().flatMap(({ ips }) => ips))
+  const isMeant = (ip: Ip): boolean => {
+    const pool = pools?.find(ip)?.pool
+    return pool?.view.nodeIps?.has(ip) === true && (shown.has(ip) || pool.lowestFree(familyOf(ip)) === undefined)
+  }
+  return new Set(claims.keys().filter(isMeant))
 }
 
 /** A saved reservation may have another name or other addresses by now. If it is for other Services, it counts as a new one. */

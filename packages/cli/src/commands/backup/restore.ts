@@ -79,7 +79,7 @@ export async function restore(
 
 export async function restoreSaved(file: readonly Saved[], target: RestoreTarget): Promise<Omit<RestoreReport, 'ignored'>> {
   const { facts, dryRun, withdrawCommand } = target
-  const saved = noteOverrides(file, facts)
+  const saved = noteOverrides(file, facts, target)
   const announce = createAnnouncer(target)
   const intent = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
   if (intent !== undefined) await announce(intent.plan, intent.created)
