@@ -54,7 +54,10 @@ describe('excluded names', () => {
 })
 
 describe('links that need their name in an advertisement', () => {
-  const pods = 'kube-bridge antrea-gw0 ovn0 ovn-k8s-mp0 vxlan.calico vxlan-v6.calico cilium_vxlan cilium_host'.split(' ')
+  const pods =
+    'kube-bridge antrea-gw0 ovn0 ovn-k8s-mp0 mirror0 weave datapath vxlan.calico vxlan-v6.calico cilium_vxlan cilium_host'.split(
+      ' ',
+    )
   test.each(pods)('%s belongs to a pod network', (name) => {
     const link = aLink({ name })
     expect(countingLinks([link]).ignored).toEqual([{ link, why: 'LinkOfPodNetwork' }])

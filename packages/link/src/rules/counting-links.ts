@@ -48,8 +48,9 @@ export const DEFAULT_EXCLUDE: readonly RegExp[] = [
   /^lxc.*/,
 ]
 
-/** The devices of kube-router, Antrea, OVN, Calico and Cilium that MetalLB's list lacks. */
-const POD_NETWORKS = /^(kube-bridge|antrea-.+|ovn0|ovn-k8s-.+|vxlan(-v6)?\.calico|bpf(in|out)\.cali|cilium_.+)$/
+/** The devices of kube-router, Antrea, OVN, Kube-OVN, Weave Net, Calico and Cilium that MetalLB's list lacks. */
+const POD_NETWORKS =
+  /^(kube-bridge|antrea-.+|ovn0|ovn-k8s-.+|mirror0|weave|datapath|vxlan(-v6)?\.calico|bpf(in|out)\.cali|cilium_.+)$/
 
 /** These links stand on another one and are on its LAN. */
 const CHILD_KINDS: ReadonlySet<string | undefined> = new Set(['macvlan', 'macvtap', 'ipvlan'])
