@@ -74,6 +74,9 @@ jobs:
       contents: write
       id-token: write # Only this job may sign, because it runs no code of the project or of its packages.
       attestations: write
+    env:
+      # GitHub refuses attestations on Enterprise Server, and in private repositories without Enterprise Cloud.
+      ATTEST: ${{ vars.ATTEST || (github.server_url == 'https://github.com' && !github.event.repository.private) }}
     steps:
       - uses: actions/download-artifact@v4
         with:
@@ -84,10 +87,12 @@ jobs:
           for file in npm/*; do mv "$file" "npm/npm-${file#npm/}"; done
           sha256sum ./*/* | sed 's|  .*/|  |' > SHA256SUMS
       - name: Attest the files
+        if: env.ATTEST == 'true'
         uses: actions/attest-build-provenance@v3
         with:
           subject-checksums: SHA256SUMS
       - name: Attest the image
+        if: env.ATTEST == 'true'
         uses: actions/attest-build-provenance@v3
         with:
           subject-name: clarion # A verifier looks it up by its digest.
