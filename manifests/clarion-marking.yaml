@@ -2772,6 +2772,12 @@ spec:
             - {name: metricshttps, containerPort: 9120}
             - {name: health, containerPort: 17472}
             - {name: webhook-server, containerPort: 9443}
+          startupProbe:
+            # A start on a busy node may take three minutes. The short period keeps readiness prompt.
+            httpGet: {path: /healthz, port: health}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet: {path: /healthz, port: health}
             initialDelaySeconds: 10
@@ -2862,6 +2868,12 @@ spec:
             - {name: metricshttps, containerPort: 9120}
             - {name: memberlist-tcp, containerPort: 7946, protocol: TCP}
             - {name: memberlist-udp, containerPort: 7946, protocol: UDP}
+          startupProbe:
+            # A start on a busy node may take three minutes. The short period keeps readiness prompt.
+            httpGet: {host: 127.0.0.1, path: /healthz, port: 17472}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet: {host: 127.0.0.1, path: /healthz, port: 17472}
             initialDelaySeconds: 10

@@ -249,7 +249,7 @@ controller:
   # Labels for the Deployment and its pods.
   labels: {}
   livenessProbe:
-    # Restart the container when `/healthz` fails.
+    # Restart the container when `/healthz` fails. This also adds a startup probe, which gives a slow start three minutes.
     enabled: true
     port: 17472
     failureThreshold: 3
@@ -348,7 +348,7 @@ speaker:
   # Labels for the DaemonSet and its pods.
   labels: {}
   livenessProbe:
-    # Restart the container when `/healthz` fails.
+    # Restart the container when `/healthz` fails. This also adds a startup probe, which gives a slow start three minutes.
     enabled: true
     port: 17472
     failureThreshold: 3

@@ -47,6 +47,11 @@ spec:
             - {name: metricshttps, containerPort: 9120}
             - {name: health, containerPort: 17472}
             - {name: webhook-server, containerPort: 9443}
+          startupProbe: # A start on a busy node may take three minutes. The short period keeps readiness prompt.
+            httpGet: {path: /healthz, port: health}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet: {path: /healthz, port: health}
             initialDelaySeconds: 10

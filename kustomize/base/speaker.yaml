@@ -51,6 +51,11 @@ spec:
             - {name: metricshttps, containerPort: 9120}
             - {name: memberlist-tcp, containerPort: 7946, protocol: TCP}
             - {name: memberlist-udp, containerPort: 7946, protocol: UDP}
+          startupProbe: # A start on a busy node may take three minutes. The short period keeps readiness prompt.
+            httpGet: {host: 127.0.0.1, path: /healthz, port: 17472}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet: {host: 127.0.0.1, path: /healthz, port: 17472}
             initialDelaySeconds: 10

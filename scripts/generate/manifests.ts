@@ -7,10 +7,12 @@ import { applyPatch, type Patch } from './patches.ts'
 
 export const MANIFEST_FILE = join(ROOT, 'manifests', 'clarion.yaml')
 /** These overlays have a manifest too, for those who install without kustomize. */
-const OVERLAYS = ['marking', 'prometheus']
+const OVERLAYS = ['marking', 'monitors', 'prometheus']
 
 const header = (overlay: string) =>
-  `# Clarion, to be applied as it is. Made from kustomize/${overlay} and packages/kinds/crds by \`npm run generate\`; edit there.\n`
+  overlay === 'monitors'
+    ? '# An addition to Clarion for the Prometheus operator. Made from kustomize/monitors by `npm run generate`; edit there.\n'
+    : `# Clarion, to be applied as it is. Made from kustomize/${overlay} and packages/kinds/crds by \`npm run generate\`; edit there.\n`
 
 const render = (overlay: string): string => header(overlay) + textsOf(join(ROOT, 'kustomize', overlay), []).join('---\n')
 

@@ -169,6 +169,14 @@ describe('the settings that the programs read from it', () => {
       expect(at(inManifest(kind, name), 'spec', 'template', 'metadata', 'annotations')).toEqual(annotations)
     }
   })
+  test.each([
+    ['DaemonSet', 'speaker'],
+    ['Deployment', 'controller'],
+  ])('the %s %s gets minutes for its start, and its end is noticed within a second', (kind, name) => {
+    const { startupProbe, livenessProbe } = container(kind, name)
+    expect(startupProbe).toMatchObject({ httpGet: at(livenessProbe, 'httpGet'), periodSeconds: 1 })
+    expect(at(startupProbe, 'failureThreshold')).toBeGreaterThan(120)
+  })
   test('probes use the port where the programs answer', () => {
     const parsed = flagsOf('DaemonSet', 'speaker', speakerFlags)
     const port = 'values' in parsed ? parsed.values['health-probe-port'] : undefined

@@ -206,7 +206,7 @@
     description: The API server cannot be reached, or refuses to list some objects. The metric clarion_kube_stale names the pods and the kinds.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionclusternotread
 {{- end }}
-{{- if .Values.prometheus.prometheusRule.metricsAbsent.enabled }}
+{{- if and (int .Values.prometheus.metricsPort) .Values.prometheus.prometheusRule.metricsAbsent.enabled }}
 - alert: ClarionMetricsAbsent
   expr: label_replace(absent(clarion_build_info), "namespace", {{ $.Release.Namespace | quote }}, "", "")
   for: 5m

@@ -136,6 +136,11 @@ spec:
             - name: webhook-server
               containerPort: 9443
           {{- if $controller.livenessProbe.enabled }}
+          startupProbe:
+            httpGet: {path: /healthz, port: health}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet: {path: /healthz, port: health}
             {{- include "clarion.probeTiming" $controller.livenessProbe | nindent 12 }}

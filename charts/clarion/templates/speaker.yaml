@@ -147,6 +147,14 @@ spec:
               protocol: UDP
             {{- end }}
           {{- if $speaker.livenessProbe.enabled }}
+          startupProbe:
+            httpGet:
+              host: 127.0.0.1
+              path: /healthz
+              port: {{ $speaker.livenessProbe.port }}
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 180
           livenessProbe:
             httpGet:
               host: 127.0.0.1

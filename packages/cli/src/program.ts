@@ -117,7 +117,7 @@ function addReportCommands({ program, take, say }: Commands): void {
       .description('show why a Service has its address or none, and which node answers')
       .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS')
       .argument('<service...>', 'a Service, or an address')
-      .option('--connect', `open a connection to each of its TCP ports, at most the lowest ${MOST_PORTS}`, false),
+      .option('--connect', `open test connections to each of its TCP ports, at most the lowest ${MOST_PORTS}`, false),
     runExplain,
     { ...WITH_BGP, mayBeForbidden: true },
   )

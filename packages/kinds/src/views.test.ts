@@ -63,6 +63,15 @@ describe("a speaker's pod", () => {
     expect(view({ nodeName: 'n1' }, pod)?.ip).toBe('192.0.2.1')
   })
   test.each([
+    ['quay.io/metallb/speaker:v0.13.9', 'METALLB_HOST', true],
+    ['mirror.example/lb:1', 'METALLB_HOST', true],
+    ['mirror.example/metallb:1', 'CLARION_STATE_DIR', undefined],
+    ['localhost/clarion:0.1.0', 'METALLB_HOST', undefined],
+  ])('with the image %s and the variable %s is MetalLB’s: %s', (image, name, isMetalLB) => {
+    const spec = { nodeName: 'n1', containers: [{ name: 'speaker', image, env: [{ name }] }] }
+    expect(view(spec, { podIP: '192.0.2.1' })?.isMetalLB).toBe(isMetalLB)
+  })
+  test.each([
     ['7947', 7947],
     ['', undefined],
     ['70000', undefined],

@@ -10,8 +10,12 @@ const PLACE = '.Values.prometheus.prometheusRule'
 const NO_POOL = 'pool!~""'
 const USAGE = /^MetalLBAddressPoolUsage(\d+)Percent$/
 const NUMBER = '__percent__'
-/** Without speakers these would fire for every Service. */
-const NEED_SPEAKERS = ['ClarionServiceNotAnnounced', 'ClarionServiceNotAdvertised']
+/** Without these values the alerts would fire forever. */
+const NEEDS: Readonly<Record<string, string>> = {
+  ClarionServiceNotAnnounced: '.Values.speaker.enabled',
+  ClarionServiceNotAdvertised: '.Values.speaker.enabled',
+  ClarionMetricsAbsent: '(int .Values.prometheus.metricsPort)',
+}
 
 export function alertRules(): readonly PlainObject[] {
   const [group] = listAt(parse(readFileSync(SOURCE, 'utf8')), 'spec', 'groups')
@@ -37,9 +41,8 @@ export function alertsTemplate(): string {
 
 function one(rule: PlainObject): string {
   const value = `${PLACE}.${valueKeyOf(String(rule.alert))}`
-  const condition = NEED_SPEAKERS.includes(String(rule.alert))
-    ? `and .Values.speaker.enabled ${value}.enabled`
-    : `${value}.enabled`
+  const needed = NEEDS[String(rule.alert)]
+  const condition = needed === undefined ? `${value}.enabled` : `and ${needed} ${value}.enabled`
   return `{{- if ${condition} }}\n${labelled(rule, `${value}.labels`, value)}{{- end }}\n`
 }
 

@@ -48,9 +48,9 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
 
   test('turns the metrics off with port 0, and takes each revisionHistoryLimit', async () => {
     const limit = { revisionHistoryLimit: 0 }
-    const prometheus = { metricsPort: 0, scrapeAnnotations: true }
+    const prometheus = { metricsPort: 0, scrapeAnnotations: true, prometheusRule: { enabled: true } }
     const objects = await render({ prometheus, networkpolicies: { enabled: true }, controller: limit, speaker: limit })
-    assert.doesNotMatch(JSON.stringify(objects), /"(containerPort|port)":0|prometheus\.io\/scrape/)
+    assert.doesNotMatch(JSON.stringify(objects), /"(containerPort|port)":0|prometheus\.io\/scrape|ClarionMetricsAbsent/)
     for (const kind of ['Deployment', 'DaemonSet']) {
       assert.partialDeepStrictEqual(readFlags(findKind(objects, kind)), { port: 0 })
       assert.equal(at(findKind(objects, kind), 'spec', 'revisionHistoryLimit'), 0)
@@ -206,7 +206,7 @@ function readFlags(workload: PlainObject): object {
 /** A workload with the defaults of Kubernetes, and without the fields that contain the name of the release. */
 function describeWorkload(workload: PlainObject): object {
   const { spec, container } = podOf(workload)
-  const probes = ['livenessProbe', 'readinessProbe'].map((name) => [
+  const probes = ['startupProbe', 'livenessProbe', 'readinessProbe'].map((name) => [
     name,
     Object.assign({ initialDelaySeconds: 0, successThreshold: 1 }, container[name]),
   ])

@@ -70,11 +70,12 @@ describe('the manifest', { timeout: 240_000 }, () => {
       const missing = MANIFEST.filter((object) => !built.some((one) => isDeepStrictEqual(one, object)))
       assert.deepEqual([built.length, missing.map(({ kind }) => kind)], [MANIFEST.length, []], stderr)
     })
-    test('the manifest for marking has the objects of its overlay', () => {
-      const objectsOf = (text: string) => new Set(parseAllDocuments(text).map((document) => document.toJS()))
-      const written = readFileSync(join(ROOT, 'manifests', 'clarion-marking.yaml'), 'utf8')
-      assert.deepEqual(objectsOf(written), objectsOf(kubectl(['kustomize', 'kustomize/marking']).stdout))
-    })
+    for (const overlay of ['marking', 'monitors'])
+      test(`the manifest for ${overlay} has the objects of its overlay`, () => {
+        const objectsOf = (text: string) => new Set(parseAllDocuments(text).map((document) => document.toJS()))
+        const written = readFileSync(join(ROOT, 'manifests', `clarion-${overlay}.yaml`), 'utf8')
+        assert.deepEqual(objectsOf(written), objectsOf(kubectl(['kustomize', `kustomize/${overlay}`]).stdout))
+      })
     const forced = ['apply', '--server-side', '--force-conflicts', '--dry-run=server']
     test('it is applied without a warning', () => void admin([...forced, '-f', 'manifests/clarion.yaml']))
 
