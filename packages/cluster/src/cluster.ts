@@ -18,6 +18,7 @@ import type {
   ServiceView,
   Sessions,
   SpeakerPodView,
+  SpeakerWait,
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { PasswordRead, WatchedKind } from '@clarion/kinds'
@@ -40,6 +41,8 @@ export interface ClusterFacts {
   readonly announced: ReadonlyMap<ServiceKey, readonly AnnouncingNode[]>
   /** The BGP sessions that speakers report. They are unknown until `followSessions` has read them. */
   readonly sessions?: Sessions | undefined
+  /** The waits that speakers report, by node. They are read, and their changes are told, together with the sessions. */
+  readonly waits?: ReadonlyMap<string, SpeakerWait> | undefined
   /** The server's reason for each Service whose writes the cluster refuses, as the controller reports it. */
   readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
   /** The living nodes that a controller with early marking cannot reach, as it reports them. */

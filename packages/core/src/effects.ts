@@ -5,7 +5,7 @@
 import type { Ip } from '@clarion/inet'
 import type { ConditionType } from './conditions.ts'
 import type { ConfigObjects } from './config/objects.ts'
-import type { ConditionView, Holder, PortText, Rest, ServiceKey, ServiceView, Sharing } from './facts.ts'
+import type { ConditionView, Holder, PortText, Rest, ServiceKey, ServiceView, Sharing, SpeakerWait } from './facts.ts'
 import type { SessionReport } from './route/reach.ts'
 
 export type Effect = ClaimEffect | ServiceEffect | OperatorEffect
@@ -313,6 +313,7 @@ export interface WriteConfigurationState {
   readonly warnings: readonly string[]
   /** The BGP sessions of a speaker. Each becomes a condition. */
   readonly sessions?: readonly SessionReport[] | undefined
+  readonly wait?: SpeakerWait | undefined
   /** The nodes that a speaker reports as lost. */
   readonly lostNodes?: readonly string[] | undefined
   /** A speaker sees no gossip Secret. The controller may not read the Secret, so only this tells it. */

@@ -130,6 +130,8 @@ export interface NodeView {
   readonly outOfService: boolean
   /** Taint node.cilium.io/agent-not-ready. Cilium also sets it during an update, while the node keeps forwarding. */
   readonly cniAgentNotReady?: true | undefined
+  /** The node's speaker waits after a boot. No Node object says that: `applyWait` sets it. */
+  readonly mayNotForward?: true | undefined
   /** It is cordoned, as `kubectl drain` begins: it may be switched off soon. */
   readonly unschedulable: boolean
   /** Its own addresses and the networks of its pods, where they are known. */
@@ -158,6 +160,10 @@ export interface SpeakerPodView {
   /** The time since which the pod is not ready, in milliseconds since the epoch. */
   readonly unreadySince?: number
 }
+
+/** A speaker reports one of these while it waits for another program on its node. */
+export const SPEAKER_WAITS = ['WaitsForCNIAgent', 'WaitsForProxy', 'WaitsForPodNetwork'] as const
+export type SpeakerWait = (typeof SPEAKER_WAITS)[number]
 
 export interface PoolView {
   readonly name: string

@@ -195,7 +195,9 @@ export {
   type Rest,
   type ServiceKey,
   type ServiceView,
+  SPEAKER_WAITS,
   type SpeakerPodView,
+  type SpeakerWait,
 } from './facts.ts'
 export { askWithin, type Lead, type LeadEvent, mayWrite, startLead, stepLead, writeWithin } from './lead/lead.ts'
 export { LEAD_TIMES, type LeadTimes, type LeaseAnswer, type LeaseRequest, type LeaseView, leaseName } from './lead/lease.ts'
@@ -238,6 +240,7 @@ export {
   whyUnfit,
 } from './route/route-service.ts'
 export { type Route, type RouteChange, RouteTable } from './route/route-table.ts'
+export { applyWait, believedWaits, nodesWithWaits } from './route/speaker-waits.ts'
 export { type BgpReason, bgpWords } from './route/words.ts'
 export { compareIps } from './sorted.ts'
 export {

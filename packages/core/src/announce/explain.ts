@@ -9,6 +9,8 @@ export type Standing =
   | 'NodeNetworkUnavailable' // it answers only if no other node can
   | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
   | 'Returning' // it comes before the owner, and takes the address when it has been heard for long enough
+  | 'WaitsForProxy' // it has just booted, and takes no address from a living node
+  | 'WaitsForCNIAgent' // it has not forwarded since its boot, so it answers only if no other node can
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
   | OutOfTheRunning

@@ -70,6 +70,14 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
     'it comes before the owner',
     'nothing: it takes the address when the owner has heard it for 90 s. If it does not: clarion doctor',
   ],
+  WaitsForProxy: [
+    'the node has just booted, and its service proxy is not ready',
+    'nothing: the speaker waits for the service proxy for at most 30 s',
+  ],
+  WaitsForCNIAgent: [
+    'the node has had Cilium’s taint since its boot, so it gets traffic only if no other node can',
+    'check Cilium’s agent on the node, and its operator; without Cilium, remove the taint node.cilium.io/agent-not-ready',
+  ],
   NoSpeaker: [
     'its speaker is not in the gossip cluster',
     'check the node’s power and cable, then that its speaker runs, and read the speaker’s log',

@@ -81,7 +81,7 @@ export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: 
   if (onlyLocalEndpoints && ready === undefined) return { service, why: 'NoLocalEndpoints' }
 
   // A cordon begins a drain. Policy Local follows its pods instead, which serve until they terminate.
-  const lowered = onlyLocalEndpoints ? ready === 0 : node.unschedulable
+  const lowered = node.mayNotForward === true || (onlyLocalEndpoints ? ready === 0 : node.unschedulable)
   const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready, lowered }
   const offers = selecting.flatMap((advertisement) => ips.flatMap((ip) => offerAddress(ip, advertisement, here)))
   if (offers.length === 0) return { service, why: 'NoPeer' }

@@ -1,5 +1,5 @@
 /** One sentence and one remedy for each reason about BGP. Logs, conditions and the command line use them. */
-import { standingRemedy, unansweredBecause } from '../announce/unanswered.ts'
+import { OF_NODE, standingRemedy, unansweredBecause } from '../announce/unanswered.ts'
 
 type Words = readonly [message: string, remedy: string]
 
@@ -27,6 +27,14 @@ export const WORDS = {
   ConflictingAdvertisements: [
     'two BGPAdvertisements select the Service with different values of localPref',
     'write the same localPref in both, or separate their serviceSelectors',
+  ],
+
+  // A speaker waits.
+  WaitsForProxy: OF_NODE.WaitsForProxy,
+  WaitsForCNIAgent: OF_NODE.WaitsForCNIAgent,
+  WaitsForPodNetwork: [
+    'the condition NetworkUnavailable of the node is new, so its pod network may only be restarting',
+    'repair the pod network of the node if it stays unavailable: the speaker keeps the routes for 30 s',
   ],
 
   // Warnings about routes that are sent.

@@ -2,17 +2,20 @@
 import {
   type AnnounceFacts,
   believedSessions,
+  believedWaits,
   bgpWords,
   coverage,
   createReach,
   lacksHostRoute,
   type NodeView,
+  nodesWithWaits,
   peersInCondition,
   poolOfAll,
   routeService,
   type ServiceKey,
   type ServiceView,
   type Sessions,
+  type SpeakerWait,
   whyNotSent,
   whyUnsentInCondition,
 } from '@clarion/core'
@@ -34,9 +37,10 @@ export function bgpPart(
   const isBlind = sessions === undefined || unread.has('Node') || unread.has('EndpointSlice')
   if (config === undefined || covered?.by !== 'OnlyBGP' || isBlind) return readCondition(view)
   // A speaker that obeys the exclude label reports that it sends nothing.
-  const known = { ...toAnnounceFacts(connection, config), ignoreExcludeLB: true }
+  const known = { ...toAnnounceFacts(connection, config), nodes: nodesWithWaits(facts), ignoreExcludeLB: true }
   const reach = createReach(known, sessions)(view.key)
-  const sorted = [...facts.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
+  const waits = believedWaits(facts)
+  const sorted = [...known.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
   const refusing = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))
   const verdict = 'sentTo' in reach ? { sentTo: reach.sentTo, no: null } : { sentTo: [], no: reasonOf(reach.why) }
   // Nodes that refuse the BGP objects may send by the last valid ones, which only the controller knows.
@@ -46,7 +50,9 @@ export function bgpPart(
     warning: view.onlyLocalEndpoints ? findStrayTraffic(view, known) : null,
     advertisements: covered.advertisements,
     routes: sorted.flatMap((node) =>
-      refusing.has(node.name) ? noRoutes(node, 'BGPConfigRefused') : routesOf(view.key, node, known, sessions),
+      refusing.has(node.name)
+        ? noRoutes(node, 'BGPConfigRefused')
+        : routesOf(view.key, node, known, sessions, waits.get(node.name)),
     ),
   }
 }
@@ -74,13 +80,20 @@ const noRoutes = ({ name }: NodeView, why: string): readonly RoutePart[] => [
   { node: name, peer: null, prefixes: [], standing: why, remedy: bgpWords(why).remedy },
 ]
 
-function routesOf(key: ServiceKey, node: NodeView, facts: AnnounceFacts, sessions: Sessions): readonly RoutePart[] {
+function routesOf(
+  key: ServiceKey,
+  node: NodeView,
+  facts: AnnounceFacts,
+  sessions: Sessions,
+  wait: SpeakerWait | undefined,
+): readonly RoutePart[] {
   const routed = routeService(facts, key, node)
   if ('why' in routed) return noRoutes(node, routed.why)
   return routed.peers.map((peer) => {
     const offers = routed.offers.filter(({ peers }) => peers.includes(peer))
     const why = whyNotSent(routed, peer, node, sessions)
     const standing = why ?? (offers.every(({ lowered }) => lowered) ? 'SentLowered' : 'Sent')
+    const cause = why ?? wait
     const prefixes = [...new Set(offers.map(({ prefix }) => prefix))]
     const gateways = sessions.get(node.name)?.find((report) => report.peer === peer)?.gateways
     return {
@@ -89,7 +102,7 @@ function routesOf(key: ServiceKey, node: NodeView, facts: AnnounceFacts, session
       ...(gateways && { gateways }),
       prefixes,
       standing,
-      remedy: why === undefined ? '' : bgpWords(why).remedy,
+      remedy: cause === undefined ? '' : bgpWords(cause).remedy,
     }
   })
 }

@@ -1,4 +1,11 @@
-import type { ServiceKey, SessionReport, WriteConfigurationState } from '@clarion/core'
+import {
+  bgpWords,
+  type ServiceKey,
+  type SessionReport,
+  SPEAKER_WAITS,
+  type SpeakerWait,
+  type WriteConfigurationState,
+} from '@clarion/core'
 import * as z from 'zod'
 import { condition, listMap, namespacedMeta } from '../fields.ts'
 import { at, isPlainObject, labelValue, type PlainObject, seconds } from '../plain.ts'
@@ -47,6 +54,7 @@ export function configurationStateObject(
     errors,
     warnings,
     sessions = [],
+    wait,
     lostNodes = [],
     lacksGossipSecret = false,
     unanswered = new Map(),
@@ -80,6 +88,7 @@ export function configurationStateObject(
         ...sessions.map((one) =>
           one.since === undefined ? dated(sessionCondition(one, since)) : sessionCondition(one, one.since),
         ),
+        ...(wait === undefined ? [] : [dated(waitingCondition(wait, since))]),
         ...(lacksGossipSecret ? [dated(secretMissingCondition(since))] : []),
         ...(lostNodes.length > 0 ? [dated(nodesCondition(NODES_LOST, 'NotHeard', lostNodes, since))] : []),
         ...(blockedNodes.length > 0 ? [dated(nodesCondition(NODES_BLOCKED, 'PortBlocked', blockedNodes, since))] : []),
@@ -141,6 +150,7 @@ export interface SpeakerReport {
   readonly sessions: readonly SessionReport[] | undefined
   readonly unanswered: ReadonlyMap<ServiceKey, string>
   readonly lacksGossipSecret: boolean
+  readonly wait: SpeakerWait | undefined
 }
 
 /** Returns undefined for the controller's object. */
@@ -150,7 +160,8 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
   const sessions = status.conditions.filter(({ type }) => type.startsWith(SESSION_PREFIX)).map(readSession)
   const unanswered = readServicesCondition(UNANSWERED, status.conditions)
   const lacksGossipSecret = status.conditions.some(({ type }) => type === SECRET_MISSING)
-  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret }
+  const wait = SPEAKER_WAITS.find((one) => status.conditions.some(({ type, reason }) => type === WAITING && reason === one))
+  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret, wait }
 }
 
 /** The controller reports this in its ConfigurationState, beside the verdict. */
@@ -225,6 +236,13 @@ const SECRET_MISSING = 'clarion.dev/GossipSecretMissing'
 function secretMissingCondition(since: number): PlainObject {
   const message = 'the Secret with the gossip key does not exist; the controller creates it within a minute'
   return { type: SECRET_MISSING, status: 'True', reason: 'NotFound', message, lastTransitionTime: seconds(since) }
+}
+
+const WAITING = 'clarion.dev/Waiting'
+
+/** The condition exists only while it is True. */
+function waitingCondition(wait: SpeakerWait, since: number): PlainObject {
+  return { type: WAITING, status: 'True', reason: wait, message: bgpWords(wait).message, lastTransitionTime: seconds(since) }
 }
 
 const NODES_LOST = 'clarion.dev/NodesLost'

@@ -23,6 +23,7 @@ import type {
   SessionReport,
   Sessions,
   SpeakerPodView,
+  SpeakerWait,
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type {
@@ -69,6 +70,7 @@ export class ApiFacts implements ClusterFacts {
   readonly namespaces = new Map<string, Labels>()
   readonly passwords = new Map<string, PasswordRead>()
   readonly nodesWithoutGossipSecret = new Set<string>()
+  readonly waits = new Map<string, SpeakerWait>()
   sessions: Sessions | undefined
   refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   blockedNodes: readonly string[] | undefined
@@ -286,7 +288,8 @@ export class ApiFacts implements ClusterFacts {
     for (const key of this.#announcers.setUnanswered(node, view?.unanswered)) this.#options.changed({ kind: 'announced', key })
     if (view?.lacksGossipSecret) this.nodesWithoutGossipSecret.add(node)
     else this.nodesWithoutGossipSecret.delete(node)
-    if (isDeepStrictEqual(view?.sessions, before?.sessions)) return
+    if (isDeepStrictEqual(view?.sessions, before?.sessions) && view?.wait === before?.wait) return
+    set(this.waits, node, view?.wait)
     set(this.#sessions, node, view?.sessions)
     this.#options.changed({ kind: 'sessions' })
   }

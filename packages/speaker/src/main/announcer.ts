@@ -36,12 +36,14 @@ export interface AnnouncerHost {
   reportSecretFaults(sentences: readonly string[]): void
   /** Writes there why no node answers for these Services. */
   reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
+  /** A wait of the announcer has ended, so the report there may be outdated. */
+  reportWait(): void
   /** Writes to the cluster, and logs a failure. */
   perform(effect: Effect): Promise<void>
   /** The announcer's part of the kept facts has changed. */
   keepSoon(): void
   /** It has seen a change before the announcers do. */
-  readonly proxy: Pick<ProxyReadiness, 'isReady' | 'lacksCniAgent' | 'waitsFor' | 'onChange'>
+  readonly proxy: Pick<ProxyReadiness, 'isReady' | 'lacksCniAgent' | 'bootWait' | 'waitsFor' | 'onChange'>
 }
 
 export interface Announcer<Kept, Message = FromWorker> {

@@ -12,6 +12,7 @@ import {
   readConfig,
   type ServiceKey,
   type SessionReport,
+  type SpeakerWait,
   stateSentence,
   type WriteConfigurationState,
 } from '@clarion/core'
@@ -48,6 +49,7 @@ export interface ConfigInForce {
   reportSessions(sessions: readonly SessionReport[]): Promise<void>
   reportSecretFaults(sentences: readonly string[]): void
   reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
+  reportWait(wait: SpeakerWait | undefined): void
   reportLostNodes(nodes: readonly string[]): void
   reportGossipSecret(isMissing: boolean): void
 }
@@ -123,6 +125,11 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
       if (errors !== undefined) void writeState({})
     },
     reportUnanswered: (unanswered) => writeState({ unanswered }),
+    reportWait(wait) {
+      if (wait === state.wait) return
+      state = { ...state, wait }
+      if (errors !== undefined) void writeState({})
+    },
     reportLostNodes: (lostNodes) => void writeState({ lostNodes }),
     reportGossipSecret: (lacksGossipSecret) => void writeState({ lacksGossipSecret }),
   }

@@ -96,12 +96,15 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   }
 
   const proxy = new ProxyReadiness({ node, facts: cluster.facts, checks: options.proxyChecks, clock, log })
+  const reportWait = (): void => config.reportWait(proxy.bootWait() ?? bgp?.wait)
+  proxy.onChange(reportWait)
   const host: AnnouncerHost = {
     config: config.now,
     isBgpRefused: config.isBgpRefused,
     reportSessions: config.reportSessions,
     reportSecretFaults: config.reportSecretFaults,
     reportUnanswered: config.reportUnanswered,
+    reportWait,
     perform,
     proxy,
     keepSoon: () => keepIn(KEEP_MS),
@@ -118,6 +121,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
       keeper.look(changes) || changes === undefined || (touches(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
     const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
     for (const announcer of announcers) announcer.pass(changes, isConfigNew)
+    reportWait()
     if (verdict !== undefined) config.report(verdict, keeper.now)
     if (touches(changes, 'faults')) reportFaults(cluster.facts.faults)
   }

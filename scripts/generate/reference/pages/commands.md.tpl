@@ -5,6 +5,7 @@
 | 0 | The command succeeded. |
 | 1 | `plan`, `doctor`, `explain --connect` or `convert` found a problem, `addresses --free` found too few IPs, or `restore` or `leave` could not do everything. |
 | 2 | The cluster cannot be read, or the command is wrong. |
+| 130 | Ctrl-C interrupted `restore` before it had finished. |
 | 141 | The reader of a pipe stopped early, as `head` does. |
 
 - The commands read the namespace, the class and the speakers' flags from the installed pods. With several installations, or with `plan --offline`, give

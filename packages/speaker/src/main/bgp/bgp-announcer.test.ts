@@ -1,4 +1,3 @@
-import type { NodeView } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { endpoints, node } from '../../../../core/src/announce/testing/sample-facts.ts'
 import {
@@ -216,23 +215,38 @@ test.each([
   expect([first, [...first, ...(await stage.sent(300))]]).toEqual([atOnce, ['leave']])
 })
 
+const reportOf = ({ effects }: ReturnType<typeof bgpStage>) =>
+  effects.findLast((effect) => effect.do === 'write-configuration-state')
+
+test('the wait for the proxy is reported while it lasts, also as the reason of the session', async () => {
+  const stage = bgpStage({}, { proxyChecks: booted(false) })
+  stage.main.serve(KEY)
+  await stage.sent(2_000)
+  expect(reportOf(stage)).toMatchObject({ wait: 'WaitsForProxy', sessions: [{ reason: 'WaitsForProxy' }] })
+  await stage.sent(30_000)
+  expect(reportOf(stage)).toMatchObject({ wait: undefined, sessions: [{ reason: 'Connecting' }] })
+})
+
+test('the wait for the pod network is reported while it lasts', async () => {
+  const stage = await serving()
+  stage.setNode('n1', { networkUnavailable: true })
+  await stage.sent(29_000)
+  expect(reportOf(stage)?.wait).toBe('WaitsForPodNetwork')
+  await stage.sent(1_000)
+  expect(reportOf(stage)?.wait).toBeUndefined()
+})
+
 describe("with Cilium's taint", () => {
-  test('a booted node sends only what no other node can send, and lowers that', async () => {
+  test('a booted node lowers its routes and says so, also beside a ready node, which may have no session', async () => {
     const stage = bgpStage({}, { proxyChecks: booted(true) })
-    const after = (name: string, over: Partial<NodeView>) => {
-      stage.setNode(name, over)
-      return stage.sent()
-    }
     stage.setNode('n1', { cniAgentNotReady: true })
     stage.setNode('n2')
+    for (const node of ['n1', 'n2']) stage.addSpeaker(node)
     stage.main.serve(KEY)
-    expect(await stage.sent()).toEqual([`${ROUTE} lowered`, 'peers tor'])
-    stage.addSpeaker('n1')
-    stage.addSpeaker('n2')
-    expect(await stage.sent(600_000)).toEqual([WITHDRAWAL])
-    for (const unfit of [{ notReady: true }, { cniAgentNotReady: true }, { networkUnavailable: true }] as const)
-      expect([await after('n2', unfit), await after('n2', {})]).toEqual([[`${ROUTE} lowered`], [WITHDRAWAL]])
-    expect(await after('n1', {})).toEqual([ROUTE])
+    expect([await stage.sent(), await stage.sent(600_000)]).toEqual([[`${ROUTE} lowered`, 'peers tor'], []])
+    expect(reportOf(stage)?.wait).toBe('WaitsForCNIAgent')
+    stage.setNode('n1', {})
+    expect([await stage.sent(), reportOf(stage)?.wait]).toEqual([[ROUTE], undefined])
   })
 
   test('a running node keeps its routes', async () => {

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Change } from '@clarion/cluster'
 import {
+  applyWait,
   asksToTakeOver,
   type BgpConfig,
   type Configuration,
@@ -12,6 +13,7 @@ import {
   peersOn,
   type RouteChange,
   type ServiceKey,
+  type SpeakerWait,
   whyUnfit,
 } from '@clarion/core'
 import { type Family, familyOf } from '@clarion/inet'
@@ -23,7 +25,7 @@ import { TableSender } from '../table-sender.ts'
 import { createDormancy, type Dormancy } from './dormancy.ts'
 import { packBgp, unpackBgp } from './kept-bgp.ts'
 import { NetworkRestart } from './network-restart.ts'
-import { type Forwarding, lowerRoutes, NodeRoutes, routesMessage } from './node-routes.ts'
+import { lowerRoutes, NodeRoutes, routesMessage } from './node-routes.ts'
 import { createSessionConditions, logPeerChanges, type SessionConditions } from './peer-reports.ts'
 import { describeSecretFaults, type NodePeer, resolvePeer } from './resolve-peers.ts'
 import { createServiceReports, type ServiceReports } from './service-reports.ts'
@@ -34,7 +36,6 @@ import { describeDown, describePeer, familiesWithPools, type Session, sessionId 
 const READ_POD_MS = 500
 /** A route costs the worker much less than an address of layer 2. */
 const ROUTES_PER_MESSAGE = 250
-const OF_OTHER_NODES: readonly Change['kind'][] = ['node', 'readiness', 'speakers']
 
 export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWorker> {
   readonly #options: AnnouncerOptions
@@ -74,7 +75,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#routes = new NodeRoutes(log)
     this.#sender = new TableSender((changes, isLast) => send(routesMessage(changes, isLast)), clock, ROUTES_PER_MESSAGE)
     this.#dormancy = createDormancy(cluster, clock, () => this.pass(undefined, false))
-    this.#networkRestart = new NetworkRestart(clock, log, () => this.pass(undefined, false))
+    this.#networkRestart = new NetworkRestart(clock, log, () => {
+      this.pass(undefined, false)
+      host.reportWait()
+    })
     this.#conditions = createSessionConditions(clock, host.reportSessions)
     this.#serviceReports = createServiceReports({
       node,
@@ -162,6 +166,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     return this.#statuses.some(hasRoutes) || this.#routes.byService.size === 0 ? [] : ['NoBGPSession']
   }
 
+  get wait(): SpeakerWait | undefined {
+    return this.#networkRestart.wait
+  }
+
   /** The last report of the worker about each dialled peer. */
   statuses(): readonly PeerStatus[] {
     return this.#statuses
@@ -191,7 +199,6 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
 
   /** Other nodes matter only while this one leaves its routes to them. */
   #dependsOnOthers(self: NodeView, changes: readonly Change[]): boolean {
-    if (this.#host.proxy.lacksCniAgent()) return OF_OTHER_NODES.some((kind) => touches(changes, kind))
     return self.networkUnavailable && touches(changes, 'node')
   }
 
@@ -224,20 +231,11 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const facts = { services, endpoints, nodes, config, lbClass, ignoreExcludeLB }
     const hasPeers = config.bgp?.peers.length !== 0
     const waiting = this.#host.proxy.waitsFor()
-    const forwarding = this.#findForwarding()
+    const node = applyWait(self, this.#host.proxy.bootWait())
     for (const key of keys) {
       const mayBegin = hasPeers && !waiting.has(key)
-      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, self, forwarding)
+      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, node)
     }
-  }
-
-  #findForwarding(): Forwarding {
-    const { proxy } = this.#host
-    if (!proxy.lacksCniAgent()) return { isReady: proxy.isReady(), leavesTo: [] }
-    const { nodes, speakers } = this.#options.cluster.facts
-    const speaking = speakers.values().flatMap(({ node, state }) => (state === 'ready' ? [nodes.get(node) ?? []].flat() : []))
-    const forwards = (node: NodeView) => !node.cniAgentNotReady && !node.notReady && !node.networkUnavailable
-    return { isReady: false, leavesTo: [...speaking.filter(forwards)] }
   }
 
   /** End-of-RIB makes a router delete all other routes of this node, so only kept facts are sent until the whole cluster is known. */
@@ -277,9 +275,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#wasReady ||= this.missing().length === 0 && this.#config !== undefined
   }
 
-  /** Only the worker knows the node's gateways. */
+  /** Adds the reasons why a peer that could be dialled is not. Only the worker knows the node's gateways. */
   #peersWithFaults(): readonly NodePeer[] {
     return this.#peers.map((peer) => {
+      if (peer.dialled && this.#waitsForProxy(peer.dialled)) return { ...peer, fault: 'WaitsForProxy' }
       const undialled = peer.dialled && this.#undialled.find(({ name }) => name === peer.view.name)
       return undialled ? { ...peer, fault: undialled.reason } : peer
     })

@@ -1,5 +1,5 @@
 /** Hides a new condition NetworkUnavailable of this node for NETWORK_RESTART_MS, so that a restart of the pod network withdraws no route. */
-import { NETWORK_RESTART_MS, type NodeView } from '@clarion/core'
+import { applyWait, NETWORK_RESTART_MS, type NodeView, type SpeakerWait } from '@clarion/core'
 import type { Clock, Log } from '@clarion/program'
 
 export class NetworkRestart {
@@ -16,14 +16,18 @@ export class NetworkRestart {
     this.#onOver = onOver
   }
 
+  get wait(): SpeakerWait | undefined {
+    return this.#cancel === undefined ? undefined : 'WaitsForPodNetwork'
+  }
+
   /** Returns the node as the routes see it: the same object while nothing changes. A node that starts with the condition has no routes to keep. */
   show(node: NodeView): NodeView {
     if (node === this.#node) return this.#shown ?? node
     if (!node.networkUnavailable) this.stop()
     else if (this.#node?.networkUnavailable === false) this.#begin()
     this.#node = node
-    this.#shown = this.#cancel === undefined ? undefined : { ...node, networkUnavailable: false }
-    return this.#shown ?? node
+    this.#shown = applyWait(node, this.wait)
+    return this.#shown
   }
 
   stop(): void {

@@ -15,14 +15,6 @@ import {
 import type { Log } from '@clarion/program'
 import type { ToBgpWorker } from '../../bgp-protocol.ts'
 
-/** How far this node can forward the traffic that its routes attract. */
-export interface Forwarding {
-  /** Otherwise the routes are lowered. */
-  readonly isReady: boolean
-  /** This node sends no route that one of these nodes can send. */
-  readonly leavesTo: readonly NodeView[]
-}
-
 export class NodeRoutes {
   readonly #log: Log
   readonly #routed = new Map<ServiceKey, Routed>()
@@ -47,11 +39,9 @@ export class NodeRoutes {
     this.#table = new RouteTable(routes)
   }
 
-  decide(facts: AnnounceFacts, service: ServiceKey, self: NodeView, { isReady, leavesTo }: Forwarding): void {
+  decide(facts: AnnounceFacts, service: ServiceKey, self: NodeView): void {
     const before = this.#routed.get(service)
-    const own = routeService(facts, service, self)
-    const isLeft = 'offers' in own && leavesTo.some((other) => 'offers' in routeService(facts, service, other))
-    const now = isLeft ? ({ service, why: 'NodeNetworkUnavailable' } as const) : own
+    const now = routeService(facts, service, self)
     if (keepsServing(before, now)) return
     if ('why' in now) {
       if (now.why === 'ConflictingAdvertisements')
@@ -59,7 +49,7 @@ export class NodeRoutes {
       if (!this.#routed.delete(service)) return
       this.#log.info('routes withdrawn', { op: 'withdraw', protocol: 'bgp', service, reason: now.why })
     } else {
-      this.#routed.set(service, isReady ? now : lowerOffers(now))
+      this.#routed.set(service, now)
       if (before === undefined && facts.services.get(service)?.onlyLocalEndpoints && lacksHostRoute(now)) {
         this.#log.warn('policy Local without a host route', { service, remedy: bgpWords('AggregateOnly').remedy })
       }
@@ -77,11 +67,6 @@ export class NodeRoutes {
     return { services, changes: this.#table.change(removed, added) }
   }
 }
-
-const lowerOffers = (routed: Routed): Routed => ({
-  ...routed,
-  offers: routed.offers.map((offer) => ({ ...offer, lowered: true })),
-})
 
 /** Prefixes that shared a route still do. */
 export function lowerRoutes(routes: ReadonlyMap<string, Route>): ReadonlyMap<string, Route> {

@@ -7,8 +7,8 @@ import type { NodePeer } from './resolve-peers.ts'
 /** A session that flaps causes at most one write in this time. */
 const GATHER_MS = 1_000
 
-/** Every start has these reasons for a moment. */
-const PASSING: readonly BgpReason[] = ['DormantPeersUnknown', 'SecretNotRead']
+/** A start has these reasons for a moment. */
+const PASSING: readonly BgpReason[] = ['DormantPeersUnknown', 'SecretNotRead', 'WaitsForProxy']
 
 export function logPeerChanges(before: readonly NodePeer[], now: readonly NodePeer[], log: Log): void {
   for (const { view, fault, dialled } of now) {

@@ -3,11 +3,11 @@
  * change at the same time, and the speaker is faster. Every wait has a limit, because a cluster may have a proxy that never answers.
  *
  * Cilium's health port answers before the node forwards, so after a boot its taint counts too. The taint needs no limit, because it only
- * makes the speaker leave to other nodes what they can serve.
+ * makes the node the last choice.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import type { ServiceKey } from '@clarion/core'
+import type { ServiceKey, SpeakerWait } from '@clarion/core'
 import { type Clock, type Log, lastingLog } from '@clarion/program'
 
 /** The health checks of the proxy. They never reject. */
@@ -74,6 +74,12 @@ export class ProxyReadiness {
     return this.#lacksCniAgent
   }
 
+  /** The wait after the boot, in the word that reports use. */
+  bootWait(): SpeakerWait | undefined {
+    if (this.#lacksCniAgent) return 'WaitsForCNIAgent'
+    return this.isReady() ? undefined : 'WaitsForProxy'
+  }
+
   /** The Local Services whose first endpoint on this node the proxy does not know yet. */
   waitsFor(): ReadonlySet<ServiceKey> {
     return new Set(this.#cancelWait.keys())
@@ -116,7 +122,7 @@ export class ProxyReadiness {
       this.#bootEndsAt = -Infinity
       log.warn('waiting for the CNI agent', {
         op: 'startup',
-        remedy: 'other nodes announce meanwhile; check Cilium’s pod on this node',
+        remedy: 'other nodes go first meanwhile; check Cilium’s pod on this node',
       })
     } else if (this.#lacksCniAgent && !self.cniAgentNotReady) {
       this.#lacksCniAgent = false

@@ -78,6 +78,7 @@ function stage(heartbeats?: Heartbeats) {
       return () => {}
     },
     addKey: () => {},
+    removeKey() {},
     behind: () => [],
     health: () => 0,
   }
