@@ -17,6 +17,8 @@ import type { KubeCluster } from './cluster.ts'
 import {
   exposeEchoes,
   findOwner,
+  findSpeaker,
+  GOSSIP_PORT,
   installChart,
   OPTIONS_ON,
   openSite,
@@ -33,7 +35,6 @@ import type { ProxyMode } from './kube-proxy.ts'
 import { openShell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
-const GOSSIP_PORT = 7946
 /** These two bounds are four times the goals. */
 const MARKED_WITHIN_MS = 12_000
 const MOVED_WITHIN_MS = 1_600
@@ -239,12 +240,6 @@ async function waitForNextOwner(): Promise<Host> {
     return next !== owner
   })
   return next
-}
-
-/** Returns the id of the process that has the gossip port in the node's network namespace. */
-function findSpeaker({ ns, name }: Host): number {
-  const listener = run('ss', ['--net', ns, '-ltnp', `sport = ${GOSSIP_PORT}`])
-  return Number(/pid=(\d+)/.exec(listener)?.[1] ?? assert.fail(`${name} has no speaker`))
 }
 
 /** Deletes the pod of the node's speaker. A taint keeps the next one away until the action has ended. */

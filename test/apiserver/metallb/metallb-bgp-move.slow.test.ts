@@ -33,6 +33,7 @@ import { CONTROLLER_POD, metallbController, PODS_AT } from './programs.ts'
 
 type Kind = 'clarion' | BgpMode
 
+const LAST_LINES = 40
 const PASSWORD = 's3cret'
 /** The move replaces the roles that let speakers read this Secret. */
 const SECRET = secretObject('tor', { password: PASSWORD }, 'kubernetes.io/basic-auth')
@@ -57,6 +58,8 @@ for (const { mode, router, peers } of MOVES)
     await cluster.startEchoes()
     const [n1, n2] = [cluster.lan.node('n1'), cluster.lan.node('n2')]
     const pods = openPods(cluster, stage)
+    let hasPassed = false
+    cluster.lifetime.onEnd(() => hasPassed || console.log(pods.describe()))
     const routes: string[] = []
     /** The present controller assigns the address, and both nodes announce all addresses. */
     const addService = async (ip: string) => {
@@ -91,12 +94,20 @@ for (const { mode, router, peers } of MOVES)
       await pods.replaceSpeaker(mode, n2)
       await addService('203.0.113.103')
     })
+    hasPassed = true
   })
 
 /** Does the work of the Deployment and the DaemonSet. */
 function openPods({ lifetime }: BgpCluster, { lane: { server }, startSpeaker }: BgpStage) {
   const speakers = new Map<Host, Program>()
   let controller: Program | undefined
+  /** All programs so far, each with the way of its end. */
+  const ends = new Map<Program, string>()
+  const follow = (program: Program): Program => {
+    ends.set(program, 'still ran')
+    void program.ended.then((how) => ends.set(program, how))
+    return program
+  }
   const startTheirController = async () => {
     const [port] = await freePorts(1)
     const surroundings = { module: await metallbModule(console.log), kubeconfig: server.kubeconfig('controller'), lifetime }
@@ -108,20 +119,26 @@ function openPods({ lifetime }: BgpCluster, { lane: { server }, startSpeaker }: 
     return ours
   }
   return {
+    describe: (): string => Array.from(ends, ([program, how]) => describeProgram(program, how)).join('\n'),
     stopController: () => controller?.stop(),
     /** The old controller runs until the new one has started. */
     async replaceController(kind: Kind) {
       const old = controller
-      controller = await (kind === 'clarion' ? startOurController() : startTheirController())
+      controller = follow(await (kind === 'clarion' ? startOurController() : startTheirController()))
       await old?.stop()
     },
     async replaceSpeaker(kind: Kind, node: Host) {
       await speakers.get(node)?.stop()
-      speakers.set(node, await startSpeaker(kind, node))
+      speakers.set(node, follow(await startSpeaker(kind, node)))
       const isReady = async () => judge(node, 'curl', ['-sf', 'http://127.0.0.1:17472/readyz']).code === 0
       if (kind === 'clarion') await eventually(`the speaker of ${node.name} to be ready`, isReady)
     },
   }
+}
+
+function describeProgram({ name, log, complaints }: Program, how: string): string {
+  const lines = [...log.lines, ...complaints.lines].sort((a, b) => a.at - b.at).slice(-LAST_LINES)
+  return [`${name} ${how}. Its last lines:`, ...lines.map(({ text }) => `  ${text}`)].join('\n')
 }
 
 /** The router's kernel changes next hops and deletes no route, and the client behind it loses no datagram. */

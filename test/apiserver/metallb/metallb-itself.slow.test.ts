@@ -101,8 +101,8 @@ function testMigration(version: MetalLBModule['version']): void {
     lane.admin(
       'PATCH',
       `${PODS_AT}/speaker-${name}`,
-      [{ op: 'replace', path: '/spec/containers/0/image', value: image }],
-      'application/json-patch+json',
+      { spec: { containers: [{ name: 'speaker', image }] } },
+      'application/strategic-merge-patch+json',
     )
   const startMetalLBsSpeaker = async (node: Host, user: 'speaker' | 'admin' = 'speaker') => {
     await setImage(node, `metallb/speaker:${version}`)

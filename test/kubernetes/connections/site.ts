@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict'
 import { electionOrder } from '@clarion/lab/cluster/election'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { ipBatch } from '@clarion/lab/machine/run'
+import { ipBatch, run } from '@clarion/lab/machine/run'
 import { type Host, type Lan, setSysctl } from '@clarion/lab/network/topology'
 import { ROOT } from '../../../scripts/tools.ts'
 import { ownerSeenBy, POOL, POOL_MANIFEST } from '../clarion.ts'
@@ -16,6 +16,7 @@ import { WEB_IMAGE } from '../images.ts'
 import type { ProxyMode } from '../kube-proxy.ts'
 
 const POOL6 = '2001:db8:1:0:8000::/80'
+export const GOSSIP_PORT = 7946
 export const ROUTED_POOL = '203.0.113.0/24'
 export const LAN_POOL = `${POOL_MANIFEST.replace(POOL, `${POOL}', '${POOL6}`)}spec: {ipAddressPools: [lan]}`
 export const SPEAKERS = `-n ${NAMESPACE} -l app.kubernetes.io/component=speaker`
@@ -113,4 +114,10 @@ export async function updateSpeakers({ kubectl }: KubeCluster): Promise<void> {
 export async function findOwner(cluster: KubeCluster, addresses: readonly string[]): Promise<Host | undefined> {
   const owners = await Promise.all(addresses.map((address) => ownerSeenBy(cluster, cluster.lan.watcher, address)))
   return cluster.lan.nodes.find(({ name }) => owners.every((owner) => owner === name))
+}
+
+/** Returns the id of the process that has the gossip port in the node's network namespace. */
+export function findSpeaker({ ns, name }: Host): number {
+  const listener = run('ss', ['--net', ns, '-ltnp', `sport = ${GOSSIP_PORT}`])
+  return Number(/pid=(\d+)/.exec(listener)?.[1] ?? assert.fail(`${name} has no speaker`))
 }
