@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import { renderPass } from '../../packages/cli/src/commands/netbox/netbox.ts'
-import { netBoxFindings } from '../../packages/diagnosis/src/checks/settings/netbox-findings.ts'
+import { netBoxFindings } from '../../packages/diagnosis/src/checks/settings/netbox.ts'
 import type { ClusterConnection } from '../../packages/diagnosis/src/cluster/connection.ts'
 import { watchWrites } from './failures.ts'
 import { FakeNetBox } from './fake.ts'

@@ -115,9 +115,9 @@ function addReportCommands({ program, take, say }: Commands): void {
   answering(
     reading('explain')
       .description('show why a Service has its address or none, and which node answers')
-      .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS')
+      .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS[:PORT]')
       .argument('<service...>', 'a Service, or an address')
-      .option('--connect', `open test connections to each of its TCP ports, at most the lowest ${MOST_PORTS}`, false),
+      .option('--connect', `connect to its lowest ${MOST_PORTS} ports, and wait for a reply`, false),
     runExplain,
     { ...WITH_BGP, mayBeForbidden: true },
   )
@@ -188,8 +188,8 @@ function addReportCommands({ program, take, say }: Commands): void {
 function addCheckCommands({ program, take, warn }: Commands): void {
   addCommonOptions(acceptServiceNamespace(program.command('doctor')).alias('status'))
     .description('check the cluster and this machine, and connect to Services; -o wide shows all findings')
-    .argument('[address...]', 'addresses to test by ARP (IPv4), ping and TCP (default: those of the cluster)')
-    .option('--no-connect', 'open no connection to Services, because some servers count empty ones')
+    .argument('[address...]', 'addresses to test by ARP (IPv4), ping and connections (default: those of the cluster)')
+    .option('--no-connect', 'open no connection to Services, because some servers log or count them')
     .option(
       '--wait <duration>',
       'repeat the checks until they find no problem, at most for this time, such as 5m',

@@ -1,19 +1,18 @@
 /**
  * Reads a cluster, and finds what is wrong with it. `doctor`, `explain` and the page choose a scope, and render the result.
+ *
+ *     evidence/    gathers: objects, speakers, this machine, connections
+ *     checks/      judges: table.ts has every check, with the causes that explain its findings
+ *     verdict.ts   sums up, and lists what was not tested
+ *
+ * examine.ts and explain/ are the scopes of the two commands. Below the evidence lie connect/, prediction/, feed/, reports/ and cluster/.
  */
-export { clusterFindings } from './checks/cluster-findings.ts'
-export { connectFindings, trySample } from './checks/connect-findings.ts'
-export { findTroubles } from './checks/find-troubles.ts'
-export { type Check, type Examination, type Finding, inOrder, isProblem, note, skipped } from './checks/finding.ts'
-export { examineMachine } from './checks/machine/machine-findings.ts'
-export { sessionFindings } from './checks/session-findings.ts'
-export { isFaulty } from './checks/session-troubles.ts'
-export { examineSettings } from './checks/settings/examine-settings.ts'
-export { findWantedNodes } from './checks/settings/neighbour-findings.ts'
-export { indexKnownFaults, isDown, type Trouble, type TroubleKind } from './checks/trouble.ts'
-export { webhookFindings } from './checks/webhook-findings.ts'
-export { askControllers } from './cluster/ask-controllers.ts'
-export { reachHere, reachPorts } from './cluster/ask-speakers.ts'
+export { isFaulty } from './checks/cluster/sessions.ts'
+export { isProblem, note } from './checks/finding.ts'
+export { URGENCIES } from './checks/row.ts'
+export { arrangeByCause, type FindingLine, type Found, runChecks } from './checks/run-checks.ts'
+export { CHECKS } from './checks/table.ts'
+export { reachPorts } from './cluster/ask-speakers.ts'
 export {
   type ClusterConnection,
   connectClient,
@@ -25,7 +24,6 @@ export {
   readFiles,
   whyUnread,
 } from './cluster/connection.ts'
-export { findDeadNodes } from './cluster/dead-nodes.ts'
 export { decideCluster, isOtherAllocatorActive, judgeable, rank, sha256, whyUnjudged } from './cluster/decide.ts'
 export { followCluster, type LiveConnection } from './cluster/follow-cluster.ts'
 export {
@@ -35,26 +33,26 @@ export {
   locateInstallation,
   settingsOf,
 } from './cluster/installation.ts'
-export { readNeighbours } from './cluster/read-neighbours.ts'
 export { readObjects } from './cluster/read-objects.ts'
-export { readWorkloads } from './cluster/service-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from './cluster/settings.ts'
-export { nameSome, readStates, type SpeakerStates, silenceNotes } from './cluster/speaker-answers.ts'
+export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'
 export { type Attempt, isErratic } from './connect/trial.ts'
 export { MOST_PORTS } from './connect/try-services.ts'
+export { type Inspection, inspectCluster, joinEvidence } from './evidence/evidence.ts'
 export {
   type Assignments,
-  type Evidence,
-  gatherEvidence,
   groupServices,
   hasOtherAnnouncer,
   listAssignments,
   listLost,
   type ServiceGroups,
-} from './evidence/evidence.ts'
+} from './evidence/survey.ts'
+export { examineInstallation } from './examine.ts'
+export { countReadyPods } from './explain/describe-service.ts'
 export { explainInNamespace } from './explain/explain-in-namespace.ts'
-export { explainAndConnect, explainService } from './explain/explain-service.ts'
-export { findSubject } from './explain/find-subject.ts'
+export { explainService } from './explain/explain-service.ts'
+export { findSubject, parseSubject } from './explain/find-subject.ts'
+export { judgeTarget } from './explain/target.ts'
 export { followSpeakers } from './feed/follow-speakers.ts'
 export type { Move, NodeReport, SpeakersReport } from './feed/report.ts'
 export { ACCEPTED_SECONDS, describeOutage, type NodeFailure } from './prediction/outage.ts'
@@ -96,6 +94,6 @@ export {
 export { type PeerReports, type PeerSession, peerReports, refuseUnknownPeers } from './reports/peers.ts'
 export { remedyFor } from './reports/remedies.ts'
 export { type PoolSurvey, surveyPools } from './reports/survey-pools.ts'
-export { judgeInstallation } from './verdict.ts'
+export type { Examination } from './verdict.ts'
 export { MOST_NAMED, nameNodes } from './words/name-nodes.ts'
 export { age, timeText } from './words/times.ts'

@@ -3,14 +3,20 @@
  * that it works, and connect/judge-trial.ts judges those.
  */
 import { countOf } from '@clarion/ui'
+import { isProblem } from './checks/finding.ts'
+import { type FindingLine, type Found, joinAlike, writeLines } from './checks/run-checks.ts'
+import { CHECKS } from './checks/table.ts'
+import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
-import { type Attempt, isAccepted, type Verdict } from './connect/trial.ts'
+import { judgeTrial } from './connect/judge-trial.ts'
+import { type Attempt, isAccepted, lacksReply, type Verdict } from './connect/trial.ts'
+import type { Evidence } from './evidence/evidence.ts'
 import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 
 const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
 const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', message })
 
-/** Judges a Service without a connection. `cause` is a trouble from which it suffers, such as one of the controller. */
+/** Judges a Service without a connection. `cause` is a problem from which it suffers, such as one of the controller. */
 export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: string): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
   if (addresses.length === 0)
@@ -21,8 +27,9 @@ export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: 
   const untested = (state: string) => cannotTell(`${service} ${state}; to test a connection, run clarion explain with --connect.`)
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
   const isSeen = announcement.from !== 'computed' && announcement.no === null
-  if (nodes !== '' && isSeen) return untested(`is announced at ${ips} by ${nodes}${cause === undefined ? '' : `, but ${cause}`}`)
-  if (bgp?.no === null) return untested(`is announced at ${ips} by BGP`)
+  const but = cause === undefined ? '' : `, but ${cause}`
+  if (nodes !== '' && isSeen) return untested(`is announced at ${ips} by ${nodes}${but}`)
+  if (bgp?.no === null) return untested(`is announced at ${ips} by BGP${but}`)
   const reason = cause ?? (usesLayer2(explanation) ? announcement.no : bgp?.no)?.message
   if (reason !== undefined) return fails(`${service} has ${ips}, but is not announced: ${reason}.`)
   return untested(nodes === '' ? `has ${ips}` : `should be announced at ${ips} by ${nodes}, but no speaker confirms it`)
@@ -39,31 +46,79 @@ function failUnannounced({ service, verdict: known }: Explanation): Attempt {
   return { service, result: 'Failed', verdict, caveat: null, ports: [], place: null, ...words }
 }
 
-export interface InstallationSummary {
-  readonly problems: number
+/** A connection whose finding has a cause takes the words of that cause, and guesses no place of its own. */
+export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly Found[]): readonly Attempt[] {
+  return (ifRead(sample)?.trials ?? []).map((trial) => {
+    const cause = found.find(({ kind, name }) => kind === 'connect' && name === trial.service.key)?.causes[0]
+    return judgeTrial(
+      trial,
+      cause && { place: cause.kind === 'lost-pods' ? 'Node' : 'Way', message: describeFault(cause), remedy: cause.remedy },
+    )
+  })
+}
+
+/** Where one Service is the topic, a finding about that Service need not name it. */
+export const describeFault = (one: Found): string =>
+  one.is === 'service' && !one.why ? one.message : (joinAlike([one])[0]?.message ?? '')
+
+/** The result of `doctor`. `-o json` prints it. */
+export interface Examination {
+  readonly verdict: Verdict & { readonly untested: { readonly checks: readonly string[]; readonly services: readonly string[] } }
+  readonly findings: readonly FindingLine[]
+  /** The Services that have no address, or that no node announces. */
   readonly down: readonly string[]
-  /** The Services without pods whose workloads were not read. */
-  readonly unjudged?: readonly string[]
-  /** The number of announced Services. It is undefined if only this machine was checked. */
-  readonly announced: number | undefined
+  /** The number of announced Services. */
+  readonly announced: number
+  /** One for each sampled Service. */
   readonly connections: readonly Attempt[]
 }
 
-/** It says "No problem was found" only if no connection left a doubt. */
-export function judgeInstallation({ problems, down, unjudged = [], announced, connections }: InstallationSummary): Verdict {
+/** `announced` is undefined if only this machine was checked. */
+export function judgeInstallation(
+  found: readonly Found[],
+  connections: readonly Attempt[],
+  announced?: readonly string[],
+): Examination {
+  const findings = writeLines(found)
+  const down = found.flatMap((one) => (isProblem(one) && CHECKS[one.kind].isDown ? (one.name ?? []) : []))
+  const tried = new Set(connections.flatMap(({ service, result }) => (result === 'Untried' ? [] : service)))
+  const untested = {
+    checks: [...new Set(findings.flatMap(({ level, check }) => (level === 'skipped' ? check : [])))],
+    services: announced?.filter((key) => !tried.has(key)) ?? [],
+  }
+  const problems = findings.filter(isProblem).length
   const ofDown = down.length === 0 ? '' : `${countOf(down.length, 'Service is', 'Services are')} down: ${nameSome(down)}. `
-  if (problems > 0) return fails(`${ofDown}${countOf(problems, 'problem was', 'problems were')} found.`)
+  const verdict =
+    problems > 0
+      ? fails(`${ofDown}${countOf(problems, 'problem was', 'problems were')} found.`)
+      : addDoubts(judgeConnections(connections, announced), found)
+  return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
+}
+
+const HEALTHY = 'Clarion itself looks healthy'
+
+/** It says "No problem was found" only if no connection left a doubt. */
+function judgeConnections(connections: readonly Attempt[], announced: readonly string[] | undefined): Verdict {
   if (announced === undefined)
     return cannotTell('This node looks healthy, but that proves nothing about the cluster or its clients.')
+  const doubtful = connections.filter(({ verdict }) => verdict.outcome !== 'Works')
   const worst =
-    connections.find(({ verdict }) => verdict.outcome === 'Fails') ??
-    connections.find(({ ports }) => !ports.every(isAccepted)) ??
-    connections.find(({ verdict }) => verdict.outcome === 'CannotTell')
-  if (worst !== undefined) return { ...worst.verdict, message: `Clarion itself looks healthy. ${worst.verdict.message}` }
-  if (unjudged.length > 0)
-    return cannotTell(`Clarion itself looks healthy, but cannot tell whether ${nameSome(unjudged)} should have pods.`)
-  if (announced > 0 && connections.length === 0) return cannotTell('Clarion itself looks healthy, but no connection was tested.')
-  if (announced === 0) return cannotTell('Clarion looks healthy. There is no announced Service to test.')
+    doubtful.find(({ verdict }) => verdict.outcome === 'Fails') ??
+    doubtful.find(({ ports }) => !ports.every(isAccepted) || ports.some(lacksReply)) ??
+    doubtful[0]
+  if (worst !== undefined) return { ...worst.verdict, message: `${HEALTHY}. ${worst.verdict.message}` }
+  if (announced.length === 0) return cannotTell('Clarion looks healthy. There is no announced Service to test.')
+  if (connections.length === 0) return cannotTell(`${HEALTHY}, but no connection was tested.`)
   const unproven = [...new Set(connections.flatMap(({ verdict }) => verdict.unproven ?? []))]
   return { outcome: 'Works', message: 'No problem was found.', unproven }
+}
+
+function addDoubts(verdict: Verdict, found: readonly Found[]): Verdict {
+  const byKind = Map.groupBy(
+    found.filter(({ name }) => name !== undefined),
+    ({ kind }) => kind,
+  )
+  const doubts = [...byKind].flatMap(([kind, own]) => CHECKS[kind].doubt?.(nameSome(own.flatMap(({ name }) => name ?? []))) ?? [])
+  const { outcome, message } = verdict.outcome === 'Works' ? cannotTell(`${HEALTHY}.`) : verdict
+  return doubts.length === 0 ? verdict : { outcome, message: [message, ...doubts].join(' ') }
 }

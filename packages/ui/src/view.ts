@@ -152,7 +152,7 @@ export interface MapStretch {
   readonly note: string
 }
 
-export const SERVICE_COLUMNS = ['Service', 'External IP', 'Ports', 'Pool', 'Node'] as const
+export const SERVICE_COLUMNS = ['Service', 'External IP', 'Ports', 'Pool', 'Ready pods', 'Policy', 'Node'] as const
 export type ServiceColumn = (typeof SERVICE_COLUMNS)[number]
 
 export const SERVICE_STATES = ['pending', 'not announced', 'no ready pod', 'announced by a node', 'announced by BGP'] as const

@@ -120,7 +120,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     const { code, printed, complained } = await asViewer('explain', 'service', 'default/web')
     assert.deepEqual([code, complained], [0, ''], printed)
     assert.match(printed, new RegExp(`keeps ${ADDRESS} of pool web\\n`))
-    assert.match(printed, /computed at .*: no speaker was asked/)
+    assert.match(printed, /computed at .*: no speaker answered/)
     assert.match(printed, /n1, n2 did not answer: forbidden/)
   })
 
@@ -129,7 +129,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     const { code, printed } = await clarion(['explain', 'service', 'default/web'], asController)
     assert.equal(code, 0, printed)
     assert.match(printed, new RegExp(`keeps ${ADDRESS} of pool web\\n`))
-    assert.match(printed, /^Announcement, computed at .*: no speaker was asked$/m)
+    assert.match(printed, /^Announcement, computed at .*: no speaker answered$/m)
     assert.match(printed, /n1, n2 did not answer: .*metallb-system:controller" cannot get resource "pods\/portforward"/)
   })
 

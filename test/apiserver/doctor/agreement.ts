@@ -1,7 +1,7 @@
 /** `doctor`, `explain` and the page must say the same about a Service. The page only reads, so it knows nothing of connections. */
 import assert from 'node:assert/strict'
-import type { Examination } from '../../../packages/diagnosis/src/checks/finding.ts'
 import type { Explanation } from '../../../packages/diagnosis/src/reports/explanation.ts'
+import type { Examination } from '../../../packages/diagnosis/src/verdict.ts'
 import type { View } from '../../../packages/ui/src/view.ts'
 import type { Row } from './row.ts'
 import type { Site } from './site.ts'

@@ -12,10 +12,10 @@ const NODE_PORT = 30_080
 const MUTE_PORT = 8081
 const BOTH_WAYS = [`ip daddr ${IP} tcp dport ${HTTP_PORT}`, `tcp dport ${NODE_PORT}`]
 
-function setRules({ lan }: Site, rules: readonly string[]): Heal {
+function setRules({ lan }: Site, rules: readonly string[], type = 'nat'): Heal {
   const load = (script: string) => lan.nodes.map(({ ns }) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script))
   const mute = `chain out {\n type filter hook output priority raw\n tcp sport ${MUTE_PORT} drop\n }`
-  load(`table ip proxy {\n ${mute}\n chain in {\n type nat hook prerouting priority dstnat\n ${rules.join('\n')}\n }\n}\n`)
+  load(`table ip proxy {\n ${mute}\n chain in {\n type ${type} hook prerouting priority dstnat\n ${rules.join('\n')}\n }\n}\n`)
   return () => load('delete table ip proxy\n')
 }
 
@@ -141,6 +141,27 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
 
 const BLOCKED: readonly Omit<Row, 'is'>[] = [
   {
+    name: 'a stateful router passes only the SYN',
+    says: /WARNING +connect +default\/shop: .*ports 80, 5432 opens, but nothing comes back.*stateful router/,
+    async arrange(site) {
+      await site.apply(endpoints('shop'))
+      const ports = [HTTP_PORT, 5432].map((port) => ({ name: `tcp-${port}`, port }))
+      await site.apply(service('shop', { loadBalancerIP: IP, ports, sessionAffinity: 'ClientIP' }))
+      const mend = site.faults.drop(`ip daddr ${IP} tcp flags & syn == 0`)
+      const heal = setRules(site, [`ip daddr ${IP} tcp dport 5432 redirect to ${HTTP_PORT}`])
+      site.afterRow(async () => heal())
+      return mend
+    },
+  },
+  {
+    name: 'the server hangs up on each request',
+    says: /note +connect +default\/shop: .*the server hangs up.*PROXY protocol/,
+    async arrange(site) {
+      await addShop(site, shopTo(HTTP_PORT))
+      return setRules(site, [`${BOTH_WAYS[0]} tcp flags psh reject with tcp reset`], 'filter')
+    },
+  },
+  {
     name: 'a NetworkPolicy admits nobody',
     says: /looks healthy\. default\/shop accepts no connection to port 80; NetworkPolicy deny may block this machine/,
     async arrange(site) {
@@ -192,8 +213,16 @@ const RESTRICTED: readonly Omit<Row, 'is'>[] = [
   {
     name: 'a Service has only UDP',
     service: 'web',
-    says: /1 reachable, 1 not tested/,
-    arrange: async (site) => void (await addShop(site, { ports: [{ port: 53, protocol: 'UDP' }] })),
+    says: /1 reachable, 1 not tested\. Not tested: default\/shop/,
+    arrange: async (site) => void (await addShop(site, { ports: [{ port: 51_820, protocol: 'UDP' }] })),
+  },
+  {
+    name: 'the server hangs up on strangers',
+    says: /note +connect +default\/shop: .*the server hangs up.*on purpose/,
+    async arrange(site) {
+      await addShop(site, shopTo(HTTP_PORT))
+      return setRules(site, [`${BOTH_WAYS[0]} ip saddr != ${site.lan.client.ip} tcp flags psh reject with tcp reset`], 'filter')
+    },
   },
 ]
 

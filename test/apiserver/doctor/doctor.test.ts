@@ -6,6 +6,7 @@ import { whyNoLan } from '@clarion/lab/network/lane'
 import { CONNECTION_ROWS } from './connection-rows.ts'
 import { HEALTHY_ROWS } from './healthy-rows.ts'
 import { INSTALLATION_ROWS } from './installation-rows.ts'
+import { addShop } from './row.ts'
 import { SERVICE_ROWS } from './service-rows.ts'
 import { testRows } from './table.ts'
 
@@ -14,7 +15,7 @@ describe('clarion doctor', { skip: whyNoLan() ?? false }, () => {
   const rows = [...SERVICE_ROWS, ...quick, ...HEALTHY_ROWS]
   const table = testRows(rows, (process.env.CLARION_ROW ?? process.env.CLARION_LONG) !== undefined)
 
-  test('doctor opens eight connections without data to a Service on three nodes and one to its node, and none with --no-connect', async () => {
+  test('doctor sends eight requests to a Service on three nodes, connects once to its node, and does neither with --no-connect', async () => {
     const site = table.site()
     await table.awaitClient('web')
     const nft = (...words: readonly string[]) => run('ip', ['netns', 'exec', site.lan.watcher.ns, 'nft', ...words])
@@ -23,6 +24,22 @@ describe('clarion doctor', { skip: whyNoLan() ?? false }, () => {
     const countAfter = (...words: readonly string[]) =>
       site.clarion('lan', ...words).then(() => nft('list table ip count').match(/(?<=packets )\d+/g))
     assert.deepEqual(await countAfter('doctor', '--no-connect'), ['0', '0'])
-    assert.deepEqual(await countAfter('doctor'), ['9', '0'])
+    assert.deepEqual(await countAfter('doctor'), ['9', '8'])
+  })
+
+  test('explain IP:PORT tells a port from a node port', async (t) => {
+    const site = table.site()
+    t.after(site.endRow)
+    await addShop(site, { loadBalancerIP: '192.0.2.131', ports: [{ port: 80, nodePort: 30_080 }] })
+    for (const [target, code, words] of [
+      ['192.0.2.131:80', 0, /^default\/shop is reachable/],
+      ['192.0.2.131:30080', 1, /^30080 is a node port of default\/shop.*use port 80\./],
+      [`${site.lan.node('n2').ip}:30080`, 0, /^30080 is a node port of default\/shop/],
+      ['192.0.2.131:81', 1, /^default\/shop has no port 81\. Its ports are 80\/TCP/],
+      ['[2001:db8::1]:65536', 2, /65536 is not a port/],
+    ] as const)
+      await table.awaitAnswer('lan', ['explain', target, '--connect'], (said) =>
+        assert.deepEqual([said.code, words.test(said.printed)], [code, true]),
+      )
   })
 })

@@ -164,7 +164,8 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     name: 'the node with the only pod of a Local Service has lost power',
     is: 'down',
     service: 'shop',
-    says: /speakers +n3: lost: Kubernetes reports the node as not ready.*check the node/s,
+    says: /pods +default\/(shop|web): pods on a lost node: n3 is lost.*bring the node back/s,
+    allSay: /Kubernetes reports the node as not ready/,
     async arrange(site) {
       const setReady = (status: string) =>
         site.stage.lane.admin('PATCH', '/api/v1/nodes/n3/status', { status: { conditions: [{ type: 'Ready', status }] } }, MERGE)

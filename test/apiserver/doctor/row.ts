@@ -1,6 +1,7 @@
 /** The form of a row, and the objects that rows apply. */
 
 import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { KUBERNETES } from '../../../packages/diagnosis/src/prediction/read-backends.ts'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { NODES, type Place, type Site } from './site.ts'
 
@@ -52,7 +53,11 @@ export const service = (name: string, spec: PlainObject = {}, annotations: Plain
 export const endpoints = (name: string, nodes: readonly string[] = NODES, ready = true): PlainObject => ({
   apiVersion: 'discovery.k8s.io/v1',
   kind: 'EndpointSlice',
-  metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
+  metadata: {
+    name,
+    namespace: 'default',
+    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': KUBERNETES },
+  },
   addressType: 'IPv4',
   ports: [{ name: '', port: HTTP_PORT }],
   endpoints: nodes.map((nodeName, i) => ({ addresses: [`10.244.${i}.2`], nodeName, conditions: { ready } })),

@@ -213,12 +213,13 @@ export async function openSite() {
     async endRow(): Promise<void> {
       for (const undo of undos.splice(0)) await undo()
     },
-    /** Whether a client that knows no MAC can open a connection to the Service. */
+    /** Whether a client that knows no MAC gets a reply from the Service. */
     async isReached(service: string): Promise<boolean> {
       const ip = stage.address(service)
       if (ip === undefined) return false
       faults.forgetNeighbours(lan.client)
-      return (await runIn(lan.client, 'timeout', ['4', 'bash', '--norc', '-c', `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}`])).code === 0
+      const request = `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}; printf 'HEAD / HTTP/1.0\\r\\n\\r\\n' >&3; read -n 1 <&3`
+      return (await runIn(lan.client, 'timeout', ['4', 'bash', '--norc', '-c', request])).code === 0
     },
     clarion(place: Place, ...words: readonly string[]): Promise<Said> {
       faults.forgetNeighbours(lan.watcher)

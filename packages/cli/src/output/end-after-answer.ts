@@ -1,4 +1,5 @@
 import type { Writable } from 'node:stream'
+import { debuglog } from 'node:util'
 
 /** A command has closed everything by the time it answers, so it normally ends long before this. */
 const GRACE_MS = 2_000
@@ -9,6 +10,8 @@ const GRACE_MS = 2_000
  */
 export function endAfterAnswer(answer: Writable, complaints: Writable, end: () => void): void {
   const giveUp = (): void => {
+    // A merely slow process gets here too, so only NODE_DEBUG=clarion names what holds it.
+    if (!debuglog('clarion').enabled) return void complaints.write('', end)
     const open = [...new Set(process.getActiveResourcesInfo())].join(', ')
     complaints.write(`clarion: the answer is complete, so the command ends without waiting for ${open}.\n`, end)
   }

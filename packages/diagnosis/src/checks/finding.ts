@@ -1,71 +1,39 @@
-import type { Attempt, Verdict } from '../connect/trial.ts'
+/** The result of a check. */
 
-/** One finding of the doctor, as a value. `-o json` prints it. */
-export interface Finding {
-  readonly check: Check
-  /**
-   * Only a problem changes the exit code. A warning is a failure that may be intended, or only this machine's. A note is no fault. A skipped
-   * check was not possible from here, and the message has the reason.
-   */
-  readonly level: 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
+/**
+ * Only a problem changes the exit code. A warning is a failure that may be intended, or only this machine's. A note is no fault. A skipped
+ * check was not possible from here, and the message has the reason.
+ */
+export type Level = 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
+
+export interface Words {
   readonly message: string
-  /** Every problem has one. */
+  readonly remedy: string
+}
+
+export interface Finding {
+  readonly level: Level
+  readonly message: string
+  /** Every problem and every warning has one. */
   readonly remedy: string | null
+  /** The subject. `explain` shows the findings about its Service and that Service's addresses, and the page links to the subject. */
+  readonly name?: string
+  readonly is?: 'service' | 'node' | 'peer' | 'address'
+  /** What was seen of the subject, such as "not announced". Under a cause, `doctor` prints only this. */
+  readonly state?: string
+  readonly since?: string | null
+  /** The name of the reason in docs/reference/reasons.md, if it has one. */
+  readonly why?: string
+  /** It replaces "name: state: message" in the output of `doctor`. */
+  readonly line?: string
+  /** Findings with the same likeness share a line, although their words differ. */
+  readonly likeness?: string
 }
 
-/** The order of the findings: a check comes after those whose problems can cause its own. The last ones warn of later outages. */
-const CHECKS = [
-  'cluster',
-  'pods',
-  'controller',
-  'speakers',
-  'carrier',
-  'neighbours',
-  'ring',
-  'heartbeats',
-  'webhook',
-  'configuration',
-  'bgp',
-  'services',
-  'node',
-  'packet-socket',
-  'netlink',
-  'ipv6',
-  'strict-arp',
-  'rp-filter',
-  'owners',
-  'arp',
-  'connect',
-  'icmp',
-  'route',
-  'gossip-port',
-  'marking',
-  'limits',
-  'cpu',
-  'netbox',
-] as const
+export const ok = (message: string): Finding => ({ level: 'ok', message, remedy: null })
+export const skipped = (message: string): Finding => ({ level: 'skipped', message, remedy: null })
+export const note = (message: string, remedy: string | null = null): Finding => ({ level: 'note', message, remedy })
+export const warning = (message: string, remedy: string): Finding => ({ level: 'warning', message, remedy })
+export const problem = (message: string, remedy: string): Finding => ({ level: 'problem', message, remedy })
 
-export type Check = (typeof CHECKS)[number]
-
-/** The result of the command. `-o json` prints it. */
-export interface Examination {
-  readonly verdict: Verdict
-  readonly findings: readonly Finding[]
-  /** The Services that have no address, or that no node announces. */
-  readonly down: readonly string[]
-  /** The number of announced Services. */
-  readonly announced: number
-  /** One for each sampled Service. */
-  readonly connections: readonly Attempt[]
-}
-
-export const inOrder = (findings: readonly Finding[]): readonly Finding[] =>
-  findings.toSorted((a, b) => CHECKS.indexOf(a.check) - CHECKS.indexOf(b.check))
-
-export const ok = (check: Check, message: string): Finding => ({ check, level: 'ok', message, remedy: null })
-export const skipped = (check: Check, message: string): Finding => ({ check, level: 'skipped', message, remedy: null })
-export const note = (check: Check, message: string): Finding => ({ check, level: 'note', message, remedy: null })
-export const warning = (check: Check, message: string, remedy: string): Finding => ({ check, level: 'warning', message, remedy })
-export const problem = (check: Check, message: string, remedy: string): Finding => ({ check, level: 'problem', message, remedy })
-
-export const isProblem = ({ level }: Finding): boolean => level === 'problem'
+export const isProblem = ({ level }: Pick<Finding, 'level'>): boolean => level === 'problem'

@@ -57,7 +57,7 @@ export const reachBySockets = (folder: string, pods: ForwardOptions['pods']): Sp
   )
 
 /** With many speakers, `ask` sends a request only to the first ones by node. */
-export function reachPorts(speakers: SpeakerAccess['speakers']): SpeakerAccess {
+export function reachPorts(speakers: SpeakerAccess['speakers'], withinMs = WITHIN_MS): SpeakerAccess {
   const ask: AskSpeakers = async (path) => {
     const asked = speakers()
       .toSorted((a, b) => (a.from < b.from ? -1 : 1))
@@ -65,7 +65,7 @@ export function reachPorts(speakers: SpeakerAccess['speakers']): SpeakerAccess {
     const replies: SpeakerReply[] = []
     for (let i = 0; i < asked.length; i += AT_ONCE) {
       const some = asked.slice(i, i + AT_ONCE).map(async ({ from, open }): Promise<SpeakerReply> => {
-        const answer = await readJsonAnswer(open, path, WITHIN_MS)
+        const answer = await readJsonAnswer(open, path, withinMs)
         return { from, answer: answer.ok ? answer : { failure: answer.message } }
       })
       replies.push(...(await Promise.all(some)))

@@ -1,8 +1,10 @@
 /** Reads the objects of other programs in the cluster that can keep traffic from an announced address. */
+
+import type { ClusterFacts } from '@clarion/cluster'
 import type { Fits, MisfitsOf, V1DaemonSet, V1Node } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
-import type { ClusterConnection } from './connection.ts'
+import type { Reading } from './reading.ts'
 
 const texts = z.array(z.string()).default([])
 const dictionary = z.record(z.string(), z.string()).default({})
@@ -34,7 +36,7 @@ export type Toleration = z.output<typeof toleration>
 
 /** A sentence says why an object could not be read. */
 export interface Neighbours {
-  readonly daemonSets: readonly DaemonSet[] | string
+  readonly daemonSets: readonly DaemonSet[]
   /** It is undefined without Cilium. */
   readonly cilium: Cilium | string | undefined
   /** The taints by node. Nodes are read only if one has no speaker, or kube-router runs. */
@@ -59,16 +61,15 @@ export const listKubeRouters = (daemonSets: readonly DaemonSet[]): readonly Cont
     .flatMap(({ spec }) => spec.template.spec.containers)
     .filter(({ image }) => /(^|\/)kube-router[:@]?[^/]*$/.test(image))
 
-/** Undefined: a folder has no neighbours. */
-export async function readNeighbours({ client, facts }: ClusterConnection): Promise<Neighbours | undefined> {
-  if (client === undefined) return undefined
+export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Promise<Reading<Neighbours>> {
   const withSpeaker = new Set(Array.from(facts.speakers.values(), (speaker) => speaker.node))
   const lacksSpeaker = [...facts.nodes.keys()].some((name) => !withSpeaker.has(name))
   const daemonSets = await list(client, '/apis/apps/v1/daemonsets', daemonSet)
-  const hasKubeRouter = typeof daemonSets !== 'string' && listKubeRouters(daemonSets).length > 0
+  if (typeof daemonSets === 'string') return { failure: daemonSets }
+  const hasKubeRouter = listKubeRouters(daemonSets).length > 0
   const listed = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
   const nodes = typeof listed === 'string' ? [] : listed
-  const agent = typeof daemonSets === 'string' ? undefined : daemonSets.find((one) => one.metadata.labels['k8s-app'] === 'cilium')
+  const agent = daemonSets.find((one) => one.metadata.labels['k8s-app'] === 'cilium')
   return {
     daemonSets,
     cilium: agent && (await readCilium(client, agent.metadata.namespace)),
@@ -98,6 +99,28 @@ async function listCiliumNames(client: ApiClient, plural: string): Promise<reado
   }
   return []
 }
+
+/** A router of the CNI, and the setting that names it. */
+export interface Rival {
+  readonly setting: string
+  readonly address: string
+}
+
+export async function readCalicoRouters(client: ApiClient): Promise<Reading<readonly Rival[]>> {
+  const group = '/apis/crd.projectcalico.org/v1'
+  // Every account may ask whether the group exists. A refused list does not tell.
+  if (!(await client.request({ method: 'GET', path: group })).ok) return []
+  const peers = await list(
+    client,
+    `${group}/bgppeers`,
+    z.object({ metadata, spec: z.object({ peerIP: z.string().default('') }).prefault({}) }),
+  )
+  if (typeof peers === 'string') return { failure: peers }
+  return peers.map((peer) => ({ setting: `BGPPeer ${peer.metadata.name}`, address: withoutPort(peer.spec.peerIP) }))
+}
+
+/** Calico also takes 192.0.2.1:179 and [2001:db8::1]:179. */
+const withoutPort = (text: string): string => text.replace(/^(?:\[(.*)\]|([\d.]+)):\d+$/, '$1$2')
 
 async function list<T>(client: ApiClient, path: string, item: z.ZodType<T>): Promise<readonly T[] | string> {
   const found = await read(client, path, z.object({ items: z.array(item) }))

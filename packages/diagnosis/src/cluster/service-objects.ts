@@ -19,6 +19,7 @@ const portNumber = z.int().min(1).max(65_535)
 const port = z.object({
   name: z.string().default(''),
   protocol: z.string().default('TCP'),
+  appProtocol: z.string().optional(),
   port: portNumber,
   targetPort: z.union([z.number(), z.string()]),
   nodePort: portNumber.optional(),
@@ -48,7 +49,7 @@ export type ServicePort = z.output<typeof port>
 
 export interface ServiceSpec {
   /** The lowest comes first, so that their order in the Service does not matter. */
-  readonly tcpPorts: readonly ServicePort[]
+  readonly ports: readonly ServicePort[]
   readonly selector: Labels
   readonly sourceRanges: readonly Cidr[]
   /** All connections of one client go to the same pod. */
@@ -73,7 +74,7 @@ export async function readSpec({ namespace, name }: Named, list: ListObjects): P
   if (found === undefined) return undefined
   const ranges = found.spec.loadBalancerSourceRanges ?? found.metadata.annotations[RANGES_ANNOTATION]?.split(',') ?? []
   return {
-    tcpPorts: found.spec.ports.filter(({ protocol }) => protocol === 'TCP').sort((a, b) => a.port - b.port),
+    ports: found.spec.ports.sort((a, b) => a.port - b.port),
     selector: found.spec.selector,
     sourceRanges: ranges.flatMap((text) => parseCidr(text.trim()) ?? []),
     hasAffinity: found.spec.sessionAffinity === 'ClientIP',

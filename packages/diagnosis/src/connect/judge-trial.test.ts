@@ -27,7 +27,6 @@ const REACHED: Trial = {
   unproven: ['No data was sent.'],
   isRouted: false,
   inSubnet: true,
-  known: undefined,
   failure: undefined,
   ...at('192.0.2.9'),
 }
@@ -43,8 +42,7 @@ const REFUSED = { result: 'refused', atNodePort: all('refused') } as const
 const AWAY = at('203.0.113.9')
 const OTHER_SUBNET = { address: ip('198.51.100.1') }
 
-const sumUp = (trial: Trial) =>
-  judgeInstallation({ problems: 0, down: [], announced: 2, connections: [REACHED, trial].map(judgeTrial) })
+const sumUp = (trial: Trial) => judgeInstallation([], [judgeTrial(REACHED), judgeTrial(trial)], ['shop/web']).verdict
 
 test.each<[string, Partial<Trial & Failure>, RegExp]>([
   ['a routed client that reaches the node', AWAY, /^Node: from n1, connect to port 8080 of each pod/],
@@ -91,7 +89,6 @@ test.each<[string, Partial<Trial>, RegExp]>([
   ['from a pod', { vantage: 'pod' }, /^CannotTell.*proves nothing about clients$/],
   ['from a node, with the pool off the LAN', { vantage: 'node', ...OTHER_SUBNET, inSubnet: false }, /^CannotTell.*no subnet/],
   ['without a way to the node', { reachesNode: false }, /^CannotTell.*another device/],
-  ['during an address conflict', { known: CONFLICT }, /^CannotTell/],
   [
     'on one of two ports',
     { ports: [{ port: 80, ...all('timed out') }, ...REACHED.ports], failure: DROPPED },
@@ -118,7 +115,8 @@ test.each<[string, Share, Share, RegExp]>([
 })
 
 test('a known fault is the headline, and a success says what it did not prove', () => {
-  const failed = judgeTrial({ ...REACHED, known: CONFLICT, failure: DROPPED, ports: [{ port: 80, ...all('timed out') }] })
+  const failed = judgeTrial({ ...REACHED, failure: DROPPED, ports: [{ port: 80, ...all('timed out') }] }, CONFLICT)
+  expect(judgeTrial(REACHED, CONFLICT).verdict.outcome).toBe('CannotTell')
   expect(failed).toMatchObject({ remedy: 'move it', verdict: { message: expect.stringMatching(/^shop\/web: another machine/) } })
   expect(sumUp(REACHED)).toMatchObject({ outcome: 'Works', unproven: ['No data was sent.'] })
 })

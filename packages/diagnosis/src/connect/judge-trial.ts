@@ -1,35 +1,72 @@
 /** Turns what was seen into a verdict. A failure stays a failure, and a caveat only says why clients may fare differently. */
 import { cidrContains, familyOf } from '@clarion/inet'
+import { countOf } from '@clarion/ui'
+import { REPLIES } from './exchange.ts'
 import { describeShare, findCause, findNeighbour, isOutsideSubnets, OUTSIDE_SUBNETS, PLACES } from './find-cause.ts'
-import { type Attempt, type Failure, isErratic, isOpen, type KnownFault, type PortResult, type Trial } from './trial.ts'
+import {
+  type Attempt,
+  type Failure,
+  isAccepted,
+  isErratic,
+  isOpen,
+  type KnownFault,
+  type PortResult,
+  type Share,
+  type Trial,
+  type Untried,
+} from './trial.ts'
 
 const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network that is not a node'
 const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
 const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
+const SILENCES: Readonly<Record<string, { readonly seen: string; readonly caveat: string; readonly remedy: string }>> = {
+  silent: {
+    seen: 'nothing comes back',
+    caveat:
+      'a stateful router may see only one direction, the server may wait for the PROXY protocol, or packets may exceed an MTU',
+    remedy: 'if real clients hang too, see docs/troubleshooting.md#connections-open-but-get-no-reply',
+  },
+  'hung up': {
+    seen: 'the server hangs up',
+    caveat: 'the server may turn away unknown clients or host names on purpose, or expect the PROXY protocol',
+    remedy: 'if real clients fail too, read the pod’s log. Clarion adds no PROXY header, so turn that protocol off in the server',
+  },
+  unknown: {
+    seen: 'the server sends nothing',
+    caveat: 'only Linux shows whether the server has acknowledged the end of the connection',
+    remedy: 'test it with a real client, or from Linux',
+  },
+}
 
 const namePorts = (ports: readonly PortResult[]): string =>
-  `${ports.length === 1 ? 'port' : 'ports'} ${ports.map(({ port }) => port).join(', ')}`
+  `${ports.length === 1 ? 'port' : 'ports'} ${ports.map(({ port, protocol }) => (protocol === 'UDP' ? `${port}/UDP` : port)).join(', ')}`
 
-export function leaveUntried(service: string, caveat: string): Attempt {
+function leaveUntried(service: string, caveat: string): Attempt {
   const verdict = { outcome: 'CannotTell', message: `${service} was not tested, because ${caveat}.` } as const
   return { service, result: 'Untried', verdict, caveat, ports: [], place: null, message: caveat, remedy: null }
 }
 
-export function judgeTrial(trial: Trial): Attempt {
-  const { service, ports, failure, known } = trial
-  const judged = known ? judgeKnown(trial, known) : failure ? judgeFailure(trial, failure) : judgeSuccess(trial)
+export function judgeTrial(trial: Trial | Untried, known?: KnownFault): Attempt {
+  if ('untried' in trial) return leaveUntried(trial.service.key, trial.untried)
+  const { service, ports, failure } = trial
+  const judged = known
+    ? judgeKnown(trial, known)
+    : addSilence(trial, failure ? judgeFailure(trial, failure) : judgeSuccess(trial))
   return { service: service.key, result: ports.some(isOpen) ? 'Reached' : 'Failed', ports, ...judged }
 }
 
 type Judged = Omit<Attempt, 'service' | 'result' | 'ports'>
 
-function describeResults({ address, ports, untriedPorts }: Trial): string {
-  const results = Array.from(
-    Map.groupBy(ports, (one) => `${isErratic(one) ? 'sometimes ' : ''}${SYMPTOMS[one.result]}${describeShare(one)}`),
-    ([symptom, alike]) => `${namePorts(alike)} ${symptom}`,
-  )
-  const bound =
-    untriedPorts === 0 ? '' : ` (only the lowest ${ports.length} of ${ports.length + untriedPorts} TCP ports were tried)`
+function describeSymptom(share: Share): string {
+  const { reply = '', replyCount = 0, tried } = share
+  const silence = isAccepted(share) ? SILENCES[reply] : undefined
+  if (silence) return `opens, but ${silence.seen}${tried > 1 ? ` (${replyCount} of ${tried} connections)` : ''}`
+  return `${isErratic(share) ? 'sometimes ' : ''}${SYMPTOMS[share.result]}${describeShare(share)}`
+}
+
+export function describeResults({ address, ports, untriedPorts }: Trial): string {
+  const results = Array.from(Map.groupBy(ports, describeSymptom), ([symptom, alike]) => `${namePorts(alike)} ${symptom}`)
+  const bound = untriedPorts === 0 ? '' : ` (only the lowest ${ports.length} of ${ports.length + untriedPorts} ports were tried)`
   return `the connection to ${address} ${results.join(', and to ')}${bound}`
 }
 
@@ -40,6 +77,21 @@ function judgeKnown(trial: Trial, { place, message: fault, remedy }: KnownFault)
   if (trial.failure === undefined)
     return { verdict: { outcome: 'CannotTell', message }, caveat: fault, place: null, message: seen, remedy }
   return { verdict: { outcome: 'Fails', message }, caveat: null, place, message: seen, remedy }
+}
+
+/** A missing reply is never a problem, because a server may owe none to this machine. It keeps the Service from counting as working. */
+function addSilence(trial: Trial, judged: Judged): Judged {
+  const worst = REPLIES.find((one) => trial.ports.some((port) => isAccepted(port) && port.reply === one))
+  const silence = SILENCES[worst ?? '']
+  if (silence === undefined) return judged
+  const { caveat, remedy } = silence
+  if (trial.failure !== undefined) return { ...judged, message: `${judged.message}. Where no reply came, ${caveat}` }
+  const message = `${describeResults(trial)}: ${caveat}${judged.caveat === null ? '' : `. Besides, ${judged.caveat}`}`
+  const verdict = {
+    outcome: 'CannotTell',
+    message: `${trial.service.key} accepts connections, but ${silence.seen}: ${caveat}.`,
+  } as const
+  return { verdict, caveat, place: null, message, remedy }
 }
 
 function judgeSuccess(trial: Trial): Judged {
@@ -68,6 +120,8 @@ function whyUnproven({ vantage, node, reachesNode }: Trial): string | null {
 function judgeFailure(trial: Trial, failure: Failure): Judged {
   const { service, ports } = trial
   const seen = describeResults(trial)
+  if (failure.isLimited) return judgeLimited(trial, failure)
+  if (failure.port.protocol === 'UDP') return judgeDns(trial, failure)
   if (isErratic(failure)) return judgeErratic(trial, failure)
   const closed = namePorts(ports.filter((one) => !isOpen(one)))
   const failed = `${service.key} accepts no connection to ${closed}`
@@ -99,7 +153,36 @@ function judgeFailure(trial: Trial, failure: Failure): Judged {
   }
 }
 
-/** No filter is meant to pass only some connections of one client, so this needs no caveat. */
+function judgeLimited(trial: Trial, { accepted, port }: Failure): Judged {
+  const caveat = 'a rate limit probably blocks this machine'
+  const message = `${trial.address} port ${port.port} accepted ${countOf(accepted, 'connection')}, and none after that: ${caveat}`
+  const remedy = 'exempt this machine from the limit in the firewall or the server, or use doctor --no-connect'
+  return {
+    verdict: { outcome: 'CannotTell', message: `${trial.service.key}: ${message}.` },
+    caveat,
+    place: null,
+    message,
+    remedy,
+  }
+}
+
+/** UDP has no handshake, so a server that ignores this machine looks like a broken path. */
+function judgeDns(trial: Trial, failure: Failure): Judged {
+  const failed = `${trial.service.key} leaves DNS queries by UDP unanswered`
+  const blindness = trial.ports.some(isOpen) ? null : whyBlind(trial, failure)
+  const caveat =
+    blindness?.caveat ??
+    findFilter(trial, failure) ??
+    'the DNS server may serve only certain clients, such as those of its own subnet'
+  const verdict = { outcome: 'CannotTell', message: `${failed}; ${caveat}.` } as const
+  const seen = `${describeResults(trial)}; ${caveat}`
+  if (blindness !== null) return { verdict, ...blindness, place: null, message: seen }
+  const { place, because, remedy } = findCause(trial, failure)
+  const message = `${seen}. If not, look at ${PLACES[place]}: ${because}`
+  return { verdict, caveat, place, message, remedy: `check which clients the server accepts. Then ${remedy}` }
+}
+
+/** No filter is meant to pass the connections of one client at random, so this needs no caveat. */
 function judgeErratic(trial: Trial, failure: Failure): Judged {
   const { place, because, remedy } = findCause(trial, failure)
   const share = `${failure.accepted} of ${failure.tried} connections to port ${failure.port.port} work`

@@ -1,14 +1,16 @@
 /** The service proxy draws a pod for each connection, so one connection says little about a Service with pods on several nodes. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Ip } from '@clarion/inet'
-import { DIAL_WITHIN_MS, dial } from '../cluster/dial.ts'
+import { type Exchanged, REPLIES } from './exchange.ts'
 import type { Share } from './trial.ts'
+import { isAccepted } from './trial.ts'
 
 /** They are enough for eleven nodes with equally many pods. */
 export const MOST_DIALS = 32
 const MOST_MISSED = 1 / 20
 /** A burst would overflow the backlog of a small server. */
-const BETWEEN_DIALS_MS = 20
+const BETWEEN_DIALS_MS = 50
+/** If half of the pods are broken, so many failures in a row happen less than once in a hundred runs. */
+const FAILURES_OF_A_LIMIT = 7
 
 /** Takes the number of pods on each node. After so many connections, the node with the fewest is missed less than once in twenty runs. */
 export function countNeededDials(pods: readonly number[]): number {
@@ -17,14 +19,31 @@ export function countNeededDials(pods: readonly number[]): number {
   return Math.floor(Math.log(MOST_MISSED) / Math.log(1 - leastShare)) + 1
 }
 
-/** `times` includes the connections of `before`. */
-export async function dialOften(host: Ip, port: number, times: number, before?: Share): Promise<Share> {
-  const tried = Math.min(times, MOST_DIALS)
-  const dialLater = (_: unknown, i: number) => delay(i * BETWEEN_DIALS_MS).then(() => dial(host, port, DIAL_WITHIN_MS))
-  const results = await Promise.all(Array.from({ length: tried - (before?.tried ?? 0) }, dialLater))
+/** Begins the work on each item a moment after that on the one before. */
+export const stagger = <T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> =>
+  Promise.all(items.map((item, i) => delay(i * BETWEEN_DIALS_MS, item).then(work)))
+
+/** `times` includes the connections of `before`. If they end like a rate limit, a few more tell that from bad luck. */
+export async function dialOften(
+  once: () => Promise<Exchanged>,
+  times: number,
+  before: readonly Exchanged[] = [],
+): Promise<Share> {
+  const repeat = (length: number) => stagger(Array.from({ length }), once)
+  const all = [...before, ...(await repeat(Math.min(times, MOST_DIALS) - before.length))]
+  if (countCutOff(all) > 0) all.push(...(await repeat(FAILURES_OF_A_LIMIT - countCutOff(all))))
+  const reply = REPLIES.find((worst) => all.some((one) => one.reply === worst))
   return {
-    result: [before?.result ?? 'accepted', ...results].find((one) => one !== 'accepted') ?? 'accepted',
-    tried,
-    accepted: (before?.accepted ?? 0) + results.filter((one) => one === 'accepted').length,
+    result: all.find((one) => !isAccepted(one))?.result ?? 'accepted',
+    tried: all.length,
+    accepted: all.filter(isAccepted).length,
+    ...(reply && { reply, replyCount: all.filter((one) => one.reply === reply).length }),
+    isLimited: countCutOff(all) > 0,
   }
+}
+
+/** Counts the failures if they all follow the successes, and there are both. */
+function countCutOff(all: readonly Exchanged[]): number {
+  const accepted = all.filter(isAccepted).length
+  return accepted > 0 && all.slice(0, accepted).every(isAccepted) ? all.length - accepted : 0
 }

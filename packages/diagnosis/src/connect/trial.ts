@@ -3,6 +3,7 @@ import type { ServiceView } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { DialResult, OwnAddress } from '../cluster/dial.ts'
 import type { Policy, ServicePort } from '../cluster/service-objects.ts'
+import type { Reply } from './exchange.ts'
 import type { NodeAddress, Vantage } from './vantage.ts'
 
 export interface Trial {
@@ -21,19 +22,20 @@ export interface Trial {
   readonly isRouted: boolean
   /** The owner's speaker says whether its node has the address's subnet. */
   readonly inSubnet: boolean | undefined
-  /** The cluster knows a reason why connections fail. */
-  readonly known: KnownFault | undefined
   readonly failure: Failure | undefined
 }
 
+export interface Untried {
+  readonly service: Pick<ServiceView, 'key'>
+  readonly untried: string
+}
+
+/** Another check knows a reason why connections fail. */
 export interface KnownFault {
   readonly place: 'Way' | 'Node'
   readonly message: string
-  readonly remedy: string
+  readonly remedy: string | null
 }
-
-/** By Service. */
-export type KnownFaults = ReadonlyMap<string, KnownFault>
 
 /** The outcome of several connections to one port. */
 export interface Share {
@@ -41,10 +43,16 @@ export interface Share {
   readonly result: DialResult
   readonly tried: number
   readonly accepted: number
+  /** The worst that followed a handshake, and the number of connections that ended so. */
+  readonly reply?: Reply | undefined
+  readonly replyCount?: number
+  /** The first connections were accepted, and all later ones failed. */
+  readonly isLimited?: boolean
 }
 
 export interface PortResult extends Share {
   readonly port: number
+  readonly protocol?: string
 }
 
 /** The details of one port that failed. */
@@ -78,6 +86,8 @@ export interface Attempt {
   readonly remedy: string | null
 }
 
-export const isAccepted = ({ result }: Share): boolean => result === 'accepted'
+export const isAccepted = ({ result }: Pick<Share, 'result'>): boolean => result === 'accepted'
 export const isOpen = ({ accepted }: Share): boolean => accepted > 0
 export const isErratic = (share: Share): boolean => isOpen(share) && !isAccepted(share)
+
+export const lacksReply = ({ reply }: Share): boolean => reply === 'silent' || reply === 'hung up' || reply === 'unknown'

@@ -1,6 +1,7 @@
-/** Connects to the TCP ports of some Services, as a client would. It also tries the node, to learn what the results prove. */
-import type { ServiceView, SpeakerState } from '@clarion/core'
-import { familyOf, type Ip } from '@clarion/inet'
+/** Connects to the ports of some Services, as a client would. It also tries the node, to learn what the results prove. */
+import type { ServiceKey, ServiceView, SpeakerState } from '@clarion/core'
+import { familyOf } from '@clarion/inet'
+import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { listOwnAddresses } from '../cluster/dial.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
@@ -12,30 +13,40 @@ import {
   type ServicePort,
   type ServiceSpec,
 } from '../cluster/service-objects.ts'
-import { indexAnswering } from '../cluster/speaker-answers.ts'
+import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../reports/owners.ts'
-import { judgeTrial, leaveUntried } from './judge-trial.ts'
-import { countNeededDials, dialOften, MOST_DIALS } from './shares.ts'
-import { type Attempt, type Failure, isAccepted, isErratic, type KnownFaults, type PortResult } from './trial.ts'
+import { chooseRequest, type Exchanged, exchange } from './exchange.ts'
+import { countNeededDials, dialOften, stagger } from './shares.ts'
+import { type Failure, isAccepted, isErratic, type Share, type Trial, type Untried } from './trial.ts'
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
 export const MOST_PORTS = 16
+/** Servers of SSH, mail and MySQL often ban a client that connects several times without logging in. */
+const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306]
 
-/** The addresses in `view.ips` are those that may be tried. The connections do not wait for `known`. */
+interface Knowledge {
+  readonly states: readonly SpeakerState[]
+  readonly owners: readonly OwnerReport[]
+  /** Only this port is tried. */
+  readonly port?: number | undefined
+}
+
+type TriedPort = Share & { readonly port: ServicePort }
+
+/** The addresses in `view.ips` are those that may be tried. */
 export async function tryServices(
   views: readonly ServiceView[],
   { client, facts }: ClusterConnection,
-  states: readonly SpeakerState[],
-  owners: readonly OwnerReport[],
-  known?: KnownFaults | Promise<KnownFaults>,
-): Promise<readonly Attempt[]> {
-  if (client === undefined) return views.map(({ key }) => leaveUntried(key, 'a folder has no proxy'))
+  { states, owners, port: only }: Knowledge,
+  network = { exchange, reachNode },
+): Promise<readonly (Trial | Untried)[]> {
+  if (client === undefined) return views.map((service) => ({ service, untried: 'a folder has no proxy' }))
   const [answering, own, list] = [indexAnswering(states), listOwnAddresses(), openLists(client)]
   const vantage = findVantage(facts, own, process.env)
   const reached = new Map<string, Promise<boolean>>()
 
   function reachOnce(node: NodeAddress): Promise<boolean> {
-    const reaching = reached.get(node.ip) ?? reachNode(node)
+    const reaching = reached.get(node.ip) ?? network.reachNode(node)
     reached.set(node.ip, reaching)
     return reaching
   }
@@ -43,25 +54,30 @@ export async function tryServices(
   async function examinePort(
     view: ServiceView,
     spec: ServiceSpec,
-    { result, tried, accepted, ...port }: ServicePort & PortResult,
+    failed: TriedPort,
     dials: number,
     node?: NodeAddress,
   ): Promise<Failure> {
+    const { port, isLimited } = failed
+    const nodePort = isLimited ? undefined : port.nodePort
     const [atNodePort, lacksPort, policy] = await Promise.all([
       // A node port that misses a broken pod would put the blame on the network, so it gets twice the connections.
-      node && port.nodePort ? dialOften(node.ip, port.nodePort, 2 * dials) : undefined,
+      node && nodePort ? dialOften(() => network.exchange(node.ip, nodePort, port), isGuarded(port) ? 1 : 2 * dials) : undefined,
       endpointsLackPort(view, port, list),
       findPolicy(view, spec.selector, list),
     ])
-    return { port, result, tried, accepted, atNodePort, lacksPort, policy, sourceRanges: spec.sourceRanges }
+    return { ...failed, atNodePort, lacksPort, policy, sourceRanges: spec.sourceRanges }
   }
 
-  async function tryService(view: ServiceView): Promise<Attempt> {
+  async function tryService(view: ServiceView): Promise<Trial | Untried> {
+    const leaveOut = (untried: string): Untried => ({ service: view, untried })
     const address = view.ips.find((one) => own.some(({ ip }) => familyOf(ip) === familyOf(one))) ?? view.ips[0]
-    if (address === undefined) return leaveUntried(view.key, 'it has no IP')
+    if (address === undefined) return leaveOut('it has no IP')
     const spec = await readSpec(view, list)
-    if (spec === undefined) return leaveUntried(view.key, 'the API server did not give its ports in time')
-    if (spec.tcpPorts.length === 0) return leaveUntried(view.key, 'it has no TCP port')
+    if (spec === undefined) return leaveOut('the API server did not give its ports in time')
+    const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
+    const ports = wanted.filter(chooseRequest)
+    if (ports.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
     const owner = owners.find((one) => one.address === address && one.node !== null)
     const pods = countPodsByNode(facts.endpoints.get(view.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
@@ -69,50 +85,65 @@ export async function tryServices(
     const reaching = node !== undefined && reachOnce(node)
     const needed = view.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
     const dials = spec.hasAffinity ? 1 : needed
-    const tried = await tryPorts(address, spec.tcpPorts.slice(0, MOST_PORTS), dials)
-    const closed = tried.find(isErratic) ?? tried.find((one) => !isAccepted(one))
+    const tried = await tryPorts((port) => network.exchange(address, port.port, port), ports.slice(0, MOST_PORTS), dials)
+    // UDP may go unanswered on purpose, so a failure of TCP says more.
+    const failed = tried.filter((one) => !isAccepted(one))
+    const ofTcp = failed.filter(({ port }) => port.protocol === 'TCP')
+    const closed = ofTcp.find(isErratic) ?? ofTcp[0] ?? failed[0]
     const hasNodePort = node !== undefined && familyOf(node.ip) === familyOf(address)
     const failure = closed && (await examinePort(view, spec, closed, dials, hasNodePort ? node : undefined))
-    return judgeTrial({
+    return {
       service: view,
       address,
-      ports: tried.map(({ port, result, tried, accepted }) => ({ port, result, tried, accepted })),
-      untriedPorts: spec.tcpPorts.length - tried.length,
+      ports: tried.map(({ port: { port, protocol }, ...share }) => ({ port, protocol, ...share })),
+      untriedPorts: ports.length - tried.length,
       own,
       vantage,
       node,
       reachesNode: (await reaching) || Boolean(failure?.atNodePort?.accepted),
-      unproven: listUnproven(view, spec, needed),
+      unproven: listUnproven(view.key, { ...spec, ports: wanted }, tried, needed),
       isRouted: owner === undefined,
       inSubnet: answering.get(address)?.[0]?.inSubnet,
-      known: (await known)?.get(view.key),
       failure,
-    })
+    }
   }
-  return await Promise.all(views.map(tryService))
+  return await stagger(views, tryService)
 }
+
+const isGuarded = ({ port, name }: ServicePort): boolean => GUARDED_PORTS.includes(port) || /ssh|smtp|mysql/.test(name)
 
 /** Each port gets one connection. Then the lowest port that worked and the lowest that failed get the others. */
 async function tryPorts(
-  address: Ip,
+  once: (port: ServicePort) => Promise<Exchanged>,
   ports: readonly ServicePort[],
   dials: number,
-): Promise<readonly (ServicePort & PortResult)[]> {
-  const first = await Promise.all(ports.map(async (one) => ({ ...one, ...(await dialOften(address, one.port, 1)) })))
-  const chosen = [first.find(isAccepted), first.find((one) => !isAccepted(one))]
+): Promise<readonly TriedPort[]> {
+  const first = await stagger(ports, async (port) => ({ port, ...(await once(port)) }))
+  const open = first.filter(({ port }) => !isGuarded(port))
+  const chosen = [open.find(isAccepted), open.find((one) => !isAccepted(one))]
   return Promise.all(
-    first.map(async (one) => (chosen.includes(one) ? { ...one, ...(await dialOften(address, one.port, dials, one)) } : one)),
+    first.map(async (one) => ({
+      port: one.port,
+      ...(await dialOften(() => once(one.port), chosen.includes(one) ? dials : 1, [one])),
+    })),
   )
 }
 
-function listUnproven({ key, ports }: ServiceView, { hasAffinity }: ServiceSpec, neededDials: number): readonly string[] {
-  const isTooFew = neededDials > (hasAffinity ? 1 : MOST_DIALS)
+function listUnproven(
+  key: ServiceKey,
+  { hasAffinity, ports }: ServiceSpec,
+  results: readonly Share[],
+  neededDials: number,
+): readonly string[] {
+  const most = Math.max(...results.map(({ tried }) => tried))
+  const untested = ports.filter((port) => !chooseRequest(port)).map(({ port, protocol }) => `${port}/${protocol}`)
   const why = hasAffinity
     ? 'its session affinity sends this machine to one pod'
-    : `${MOST_DIALS} connections are too few for its pods`
+    : `${countOf(most, 'connection is', 'connections are')} too few for its pods`
   return [
-    'No data was sent, so an MTU problem would not show.',
-    ...(ports.some((port) => !port.startsWith('TCP/')) ? ['Only TCP was tested.'] : []),
-    ...(isTooFew ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),
+    'No large reply was requested, so an MTU problem may not show.',
+    ...(results.some(({ reply }) => reply === 'acknowledged') ? ['Ports of unknown protocols got no data.'] : []),
+    ...(untested.length > 0 ? [`Port ${nameSome(untested)} of ${key} was not tested.`] : []),
+    ...(neededDials > most ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),
   ]
 }

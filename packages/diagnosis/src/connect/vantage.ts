@@ -15,7 +15,7 @@ export interface NodeAddress {
   readonly gossipPort: number
 }
 
-const listHostIps = (node: NodeView | undefined): readonly Ip[] =>
+export const listHostIps = (node: NodeView | undefined): readonly Ip[] =>
   (node?.networks ?? [])
     .filter(({ family, length }) => length === BITS[family])
     .map(({ first, family }) => ipFromInt(first, family))

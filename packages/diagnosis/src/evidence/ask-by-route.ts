@@ -2,6 +2,7 @@
 import { type Family, familyOf, type Ip, isDrop, parseIp } from '@clarion/inet'
 import { decodeEcho, decodeEchoMessage, encodeEchoMessage } from '@clarion/l2'
 import type { Socket } from 'raw-socket'
+import type { Reading } from '../cluster/reading.ts'
 
 const LISTEN_MS = 1_000
 const ASK_TIMES = 2
@@ -19,7 +20,7 @@ export type RawSocket = typeof import('raw-socket')['default']
 export async function askByRoute(
   addresses: readonly Ip[],
   load: () => Promise<RawSocket> = async () => (await import('raw-socket')).default,
-): Promise<readonly (RoutedAnswers | { readonly failure: string })[]> {
+): Promise<readonly Reading<RoutedAnswers>[]> {
   if (addresses.length === 0) return []
   let rawSocket: RawSocket
   try {
@@ -40,7 +41,7 @@ function loadFailure(error: unknown): string {
   return `the addon of raw-socket does not load: ${why}`
 }
 
-async function askFamily(rawSocket: RawSocket, asked: readonly Ip[]): Promise<RoutedAnswers | { readonly failure: string }> {
+async function askFamily(rawSocket: RawSocket, asked: readonly Ip[]): Promise<Reading<RoutedAnswers>> {
   const family = familyOf(asked[0] as Ip)
   const { AddressFamily, Protocol } = rawSocket
   let socket: Socket
@@ -67,7 +68,7 @@ function socketFailure(error: unknown, family: Family): string {
 }
 
 /** Ends early when nothing can come any more. */
-function ask(socket: Socket, family: Family, asked: readonly Ip[]): Promise<RoutedAnswers | { readonly failure: string }> {
+function ask(socket: Socket, family: Family, asked: readonly Ip[]): Promise<Reading<RoutedAnswers>> {
   const id = process.pid & 0xffff
   const open = new Set(asked)
   const answered = new Set<Ip>()

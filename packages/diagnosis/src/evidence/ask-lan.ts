@@ -5,9 +5,11 @@ import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeEcho, encodeArpFrame, enc
 import { openPacketSocket, type PacketSocket, watchLinks } from '@clarion/link/net'
 import { type CountingLinks, countingLinks, DEFAULT_EXCLUDE, type FrameMatch, isInSubnet, type Link } from '@clarion/link/rules'
 import { decodeEthernet, ETHERNET_HEADER, ETHERTYPE_ARP, ETHERTYPE_IPV4, encodeEthernet } from '@clarion/link/wire'
+import { isUnread, type Reading } from '../cluster/reading.ts'
 
 const LISTEN_MS = 1_000
 const ASK_TIMES = 2
+const MOST_ARP_ROUNDS = 4
 
 export interface Asking {
   readonly etherType: number
@@ -15,19 +17,21 @@ export interface Asking {
   readonly match?: FrameMatch | undefined
   /** The request on a link. */
   readonly frames: (link: Link) => readonly Uint8Array[]
-  readonly onFrame: (frame: Uint8Array) => void
+  readonly onFrame: (frame: Uint8Array, link: Link) => void
 }
 
 /** Sends the request on every link that has a carrier, and listens for a second. Returns the links, or why the sockets could not be opened. */
-export async function askOnLinks(
-  links: readonly Link[],
-  asking: Asking,
-): Promise<readonly string[] | { readonly failure: string }> {
+export async function askOnLinks(links: readonly Link[], asking: Asking): Promise<Reading<readonly string[]>> {
   const { etherType, match, frames, onFrame } = asking
   const sockets: { readonly link: Link; readonly socket: PacketSocket }[] = []
   try {
     for (const link of links.filter(({ carrier }) => carrier)) {
-      const socket = openPacketSocket(link, { etherType, onFrame: ({ bytes }) => onFrame(bytes), onDrop() {}, onClosed() {} })
+      const socket = openPacketSocket(link, {
+        etherType,
+        onFrame: ({ bytes }) => onFrame(bytes, link),
+        onDrop() {},
+        onClosed() {},
+      })
       socket.match(match)
       sockets.push({ link, socket })
     }
@@ -43,11 +47,11 @@ export async function askOnLinks(
   }
 }
 
-export interface ArpAnswers {
-  /** Links with a request. */
-  readonly links: readonly string[]
-  /** MACs by address. */
-  readonly answers: ReadonlyMap<Ip, ReadonlySet<Mac>>
+/** The machines that answered for one address on one link. */
+export interface ArpAnswer {
+  readonly address: Ip
+  readonly link: string
+  readonly macs: ReadonlySet<Mac>
 }
 
 /** The links that may announce; undefined if they cannot be listed. `named` has the interfaces that advertisements name. */
@@ -65,25 +69,33 @@ export async function announcingLinks(named: ReadonlySet<string>): Promise<Count
   }
 }
 
-/** A sentence if it may not open the sockets. */
+/** A busy node answers late, so a silent address is asked for again, unless this machine itself answers for it. */
 export async function askArp(
   addresses: readonly Ip[],
-  links: readonly Link[],
-): Promise<ArpAnswers | { readonly failure: string }> {
-  const answers = new Map<Ip, Set<Mac>>(addresses.map((address) => [address, new Set()]))
+  all: readonly Link[],
+  isOwn: (ip: Ip) => boolean,
+  ask = askOnLinks,
+): Promise<Reading<readonly ArpAnswer[]>> {
   // A host on another LAN, such as a laptop's Wi-Fi, may have the same IP, and no client would meet it.
-  const listAsked = (link: Link) => addresses.filter((ip) => isInSubnet(link, ip) || !links.some((one) => isInSubnet(one, ip)))
-  const chosen = addresses.length === 0 ? links : links.filter((link) => listAsked(link).length > 0)
-  const asked = await askOnLinks(chosen, {
-    etherType: ETHERTYPE_ARP,
-    frames: (link) => listAsked(link).map((address) => question(address, link.mac)),
-    onFrame(bytes) {
-      const frame = decodeArpFrame(bytes)
-      if (isDrop(frame) || frame.arp.op !== ARP_REPLY) return
-      answers.get(frame.arp.senderIp)?.add(frame.arp.senderMac)
-    },
-  })
-  return 'failure' in asked ? asked : { links: asked, answers }
+  const listAsked = (link: Link) => addresses.filter((ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip)))
+  const links = all.filter((link) => link.carrier && listAsked(link).length > 0)
+  if (addresses.length > 0 && links.length === 0) return { failure: 'no link of this machine has a carrier and may announce' }
+  const answers = links.flatMap((link) => listAsked(link).map((address) => ({ address, link: link.name, macs: new Set<Mac>() })))
+  let open = addresses
+  for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {
+    const asked = await ask(links, {
+      etherType: ETHERTYPE_ARP,
+      frames: (link) => listAsked(link).flatMap((ip) => (open.includes(ip) ? [question(ip, link.mac)] : [])),
+      onFrame(bytes, { name }) {
+        const frame = decodeArpFrame(bytes)
+        if (isDrop(frame) || frame.arp.op !== ARP_REPLY) return
+        answers.find(({ address, link }) => address === frame.arp.senderIp && link === name)?.macs.add(frame.arp.senderMac)
+      },
+    })
+    if (isUnread(asked)) return asked
+    open = open.filter((ip) => !isOwn(ip) && !answers.some(({ address, macs }) => address === ip && macs.size > 0))
+  }
+  return answers
 }
 
 const BROADCAST = parseMac('ff:ff:ff:ff:ff:ff')
@@ -107,11 +119,8 @@ export interface EchoAnswers {
 const SOURCE_AT = ETHERNET_HEADER + 12 // RFC 791
 
 /** Sent to the MAC that answered ARP for the address, so that it reaches the announcing node. */
-export async function askEcho(
-  macs: ReadonlyMap<Ip, ReadonlySet<Mac>>,
-  links: readonly Link[],
-): Promise<EchoAnswers | { readonly failure: string }> {
-  const asked = [...macs.keys()].filter((address) => (macs.get(address)?.size ?? 0) > 0)
+export async function askEcho(arp: readonly ArpAnswer[], links: readonly Link[]): Promise<Reading<EchoAnswers>> {
+  const asked = [...new Set(arp.flatMap(({ address, macs }) => (macs.size > 0 ? address : [])))]
   const answered = new Set<Ip>()
   if (asked.length === 0) return { asked, answered }
   const sources = new Map(links.map(({ name }) => [name, ownAddress(name)]))
@@ -126,8 +135,8 @@ export async function askEcho(
       const source = sources.get(name)
       if (source === undefined) return []
       sequence++
-      return asked.flatMap((destination) =>
-        [...(macs.get(destination) ?? [])].map((to) => {
+      return arp.flatMap(({ address: destination, link, macs }) =>
+        Array.from(link === name ? macs : [], (to) => {
           const payload = encodeEcho({ kind: 'request', source, destination, id, sequence })
           return encodeEthernet({ destination: to, source: mac, etherType: ETHERTYPE_IPV4, payload })
         }),

@@ -1,151 +1,145 @@
-/** Everything from which troubles are found. The page keeps it up to date, and the other commands gather it once. */
+/**
+ * Gathers everything that the checks judge, in three steps. A field that a step has not filled says why.
+ *
+ *     survey       objects and the speakers' reports          the page follows them
+ *     inspection   further objects, and the pods' own words   the page repeats it from time to time
+ *     probes       packets from this machine, and a dry run   only `doctor` and `explain --connect` send them
+ */
 
-import { answers, anybodyServes, findUnsteadyNodes, isLeftToOthers, type ServiceView, type SpeakerState } from '@clarion/core'
+import type { ServiceKey, ServiceView } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import type { ApiAnswer } from '@clarion/kube'
 import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
-import { type ClusterConnection, NEEDED } from '../cluster/connection.ts'
-import { findDeadNodes } from '../cluster/dead-nodes.ts'
-import { type Decided, decideCluster, isHandled } from '../cluster/decide.ts'
+import { type ClusterConnection, findForbidden } from '../cluster/connection.ts'
+import type { Decided } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
-import { type Neighbours, readNeighbours } from '../cluster/read-neighbours.ts'
-import type { Workloads } from '../cluster/service-objects.ts'
-import { indexAnswering, type SpeakerStates, summarizeState } from '../cluster/speaker-answers.ts'
-import { statusesOf } from '../cluster/statuses.ts'
-import { findMissed, isReplaced } from '../cluster/weigh-testimonies.ts'
-import type { NodeReport, SpeakersReport } from '../feed/report.ts'
-import { listDisagreements } from '../feed/report-speakers.ts'
-import { findUnshared } from '../reports/address-faults.ts'
-import { decisionReason } from '../reports/decision-part.ts'
-import type { Reason } from '../reports/explanation.ts'
-import { type OwnerReport, reportOwners } from '../reports/owners.ts'
-import { listSessions } from '../reports/peers.ts'
-import { remedyFor } from '../reports/remedies.ts'
+import { type Neighbours, type Rival, readCalicoRouters, readNeighbours } from '../cluster/read-neighbours.ts'
+import { ifRead, type NotRead, type Reading } from '../cluster/reading.ts'
+import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
+import type { SpeakerStates } from '../cluster/speaker-answers.ts'
+import type { Trial, Untried } from '../connect/trial.ts'
+import { tryServices } from '../connect/try-services.ts'
+import { type Backends, fetchBackends } from '../prediction/read-backends.ts'
+import { isInScope } from '../reports/owners.ts'
+import { findDeadNodes, findLifeless, listExposed } from './dead-nodes.ts'
+import type { Machine } from './machine.ts'
+import { type ClusterSurvey, hasNoLeader, listLost, surveyOnce } from './survey.ts'
 
-export interface Evidence {
-  readonly connection: ClusterConnection
-  readonly allocation: Assignments
-  readonly speakers: Pick<SpeakersReport, 'owners' | 'disagreements' | 'nodes' | 'unsteady' | 'sessions' | 'isLive'>
-  readonly services: ServiceGroups
-  /** The speakers' full answers. Their streams to the page lack the state of gossip and heartbeats. */
-  readonly states?: readonly SpeakerState[]
-  readonly controllers?: readonly ControllerState[]
-  /** The workloads of the Services without a ready pod. `explain` reads only that of its Service. */
-  readonly workloads?: Workloads
-  readonly neighbours?: Neighbours | undefined
-  /** The lost nodes whose machines are down, although Kubernetes has not noticed it yet. */
-  readonly deadNodes?: ReadonlySet<string>
-  /** The nodes on which the DaemonSet wants a speaker, if it can be read. */
-  readonly wantedNodes?: ReadonlySet<string> | undefined
+export interface Evidence extends ClusterSurvey, Inspection, Probes {
+  /** Whether a Service is in the scope of the command. */
+  readonly includes: (key: ServiceKey) => boolean
+  /** The one Service that is explained. */
+  readonly focus: Reading<{ readonly view: ServiceView; readonly decided: Decided }>
+  readonly deadNodes: ReadonlySet<string>
+  readonly now: number
 }
 
-/** The result of the controller's rules. */
-export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'warnings' | 'blocked'> {
-  /** A kind that the rules need cannot be read, so their decisions would be wrong. */
-  readonly isBlind: boolean
-  /** The Services of Clarion's class. */
-  readonly services: readonly ServiceView[]
-  readonly refusals: ReadonlyMap<string, Reason>
+/** The speakers' streams to the page lack the state of gossip and heartbeats, so their full answers belong here. */
+export interface Inspection extends SpeakerStates {
+  readonly controllers: Reading<readonly ControllerState[]>
+  /** The workloads of the Services without a ready pod. */
+  readonly workloads: Workloads
+  readonly neighbours: Reading<Neighbours>
+  readonly calicoRouters: Reading<readonly Rival[]>
+  /** The nodes with a lost speaker whose machines do not answer either. */
+  readonly lifeless: ReadonlySet<string>
+  readonly backends: Reading<Backends>
 }
 
-export function listAssignments(connection: ClusterConnection, decided: Decided): Assignments {
-  const { facts, unread, namespace } = connection
-  const { config, faults, bgpFaults, warnings, blocked, decisions } = decided
-  const unshared = findUnshared(facts, decided)
-  const refusals = new Map<string, Reason>()
-  for (const [key, decision] of decisions) {
-    const reason =
-      'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes, pools: facts.config.pools }) : null
-    if (reason === null) continue
-    const [cause] = unshared.get(key) ?? []
-    const words = cause && { message: `${reason.message}, and ${cause.message}`, remedy: remedyFor(cause.refusal, namespace) }
-    refusals.set(key, { ...reason, ...words })
-  }
-  const services = [...facts.services.values()].filter((view) => isHandled(view, connection))
-  return { config, faults, bgpFaults, warnings, blocked, isBlind: NEEDED.some((kind) => unread.has(kind)), services, refusals }
+export interface Probes {
+  readonly webhook: Reading<{ readonly answer: ApiAnswer }>
+  readonly machine: Reading<Machine>
+  readonly sample: Reading<Sample>
 }
 
-/** `waiting` has no address. `idle` has no ready pod, which is no fault of the load balancer. */
-export type ServiceGroups = Readonly<Record<'announced' | 'waiting' | 'idle' | 'unanswered', readonly ServiceView[]>>
+const UNASKED: NotRead = { failure: 'it was not asked for' }
+const IN_FOLDER: NotRead = { failure: 'a folder has no API server' }
+export const NOT_INSPECTED: Inspection = {
+  states: [],
+  silent: [],
+  controllers: UNASKED,
+  workloads: new Map(),
+  neighbours: UNASKED,
+  calicoRouters: UNASKED,
+  lifeless: new Set(),
+  backends: UNASKED,
+}
 
-export function groupServices(
+/** The inspection may be older than the survey, so it does not count for a node that has come or gone since. */
+export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED): Evidence {
+  const lost = listLost(survey.speakers.nodes)
+  const states = inspection.states.filter(({ node }) => !lost.includes(node))
+  const deadNodes = findDeadNodes(survey, inspection.lifeless)
+  const probes: Probes = { webhook: UNASKED, machine: UNASKED, sample: UNASKED }
+  return { ...survey, ...inspection, ...probes, states, deadNodes, focus: UNASKED, includes: () => true, now: Date.now() }
+}
+
+/** With `only`, the scope is one Service. Otherwise it is the namespace of -n, or the whole cluster. */
+export async function gatherEvidence(
   connection: ClusterConnection,
-  services: readonly ServiceView[],
-  owners: readonly OwnerReport[],
-): ServiceGroups {
-  const { facts, unread } = connection
-  // A node without power cannot delete its ServiceL2Status, and one whose kubelet has stopped still answers. The other speakers know which.
-  const isOutdated = ({ from, node, service }: OwnerReport) =>
-    from === 'status' &&
-    facts.nodes.get(node ?? '')?.notReady === true &&
-    statusesOf(service, facts).some((report) => report.node !== node && !answers(report))
-  const unowned = new Set(owners.filter((one) => one.from === 'nobody' || isOutdated(one)).map(({ service }) => service))
-  const isDelegated = hasOtherAnnouncer(connection)
-  const standingOf = ({ key, ips }: ServiceView): keyof ServiceGroups => {
-    if (ips.length === 0) return 'waiting'
-    if (!unowned.has(key)) return 'announced'
-    if (!unread.has('EndpointSlice') && !anybodyServes(facts.endpoints.get(key) ?? [])) return 'idle'
-    return isDelegated ? 'announced' : 'unanswered'
-  }
-  return { announced: [], waiting: [], idle: [], unanswered: [], ...Object.groupBy(services, standingOf) }
+  answers: SpeakerStates,
+  only?: ServiceKey,
+): Promise<Evidence> {
+  const includes = (service: ServiceKey): boolean => (only === undefined ? isInScope({ service }, connection) : service === only)
+  const survey = surveyOnce(connection, answers.states, includes)
+  if (findForbidden(connection)) return { ...joinEvidence(survey, { ...NOT_INSPECTED, ...answers }), includes }
+  const inspection = await inspectCluster(survey, answers)
+  const leader = ifRead(inspection.controllers)?.find(({ pod }) => pod === leaderOf(connection.lease))
+  // A renewal takes seconds, and a Service that has its address does not depend on it.
+  const needsLeader = only === undefined || survey.services.waiting.length > 0
+  const lease = needsLeader ? await confirmLease(connection, leader?.missing?.length === 0) : connection.lease
+  return { ...joinEvidence(survey, inspection), includes, connection: { ...connection, lease } }
 }
 
-/** Whether the installation only assigns addresses. The controller decides it by the same rule. */
-export function hasOtherAnnouncer({ facts, unread, client, installation }: ClusterConnection): boolean {
-  if (client === undefined || ['Pod', 'L2Advertisement', 'BGPAdvertisement'].some((kind) => unread.has(kind))) return false
-  const expectsSpeakers = installation?.programs.some(
-    ({ role, flags, env }) => role === 'speaker' || Boolean(flags.get('ml-secret-name') ?? env.get('METALLB_ML_SECRET_NAME')),
-  )
-  return isLeftToOthers(facts, expectsSpeakers === true)
-}
-
-export async function gatherEvidence(read: ClusterConnection, { states }: SpeakerStates): Promise<Evidence> {
-  const nodes = listNodes(read, states)
-  const [controllers, neighbours, deadNodes] = await Promise.all([
-    askControllers(read),
-    readNeighbours(read),
-    findDeadNodes(read.facts, listLost(nodes)),
+export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStates): Promise<Inspection> {
+  const { connection, services, speakers } = survey
+  const { client, facts } = connection
+  const [controllers, neighbours, calicoRouters, workloads, lifeless] = await Promise.all([
+    client ? askControllers(connection) : IN_FOLDER,
+    client ? readNeighbours(client, facts) : IN_FOLDER,
+    client && facts.config.bgp?.peers.length ? readCalicoRouters(client) : [],
+    readWorkloads(services.idle, client),
+    findLifeless(facts, listLost(speakers.nodes)),
   ])
-  const isLeaderReady = controllers.some(({ pod, missing }) => pod === leaderOf(read.lease) && missing?.length === 0)
-  const lease = await confirmLease(read, isLeaderReady)
-  const connection = { ...read, lease }
-  const decided = decideCluster(connection)
-  const allocation = listAssignments(connection, decided)
-  const owners = reportOwners(connection, states)
-  const holders = indexAnswering(states)
-  const speakers = {
-    owners,
-    disagreements: listDisagreements(holders),
-    nodes,
-    unsteady: findUnsteadyNodes(states.map(({ losses = [] }) => losses)),
-    sessions: listSessions(connection),
-    isLive: states.length > 0,
-  }
-  return {
-    connection,
-    allocation,
-    speakers,
-    services: groupServices(connection, allocation.services, owners),
-    states,
-    controllers,
-    neighbours,
-    deadNodes,
-  }
+  const exposed = listExposed(survey, findDeadNodes(survey, lifeless))
+  const backends = client && exposed.length > 0 ? await fetchBackends(connection, client, exposed) : UNASKED
+  return { ...answers, controllers, neighbours, calicoRouters, workloads, lifeless, backends }
 }
 
-export const listLost = (nodes: readonly NodeReport[]): readonly string[] =>
-  nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name)
+/** Behind a firewall that drops, the call would outlast our client's patience. */
+export const WEBHOOK_SECONDS = 5
 
-/** A speaker that answers is not lost. If the others miss it, the check of gossip says so. */
-function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]): readonly NodeReport[] {
-  const heard = new Map(states.map((state) => [state.node, summarizeState(state)]))
-  // The pod of a removed Node stays for a minute.
-  const ofPods = Array.from(facts.speakers.values(), ({ node }) => node).filter(
-    (name) => facts.nodes.size === 0 || facts.nodes.has(name),
-  )
-  const names = [...new Set([...ofPods, ...heard.keys()])].sort()
-  const missed = findMissed(names, [...heard.values()])
-  return names.map((name) => {
-    const { version = null, links = [], missing = [] } = heard.get(name) ?? {}
-    const isLost = missed.has(name) && !heard.has(name) && !isReplaced(name, null, facts)
-    return { name, lost: isLost ? { since: null } : null, standIns: [], heardAt: null, version, links, missing }
-  })
+/** Only the API server knows whether it reaches the webhook. A dry run makes it call, and stores nothing. */
+export async function probeWebhook(connection: ClusterConnection): Promise<Probes['webhook']> {
+  const { client, namespace } = connection
+  if (client === undefined) return IN_FOLDER
+  if (hasNoLeader(connection)) return { failure: 'no controller leads' }
+  const path = `/apis/metallb.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/l2advertisements?dryRun=All&timeout=${WEBHOOK_SECONDS}s`
+  const body = { apiVersion: 'metallb.io/v1beta1', kind: 'L2Advertisement', metadata: { generateName: 'clarion-doctor-' } }
+  return { answer: await client.request({ method: 'POST', path, body }) }
+}
+
+export const MOST_TRIED = 16
+
+export interface Sample {
+  readonly trials: readonly (Trial | Untried)[]
+  /** The Services that were too many. */
+  readonly others: readonly ServiceKey[]
+}
+
+/** Tries the announced Services, or those with the named addresses. Each pool gets its turn, because pools fail as a whole. */
+export async function probeServices(
+  { services, connection, states, speakers }: Evidence,
+  named: readonly Ip[],
+  port?: number,
+): Promise<Sample> {
+  const views = services.announced
+    .map((view) => ({ ...view, ips: view.ips.filter((ip) => named.length === 0 || named.includes(ip)) }))
+    .filter((view) => view.ips.length > 0)
+  const inTurn = [...Map.groupBy(views, ({ allocatedFromPool }) => allocatedFromPool).values()]
+    .flatMap((ofPool) => [...ofPool.entries()])
+    .sort(([a], [b]) => a - b)
+    .map(([, view]) => view)
+  const trials = await tryServices(inTurn.slice(0, MOST_TRIED), connection, { states, owners: speakers.owners, port })
+  return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }
 }

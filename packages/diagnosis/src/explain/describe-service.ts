@@ -23,7 +23,7 @@ export function describeService(view: ServiceView, { name, facts, unread }: Clus
   }
 }
 
-function countReadyPods({ clusterFamilies }: ServiceView, slices: readonly EndpointView[]): ReadyPods {
+export function countReadyPods({ clusterFamilies }: ServiceView, slices: readonly EndpointView[]): ReadyPods {
   const ready = countPodsByNode(slices)
   const isUncountable = slices.some(({ servingElsewhere }) => servingElsewhere) || (clusterFamilies.length > 1 && ready.size > 0)
   return {

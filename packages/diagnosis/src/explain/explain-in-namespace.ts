@@ -7,11 +7,12 @@ import { readApi } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
 import type { ClusterOptions } from '../cluster/settings.ts'
+import { judgeTrial } from '../connect/judge-trial.ts'
 import { tryServices } from '../connect/try-services.ts'
 import type { AnnouncementPart, DecisionPart, Explanation } from '../reports/explanation.ts'
 import { judgeService, withConnection } from '../verdict.ts'
 import { describeService, nameCulprit } from './describe-service.ts'
-import { KIND, parseSubject } from './find-subject.ts'
+import { KIND, listHolders, parseSubject } from './find-subject.ts'
 
 export async function explainInNamespace(
   words: readonly string[],
@@ -19,13 +20,14 @@ export async function explainInNamespace(
   options: ClusterOptions & { readonly connect: boolean },
   forbidden: Unread,
 ): Promise<Explanation> {
-  const { prefix, name } = parseSubject(words)
+  const { prefix, name, target } = parseSubject(words)
   const given = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : 'default')
   const namespace = prefix === undefined || KIND.test(prefix) ? given : prefix
   const connection = await readNamespace(whole, namespace)
   if (connection === undefined)
     throw new CommandRefused(`${whyUnread(forbidden)} If you may read the Service’s namespace, name it with -n.`)
-  const view = connection.facts.services.values().find((one) => one.name === name || one.ips.some((ip) => ip === parseIp(name)))
+  const views = [...connection.facts.services.values()]
+  const view = views.find((one) => one.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
   if (view === undefined)
     throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${namespace}.`)
   const at = new Date().toISOString()
@@ -42,8 +44,11 @@ export async function explainInNamespace(
   }
   const explanation = { verdict: judgeService(parts), ...parts }
   if (!options.connect) return explanation
-  const [attempt] = explanation.verdict.outcome === 'Fails' ? [] : await tryServices([view], connection, [], [])
-  return withConnection(explanation, attempt)
+  const [trial] =
+    explanation.verdict.outcome === 'Fails'
+      ? []
+      : await tryServices([view], connection, { states: [], owners: [], port: target?.port })
+  return withConnection(explanation, trial && judgeTrial(trial))
 }
 
 async function readNamespace(whole: ClusterConnection, name: string): Promise<ClusterConnection | undefined> {

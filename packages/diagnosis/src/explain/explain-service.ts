@@ -1,34 +1,40 @@
-import type { ClusterFacts } from '@clarion/cluster'
-import { type ClaimView, type ServiceKey, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
-import { didYouMean, isBgpKind } from '@clarion/kinds'
+import type { ClaimView, ServiceKey, ServiceView } from '@clarion/core'
+import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import { findTroubles } from '../checks/find-troubles.ts'
-import { whyNotYet } from '../checks/service-troubles.ts'
-import { indexKnownFaults, joinTroubles, type Trouble, type TroubleLine } from '../checks/trouble.ts'
-import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
-import { type Decided, decideCluster, isHandled, whyUnjudged } from '../cluster/decide.ts'
-import { readStates, type SpeakerStates } from '../cluster/speaker-answers.ts'
+import { whyNotYet } from '../checks/cluster/services.ts'
+import { type Finding, isProblem } from '../checks/finding.ts'
+import { type Found, joinAlike, runChecks } from '../checks/run-checks.ts'
+import { CHECKS } from '../checks/table.ts'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { type Decided, decideCluster } from '../cluster/decide.ts'
+import { readStates } from '../cluster/speaker-answers.ts'
 import { statusesOf } from '../cluster/statuses.ts'
-import { tryServices } from '../connect/try-services.ts'
-import { gatherEvidence, groupServices, hasOtherAnnouncer } from '../evidence/evidence.ts'
-import { findConflict, findIdleExternalIps, findUnshared } from '../reports/address-faults.ts'
+import { type Evidence, gatherEvidence, probeServices } from '../evidence/evidence.ts'
+import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
+import { hasOtherAnnouncer } from '../evidence/survey.ts'
 import { computedPart, reportedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { decisionPart } from '../reports/decision-part.ts'
 import type { AnnouncementPart, Explanation, Reason } from '../reports/explanation.ts'
-import { nodeOf } from '../reports/foreign-addresses.ts'
-import { reportOwners } from '../reports/owners.ts'
 import { lacksSpeaker, RUN_SPEAKER } from '../reports/unannounced.ts'
-import { judgeService, withConnection } from '../verdict.ts'
+import { describeFault, judgeService, listAttempts, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
 import { describeService, nameCulprit } from './describe-service.ts'
+import type { Target } from './target.ts'
 
-/** A caller that knows the troubles of the cluster passes them. */
+export interface ExplainOptions {
+  /** The page has its evidence already. */
+  readonly known?: Evidence
+  readonly connect?: boolean
+  /** Only this address and port are tried. */
+  readonly target?: Target | undefined
+}
+
 export async function explainService(
   key: ServiceKey,
   connection: ClusterConnection,
   at: string,
-  troubles?: readonly Trouble[] | Promise<readonly Trouble[]>,
+  options: ExplainOptions = {},
 ): Promise<Explanation> {
   const { facts } = connection
   const view = facts.services.get(key)
@@ -43,26 +49,26 @@ export async function explainService(
     nodes: facts.nodes,
     pools: facts.config.pools,
   })
-  const unjudged = whyUnjudged(connection.unread, facts.config)
-  const foreign = addressesOfNodes(view, facts, decided)
-  const layer2 = await nameCulprit(await announcementOf(key, connection, decided, at), view, connection, decided.config)
+  const [reported, evidence] = await Promise.all([
+    announcementOf(key, connection, decided, at),
+    options.known ?? gatherForService(key, connection, options),
+  ])
+  const found = runChecks({ ...evidence, focus: { view, decided } })
+  const layer2 = await nameCulprit(reported, view, connection, decided.config)
   const routes = bgpPart(view, connection, decided)
   const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
   const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
-  const isAnswered =
-    announcement.from !== 'computed' && announcement.no === null && announcement.owners.some(({ node }) => node !== null)
-  const isContested = announcement.owners.some((owner) => findConflict({ ...owner, service: key }, facts))
-  const isWell = (isAnswered || bgp?.no === null) && !facts.refusedWrites?.has(key) && !isContested
-  const found = await (troubles ?? (isWell ? [] : gatherTroubles(connection, await askStates(connection))))
-  const known = indexKnownFaults(found).get(key)
-  const causes = isWell ? [] : listCauses(key, found)
-  const rival = causes.find(({ kind }) => kind === 'other-allocator')
+  const shown = chooseFindings(view, found)
+  const notes = writeNotes(shown)
+  const cause = writeNotes(shown.filter((one) => isProblem(one) && one.kind !== 'external-ip'))[0]?.message
+  const rivalRemedy = shown.find(({ kind }) => kind === 'other-allocator')?.remedy
   // The usual remedy would add the other allocator's IP to a pool.
   const blameRival = (reason: Reason | null) =>
-    rival && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why) ? { ...reason, remedy: rival.remedy } : reason
-  const faults = [known, ...causes, isDelegated ? undefined : findIdleExternalIps(facts, decided.config).get(key)]
+    rivalRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
+      ? { ...reason, remedy: rivalRemedy }
+      : reason
   const parts = {
     ...describeService(view, connection, at),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
@@ -71,57 +77,39 @@ export async function explainService(
     announcement: { ...announcement, no: blameRival(announcement.no) },
     bgp,
     notes: [
-      ...faults.flatMap((fault) => (fault ? `${fault.message}. Fix: ${fault.remedy}` : [])),
-      ...(isDelegated ? ['there is no speaker and no advertisement, so another program must announce it'] : []),
-      ...(view.unknownAnnotations ?? []),
-      ...(view.hints ?? []),
-      ...foreign,
-      ...closedByNetBox(view, decided),
-      ...(findUnshared(facts, decided).get(key) ?? []).map(({ message }) => message),
-      ...decided.faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
-      ...decided.bgpFaults.map(({ message }) => `the BGP objects are refused, and the last valid ones stay in force: ${message}`),
-      ...(announcement.no?.why === 'NoMatchingAdvertisement' ? whyNotAdvertised(part.pool, announcement, decided) : []),
-      ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
-      ...connection.unknownNames,
-      ...(part.decision === 'Granted' && causes.length === 0 ? [whyNotYet(connection)] : []),
-      ...[...connection.unread.values()]
-        .filter(({ unread }) => !isBgpKind(unread) && unread !== 'ConfigurationState')
-        .map(whyUnread),
-      ...(unjudged === null ? [] : [unjudged]),
+      ...notes.map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
+      ...(part.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
     ],
   }
-  return { verdict: judgeService(parts, (known ?? causes[0])?.message), ...parts }
+  const explanation = { verdict: judgeService(parts, cause), ...parts }
+  return options.connect ? withConnection(explanation, listAttempts(evidence, found)[0]) : explanation
 }
 
-/** A Service that nobody announces is not tried, because the explanation has its reason. */
-export async function explainAndConnect(key: ServiceKey, cluster: ClusterConnection, at: string): Promise<Explanation> {
-  const asking = askStates(cluster)
-  const troubles = asking.then((answers) => gatherTroubles(cluster, answers))
-  const known = troubles.then(indexKnownFaults)
-  const connecting = asking.then(({ states }) => {
-    const views = [cluster.facts.services.get(key) ?? []].flat().filter((view) => isHandled(view, cluster))
-    const owners = reportOwners(cluster, states)
-    return tryServices(groupServices(cluster, views, owners).announced, cluster, states, owners, known)
-  })
-  const [explanation, [attempt]] = await Promise.all([explainService(key, cluster, at, troubles), connecting, known])
-  return withConnection(explanation, attempt)
+/** If a connection fails, the answers to ARP may show why. */
+async function gatherForService(
+  key: ServiceKey,
+  connection: ClusterConnection,
+  { connect, target }: ExplainOptions,
+): Promise<Evidence> {
+  const evidence = await gatherEvidence(connection, readStates(await connection.ask('/state')), key)
+  if (!connect) return evidence
+  const named = connection.facts.services.get(key)?.ips.filter((ip) => ip === target?.ip) ?? []
+  const sample = await probeServices(evidence, named, target?.port)
+  if (sample.trials.every((trial) => 'untried' in trial || trial.failure === undefined)) return { ...evidence, sample }
+  return { ...evidence, sample, machine: await probeMachine(evidence, [], (await askLocalSpeaker(connection)).states[0]) }
 }
 
-const askStates = (connection: ClusterConnection): Promise<SpeakerStates> => connection.ask('/state').then(readStates)
-
-async function gatherTroubles(connection: ClusterConnection, answers: SpeakerStates): Promise<readonly Trouble[]> {
-  return findTroubles(await gatherEvidence(connection, answers))
+/** Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. */
+function chooseFindings({ key, ips }: ServiceView, found: readonly Found[]): readonly Found[] {
+  const own = found.filter(({ name }) => name === key || ips.some((ip) => ip === name))
+  const chosen = new Set(own.flatMap((one) => (one.causes.length > 0 ? one.causes : one)))
+  return found.filter((one) => chosen.has(one) && !CHECKS[one.kind].hasSection && (one.is !== 'service' || one.name === key))
 }
 
-/** The troubles of the controller and the speakers from which this Service suffers. Faults of the configuration have their own notes. */
-function listCauses(key: ServiceKey, troubles: readonly Trouble[]): readonly TroubleLine[] {
-  const own = troubles.filter(({ name }) => name === key)
-  const isCause = ({ kind, is, name }: Trouble) =>
-    is === 'service'
-      ? kind === 'controller' && name === key
-      : kind !== 'configuration' && kind !== 'no-pools' && own.some(({ follows }) => follows === kind)
-  return joinTroubles(troubles.filter(isCause))
-}
+const writeNotes = (shown: readonly Found[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
+  [...Map.groupBy(shown, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
+    alike[0]?.is === 'service' ? alike.map((one) => ({ message: describeFault(one), remedy: one.remedy })) : joinAlike(alike),
+  )
 
 /** The Service may be there with a typing error. */
 function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, rests: Explanation['rests']): string {
@@ -145,40 +133,6 @@ function likelyService(key: ServiceKey, known: readonly ServiceKey[]): string {
 }
 
 const MOST_MEANT = 3
-
-/** An advertisement that is meant for the Service may have a wrong name or selector. */
-function whyNotAdvertised(pool: string | null, { advertisements }: AnnouncementPart, decided: Decided): readonly string[] {
-  const others = (decided.config?.l2Advertisements ?? []).filter(
-    ({ name, pools }) => pools.has(pool ?? '') && !advertisements.includes(name),
-  )
-  return [
-    ...others.map(
-      ({ name }) => `L2Advertisement/${name} covers the pool, but its spec.serviceSelectors do not match the Service`,
-    ),
-    ...decided.warnings
-      .filter(({ object }) => object === `IPAddressPool/${pool}` || object.startsWith('L2Advertisement/'))
-      .map(({ message }) => message),
-  ]
-}
-
-/** Without this note the remedies are misleading: they would add the address to a pool. */
-function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index: { pools } }: Decided): readonly string[] {
-  if (pools === undefined) return []
-  return ips.flatMap((ip) => {
-    const home = nodeOf(ip, nodes)
-    if (home === undefined || pools.find(ip) !== undefined) return []
-    return [
-      `${ip} belongs to node ${home.name}: another load balancer has written it, such as ServiceLB of K3s. Stop that program, and do not add the address to a pool`,
-    ]
-  })
-}
-
-function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
-  return ips.flatMap((ip) => {
-    const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
-    return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is closed by NetBox: ${why}`
-  })
-}
 
 function restOf({ address, pool, rest }: ClaimView, key: ServiceKey): Explanation['rests'] {
   return rest?.for === key ? [{ address, pool, until: timeText(rest.until) }] : []

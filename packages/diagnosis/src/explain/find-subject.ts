@@ -1,12 +1,14 @@
 /** Finds what the words after `explain` mean: a Service as kubectl or Clarion writes it, or an address from a ticket. */
-import { lookUpAddress, type ServiceKey } from '@clarion/core'
+import { lookUpAddress, type ServiceKey, type ServiceView } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import type { ClusterOptions } from '../cluster/settings.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
+import { listNodeIps } from '../connect/vantage.ts'
 import { type AddressRow, toAddressRow } from '../reports/address-words.ts'
 import { surveyPools } from '../reports/survey-pools.ts'
+import { findNodePort, parseTarget, type Target } from './target.ts'
 
 /** `sharers` are further Services with the address. An address without a Service has only its row of the address plan. */
 export type ExplainedSubject =
@@ -14,18 +16,27 @@ export type ExplainedSubject =
 
 export const KIND = /^(svc|services?)$/i
 
-/** `web`, `shop/web`, `svc/web`, `service web` or an address. */
-export function parseSubject(words: readonly string[]): { readonly prefix: string | undefined; readonly name: string } {
+/** `web`, `shop/web`, `svc/web`, `service web`, or an address with or without a port. */
+export function parseSubject(words: readonly string[]): {
+  readonly prefix: string | undefined
+  readonly name: string
+  readonly target?: Target
+} {
   const text = (words.length > 1 && KIND.test(words[0] ?? '') ? words.slice(1) : words).join(' ')
   const [, prefix, name] = /^(?:([^/\s]+)\/)?([^/\s]+)$/.exec(text) ?? []
   if (name === undefined) throw new CommandRefused(`${JSON.stringify(text)} is neither NAMESPACE/NAME nor an address.`)
-  return { prefix, name }
+  const target = parseTarget(text)
+  return target ? { prefix, name: target.ip, target } : { prefix, name }
 }
 
-export function findSubject(words: readonly string[], connection: ClusterConnection, options: ClusterOptions): ExplainedSubject {
-  const { prefix, name } = parseSubject(words)
+export async function findSubject(
+  words: readonly string[],
+  connection: ClusterConnection,
+  options: ClusterOptions,
+): Promise<ExplainedSubject> {
+  const { prefix, name, target } = parseSubject(words)
   const ip = prefix === undefined ? parseIp(name) : undefined
-  if (ip !== undefined) return findByAddress(ip, connection)
+  if (ip !== undefined) return findByAddress(ip, connection, target?.port)
   const { services } = connection.facts
   const key = `${prefix}/${name}`
   if (prefix !== undefined && (!KIND.test(prefix) || services.has(key))) return { key, sharers: [] }
@@ -39,9 +50,21 @@ export function findSubject(words: readonly string[], connection: ClusterConnect
   return { key: isNamed ? named : usual, sharers: [] }
 }
 
-function findByAddress(ip: Ip, connection: ClusterConnection): ExplainedSubject {
-  const holders = [...connection.facts.services.values()].filter(({ ips }) => ips.includes(ip))
-  const [key, ...sharers] = holders.map((view) => view.key).sort()
+/** Of the Services that share an address, the one with the port comes first. */
+export function listHolders(views: Iterable<ServiceView>, ip: Ip | undefined, port: number | undefined): readonly ServiceView[] {
+  const hasPort = ({ ports }: ServiceView) => Number(ports.some((one) => one.endsWith(`/${port}`)))
+  return [...views]
+    .filter(({ ips }) => ip && ips.includes(ip))
+    .sort((a, b) => hasPort(b) - hasPort(a) || (a.key < b.key ? -1 : 1))
+}
+
+async function findByAddress(ip: Ip, connection: ClusterConnection, port: number | undefined): Promise<ExplainedSubject> {
+  const holders = listHolders(connection.facts.services.values(), ip, port)
+  const [key, ...sharers] = holders.map((view) => view.key)
+  const mayBeNodePort = port !== undefined && !holders[0]?.ports.some((one) => one.endsWith(`/${port}`))
+  const owner = mayBeNodePort ? (await findNodePort(port, connection))?.key : undefined
+  if (owner !== undefined && (sharers.includes(owner) || listNodeIps(connection.facts).includes(ip)))
+    return { key: owner, sharers: [] }
   if (key !== undefined) return { key, sharers }
   const listing = connection.facts.services.values().find(({ externalIps }) => externalIps?.includes(ip))
   if (listing !== undefined) return { key: listing.key, sharers: [] }

@@ -5,10 +5,12 @@ import {
   type BgpPeerView,
   expectedOwner,
   NO_BGP,
+  type Routed,
   routeService,
   type ServiceView,
   whyNotSent,
 } from '@clarion/core'
+import { BITS } from '@clarion/inet'
 import { rank } from '../cluster/decide.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import { ACCEPTED_SECONDS, isWorse, type Outage } from './outage.ts'
@@ -16,6 +18,7 @@ import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
 const GOSSIP_SECONDS = 7
 const DEFAULT_HOLD_MS = 90_000
+const DEFAULT_LOCAL_PREF = 100
 const DEFAULT_BFD = { transmitInterval: 300, detectMultiplier: 3 }
 
 /** One protocol's way into the cluster. */
@@ -71,25 +74,50 @@ function enterByBgp(site: Site, { key }: ServiceView): Entrance {
     if (routed === undefined || 'why' in routed) return []
     // MetalLB's speakers report no sessions.
     const peers = routed.peers.filter((peer) => !speaker?.isClarion || whyNotSent(routed, peer, node, sessions) === undefined)
-    return peers.length === 0 ? [] : { node: node.name, peers, isLowered: routed.offers.every(({ lowered }) => lowered) }
+    const views = (facts.config.bgp ?? NO_BGP).peers.filter(({ name }) => peers.includes(name))
+    return views.map((peer) => ({ node: node.name, peer, cost: rateRoute(routed, peer) }))
   })
-  const chooseBest = (dead?: string) => {
-    const living = senders.filter(({ node }) => node !== dead)
-    const preferred = living.filter(({ isLowered }) => !isLowered)
-    return (preferred.length > 0 ? preferred : living).map(({ node }) => node)
-  }
-  const used = chooseBest()
+  // Internal and external peers get different attributes, so their routes cannot be compared.
+  const comparable = [...Map.groupBy(senders, ({ peer }) => (isInternal(peer) ? 'internal' : 'external')).values()]
+  const listNodes = (some: typeof senders) => [...new Set(some.map(({ node }) => node))]
+  const chooseBest = (dead?: string) =>
+    comparable.flatMap((routes) => {
+      const living = routes.filter(({ node }) => node !== dead).sort((a, b) => compareCosts(a.cost, b.cost))
+      return living.filter(({ cost }) => compareCosts(cost, living[0]?.cost ?? []) === 0)
+    })
+  const best = chooseBest()
+  const used = listNodes(best)
   return {
-    eligible: senders.map(({ node }) => node),
+    eligible: listNodes(senders),
     used,
-    usedWithout: chooseBest,
-    switchFrom(dead) {
-      const names = senders.find(({ node }) => node === dead)?.peers ?? []
-      const peers = (facts.config.bgp ?? NO_BGP).peers.filter(({ name }) => names.includes(name))
-      return peers.map((peer) => awaitRouter(site, peer, 1 / used.length)).reduce((a, b) => (isWorse(b, a) ? b : a))
-    },
+    usedWithout: (dead) => listNodes(chooseBest(dead)),
+    switchFrom: (dead) =>
+      best
+        .flatMap(({ node, peer }) => (node === dead ? awaitRouter(site, peer, 1 / used.length) : []))
+        .reduce((a, b) => (isWorse(b, a) ? b : a)),
   }
 }
+
+const isInternal = ({ peerASN, myASN, localASN }: BgpPeerView): boolean =>
+  peerASN === 'internal' || peerASN === (localASN ?? myASN)
+
+/**
+ * The lowest cost wins: the longest prefix, and then the steps of RFC 4271 §9.1.2. Only internal peers get the local preference, and only
+ * external ones the longer path. Of several advertisements the highest number counts, as in the speaker.
+ */
+function rateRoute({ offers: all }: Routed, peer: BgpPeerView): readonly number[] {
+  const sent = all.filter(({ peers }) => peers.includes(peer.name))
+  const hostBits = ({ family, prefix }: Routed['offers'][number]) => BITS[family] - Number(prefix.split('/')[1])
+  const fewest = Math.min(...sent.map(hostBits))
+  const offers = sent.filter((offer) => hostBits(offer) === fewest)
+  const highest = (field: 'localPref' | 'prepend' | 'med') =>
+    Math.max(...offers.map(({ advertisement }) => advertisement[field] ?? 0))
+  const ofPath = isInternal(peer) ? -(highest('localPref') || DEFAULT_LOCAL_PREF) : highest('prepend')
+  return [fewest, Number(offers.every(({ lowered }) => lowered)), ofPath, highest('med')]
+}
+
+const compareCosts = (a: readonly number[], b: readonly number[]): number =>
+  a.reduce((order, cost, i) => order || cost - (b[i] ?? 0), 0)
 
 function awaitRouter({ facts }: Site, { name, bfdProfile, timers, gracefulRestart }: BgpPeerView, share: number): Outage {
   const bfd = facts.config.bgp?.bfdProfiles.find((profile) => profile.name === bfdProfile)

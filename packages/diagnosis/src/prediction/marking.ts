@@ -3,7 +3,11 @@ import { choosePods, type ServiceView } from '@clarion/core'
 import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
 const FEWEST_SPEAKERS = 3
-const TURN_ON = 'turn on early marking (the chart’s markPodsOfLostNodes.enabled)'
+const WITH_CHART = { turnOn: 'set the chart’s markPodsOfLostNodes.enabled', namespaces: 'markPodsOfLostNodes.namespaces' }
+const WITH_MANIFEST = {
+  turnOn: 'apply clarion-marking.yaml, or add the kustomize component mark-pods-of-lost-nodes',
+  namespaces: 'the controller’s --mark-pods-in',
+}
 
 /** Why marking cannot act. Without a remedy it is of no use to this Service. */
 export interface Obstacle {
@@ -13,6 +17,7 @@ export interface Obstacle {
 
 export function findMarkingObstacle(site: Site, view: ServiceView, dead: string): Obstacle | undefined {
   const { speakers, controllers, connection } = site
+  const how = speakers.get(dead)?.labels['app.kubernetes.io/instance'] === undefined ? WITH_MANIFEST : WITH_CHART
   const marking = controllers.filter((controller) => readSwitch(controller, 'mark-pods-of-lost-nodes'))
   const [survivor] = marking.filter(({ node }) => node !== dead)
   const reporters = [...speakers].filter(
@@ -20,7 +25,7 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
   )
   if (speakers.size < FEWEST_SPEAKERS) return { why: 'early marking needs three speakers' }
   if (!speakers.has(dead)) return { why: 'early marking needs a speaker on that node', remedy: `run a speaker on ${dead}` }
-  if (marking.length === 0) return { why: 'early marking is off', remedy: TURN_ON }
+  if (marking.length === 0) return { why: 'early marking is off', remedy: `turn on early marking: ${how.turnOn}` }
   if (survivor === undefined)
     return { why: 'the only controller runs there too', remedy: 'run two controllers on different nodes' }
   if (reporters.length < FEWEST_SPEAKERS - 1 || !sendsHeartbeats(speakers.get(dead)))
@@ -48,6 +53,6 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
   const kept = pods.find(({ spared }) => spared !== undefined)
   if (pods.length === 0) return { why: 'its endpoints name no pods to mark' }
   if (kept?.spared === 'NamespaceNotListed')
-    return { why: 'early marking leaves its namespace out', remedy: `add ${view.namespace} to markPodsOfLostNodes.namespaces` }
+    return { why: 'early marking leaves its namespace out', remedy: `add ${view.namespace} to ${how.namespaces}` }
   return kept && { why: `early marking spares ${kept.pod.name}, the last pod of a Service` }
 }

@@ -9,10 +9,11 @@ import { peersInCondition, readConfig, type ServiceView } from '@clarion/core'
 import { BGP_KINDS } from '@clarion/kinds'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { isHandled, judgeable } from '../cluster/decide.ts'
+import { isUnread } from '../cluster/reading.ts'
 import { type Entrance, findEntrances } from './entrances.ts'
 import { findMarkingObstacle } from './marking.ts'
 import { isWorse, type NodeFailure, type Outage } from './outage.ts'
-import { chooseEndpoints, fetchBackends } from './read-backends.ts'
+import { chooseEndpoints, type Endpoint, fetchBackends, KUBERNETES } from './read-backends.ts'
 import { describeSite, type Site, stopsControlPlane } from './site.ts'
 
 /** docs/performance.md#a-node-dies has the measurements. */
@@ -33,8 +34,7 @@ export async function predictNodeFailures(
   node?: string,
 ): Promise<readonly NodeFailure[]> {
   const ours = views.filter((view) => isHandled(view, connection))
-  const namespaces = [...new Set(ours.map(({ namespace }) => namespace))]
-  const site = await readSite(connection, namespaces.length === 1 ? namespaces[0] : undefined)
+  const site = await readSite(connection, ours)
   return ours.map((view) => {
     const predicted = typeof site === 'string' ? cannotTell(site) : predict(site, view, node)
     return { service: view.key, node: node ?? null, ...predicted }
@@ -42,15 +42,15 @@ export async function predictNodeFailures(
 }
 
 /** Returns a sentence if a part of the cluster cannot be seen. */
-async function readSite(connection: ClusterConnection, namespace: string | undefined): Promise<Site | string> {
+async function readSite(connection: ClusterConnection, views: readonly ServiceView[]): Promise<Site | string> {
   const { facts, unread, client, installation } = connection
   const blind = ['Node', 'Pod', 'EndpointSlice'].find((kind) => unread.has(kind))
   if (blind !== undefined) return `${blind}s cannot be listed`
   if (client === undefined || !installation?.programs.some(({ role }) => role === 'speaker')) return 'no speaker is installed'
   const read = readConfig(judgeable(facts.config, unread), facts)
   if ('faults' in read || read.bgpFaults.length > 0) return 'the configuration has faults, so the speakers may use an older one'
-  const backends = await fetchBackends(client, namespace)
-  return typeof backends === 'string' ? backends : describeSite(connection, read.config, backends)
+  const backends = await fetchBackends(connection, client, views)
+  return isUnread(backends) ? backends.failure : describeSite(connection, read.config, backends)
 }
 
 const cannotTell = (why: string): Outage => ({ outcome: 'CannotTell', seconds: Infinity, share: 1, why, remedy: null })
@@ -69,28 +69,48 @@ function predict(site: Site, view: ServiceView, named: string | undefined): Outa
 }
 
 function judgeLosses(site: Site, view: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
-  const ready = site.backends.ready.get(view.key) ?? []
-  const ownFix = view.onlyLocalEndpoints ? undefined : adviseOnService(site, view, entrances)
-  const chosenBy = new Map<string, typeof ready>()
-  const shareOf = (dead: string, entry: string): number => {
-    const chosen = chosenBy.get(entry) ?? chooseEndpoints(ready, entry, site.facts.nodes.get(entry)?.labels.get(ZONE_LABEL))
-    chosenBy.set(entry, chosen)
-    return chosen.filter(({ nodeName }) => nodeName === dead).length / chosen.length
-  }
+  const losePods = predictLostPods(site, view, view.onlyLocalEndpoints ? undefined : adviseOnService(site, view, entrances))
   const judgeEntrance = (dead: string, { used, usedWithout, switchFrom }: Entrance): readonly Outage[] => {
     const left = usedWithout(dead)
-    if (left.length === 0) return [loseLastEntrance(view)]
-    const isBalanced = !view.onlyLocalEndpoints && ready.some(({ nodeName }) => nodeName === dead)
-    const share = isBalanced ? left.reduce((sum, entry) => sum + shareOf(dead, entry), 0) / left.length : 0
-    return [
-      ...(used.includes(dead) ? [switchFrom(dead)] : []),
-      ...(share > 0 ? [loseSomePods(site, view, dead, share, ownFix)] : []),
-    ]
+    const ofPods = losePods([dead], left)
+    if (left.length === 0) return [ofPods ?? loseLastEntrance(view)]
+    return [used.includes(dead) ? switchFrom(dead) : [], ofPods ?? []].flat()
   }
-  return (dead) => {
-    if (ready.length > 0 && ready.every(({ nodeName }) => nodeName === dead)) return loseAllPods(site, view, dead)
-    return entrances.flatMap((one) => judgeEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
+  return (dead) => entrances.flatMap((one) => judgeEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
+}
+
+type LosePods = (dead: readonly string[], entries: readonly string[]) => Outage | undefined
+
+/** Predicts what the pods on dead nodes cost while traffic enters at other nodes. `doctor` asks the same once a node has died. */
+export function predictLostPods(site: Site, view: ServiceView, ownFix?: string): LosePods {
+  const ready = site.backends.ready.get(view.key) ?? []
+  const chosenBy = new Map<string, typeof ready>()
+  return (dead, entries) => {
+    const isDead = ({ nodeName = '' }: Endpoint): boolean => dead.includes(nodeName)
+    const shareAt = (entry: string): number => {
+      const chosen = chosenBy.get(entry) ?? chooseEndpoints(ready, entry, site.facts.nodes.get(entry)?.labels.get(ZONE_LABEL))
+      chosenBy.set(entry, chosen)
+      return chosen.filter(isDead).length / chosen.length
+    }
+    const lost = ready.filter(isDead)
+    const [node] = dead
+    if (node === undefined || lost.length === 0) return undefined
+    const isAll = lost.length === ready.length
+    if (!isAll && (view.onlyLocalEndpoints || entries.length === 0)) return undefined
+    const share = isAll ? 1 : entries.reduce((sum, entry) => sum + shareAt(entry), 0) / entries.length
+    if (share === 0) return undefined
+    const unmanaged = lost.find(({ manager }) => manager !== KUBERNETES)
+    if (unmanaged !== undefined) return loseOwnEndpoints(unmanaged, isAll, share, ownFix)
+    return isAll ? loseAllPods(site, view, node, lost) : loseSomePods(site, view, node, share, ownFix)
   }
+}
+
+function loseOwnEndpoints({ manager }: Endpoint, isAll: boolean, share: number, ownFix: string | undefined): Outage {
+  const remedy = ownFix ?? `list endpoints on two nodes with their nodeName, and ${SET_LOCAL}`
+  if (manager !== undefined)
+    return { ...cannotTell(`only ${manager} can take the dead endpoints out of its EndpointSlice`), share, remedy }
+  const outcome = isAll ? 'DownUntilNodeReturns' : 'ShareFailsUntilNodeReturns'
+  return { outcome, seconds: Infinity, share, why: 'Kubernetes does not update its EndpointSlice', remedy }
 }
 
 function loseLastEntrance({ key, onlyLocalEndpoints }: ServiceView): Outage {
@@ -98,18 +118,30 @@ function loseLastEntrance({ key, onlyLocalEndpoints }: ServiceView): Outage {
   return { outcome: 'NoOtherNode', seconds: Infinity, share: 1, why: 'no other node may announce it', remedy }
 }
 
-function loseAllPods(site: Site, view: ServiceView, dead: string): Outage {
-  const needsLocal = !view.onlyLocalEndpoints && !isShared(site, view)
-  const remedy = `run its pods on two nodes, with topologySpreadConstraints${needsLocal ? `, and ${SET_LOCAL}` : ''}`
-  return stopsControlPlane(site, dead)
-    ? {
-        outcome: 'DownUntilNodeReturns',
-        seconds: Infinity,
-        share: 1,
-        why: 'all its pods run there, and Kubernetes stops too',
-        remedy,
-      }
-    : { outcome: 'DownUntilPodReplaced', seconds: REPLACED_SECONDS, share: 1, why: 'all its pods run there', remedy }
+/** A StatefulSet numbers its pods. The random end of other pods' names has five characters. */
+const isNumbered = ({ targetRef }: Endpoint): boolean => /-\d{1,4}$/.test(targetRef?.name ?? '')
+
+function loseAllPods(site: Site, view: ServiceView, dead: string, pods: readonly Endpoint[]): Outage {
+  const selected = site.backends.selected.get(view.key)
+  const spread = {
+    'one pod': 'it selects one pod, so give clients a Service that selects pods on two nodes',
+    DaemonSet: 'let its DaemonSet select a second node',
+    other: 'run its pods on two nodes (docs/recipes.md#spread-pods-over-nodes)',
+  }[selected ?? 'other']
+  const needsLocal = !view.onlyLocalEndpoints && !isShared(site, view) && selected !== 'one pod'
+  const remedy = `${spread}${needsLocal ? `, and ${SET_LOCAL}` : ''}`
+  const why = 'all its pods run there'
+  const endless = (more: string): Outage => ({
+    outcome: 'DownUntilNodeReturns',
+    seconds: Infinity,
+    share: 1,
+    why: `${why}, and ${more}`,
+    remedy,
+  })
+  if (stopsControlPlane(site, dead)) return endless('Kubernetes stops too')
+  if (selected === 'DaemonSet') return endless('a DaemonSet does not move them')
+  if (selected === 'one pod' || pods.every(isNumbered)) return endless('a StatefulSet does not replace them')
+  return { outcome: 'DownUntilPodReplaced', seconds: REPLACED_SECONDS, share: 1, why, remedy }
 }
 
 function loseSomePods(site: Site, view: ServiceView, dead: string, share: number, ownFix: string | undefined): Outage {

@@ -1,24 +1,46 @@
 /** Reads what decides the service proxy's choice of a pod, and early marking's. No rule of the speakers needs it, so the facts lack it. */
 
-import type { BackendSlice, ServiceKey } from '@clarion/core'
+import type { ClusterFacts } from '@clarion/cluster'
+import type { BackendSlice, EndpointView, ServiceKey, ServiceView } from '@clarion/core'
+import { type Ip, parseIp } from '@clarion/inet'
 import { type Fits, type MisfitsOf, readBackends, serviceKey, type V1EndpointSlice, type V1Service } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import * as z from 'zod'
+import type { ClusterConnection } from '../cluster/connection.ts'
 import { readObjects } from '../cluster/read-objects.ts'
+import { ifRead, type Reading } from '../cluster/reading.ts'
+import { countPodsByNode } from '../cluster/ready-pods.ts'
+import { listHostIps } from '../connect/vantage.ts'
 
 const names = z.array(z.object({ name: z.string() })).nullish()
 const endpoint = z.object({
+  addresses: z.array(z.string()),
   nodeName: z.string().optional(),
+  targetRef: z.object({ name: z.string().optional() }).optional(),
   conditions: z.object({ ready: z.boolean().optional() }).default({}),
   hints: z.object({ forNodes: names, forZones: names }).default({}),
 })
-const slice = z.object({ addressType: z.string(), endpoints: z.array(endpoint).nullish() })
+const labels = z.record(z.string(), z.string()).default({})
+const labelled = z.object({ labels })
+const daemonSet = z.object({
+  metadata: z.object({ namespace: z.string() }),
+  spec: z.object({ template: z.object({ metadata: labelled }) }),
+})
+const slice = z.object({ metadata: labelled, addressType: z.string(), endpoints: z.array(endpoint).nullish() })
 const service = z.object({
   metadata: z.object({ namespace: z.string(), name: z.string() }),
-  spec: z.object({ publishNotReadyAddresses: z.boolean().optional() }),
+  spec: z.object({ publishNotReadyAddresses: z.boolean().optional(), selector: labels }),
 })
 
-export type Endpoint = z.output<typeof endpoint>
+export const KUBERNETES = 'endpointslice-controller.k8s.io'
+/** It only copies the Endpoints that somebody else has written. */
+const MIRROR = 'endpointslicemirroring-controller.k8s.io'
+const LABELS_OF_ONE_POD = ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index']
+
+export interface Endpoint extends Pick<z.output<typeof endpoint>, 'nodeName' | 'hints' | 'targetRef'> {
+  /** The program that updates its slice, if any does. */
+  readonly manager: string | undefined
+}
 
 export interface Backends {
   /** The ready endpoints of each Service. One with two address families has those of the first. */
@@ -27,17 +49,25 @@ export interface Backends {
   readonly slices: ReadonlyMap<string, readonly BackendSlice[]>
   /** The Services with publishNotReadyAddresses. */
   readonly neverUnready: ReadonlySet<ServiceKey>
+  /** What the selector of a Service is known to select. */
+  readonly selected: ReadonlyMap<ServiceKey, 'one pod' | 'DaemonSet' | undefined>
 }
 
-/** Reads one namespace, or all. Returns the server's message if it refuses a list. */
-export async function fetchBackends(client: Pick<ApiClient, 'request'>, namespace?: string): Promise<Backends | string> {
-  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-  const [ofSlices, ofServices] = await Promise.all([
+/** Reads the one namespace of these Services, or all. DaemonSets only refine the result, so their list may be forbidden. */
+export async function fetchBackends(
+  { facts }: ClusterConnection,
+  client: Pick<ApiClient, 'request'>,
+  views: readonly ServiceView[],
+): Promise<Reading<Backends>> {
+  const [namespace, another] = new Set(views.map((view) => view.namespace))
+  const scope = namespace === undefined || another !== undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
+  const [ofSlices, ofServices, ofDaemonSets] = await Promise.all([
     readObjects(client, `/apis/discovery.k8s.io/v1${scope}/endpointslices`),
     readObjects(client, `/api/v1${scope}/services`, 'spec.type=LoadBalancer'),
+    readObjects(client, `/apis/apps/v1${scope}/daemonsets`),
   ])
-  if ('failure' in ofSlices) return ofSlices.failure
-  if ('failure' in ofServices) return ofServices.failure
+  if ('failure' in ofSlices) return ofSlices
+  if ('failure' in ofServices) return ofServices
   const slices = ofSlices.objects.flatMap((object) => {
     const [forMarking, forProxy] = [readBackends(object), slice.safeParse(object).data]
     return 'view' in forMarking && forProxy !== undefined ? { ...forMarking.view, ...forProxy } : []
@@ -45,17 +75,51 @@ export async function fetchBackends(client: Pick<ApiClient, 'request'>, namespac
   const services = ofServices.objects.flatMap((object) => service.safeParse(object).data ?? [])
   const published = services.filter(({ spec }) => spec.publishNotReadyAddresses)
   const byService = Map.groupBy(slices, (one) => one.service)
+  const daemonSets = ifRead(ofDaemonSets)?.objects.flatMap((object) => daemonSet.safeParse(object).data ?? []) ?? []
+  const nodeAt = new Map(facts.nodes.values().flatMap((node) => listHostIps(node).map((ip) => [ip, node.name] as const)))
   return {
-    ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own)])),
+    selected: new Map(
+      services.map((one) => [serviceKey(one.metadata.namespace, one.metadata.name), findSelected(one, daemonSets)]),
+    ),
+    ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own, nodeAt)])),
     slices: Map.groupBy(slices, (one) => one.service.slice(0, one.service.indexOf('/'))),
     neverUnready: new Set(published.map(({ metadata }) => serviceKey(metadata.namespace, metadata.name))),
   }
 }
 
-function listReady(slices: readonly z.output<typeof slice>[]): readonly Endpoint[] {
+/** Where the slices cannot be read in full, the defaults of Kubernetes are assumed. */
+export function assumeBackends({ endpoints }: ClusterFacts): Backends {
+  const listEndpoints = (slices: readonly EndpointView[]): readonly Endpoint[] => {
+    const nodes = [...countPodsByNode(slices)].flatMap(([node, count]) => Array<string | undefined>(count).fill(node))
+    if (slices.some(({ servingElsewhere }) => servingElsewhere)) nodes.push(undefined)
+    return nodes.map((nodeName) => ({ nodeName, hints: {}, manager: KUBERNETES }))
+  }
+  const ready = new Map(Array.from(endpoints, ([key, slices]) => [key, listEndpoints(slices)]))
+  return { ready, slices: new Map(), neverUnready: new Set(), selected: new Map() }
+}
+
+function findSelected(
+  { metadata, spec }: z.output<typeof service>,
+  daemonSets: readonly z.output<typeof daemonSet>[],
+): 'one pod' | 'DaemonSet' | undefined {
+  const wanted = Object.entries(spec.selector)
+  if (wanted.some(([label]) => LABELS_OF_ONE_POD.includes(label))) return 'one pod'
+  const isSelected = (one: z.output<typeof daemonSet>) =>
+    one.metadata.namespace === metadata.namespace &&
+    wanted.every(([label, value]) => one.spec.template.metadata.labels[label] === value)
+  return wanted.length > 0 && daemonSets.some(isSelected) ? 'DaemonSet' : undefined
+}
+
+/** An endpoint that a person has written often names no node, and is simply the address of one. */
+function listReady(slices: readonly z.output<typeof slice>[], nodeAt: ReadonlyMap<Ip | undefined, string>): readonly Endpoint[] {
   const filled = slices.filter(({ endpoints }) => endpoints?.length)
   const ofOneFamily = filled.filter(({ addressType }) => addressType === filled[0]?.addressType)
-  return ofOneFamily.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions.ready !== false)
+  return ofOneFamily.flatMap(({ metadata, endpoints }) => {
+    const label = metadata.labels['endpointslice.kubernetes.io/managed-by']
+    const manager = label === MIRROR ? undefined : label
+    const ready = endpoints?.filter(({ conditions }) => conditions.ready !== false) ?? []
+    return ready.map((one) => ({ ...one, manager, nodeName: one.nodeName ?? nodeAt.get(parseIp(one.addresses[0] ?? '')) }))
+  })
 }
 
 /** The endpoints among which the proxy of a node chooses. As in kube-proxy, hints count only if every endpoint has them. */

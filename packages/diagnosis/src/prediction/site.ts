@@ -20,10 +20,17 @@ export interface Site {
   readonly etcdMembers: readonly string[]
 }
 
-export function describeSite(connection: ClusterConnection, config: Configuration, backends: Backends): Site {
+/** The nodes in `revived` count as they were before they died. */
+export function describeSite(
+  connection: ClusterConnection,
+  config: Configuration,
+  backends: Backends,
+  revived?: ReadonlySet<string>,
+): Site {
   const { nodes } = connection.facts
   const stopped = stoppedSpeakers(connection.facts.speakers)
-  const living = connection.installation?.programs.filter(({ node }) => nodes.get(node)?.notReady === false) ?? []
+  const living =
+    connection.installation?.programs.filter(({ node }) => nodes.get(node)?.notReady === false || revived?.has(node)) ?? []
   const speakers = living.filter(({ role, node }) => role === 'speaker' && !stopped.has(node))
   const labelled = (labels: readonly string[]) =>
     [...nodes.values()].filter((node) => labels.some((label) => node.labels.has(label))).map(({ name }) => name)

@@ -1,10 +1,18 @@
 import { type Ip, type Mac, parseIp, parseMac } from '@clarion/inet'
+import { ARP_REPLY, encodeArpFrame } from '@clarion/l2'
 import { describe, expect, test } from '@jest/globals'
-import { clusterFindings } from '../../../../diagnosis/src/checks/cluster-findings.ts'
-import { findTroubles } from '../../../../diagnosis/src/checks/find-troubles.ts'
-import { type Finding, inOrder } from '../../../../diagnosis/src/checks/finding.ts'
-import { arpFindings, echoFindings } from '../../../../diagnosis/src/checks/machine/lan-findings.ts'
-import { kernelFindings, nodeFindings, type Sockets } from '../../../../diagnosis/src/checks/machine/node-findings.ts'
+import type { Finding } from '../../../../diagnosis/src/checks/finding.ts'
+import { isProblem, problem } from '../../../../diagnosis/src/checks/finding.ts'
+import {
+  checkCpu,
+  checkIpv6,
+  checkNetlink,
+  checkPacketSocket,
+  checkStrictArp,
+} from '../../../../diagnosis/src/checks/machine/kernel.ts'
+import { checkArp, echoFindings } from '../../../../diagnosis/src/checks/machine/lan.ts'
+import { type FindingLine, type Found, runChecks, writeLines } from '../../../../diagnosis/src/checks/run-checks.ts'
+import { CHECKS } from '../../../../diagnosis/src/checks/table.ts'
 import { readStates, summarizeState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
 import {
   AT,
@@ -16,14 +24,17 @@ import {
   testCluster,
 } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { findMissed } from '../../../../diagnosis/src/cluster/weigh-testimonies.ts'
-import { gatherEvidence } from '../../../../diagnosis/src/evidence/evidence.ts'
+import { askArp, type askOnLinks } from '../../../../diagnosis/src/evidence/ask-lan.ts'
+import { type Evidence, gatherEvidence, NOT_INSPECTED } from '../../../../diagnosis/src/evidence/evidence.ts'
+import type { Machine } from '../../../../diagnosis/src/evidence/machine.ts'
 import { judgeInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderFindings } from './render.ts'
 
 const problems = (findings: readonly Finding[]) =>
   findings.filter(({ level }) => level === 'problem').map(({ message }) => message)
-const of = (findings: readonly Finding[], check: string) =>
+const levels = (findings: readonly Finding[]) => findings.map(({ level }) => level)
+const of = (findings: readonly FindingLine[], check: string) =>
   findings.filter((one) => one.check === check).map(({ level }) => level)
 
 const state = (name: string, members: readonly string[], held: readonly string[], more: object = {}) => ({
@@ -59,15 +70,15 @@ describe('findings about the cluster', () => {
     endpointsYaml('web', 'n1')
 
   /** n1 answers for the address. `more` changes the states of n1 and n2. */
-  async function examine(more: readonly object[] = [{}, {}], manifests = LIVE): Promise<readonly Finding[]> {
+  async function examine(more: readonly object[] = [{}, {}], manifests = LIVE): Promise<readonly FindingLine[]> {
     const said = answers(...more.map((one, i) => state(`n${i + 1}`, ['n1', 'n2'], i === 0 ? ['192.0.2.128'] : [], one)))
     const evidence = await gatherEvidence(await testCluster(manifests), said)
-    return inOrder(clusterFindings(evidence, findTroubles(evidence), []))
+    return writeLines(runChecks(evidence))
   }
   test('says that only some speakers were asked', async () => {
     const cluster = await testCluster(LIVE, { speakers: () => Array(503) })
     const evidence = await gatherEvidence(cluster, answers(state('n1', ['n1'], [])))
-    const findings = clusterFindings(evidence, [], [{ from: 'n2', failure: 'late' }])
+    const findings = runChecks({ ...evidence, silent: [{ from: 'n2', failure: 'late' }] })
     expect(findings.map(({ message }) => message)).toContain('only 2 of 503 speakers were asked')
   })
 
@@ -132,7 +143,7 @@ describe('findings about the cluster', () => {
     const announcedCondition = { status: 'False', reason: 'NoSpeakerAnnounces', message: '' } as const
     Object.assign(connection.facts.services.get('shop/web') ?? {}, { announcedCondition })
     const evidence = await gatherEvidence(connection, answers())
-    expect(findTroubles(evidence)).toMatchObject([{ name: 'shop/web', state: 'not announced' }])
+    expect(runChecks(evidence).filter(isProblem)).toMatchObject([{ name: 'shop/web', state: 'not announced' }])
     expect(of(await examine([]), 'owners')).toEqual(['skipped'])
   })
 
@@ -172,6 +183,14 @@ describe('findings about the cluster', () => {
     expect(findings.flatMap(({ remedy }) => remedy ?? [])).toEqual([expect.stringContaining('--disable=servicelb')])
   })
 
+  test('in the table, each cause stands before what it explains', () => {
+    const kinds = Object.keys(CHECKS)
+    const late = Object.values(CHECKS).flatMap(({ causes = {}, needs = [] }, i) =>
+      [...Object.keys(causes), ...needs].filter((kind) => kinds.indexOf(kind) >= i),
+    )
+    expect(late).toEqual([])
+  })
+
   test('a flood of reasons is cut', async () => {
     const waiting = Array.from({ length: 30 }, (_, i) => serviceYaml(`s${i}`, { annotations: `metallb.io/address-pool: p${i}` }))
     const findings = (await examine([{}, {}], LIVE + waiting.join(''))).filter(({ check }) => check === 'services')
@@ -189,7 +208,7 @@ describe('findings about a node', () => {
   ])
   const findings = (...more: readonly (readonly [string, string])[]) => {
     const files = new Map([...WELL, ...more])
-    return nodeFindings((path) => files.get(path))
+    return [checkStrictArp, checkCpu].map((check) => check({ read: (path) => files.get(path) }))
   }
 
   test('finds no problem in a healthy node', () => expect(problems(findings())).toEqual([]))
@@ -200,8 +219,7 @@ describe('findings about a node', () => {
   })
 
   test('an unreadable setting is skipped, and reported', () => {
-    const blind = nodeFindings(() => undefined)
-    expect(blind.map(({ check, level }) => `${check} ${level}`)).toEqual(['strict-arp ok', 'cpu skipped'])
+    expect(levels([checkStrictArp, checkCpu].map((check) => check({ read: () => undefined })))).toEqual(['ok', 'skipped'])
   })
 })
 
@@ -210,29 +228,42 @@ describe('findings about the kernel', () => {
   const fault = (errno?: string) => ({ message: `refused: ${errno}`, errno })
   const off = '/proc/sys/net/ipv6/conf/eth0.7/disable_ipv6'
   const findings = (
-    sockets: Partial<Sockets>,
+    sockets: { packet?: object; netlink?: object },
     files: Readonly<Record<string, string>> = { '/proc/net/if_inet6': '' },
     ips: readonly Ip[] = [],
-  ) => kernelFindings({ packet: undefined, netlink: undefined, ...sockets }, (path) => files[path], ['eth0', 'eth0.7'], ips)
-  const told = (...args: Parameters<typeof findings>) => findings(...args).map(({ check, level }) => `${check} ${level}`)
+  ) => {
+    const links = { counting: [{ name: 'eth0' }, { name: 'eth0.7' }] }
+    const machine = {
+      packetFault: sockets.packet,
+      netlinkFault: sockets.netlink,
+      links,
+      read: (path: string) => files[path],
+    } as never
+    return [
+      checkPacketSocket(machine),
+      checkNetlink(machine),
+      ...checkIpv6(machine, { allocation: { services: [{ ips }] } } as never),
+    ]
+  }
+  const told = (...args: Parameters<typeof findings>) => levels(findings(...args))
 
   test('finds no problem in a complete kernel', () => {
-    expect(told({})).toEqual(['packet-socket ok', 'netlink ok', 'ipv6 ok'])
+    expect(told({})).toEqual(['ok', 'ok', 'ok'])
   })
 
   test('a kernel without packet sockets is a problem, a process without the right to them is not', () => {
-    expect(told({ packet: fault('EAFNOSUPPORT') })[0]).toBe('packet-socket problem')
-    expect(told({ packet: fault('EPERM') })[0]).toBe('packet-socket skipped')
+    expect(told({ packet: fault('EAFNOSUPPORT') })[0]).toBe('problem')
+    expect(told({ packet: fault('EPERM') })[0]).toBe('skipped')
     expect(findings({ packet: fault() })[0]).toMatchObject({ level: 'skipped', message: 'refused: undefined' })
   })
 
   test('without netlink no speaker finds its links', () => {
     expect(problems(findings({ netlink: fault('EPERM') }))).toEqual(['refused: EPERM'])
-    expect(told({ netlink: fault() })[1]).toBe('netlink skipped')
+    expect(told({ netlink: fault() })[1]).toBe('skipped')
   })
 
   test('missing IPv6 is a problem if a Service has such an address', () => {
-    expect(told({}, {})[2]).toBe('ipv6 ok')
+    expect(told({}, {})[2]).toBe('ok')
     expect(problems(findings({}, {}, [SIX]))).toEqual(['Services have IPv6 addresses, and this kernel has no IPv6'])
     const dark = findings({}, { '/proc/net/if_inet6': '', [off]: '1\n' }, [SIX]).at(-1)
     expect(dark).toMatchObject({
@@ -245,21 +276,52 @@ describe('findings about the kernel', () => {
 describe('findings about the LAN', () => {
   const VIP = parseIp('192.0.2.128') as Ip
   const [ONE, TWO] = ['02:00:00:00:00:01', '02:00:00:00:00:02'].map((text) => parseMac(text) as Mac)
-  const asked = (...macs: readonly (Mac | undefined)[]) => ({
-    links: ['eth0'],
-    answers: new Map([[VIP, new Set(macs.filter((mac) => mac !== undefined))]]),
-  })
+  const asked = (...macs: readonly (Mac | undefined)[]) => [
+    { address: VIP, link: 'eth0', macs: new Set(macs.flatMap((mac) => mac ?? [])) },
+  ]
+  const arpFindings = (arp: Machine['arp'], here: Machine['here'], states: Evidence['states'] = []) =>
+    checkArp({ arp, here, far: [] }, { ...NOT_INSPECTED, states })
   const here = answers(state('n1', ['n1'], ['192.0.2.128'])).states[0]
 
   test('one answer is fine, none and two are not', () => {
-    expect(of(arpFindings(asked(ONE), undefined), 'arp')).toEqual(['ok'])
+    expect(levels(arpFindings(asked(ONE), undefined))).toEqual(['ok'])
     expect(problems(arpFindings(asked(), undefined))).toEqual(['no machine answers ARP for 192.0.2.128 on eth0'])
     expect(problems(arpFindings(asked(ONE, TWO), undefined))).toEqual([expect.stringContaining(`${ONE} and ${TWO}`)])
   })
 
   test('the owner does not hear itself: any other answer there is one too many', () => {
-    expect(of(arpFindings(asked(), here), 'arp')).toEqual(['ok'])
+    expect(levels(arpFindings(asked(), here))).toEqual(['ok'])
     expect(problems(arpFindings(asked(TWO), here))).toEqual([expect.stringContaining(`this node and ${TWO}`)])
+  })
+
+  test('another node may answer on another LAN, but not on a LAN that hears this node too', () => {
+    const onSecondLink = (...macs: readonly (Mac | undefined)[]) => [
+      ...asked(),
+      ...asked(...macs).map((one) => ({ ...one, link: 'eth1' })),
+    ]
+    expect(levels(arpFindings(onSecondLink(TWO), here))).toEqual(['ok', 'ok'])
+    expect(levels(arpFindings(onSecondLink(ONE, TWO), here))).toEqual(['ok', 'problem'])
+    expect(levels(arpFindings(onSecondLink(TWO), undefined))).toEqual(['ok'])
+  })
+
+  test.each([
+    [1, false, 1, 'ok'],
+    [3, false, 3, 'ok'],
+    [9, false, 4, 'problem'],
+    [9, true, 1, 'ok'],
+  ])('an answer in round %i, for an own address: %s', async (late, isOwn, expected, level) => {
+    const [link, senderMac] = [{ name: 'eth0', carrier: true, subnets: [], addresses: [] } as never, ONE as Mac]
+    const reply = encodeArpFrame({
+      destination: senderMac,
+      arp: { op: ARP_REPLY, senderMac, senderIp: VIP, targetMac: senderMac, targetIp: VIP },
+    })
+    let rounds = 0
+    const ask: typeof askOnLinks = async (_, { onFrame }) => {
+      if (++rounds === late) onFrame(reply, link)
+      return []
+    }
+    const arp = await askArp([VIP], [link], () => isOwn, ask)
+    expect([rounds, ...levels(arpFindings(arp, isOwn ? here : undefined))]).toEqual([expected, level])
   })
 
   test('two links of one node on this LAN count as one', () => {
@@ -285,24 +347,32 @@ describe('findings about the LAN', () => {
 
   test('an echo is fine; a missing one is a problem only if the node has the address', () => {
     const echoes = (...answered: readonly Ip[]) => ({ asked: [VIP], answered: new Set(answered) })
-    expect(of(echoFindings(echoes(VIP), true), 'icmp')).toEqual(['ok'])
+    expect(levels(echoFindings(echoes(VIP), true))).toEqual(['ok'])
     expect(echoFindings(echoes(), false)).toMatchObject([
       { level: 'ok', message: expect.stringContaining('answers no ICMP echo') },
     ])
     expect(problems(echoFindings(echoes(), true))).toEqual([expect.stringContaining('kube-proxy in mode ipvs')])
-    expect(of(echoFindings({ asked: [], answered: new Set() }, true), 'icmp')).toEqual(['skipped'])
+    expect(levels(echoFindings({ asked: [], answered: new Set() }, true))).toEqual(['skipped'])
     expect(echoFindings({ failure: 'packet sockets need CAP_NET_RAW' }, true)[0]?.message).toContain('CAP_NET_RAW')
   })
 
-  test('an impossible check is skipped, and the others come with their remedies', () => {
+  test('an impossible check is skipped, and the others come with their remedies and consequences', () => {
     const findings = [...arpFindings({ failure: 'no NET_RAW' }, undefined), ...arpFindings(asked(), undefined)]
-    const seen = { findings, problems: 1, down: ['shop/web'], announced: 0, connections: [] }
-    expect(renderFindings({ ...seen, verdict: judgeInstallation(seen) }, true, PLAIN)).toBe(`\
-skipped  arp           ARP requests cannot be sent from here: no NET_RAW
+    const found = findings.map((one): Found => ({ ...one, kind: 'arp', causes: [] }))
+    const down: Found = {
+      ...problem('a guess', 'a fix'),
+      kind: 'unanswered',
+      name: 'shop/web',
+      state: 'not announced',
+      causes: found.slice(1),
+    }
+    expect(renderFindings(judgeInstallation([down, ...found], [], []), true, PLAIN)).toBe(`\
+skipped  arp           ARP cannot be checked from here: no NET_RAW
 PROBLEM  arp           no machine answers ARP for 192.0.2.128 on eth0
                        Fix: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)
+  hence  owners        shop/web: not announced
 
-1 Service is down: shop/web. 1 problem was found. Not checked, or only in part: arp.
+1 Service is down: shop/web. 1 problem was found. Not checked, or only in part: arp, owners.
 `)
   })
 })

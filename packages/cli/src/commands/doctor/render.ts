@@ -1,15 +1,15 @@
 /** The findings of `doctor` for a person. */
 
-import { type Attempt, type Check, type Examination, type Finding, isErratic } from '@clarion/diagnosis'
+import { type Attempt, type Examination, type FindingLine, isErratic, nameSome } from '@clarion/diagnosis'
 import { countOf } from '@clarion/ui'
 import type { Paint } from '../../output/paint.ts'
 
 /** Without `-o wide`, the other checks are left out if they are ok or skipped. */
-const MAIN_CHECKS: readonly Check[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
+const MAIN_CHECKS: readonly string[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
 const MOST_HARMLESS_LINES = 12
 
-function shorten(findings: readonly Finding[]): readonly Finding[] {
-  const isHarmless = ({ level }: Finding) => level === 'ok' || level === 'skipped'
+function shorten(findings: readonly FindingLine[]): readonly FindingLine[] {
+  const isHarmless = ({ level, cause }: FindingLine) => cause === undefined && (level === 'ok' || level === 'skipped')
   const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((one) => one.check === main && isHarmless(one)))
   return findings.filter((one) => !isHarmless(one) || harmless.slice(0, MOST_HARMLESS_LINES).includes(one))
 }
@@ -24,21 +24,22 @@ export function renderFindings(examination: Examination, isWide: boolean, paint:
   }
   const shown = isWide ? examination.findings : shorten(examination.findings)
   const hidden = examination.findings.length - shown.length
-  const lines = shown.map(({ check, level, message, remedy }) => {
+  const lines = shown.map(({ check, level, message, remedy, cause }) => {
     const help = remedy === null ? '' : `${' '.repeat(23)}${paint.dim('Fix:')} ${remedy}\n`
-    return `${mark[level]}  ${check.padEnd(14)}${message}\n${help}`
+    return `${cause === undefined ? mark[level] : '  hence'}  ${check.padEnd(14)}${message}\n${help}`
   })
   const more = hidden === 0 ? '' : `${paint.dim(`-o wide shows ${countOf(hidden, 'more finding')}.`)}\n`
   return `${lines.join('')}${more}\n${sumUp(examination, isWide)}\n`
 }
 
-function sumUp({ verdict, findings, announced, connections }: Examination, isWide: boolean): string {
-  const unchecked = new Set(findings.filter(({ level }) => level === 'skipped').map(({ check }) => check))
+function sumUp({ verdict, announced, connections }: Examination, isWide: boolean): string {
+  const { checks, services } = verdict.untested
   return [
     verdict.message,
     ...(connections.length === 0 ? [] : [countConnections(connections, announced)]),
+    ...(connections.length === 0 || services.length === 0 ? [] : [`Not tested: ${nameSome(services)}.`]),
     ...(verdict.unproven ?? []),
-    ...(unchecked.size === 0 || !isWide ? [] : [`Not checked, or only in part: ${[...unchecked].join(', ')}.`]),
+    ...(checks.length === 0 || !isWide ? [] : [`Not checked, or only in part: ${checks.join(', ')}.`]),
   ].join(' ')
 }
 

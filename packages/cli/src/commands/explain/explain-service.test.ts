@@ -79,7 +79,7 @@ Service shop/web
 Allocation
   keeps 192.0.2.128 of pool lan
 
-Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker was asked
+Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
   n2 should announce 192.0.2.128 with ARP
   advertised by L2Advertisement lan
   RANK   NODE   STATE                         FIX

@@ -1,11 +1,12 @@
 import {
   type ClusterConnection,
   type Explanation,
-  explainAndConnect,
   explainInNamespace,
   explainService,
   findForbidden,
   findSubject,
+  judgeTarget,
+  parseSubject,
   predictNodeFailures,
 } from '@clarion/diagnosis'
 import type { ConnectOptions } from '../../options.ts'
@@ -18,17 +19,19 @@ export async function runExplain(
   options: ConnectOptions,
   words: readonly string[],
 ): Promise<Answer> {
+  const { target } = parseSubject(words)
+  const answer = async (found: Explanation) => toAnswer(target ? await judgeTarget(found, target, connection) : found)
   const forbidden = findForbidden(connection)
-  if (forbidden !== undefined) return toAnswer(await explainInNamespace(words, connection, options, forbidden))
-  const subject = findSubject(words, connection, options)
+  if (forbidden !== undefined) return answer(await explainInNamespace(words, connection, options, forbidden))
+  const subject = await findSubject(words, connection, options)
   if ('address' in subject) return { value: subject, text: () => tabulateAddresses([subject.address]), code: 0 }
   const view = connection.facts.services.get(subject.key)
   const [found, [row]] = await Promise.all([
-    (options.connect ? explainAndConnect : explainService)(subject.key, connection, new Date().toISOString()),
+    explainService(subject.key, connection, new Date().toISOString(), { connect: options.connect, target }),
     view && connection.client ? predictNodeFailures(connection, [view]) : [],
   ])
   const nodeFailure = row?.outcome === 'NotAnnounced' || found.addresses.length === 0 ? undefined : row
-  return toAnswer({
+  return answer({
     ...found,
     nodeFailure,
     notes: [...subject.sharers.map((key) => `${key} has this address too`), ...found.notes],
@@ -38,5 +41,9 @@ export async function runExplain(
 const toAnswer = (explanation: Explanation): Answer => ({
   value: explanation,
   text: (paint) => renderExplanation(explanation, paint),
-  code: explanation.connection?.result === 'Failed' ? 1 : 0,
+  code: isUnreached(explanation) ? 1 : 0,
 })
+
+/** A port that the Service does not have is not tried, and fails all the same. */
+const isUnreached = ({ connection, verdict }: Explanation): boolean =>
+  connection?.result === 'Failed' || (connection?.result === 'Untried' && verdict.outcome === 'Fails')

@@ -93,7 +93,7 @@ const renderReason = ({ why, message, remedy }: Reason, paint: Paint, before = '
 function source({ from, at }: AnnouncementPart): string {
   if (from === 'unknown') return 'unknown'
   if (from === 'statuses') return `as ServiceL2Status objects reported at ${at}`
-  return from === 'speakers' ? `as the speakers reported at ${at}` : `computed at ${at}: no speaker was asked`
+  return from === 'speakers' ? `as the speakers reported at ${at}` : `computed at ${at}: no speaker answered`
 }
 
 function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Paint): string {

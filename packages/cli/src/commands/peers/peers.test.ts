@@ -1,8 +1,8 @@
 import type { SessionReport } from '@clarion/core'
 import { cidrText } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
-import { sessionFindings } from '../../../../diagnosis/src/checks/session-findings.ts'
-import { calicoFindings } from '../../../../diagnosis/src/checks/settings/shared-router-findings.ts'
+import { checkSessions } from '../../../../diagnosis/src/checks/cluster/sessions.ts'
+import { checkCalico } from '../../../../diagnosis/src/checks/settings/shared-router.ts'
 import { statusesOf } from '../../../../diagnosis/src/cluster/statuses.ts'
 import {
   AT,
@@ -12,6 +12,7 @@ import {
   serviceYaml,
   testCluster,
 } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { gatherEvidence, NOT_INSPECTED } from '../../../../diagnosis/src/evidence/evidence.ts'
 import { explainService } from '../../../../diagnosis/src/explain/explain-service.ts'
 import { ownerReports } from '../../../../diagnosis/src/reports/owners.ts'
 import { peerReports } from '../../../../diagnosis/src/reports/peers.ts'
@@ -87,8 +88,8 @@ status: {podIP: 192.0.2.11, containerStatuses: [{name: speaker, state: {waiting:
 })
 
 test('doctor names the sessions that are down', async () => {
-  expect(sessionFindings(await withSessions())).toMatchObject([
-    { level: 'problem', message: expect.stringMatching(/^BGPPeer tor on n2: /) },
+  expect(checkSessions(await gatherEvidence(await withSessions(), NOT_INSPECTED))).toMatchObject([
+    { level: 'problem', line: expect.stringMatching(/^BGPPeer tor on n2: /) },
   ])
 })
 
@@ -154,7 +155,7 @@ test('doctor finds a gateway that Calico names too, and asks for a passive route
   const body = { items: [{ metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.9' } }] }
   Object.assign(cluster, { client: { request: async () => ({ ok: true, body }) } })
   Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, peer: 'gw', gateways: ['192.0.2.9'] }]]]) })
-  expect(JSON.stringify(await calicoFindings(cluster))).toMatch(
+  expect(JSON.stringify(checkCalico(await gatherEvidence(cluster, NOT_INSPECTED)))).toMatch(
     /BGPPeer gw and Calico's BGPPeer rack both name 192\.0\.2\.9.*passive/,
   )
 })

@@ -10,6 +10,7 @@ import {
   testCluster,
 } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import type { NodeFailure } from '../../../../diagnosis/src/prediction/outage.ts'
+import { KUBERNETES } from '../../../../diagnosis/src/prediction/read-backends.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { type NodeFailureOptions, planNodeFailure } from './node-failure.ts'
 
@@ -17,6 +18,10 @@ const LOCAL = ', externalTrafficPolicy: Local'
 const MARKING = { 'mark-pods-of-lost-nodes': 'true', 'report-lost-nodes': 'true' }
 const CONTROL_PLANE = ", node-role.kubernetes.io/control-plane: ''"
 const onlyOn = (node: string) => `nodeSelectors: [{matchLabels: {kubernetes.io/hostname: ${node}}}]`
+const ON_TWO = advertisementYaml('one', onlyOn('n1')) + advertisementYaml('two', onlyOn('n2'))
+const ONE_POD = ', selector: {statefulset.kubernetes.io/pod-name: web-0}'
+const DAEMON_SET = `---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {namespace: shop}, spec: {template: {metadata: {labels: {a: b}}}}}`
+const N9 = `---\n{apiVersion: v1, kind: Node, metadata: {name: n9}, status: {addresses: [{type: InternalIP, address: 192.0.2.9}]}}`
 
 interface Setting {
   pods?: readonly string[]
@@ -28,6 +33,11 @@ interface Setting {
   controllers?: readonly string[]
   isClarion?: boolean
   more?: string
+  /** It changes the text of the Service's slice. */
+  edit?: readonly [RegExp, string]
+  /** These nodes run MetalLB's speaker. */
+  metallb?: readonly string[]
+  labels?: Record<string, string>
   connection?: Partial<ClusterConnection>
 }
 
@@ -38,7 +48,11 @@ function sliceYaml(name: string, pods: readonly string[], hints?: Setting['hints
     targetRef: { kind: 'Pod', name: `web-${nodeName}`, uid: nodeName },
     hints: hints?.(nodeName),
   }))
-  const metadata = { name, namespace: 'shop', labels: { 'kubernetes.io/service-name': name } }
+  const metadata = {
+    name,
+    namespace: 'shop',
+    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': KUBERNETES },
+  }
   return `---\n${stringify({ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata, addressType: 'IPv4', endpoints })}`
 }
 
@@ -58,17 +72,24 @@ async function plan(setting: Setting, nodeFailure: string | true = true) {
     setting.advertised ?? advertisementYaml('lan'),
     ...Object.entries(nodes).map(([name, labels]) => nodeYaml(name, labels)),
     serviceYaml('web', { ip: '192.0.2.130', spec: setting.spec ?? '' }),
-    sliceYaml('web', pods, setting.hints),
+    sliceYaml('web', pods, setting.hints).replace(...(setting.edit ?? [/^/, ''])),
     setting.more ?? '',
   ].join('')
   const objects = parseAllDocuments(manifests).map((document) => document.toJS())
   const request = async ({ path }: { path: string }) => {
-    const kind = path.includes('endpointslices') ? 'EndpointSlice' : 'Service'
-    return { ok: true, body: { metadata: {}, items: objects.filter((object) => object.kind === kind) } }
+    const isAsked = ({ kind }: { kind: string }) => path.includes(`/${kind.toLowerCase()}s?`)
+    return { ok: true, body: { metadata: {}, items: objects.filter(isAsked) } }
   }
   const flags = new Map(Object.entries({ 'ml-labels': 'app=metallb', ...setting.flags }))
   const program = (role: string) => (node: string) =>
-    ({ role, node, isClarion, flags, env: new Map() }) as unknown as InstalledProgram
+    ({
+      role,
+      node,
+      isClarion: isClarion && !setting.metallb?.includes(node),
+      labels: setting.labels ?? {},
+      flags,
+      env: new Map(),
+    }) as unknown as InstalledProgram
   const programs = [...Object.keys(nodes).map(program('speaker')), ...controllers.map(program('controller'))]
   const client = { request } as unknown as ClusterConnection['client']
   const cluster = await testCluster(manifests, { client, installation: { programs, isKnown: true }, ...setting.connection })
@@ -128,6 +149,30 @@ describe('the worst loss of a node', () => {
       /two nodes/,
     ],
     ['one eligible node', { advertised: advertisementYaml('lan', onlyOn('n3')) }, 'NoOtherNode', Infinity, /second node/],
+    ['a StatefulSet', { pods: ['n2'], edit: [/web-n/, 'web-'] }, 'DownUntilNodeReturns', Infinity, /^run its pods/],
+    ['one pod by its name', { pods: ['n2'], spec: ONE_POD }, 'DownUntilNodeReturns', Infinity, /^it selects one pod(?!.*Local)/],
+    [
+      'a DaemonSet',
+      { pods: ['n2'], spec: ', selector: {a: b}', more: DAEMON_SET },
+      'DownUntilNodeReturns',
+      Infinity,
+      /DaemonSet/,
+    ],
+    ['beside a DaemonSet', { pods: ['n2'], spec: ', selector: {a: c}', more: DAEMON_SET }, 'DownUntilPodReplaced', 350, /^run/],
+    ['its own slice', { edit: [/.*managed-by.*/, ''] }, 'ShareFailsUntilNodeReturns', Infinity, /^set .*Local/],
+    ['its own slice and Local', { edit: [/.*managed-by.*/, ''], spec: LOCAL }, 'BackWithinSecond', 1, null],
+    ['its own Endpoints', { edit: [/-controller/, 'mirroring-controller'] }, 'ShareFailsUntilNodeReturns', Infinity, /Local/],
+    ['a node’s address', { edit: [/.*(managed-by|nodeName).*/g, ''], more: N9 }, 'DownUntilNodeReturns', Infinity, /nodeName/],
+    ['the slice of an operator', { edit: [/endpointslice-controller/, 'operator'] }, 'CannotTell', Infinity, /Local/],
+    [
+      'hints on one pod',
+      { pods: all, hints: (n) => (n === 'n3' ? {} : sameNode(n)), advertised: ON_TWO },
+      'ShareFailsUntilNoticed',
+      50,
+      /Local/,
+    ],
+    ['MetalLB on n1', { spec: LOCAL, metallb: ['n1'] }, 'BackAfterGossip', 7, /speakers/],
+    ['MetalLB on n2', { spec: LOCAL, metallb: ['n2'] }, 'BackAfterGossip', 7, /speakers/],
     ['no pod', { pods: [] }, 'NotAnnounced', 0, null],
     ['BGP', byBgp(''), 'BackAfterHoldTime', 90, /bfdProfile/],
     ['BGP with a short hold time', byBgp(', holdTime: 9s'), 'BackAfterHoldTime', 9, /bfdProfile/],
@@ -138,6 +183,24 @@ describe('the worst loss of a node', () => {
   ])('%s', async (_, setting, outcome, seconds, remedy) => {
     const expected = { outcome, seconds, remedy: remedy && expect.stringMatching(remedy), code: seconds > 2 ? 1 : 0 }
     expect(await plan(setting)).toMatchObject(expected)
+  })
+
+  test.each([
+    ['', 'asPathPrepend: 3', 64_500, [1, 0]],
+    ['', 'asPathPrepend: 3', 64_512, [0.5, 0.5]],
+    ['', 'localPref: 200', 64_512, [0, 1]],
+    ['', 'localPref: 50', 64_512, [1, 0]],
+    ['', 'localPref: 200', 64_500, [0.5, 0.5]],
+    ['', 'aggregationLength: 28', 64_500, [1, 0]],
+    ["clarion.dev/med: '10'", '', 64_500, [1, 0]],
+  ])('n2 sends its route with %s%s to AS %i', async (annotation, field, as, shares) => {
+    const advertised = `${bgp('')
+      .replace('spec: {}', `spec: {${onlyOn('n1')}}`)
+      .replace('64500', `${as}`)}---
+{apiVersion: metallb.io/v1beta1, kind: BGPAdvertisement, spec: {${onlyOn('n2')}, ${field}},
+  metadata: {name: two, namespace: metallb-system, annotations: {${annotation}}}}\n`
+    const rows = await Promise.all(['n1', 'n2'].map((node) => plan({ ...byBgp(''), advertised }, node)))
+    expect(rows.map(({ share, why }) => (why?.includes('faults') ? why : share))).toEqual(shares)
   })
 
   test('a node without a pod of its own sends to all pods, despite the hints', async () => {
@@ -161,7 +224,9 @@ describe('the worst loss of a node', () => {
 describe('early marking cannot act, and the policy Local would leave no node to announce', () => {
   const base = { flags: MARKING, advertised: advertisementYaml('lan', onlyOn('n3')) }
   test.each<[Setting, RegExp, RegExp]>([
-    [{ flags: {} }, /is off/, /turn on early marking/],
+    [{ flags: {} }, /is off/, /turn on early marking: apply clarion-marking/],
+    [{ flags: {}, labels: { 'app.kubernetes.io/instance': 'lb' } }, /is off/, /markPodsOfLostNodes/],
+    [{ metallb: ['n2'] }, /do not report/, /--report-lost-nodes/],
     [{ nodes: { n1: '', n3: '' } }, /three speakers/, /PreferSameNode/],
     [{ controllers: ['n1'] }, /only controller/, /two controllers/],
     [{ flags: { 'mark-pods-of-lost-nodes': 'true' } }, /do not report/, /--report-lost-nodes/],

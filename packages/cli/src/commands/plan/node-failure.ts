@@ -22,7 +22,7 @@ export interface NodeFailureOptions extends CommonOptions {
 
 const ASSUMED = [
   'This concerns new connections. Open connections through the node, or to its pods, can break in every case.',
-  'Not checked: it assumes the default timers of Kubernetes, and that clarion doctor finds no problem.',
+  'Not checked: it assumes the default timers of Kubernetes, routers without policies of their own, and that clarion doctor finds no problem.',
 ]
 
 export async function planNodeFailure(connection: ClusterConnection, options: NodeFailureOptions): Promise<Answer> {

@@ -1,43 +1,26 @@
 /** The checks of `doctor` need more than the page follows: workloads, other programs, and the speakers' full states. They are read again and again. */
 
 import { isDeepStrictEqual } from 'node:util'
-import {
-  askControllers,
-  examineSettings,
-  findDeadNodes,
-  findInstallation,
-  findWantedNodes,
-  isProblem,
-  listLost,
-  reachPorts,
-  readNeighbours,
-  readStates,
-  readWorkloads,
-} from '@clarion/diagnosis'
+import { findInstallation, type Inspection, inspectCluster, listLost, reachPorts, readStates } from '@clarion/diagnosis'
 import type { Clock } from '@clarion/program'
 import type { CommonOptions } from '../../options.ts'
-import type { Inspection, Survey } from './view/survey.ts'
+import type { Survey } from './view/survey.ts'
 
 const FIRST_PAUSE_MS = 2_000
 const LONGEST_PAUSE_MS = 30_000
 /** A run asks up to a hundred speakers, so the pauses grow quickly. */
 const GROWTH = 4
 
-export async function inspectCluster({ connection, services, speakers }: Survey, options: CommonOptions): Promise<Inspection> {
-  const { client, facts, settings } = connection
-  const installation = client && (await findInstallation(client, { ...options, ...settings }))
+/** The installation's pods may have changed since the page was started. */
+export async function inspectAgain(survey: Survey, options: CommonOptions): Promise<Inspection> {
+  const { connection, speakers } = survey
+  const installation = connection.client && (await findInstallation(connection.client, { ...options, ...connection.settings }))
   const lost = listLost(speakers.nodes)
   const { ask } = reachPorts(() => connection.speakers().filter(({ from }) => !lost.includes(from)))
-  const [{ states }, controllers, neighbours, workloads, deadNodes] = await Promise.all([
-    ask('/state').then(readStates),
-    askControllers({ ...connection, ...(installation && { installation }) }),
-    readNeighbours(connection),
-    readWorkloads(services.idle, client),
-    findDeadNodes(facts, lost),
-  ])
-  const wantedNodes = neighbours && findWantedNodes(connection, neighbours, settings)
-  const problems = (await examineSettings(connection, neighbours, states, settings)).filter(isProblem)
-  return { states, ...(installation && { controllers }), neighbours, workloads, deadNodes, wantedNodes, problems }
+  return inspectCluster(
+    { ...survey, connection: { ...connection, ...(installation && { installation }) } },
+    readStates(await ask('/state')),
+  )
 }
 
 export interface Repeating {

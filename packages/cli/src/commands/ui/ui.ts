@@ -10,18 +10,18 @@
  */
 import { spawn } from 'node:child_process'
 import type { Change } from '@clarion/cluster'
-import { followCluster, followSpeakers } from '@clarion/diagnosis'
+import { followCluster, followSpeakers, type Inspection } from '@clarion/diagnosis'
 import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
 import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
 import type { CommonOptions } from '../../options.ts'
-import { inspectCluster, type Repeating, repeatCalmly } from './inspection.ts'
+import { inspectAgain, type Repeating, repeatCalmly } from './inspection.ts'
 import { servePage } from './server.ts'
 import { type Allocation, affectsAllocation, surveyAllocation } from './view/allocation.ts'
 import { buildView } from './view/build-view.ts'
 import { describeSubject } from './view/details.ts'
 import { findSubjects } from './view/search.ts'
 import { tabulateServices } from './view/services.ts'
-import { type Inspection, type Survey, surveyCluster } from './view/survey.ts'
+import { type Survey, surveyCluster } from './view/survey.ts'
 import { createViewStream } from './view-stream.ts'
 
 export interface UiOptions extends CommonOptions {
@@ -49,7 +49,7 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
   const inspect = async (): Promise<void> => {
     if (connection.away !== undefined) return
     // A second installation may have appeared. The page then says that it has not checked everything.
-    inspection = await inspectCluster(getSurvey(), options).catch((error: unknown) => {
+    inspection = await inspectAgain(getSurvey(), options).catch((error: unknown) => {
       if (!(error instanceof CommandRefused)) throw error
       return undefined
     })

@@ -3,7 +3,7 @@ import { type Ip, parseCidr } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { askByRoute, type RawSocket } from '../../evidence/ask-by-route.ts'
-import { routeFindings } from './route-findings.ts'
+import { routeFindings } from './route.ts'
 
 const VIP = ip('192.0.2.128')
 const SIX = ip('2001:db8::128')

@@ -3,7 +3,6 @@
 import { bgpWords } from '@clarion/core'
 import { readRoute, SUBJECT_KINDS, type Subject, type View } from '@clarion/ui'
 import { expect, test } from '@jest/globals'
-import { problem } from '../../../../../diagnosis/src/checks/finding.ts'
 import type { LiveConnection } from '../../../../../diagnosis/src/cluster/follow-cluster.ts'
 import { readWorkloads, type Workload } from '../../../../../diagnosis/src/cluster/service-objects.ts'
 import {
@@ -13,10 +12,10 @@ import {
   nodeYaml,
   poolYaml,
   reservationYaml,
-  SETTINGS,
   serviceYaml,
   testCluster,
 } from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { NOT_INSPECTED } from '../../../../../diagnosis/src/evidence/evidence.ts'
 import type { Move, NodeReport, SpeakersReport } from '../../../../../diagnosis/src/feed/report.ts'
 import { type OwnerReport, reportOwners } from '../../../../../diagnosis/src/reports/owners.ts'
 import type { PeerSession } from '../../../../../diagnosis/src/reports/peers.ts'
@@ -60,10 +59,8 @@ const down = (why: string): PeerSession => ({
 })
 
 async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Promise<Survey> {
-  const settings = SETTINGS
   const connection: LiveConnection = {
     ...(await testCluster(manifests)),
-    settings,
     place: '',
     polled: new Set(),
     away: undefined,
@@ -73,7 +70,7 @@ async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Pr
   const workloads = await readWorkloads([...connection.facts.services.values()], undefined)
   return {
     ...surveyCluster(connection, surveyAllocation(connection), { ...calm, ...heard, ...said }),
-    inspection: { problems: [], workloads },
+    inspection: { ...NOT_INSPECTED, workloads },
   }
 }
 
@@ -85,7 +82,9 @@ test.each<[level: string, title: string, text: string, manifests: string, said: 
   ['bad', '1 Service has no ready pod.', 'check the selector', POOL + WEB, {}],
   ['well', 'The only Service is announced', '"isBad":false', SERVED, { owners, sessions: [down('PeerDormant')] }],
   ['well', 'The only Service is announced', '"count":0', SERVED, { owners: [{ ...OWNER, node: null, from: 'bgp' }] }],
-  ['bad', 'There are no address pools.', 'create an IPAddressPool', '', {}],
+  ['well', 'The only Service is announced', 'No connection was tested', SERVED, { owners }],
+  ['unknown', 'No Service asks for an address', 'create an IPAddressPool', '', {}],
+  ['bad', 'There are no address pools. 1 Service waits.', 'solve its cause first', serviceYaml('new'), {}],
   ['bad', '1 Service waits.', 'no controller has written it yet', POOL + serviceYaml('new'), {}],
   ['bad', '1 Service is not announced.', 'create an L2Advertisement', UNADVERTISED + WEB + endpointsYaml('web', 'n1'), {}],
   ['bad', 'The configuration has 1 fault.', 'overlaps', SERVED + OVERLAP, { owners }],
@@ -111,7 +110,7 @@ test.each<[Workload, string, string]>([
   [{ is: 'unreadable' }, 'unknown', 'bad'],
   [{ is: 'missing', selector: 'app=typo' }, 'bad', 'bad'],
 ])('a Service without pods whose workload is %j', async (workload, level, look) => {
-  const inspection = { problems: [], workloads: new Map([['shop/web', workload]]) }
+  const inspection = { ...NOT_INSPECTED, workloads: new Map([['shop/web', workload]]) }
   const known = { ...(await survey(POOL + WEB)), inspection }
   expect([buildView(known, undefined, NOW).verdict.level, tabulateServices(readRoute(''), known).rows[0]?.at(-1)?.look]).toEqual([
     level,
@@ -121,7 +120,9 @@ test.each<[Workload, string, string]>([
 
 test('the page is not green before the checks of doctor have run, nor if one fails', async () => {
   const known = await survey(SERVED, { owners })
-  const levels = [undefined, { problems: [problem('limits', 'too low', 'raise it')] }].map(
+  const cilium = { config: {}, pools: ['team'], announcementPolicies: [] }
+  const neighbours = { cilium, daemonSets: [], taints: new Map(), annotatedRouters: [] }
+  const levels = [undefined, { ...NOT_INSPECTED, neighbours }].map(
     (inspection) => buildView({ ...known, inspection }, undefined, NOW).verdict.level,
   )
   expect(levels).toEqual(['unknown', 'bad'])
@@ -146,7 +147,10 @@ test('Services with one reason are one entry, and many reasons do not hide a los
 test('an address stands under its former node for ten minutes, and an unmeasured outage is not called 0', async () => {
   const moved = await survey(SERVED, { owners, moves: [MOVE] })
   const [soon, later] = [9, 11].map((minutes) => buildView(moved, undefined, NOW + minutes * 60_000))
-  expect(soon).toMatchObject({ nodes: [{ rows: [{ from: 'n2' }] }], moves: [{ isFresh: true, outage: null }] })
+  expect(soon).toMatchObject({
+    nodes: [{ rows: [{ from: 'n2' }] }],
+    moves: [{ isFresh: true, outage: null, to: 'shop/web went to n1' }],
+  })
   expect(later).toMatchObject({ nodes: [{ rows: [{ from: null }] }], moves: [{ isFresh: false }] })
 })
 
@@ -224,6 +228,7 @@ test.each([
   ['', 'new web api db six'],
   ['sort=Service', 'db api new six web'],
   ['descending&namespace=shop', 'six api web new'],
+  ['sort=Ready+pods&descending', 'web db api new six'],
   ['inPool=six', 'six'],
   ['state=pending', 'new'],
   ['state=no+ready+pod&inPool=lan', 'api db'],

@@ -28,7 +28,7 @@ import { code, compare, link, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
 import { listPools } from './pools.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findDoubts, findProblems, groupTroubles, listTroubles, type Problem, type Trouble } from './troubles.ts'
+import { findDoubts, groupTroubles, listFindings, listHeadlines, listProblems, listWarnings, type Trouble } from './troubles.ts'
 
 const MOST_HEADLINES = 3
 const MOST_NEEDS_OF_A_KIND = 5
@@ -39,15 +39,15 @@ const ZONE_LABEL = 'topology.kubernetes.io/zone'
 /** `last` is the view before. It stays on the page, in grey, while nothing newer can be known. */
 export function buildView(survey: Survey, last: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
-  const found = listTroubles(survey)
-  const [problems, doubts] = [findProblems(survey, found), findDoubts(survey, found)]
+  const found = listFindings(survey)
+  const [warnings, doubts] = [listWarnings(survey, found), findDoubts(survey)]
   const moves = speakers.moves.slice(0, MOST_MOVES)
   const view: View = {
     revision: now,
     cluster: connection.place,
     pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
-    verdict: judgeCluster(survey, problems, doubts),
-    needs: [...problems.map(({ troubles }) => troubles), doubts].flatMap(listNeeds),
+    verdict: judgeCluster(survey, listHeadlines(survey, found), warnings, doubts),
+    needs: [...listProblems(found), warnings, doubts].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
     movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
@@ -68,29 +68,25 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
 /** Green needs proof: every kind is read, the speakers answer now, and the checks that `doctor` shares have run. */
 function judgeCluster(
   { connection, allocation, speakers, services, inspection }: Survey,
-  problems: readonly Problem[],
+  headlines: readonly string[],
+  warnings: readonly Trouble[],
   doubts: readonly Trouble[],
 ): Verdict {
-  const isUnjudged = allocation.isBlind || (problems.length === 0 && services.unanswered.length > 0)
+  const isUnjudged = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
   if (isUnjudged) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
   const sum = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
   const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
-  if (problems.length > 0) {
-    const title = problems
-      .toSorted((a, b) => a.urgency - b.urgency)
-      .slice(0, MOST_HEADLINES)
-      .map(({ headline }) => `${headline}.`)
-      .join(' ')
-    return { level: 'bad', title, more: `${sum}.` }
-  }
-  const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads?.has(key))
+  if (headlines.length > 0) return { level: 'bad', title: `${headlines.slice(0, MOST_HEADLINES).join('. ')}.`, more: `${sum}.` }
+  const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads.has(key))
   if (!isInspected) return { level: 'unknown', title: sum, more: `Some checks have not run yet.${idle}` }
+  if (warnings.length > 0) return { level: 'unknown', title: sum, more: `Something may need attention.${idle}` }
   if (hasOtherAnnouncer(connection) && doubts.length === 0)
     return { level: 'well', title: 'No Service waits for an address', more: `Another program announces the addresses.${idle}` }
   if (!speakers.isLive)
     return { level: 'unknown', title: sum, more: `No speaker can be asked, so this is their last report to the cluster.${idle}` }
   if (doubts.length > 0) return { level: 'unknown', title: sum, more: `A part of the cluster cannot be checked.${idle}` }
-  return { level: 'well', title: sum, more: `Nothing waits.${idle}` }
+  const untested = services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
+  return { level: 'well', title: sum, more: `Nothing waits.${idle}${untested}` }
 }
 
 function sumUpServices(announced: number, all: number, isLive: boolean): string {

@@ -6,6 +6,7 @@ import {
   type Explanation,
   explainService,
   isFaulty,
+  joinEvidence,
   listReservedFor,
   type OwnerPart,
   type PeerSession,
@@ -23,7 +24,7 @@ import { bad, code, link, plain, soft, tabulate, tabulatePage } from './cells.ts
 import { describeMove, describeOutage } from './moves.ts'
 import { describePorts } from './services.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findProblems, groupTroubles, listTroubles, type Trouble } from './troubles.ts'
+import { groupTroubles, listFindings, listProblems, type Trouble } from './troubles.ts'
 
 interface Description {
   readonly title?: string
@@ -37,6 +38,8 @@ interface Description {
 
 /** Open details are fetched again with each change, so only the owners and a few others are asked. */
 const MOST_ASKED = 4
+/** A slow speaker must not keep the details empty. Its ServiceL2Status speaks for it. */
+const ANSWER_WITHIN_MS = 2_000
 
 const DESCRIBERS = {
   service: describeService,
@@ -61,7 +64,7 @@ export async function describeSubject(
   return {
     title,
     notes: away === undefined ? notes : [`${away} This is the last known state.`],
-    needs: groupTroubles(troubles ?? findProblems(survey).flatMap((problem) => problem.troubles.filter(isOwn))),
+    needs: groupTroubles(troubles ?? listProblems(listFindings(survey)).flat().filter(isOwn)),
     pools,
     tables: tables.map((table) => tabulatePage(table.title, table.rows, (row) => row, page)),
     command: command === undefined ? null : ['clarion', ...command, ...options].map(quoteForShell).join(' '),
@@ -93,7 +96,8 @@ async function describeService(key: string, survey: Survey): Promise<Description
     .sort((a, b) => Number(owners.has(b.from)) - Number(owners.has(a.from)))
     .slice(0, MOST_ASKED)
   const at = new Date().toISOString()
-  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked) }, at, listTroubles(survey))
+  const known = joinEvidence(survey, survey.inspection)
+  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked, ANSWER_WITHIN_MS) }, at, { known })
   const view = connection.facts.services.get(key)
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   return {
@@ -132,7 +136,7 @@ function tabulateExplanation({ addresses, pool, rests, decision, announcement, b
       plain(`${one.says} ${one.family ?? ''}`),
       soft(one.remedy),
     ]),
-    tabulate(from !== 'computed' ? 'Announced by' : 'Expected owner: no speaker was asked', owners, (one) => [
+    tabulate(from !== 'computed' ? 'Announced by' : 'Expected owner: no speaker answered', owners, (one) => [
       code(one.address),
       one.node === null ? bad('nobody') : link('node', one.node),
       describeHolding(one),

@@ -7,11 +7,13 @@ export const isFresh = ({ at }: Move, now: number): boolean => now - Date.parse(
 
 export function describeMove(move: Move, now: number): MoveRow {
   const { id, at, to, outageMs, addresses } = move
+  const services = [...new Set(addresses.map(({ service }) => service))]
+  const others = services.length > 1 ? ` and ${countOf(services.length - 1, 'more Service')}` : ''
   return {
     id,
     at,
     what: describeCause(move),
-    to: `${countOf(addresses.length, 'address', 'addresses')} went to ${nameNodes(to)}`,
+    to: `${services[0]}${others} went to ${nameNodes(to)}`,
     outage: describeOutage(outageMs),
     isFresh: isFresh(move, now),
   }
@@ -29,7 +31,7 @@ function describeCause({ because, from, to }: Move): string {
     case 'MemberJoined':
     case 'Started':
     case 'LinksBack':
-      return `${nameNodes(to)} became the preferred node`
+      return `${nameNodes(to)} ranks higher, and took over`
     default:
       return `${nameNodes(from)} handed over`
   }

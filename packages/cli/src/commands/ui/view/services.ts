@@ -1,7 +1,9 @@
 /** The table of Services. It is filtered, sorted and paged here, so the page gets only the rows that it shows. */
 import type { ServiceView } from '@clarion/core'
+import { countReadyPods } from '@clarion/diagnosis'
 import { familyOf, ipToInt } from '@clarion/inet'
 import type { Cell, Choice, Route, ServiceColumn, ServiceFilter, ServiceState, ServiceTable } from '@clarion/ui'
+import { countOf } from '@clarion/ui'
 import { bad, code, compare, link, plain, soft, tabulatePage } from './cells.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
 
@@ -29,7 +31,7 @@ export function listServices({ allocation, speakers, services, inspection }: Sur
     const node = owner && nodeWithTraffic(owner)
     return list(view, 'announced by a node', node ? link('node', node) : soft('none'))
   }
-  const isScaledDown = ({ key }: ServiceView) => inspection?.workloads?.get(key)?.is === 'scaled to zero'
+  const isScaledDown = ({ key }: ServiceView) => inspection?.workloads.get(key)?.is === 'scaled to zero'
   return [
     ...services.waiting.map((view) => list(view, 'pending', plain(''))),
     ...services.unanswered.map((view) => list(view, 'not announced', bad('not announced'))),
@@ -43,13 +45,15 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
   const sign = route.isDescending ? -1 : 1
   const shown = all
     .filter(passes(route))
-    .map((service) => ({ service, rank: RANKS[route.sort](service) }))
+    .map((service) => ({ service, rank: RANKS[route.sort](service, survey) }))
     .sort((a, b) => sign * compareRanks(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
   const toRow = ({ view, pool, owner }: ListedService): readonly Cell[] => [
     link('service', view.key),
     describeIps(view),
     plain(describePorts(view)),
     pool === '' ? plain('') : link('pool', pool),
+    plain(describePods(view, survey)),
+    plain(describePolicy(view)),
     owner,
   ]
   return {
@@ -79,7 +83,7 @@ export function hasPort({ ports }: ServiceView, wanted: string): boolean {
 
 type Rank = string | bigint
 
-const RANKS: Readonly<Record<ServiceColumn, (service: ListedService) => Rank>> = {
+const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, survey: Survey) => Rank>> = {
   Service: ({ view }) => view.key,
   // Pending Services come first, and IPv6 last.
   'External IP': ({
@@ -89,6 +93,8 @@ const RANKS: Readonly<Record<ServiceColumn, (service: ListedService) => Rank>> =
   }) => (ip === undefined ? -1n : ipToInt(ip) + (familyOf(ip) === 'ipv6' ? AFTER_IPV4 : 0n)),
   Ports: ({ view }) => describePorts(view),
   Pool: ({ pool }) => pool,
+  'Ready pods': ({ view }, survey) => describePods(view, survey),
+  Policy: ({ view }) => describePolicy(view),
   Node: ({ owner }) => owner.text,
 }
 
@@ -102,6 +108,14 @@ const countValues = (values: readonly string[]): readonly Choice[] =>
   Array.from(Map.groupBy(values, String), ([value, equal]) => ({ value, count: equal.length }))
     .filter(({ value }) => value !== '')
     .sort((a, b) => compare(a.value, b.value))
+
+function describePods(view: ServiceView, { connection: { facts, unread } }: Survey): string {
+  if (unread.has('EndpointSlice')) return 'unknown'
+  const { count, nodes } = countReadyPods(view, facts.endpoints.get(view.key) ?? [])
+  return count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
+}
+
+const describePolicy = ({ onlyLocalEndpoints }: ServiceView): string => (onlyLocalEndpoints ? 'Local' : 'Cluster')
 
 export const describeIps = ({ ips }: ServiceView): Cell => (ips.length === 0 ? bad('pending') : code(ips.join(', ')))
 

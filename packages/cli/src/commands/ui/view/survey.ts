@@ -1,20 +1,13 @@
 /** Everything that is known at one moment. The view, the search and the details are read from it. */
 import {
-  type Evidence,
-  type Finding,
   groupServices,
+  type Inspection,
   type LiveConnection,
   type OwnerReport,
   type ServiceGroups,
   type SpeakersReport,
 } from '@clarion/diagnosis'
 import type { Allocation } from './allocation.ts'
-
-/** The page reads these objects from time to time, for the checks that it shares with `doctor`. */
-export interface Inspection
-  extends Pick<Evidence, 'states' | 'controllers' | 'neighbours' | 'workloads' | 'deadNodes' | 'wantedNodes'> {
-  readonly problems: readonly Finding[]
-}
 
 export interface Survey {
   /** It is undefined until the first one has ended. */

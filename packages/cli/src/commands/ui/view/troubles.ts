@@ -1,17 +1,19 @@
-/** Arranges the troubles for "Needs attention", and adds the things that the page cannot see. */
+/** Arranges the findings for "Needs attention", and adds the things that the page cannot see. */
 
 import type { Unread } from '@clarion/cluster'
 import {
-  type Trouble as Found,
-  findTroubles,
+  arrangeByCause,
+  CHECKS,
+  type Found,
   hasOtherAnnouncer,
-  isFaulty,
-  listLost,
+  isProblem,
+  joinEvidence,
   MOST_NAMED,
-  type TroubleKind,
+  runChecks,
+  URGENCIES,
 } from '@clarion/diagnosis'
 import { isBgpKind } from '@clarion/kinds'
-import { type Cell, countOf, type Need } from '@clarion/ui'
+import type { Cell, Need } from '@clarion/ui'
 import { code, link, plain } from './cells.ts'
 import type { Survey } from './survey.ts'
 
@@ -24,74 +26,34 @@ export interface Trouble {
   readonly command?: string
 }
 
-/** The troubles of one kind, and their sentence in the verdict. */
-export interface Problem {
-  readonly headline: string
-  /** The verdict begins with the lowest: a symptom is more urgent than its cause. */
-  readonly urgency: number
-  readonly troubles: readonly Trouble[]
-}
+export const listFindings = (survey: Survey): readonly Found[] => runChecks(joinEvidence(survey, survey.inspection))
 
-type Headline = (troubles: readonly Found[], survey: Survey) => string
-
-const counted =
-  (one: string, many: string): Headline =>
-  ({ length }) =>
-    countOf(length, one, many)
-
-/** The most urgent comes first. The other kinds are no problems for `doctor` either. */
-const HEADLINES = new Map<TroubleKind, Headline>([
-  ['held-release', ({ length }) => `The addresses of ${countOf(length, 'Service')} would be released`],
-  ['no-pools', () => 'There are no address pools'],
-  ['waiting', counted('Service waits', 'Services wait')],
-  ['unanswered', counted('Service is not announced', 'Services are not announced')],
-  ['idle', counted('Service has no ready pod', 'Services have no ready pod')],
-  ['other-allocator', () => 'Cilium assigns IPs too'],
-  ['other-class', counted('Service has no load balancer', 'Services have no load balancer')],
-  ['external-ip', counted('Service lists an IP that nobody announces', 'Services list IPs that nobody announces')],
-  ['doubled', counted('address has several owners', 'addresses have several owners')],
-  ['conflict', counted('address is used by another machine', 'addresses are used by other machines')],
-  ['lost', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
-  ['lost-pods', counted('Service has pods on a lost node', 'Services have pods on a lost node')],
-  ['unsteady', counted('node is lost again and again', 'nodes are lost again and again')],
-  ['gossip-key', counted('speaker lacks the gossip key', 'speakers lack the gossip key')],
-  ['speaker', counted('speaker does not work', 'speakers do not work')],
-  ['gossip', counted('speaker is outside gossip', 'speakers are outside gossip')],
-  ['heartbeats', counted('speaker misses heartbeats', 'speakers miss heartbeats')],
-  ['link', counted('node has a fault', 'nodes have faults')],
-  ['refused', counted('request is refused', 'requests are refused')],
-  ['configuration', ({ length }) => `The configuration has ${countOf(length, 'fault')}`],
-  ['no-leader', () => 'No controller leads'],
-  ['controller', () => 'The controller cannot do its work'],
-  ['session', (_, survey) => sumUpSessions(survey)],
-  ['warning', ({ length }) => `The configuration has ${countOf(length, 'probable mistake')}`],
-  ['marking', () => 'Early marking is blocked'],
-])
-
-/** The inspection may be older than the speakers' report, so it does not count for a node that has come or gone since. */
-export function listTroubles({ inspection, ...survey }: Survey): readonly Found[] {
-  const lost = listLost(survey.speakers.nodes)
-  const deadNodes = new Set(lost.filter((node) => inspection?.deadNodes?.has(node)))
-  const states = inspection?.states?.filter(({ node }) => !lost.includes(node)) ?? []
-  return findTroubles({ ...survey, workloads: new Map(), ...inspection, deadNodes, states })
-}
-
-/** Causes come before their consequences. */
-export function findProblems(survey: Survey, found = listTroubles(survey)): readonly Problem[] {
-  const ofTroubles = [...Map.groupBy(found, ({ kind }) => kind)].flatMap(([kind, alike]) => {
-    const headline = HEADLINES.get(kind)?.(alike, survey)
-    return headline === undefined
-      ? []
-      : { headline, urgency: [...HEADLINES.keys()].indexOf(kind), troubles: alike.map(showTrouble) }
-  })
-  const troubles = (survey.inspection?.problems ?? []).map(
-    ({ check, message, remedy }): Trouble => ({ name: plain(check), state: 'check failed', message, remedy: remedy ?? '' }),
+/** The sentences of the verdict, the most urgent first. */
+export function listHeadlines(survey: Survey, found: readonly Found[]): readonly string[] {
+  const byKind = [...Map.groupBy(found.filter(isProblem), ({ kind }) => kind)]
+  return URGENCIES.flatMap((wanted) =>
+    byKind.flatMap(([kind, problems]) => {
+      const [urgency, write] = CHECKS[kind].headline ?? ['risk', () => `The check ${CHECKS[kind].check} fails`]
+      return urgency === wanted ? write(problems, survey) : []
+    }),
   )
-  const headline = countOf(troubles.length, 'check of doctor fails', 'checks of doctor fail')
-  return troubles.length === 0 ? ofTroubles : [...ofTroubles, { headline, urgency: HEADLINES.size, troubles }]
 }
 
-function showTrouble({ kind, name, is, state, since = null, message, remedy: whole }: Found): Trouble {
+/** Each group has the problems of one kind, and follows the group of its cause. */
+export const listProblems = (found: readonly Found[]): readonly (readonly Trouble[])[] =>
+  arrangeByCause(found.filter(isProblem)).map((group) => group.map(showTrouble))
+
+function showTrouble({
+  kind,
+  name = CHECKS[kind].check,
+  is,
+  state = '',
+  since = null,
+  message,
+  remedy: own,
+  causes: [cause],
+}: Found): Trouble {
+  const whole = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (own ?? '')
   const [remedy = '', command] = kind === 'held-release' ? whole.split(/ (?=kubectl )/) : [whole]
   return {
     name: is === undefined ? plain(name) : is === 'address' ? code(name) : link(is, name),
@@ -103,16 +65,16 @@ function showTrouble({ kind, name, is, state, since = null, message, remedy: who
   }
 }
 
-function sumUpSessions({ speakers }: Survey): string {
-  const faulty = speakers.sessions.filter(isFaulty)
-  const how = faulty.every(({ state }) => state === 'Down') ? 'down' : 'not in order'
-  return `${countOf(faulty.length, 'BGP session is', 'BGP sessions are')} ${how}`
-}
+/** The findings that are no problems, and yet have a fix. A workload that was not read yet is left out. */
+export const listWarnings = ({ inspection }: Survey, found: readonly Found[]): readonly Trouble[] =>
+  found
+    .filter((one) => !isProblem(one) && one.remedy !== null && (one.kind !== 'idle' || inspection?.workloads.has(one.name ?? '')))
+    .map(showTrouble)
 
 const bindRole = (role: string): string => `bind the role ${role} to your account: docs/command-line.md#rights has the commands`
 
 /** The things that the page cannot see. The role clarion-view omits BGPPeers on purpose, and sessions are known without them. */
-export function findDoubts(survey: Survey, found: readonly Found[]): readonly Trouble[] {
+export function findDoubts(survey: Survey): readonly Trouble[] {
   const { unread, client, lease } = survey.connection
   const kinds = [...unread.values()].filter(({ unread: kind }) => kind === 'BGPAdvertisement' || !isBgpKind(kind))
   const ofLease = {
@@ -121,13 +83,7 @@ export function findDoubts(survey: Survey, found: readonly Found[]): readonly Tr
     message: 'you may not get the Lease that names the leading controller',
     remedy: bindRole('clarion-view'),
   }
-  const unjudged = found.filter(({ kind, name }) => kind === 'idle-unjudged' && survey.inspection?.workloads?.has(name))
-  return [
-    ...unjudged.map(showTrouble),
-    ...kinds.map(describeUnread),
-    ...(client !== undefined && lease === undefined ? [ofLease] : []),
-    ...findUnasked(survey),
-  ]
+  return [...kinds.map(describeUnread), ...(client !== undefined && lease === undefined ? [ofLease] : []), ...findUnasked(survey)]
 }
 
 function describeUnread({ unread, why, message }: Unread): Trouble {

@@ -1,0 +1,70 @@
+import type { ConfigFault } from '@clarion/core'
+import { faultWithoutObject } from '@clarion/core'
+import { findForbidden } from '../../cluster/connection.ts'
+import { whyUnjudged } from '../../cluster/decide.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { hasOtherAnnouncer } from '../../evidence/survey.ts'
+import { describeHeldRelease } from '../../reports/address-words.ts'
+import { remedyFor } from '../../reports/remedies.ts'
+import { type Finding, note, problem, skipped } from '../finding.ts'
+
+const FAULTS_PAGE = 'docs/reference/configuration-faults.md'
+
+export function findHeldRelease({ connection, allocation: { isBlind, blocked, config } }: Evidence): readonly Finding[] {
+  if (isBlind || blocked === undefined || config === undefined) return []
+  const words = describeHeldRelease(blocked, connection.namespace)
+  return Array.from(blocked.lost.keys(), (name) => ({ level: 'problem', name, is: 'service', state: 'release held', ...words }))
+}
+
+export function findConfigurationFaults({ connection: { facts, unread }, allocation }: Evidence): readonly Finding[] {
+  const refused = allocation.isBlind ? [] : [...allocation.faults, ...allocation.bgpFaults]
+  const unjudged = whyUnjudged(unread, facts.config)
+  const remedy = 'correct the field that the message names'
+  return [
+    ...refused.map((fault) => describeFault('refused', fault)),
+    ...facts.faults.map(({ where, message }) => ({ ...problem(message, remedy), name: where, state: 'unreadable' })),
+    ...(unjudged === null ? [] : [skipped(unjudged)]),
+  ]
+}
+
+/** A new installation has no pool yet, and that hurts nobody. */
+export function findNoPools({ connection, allocation: { isBlind, config, services } }: Evidence): readonly Finding[] {
+  if (isBlind || config?.pools.length !== 0) return []
+  const remedy = remedyFor({ why: 'NoPools' }, connection.namespace)
+  const found =
+    services.length === 0
+      ? note('there is no pool yet', remedy)
+      : problem('there is no IPAddressPool, so no Service can get an address', remedy)
+  return [{ ...found, name: 'Address pools', state: 'none', line: found.message }]
+}
+
+export function findMistakes({ connection, allocation, services }: Evidence): readonly Finding[] {
+  if (allocation.isBlind) return []
+  // The Services of a pool without an advertisement have the same trouble, and a more exact remedy.
+  const silentPools = new Set(services.unanswered.map(({ allocatedFromPool }) => `IPAddressPool/${allocatedFromPool}`))
+  const isMeant = ({ fault, object }: ConfigFault) =>
+    (fault === 'PoolNotAdvertised' || fault === 'PoolOnlyBGPAdvertised') &&
+    (silentPools.has(object) || hasOtherAnnouncer(connection))
+  return allocation.warnings.filter((one) => !isMeant(one)).map((fault) => describeFault('probably a mistake', fault))
+}
+
+function describeFault(state: string, fault: ConfigFault): Finding {
+  const { object: name, fault: why, field, entry } = fault
+  if (why !== 'PoolUnknown' && why !== 'PeerUnknown')
+    return {
+      level: 'problem',
+      name,
+      state,
+      why,
+      message: faultWithoutObject(fault),
+      remedy: `${FAULTS_PAGE} has the fix for ${why}`,
+    }
+  const message = `${field} names ${JSON.stringify(entry)}, which does not exist`
+  const remedy = `correct the name, or create the ${why === 'PoolUnknown' ? 'IPAddressPool' : 'BGPPeer'}`
+  return { level: 'problem', name, state: 'unknown name', why, message, remedy }
+}
+
+export function describeAccount({ connection }: Evidence): readonly Finding[] {
+  const kind = findForbidden(connection)?.unread
+  return kind ? [skipped(`this account may not list ${kind} objects. Run clarion doctor with your own kubeconfig`)] : []
+}

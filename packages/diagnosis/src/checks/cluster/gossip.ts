@@ -1,0 +1,87 @@
+/** Finds the faults between speakers. Only the speakers know them. */
+import { describeLosses, SLOW_REMEDIES, type SpeakerState, UNSTEADY_REMEDY } from '@clarion/core'
+import { gossipPorts } from '../../cluster/gossip-ports.ts'
+import { nameSome } from '../../cluster/speaker-answers.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { type Finding, ok, problem, skipped } from '../finding.ts'
+import { findOutsiders, judgeNodes } from './speakers.ts'
+
+/** The speakers that answered, without those that are not ready or have no carrier. */
+function listFitSpeakers({ states }: Evidence): readonly SpeakerState[] {
+  return states.filter(({ missing, links }) => missing.length === 0 && links.items.some(({ carrier }) => carrier))
+}
+
+/** Every speaker should have all others among its gossip members. */
+export function findGossipOutsiders(evidence: Evidence): readonly Finding[] {
+  const gossiping = listFitSpeakers(evidence).flatMap(({ node, members }) =>
+    members?.more === 0 ? { node, members: new Set(members.items) } : [],
+  )
+  const apart = gossiping.flatMap(({ node, members }) =>
+    gossiping.filter((other) => !members.has(other.node)).map((other) => [node, other.node] as const),
+  )
+  const ports = gossipPorts(evidence.connection.facts.speakers.values())
+  const words = {
+    state: 'outside gossip',
+    message: 'its speaker cannot exchange gossip (memberlist) with other speakers',
+    remedy: `open port ${ports}, TCP and UDP, between the nodes in both directions`,
+  }
+  return findOutsiders(apart).map((name) => ({ level: 'problem', name, is: 'node', ...words }))
+}
+
+const UNHEARD_REMEDY =
+  'check their cables, and let EtherType 0x88B5 pass. If the switch isolates the ports of the nodes, each node answers for every address: ' +
+  'let these ports reach each other, or set speaker.fastFailureDetection=false (docs/network.md)'
+
+export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
+  speakers.unsteady.map(({ node: name, count }) => ({
+    ...problem(describeLosses(count), UNSTEADY_REMEDY),
+    name,
+    is: 'node',
+    state: 'lost again and again',
+  }))
+
+export function findUnheard(evidence: Evidence): readonly Finding[] {
+  const fit = listFitSpeakers(evidence)
+  const hasSenders = fit.filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined).length > 1
+  const troubled = new Set(judgeNodes(evidence).map(({ name }) => name))
+  return fit.flatMap(({ node: name, heartbeatsFrom, unheard: all }): readonly Finding[] => {
+    const unheard = all?.items.filter(({ node }) => !troubled.has(node)) ?? []
+    const hearsNobody = hasSenders && heartbeatsFrom?.items.length === 0
+    if (!hearsNobody && unheard.length === 0) return []
+    const links = nameSome([...new Set(unheard.map((one) => one.interface))])
+    const whom = hearsNobody ? 'any other node' : `${nameSome([...new Set(unheard.map(({ node }) => node))])} on ${links}`
+    const message = `it hears no heartbeats of ${whom}, so failover takes seconds`
+    return [{ ...problem(message, UNHEARD_REMEDY), name, is: 'node', state: 'no heartbeats', why: 'HeartbeatsNotHeard' }]
+  })
+}
+
+export function describeGossip(evidence: Evidence): readonly Finding[] {
+  const isTested = listFitSpeakers(evidence).filter(({ members }) => members !== null).length > 1
+  return [
+    isTested ? ok('all speakers that answered know each other') : skipped('fewer than two ready speakers with gossip answered'),
+  ]
+}
+
+export function describeHeartbeats(evidence: Evidence): readonly Finding[] {
+  const isTested = listFitSpeakers(evidence).filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined).length > 1
+  const found = isTested
+    ? ok('all that were asked hear heartbeats')
+    : skipped('fewer than two ready speakers with heartbeats answered')
+  return [found, ...slowFindings(evidence.states)]
+}
+
+/** A longer interval is no fault, because the bond or the number of speakers needs it. */
+function slowFindings(states: readonly SpeakerState[]): readonly Finding[] {
+  const all = states.flatMap(({ node, slowInterfaces = [] }) => slowInterfaces.map((one) => ({ node, ...one })))
+  return Array.from(
+    Map.groupBy(all, ({ why }) => why),
+    ([why, slow]) => {
+      const [nodes, links] = (['node', 'interface'] as const).map((field) =>
+        nameSome([...new Set(slow.map((one) => one[field]))]),
+      )
+      const ms = Math.max(...slow.map(({ intervalMs }) => intervalMs))
+      const remedy = why in SLOW_REMEDIES ? `. To shorten that, ${SLOW_REMEDIES[why]}` : ''
+      return ok(`${nodes}: heartbeats only every ${ms} ms on ${links} (${why}), so failover takes longer there${remedy}`)
+    },
+  )
+}

@@ -1,0 +1,47 @@
+import type { Words } from '../finding.ts'
+
+const NO_IMAGE = ['ImagePullBackOff', 'ErrImagePull', 'ErrImageNeverPull', 'InvalidImageName']
+
+/** Describes a container that does not run, by the kubelet's reason. */
+export function describeStop(
+  role: 'controller' | 'speaker',
+  reason: string,
+  { namespace, healthPort }: { readonly namespace: string; readonly healthPort: number },
+): Words {
+  const pods = `-n ${namespace} -l app.kubernetes.io/component=${role}`
+  const loop = (how: string) => `its container ${how}, and waits for a restart (CrashLoopBackOff)`
+  if (NO_IMAGE.includes(reason))
+    return {
+      message: 'its image cannot be pulled (ImagePullBackOff)',
+      remedy: 'push or import the image, correct its name, or add the registry’s credentials to imagePullSecrets',
+    }
+  if (reason === 'OOMKilled')
+    return { message: loop('ran out of memory'), remedy: `raise the memory limit in ${role}.resources, or in the LimitRange` }
+  // Both programs end with code 0 only when they are told to, and the kubelet tells them when the liveness probe fails.
+  if (reason === 'Completed')
+    return {
+      message: loop('was stopped by the kubelet'),
+      remedy: `let the kubelet’s probes reach TCP port ${healthPort} of ${role === 'speaker' ? '127.0.0.1 in the node’s firewall' : 'the pod'}`,
+    }
+  if (reason === 'Error') return { message: loop('has failed'), remedy: `read its last log: kubectl logs ${pods} --previous` }
+  return {
+    message: `its container does not run (${reason})`,
+    remedy: `read the events of the pod: kubectl describe pods ${pods}`,
+  }
+}
+
+/** `missing` has the words of /readyz. `Service: Unavailable` is a kind that the program cannot follow. */
+export function describeUnready(missing: readonly string[]): Words {
+  const forbidden = missing.filter((word) => word.endsWith(': Forbidden')).map((word) => word.split(':')[0])
+  if (forbidden.length > 0)
+    return {
+      message: `it may not list ${forbidden.sort().join(', ')}`,
+      remedy: 'give its account the roles of this release: apply the manifest or the chart again',
+    }
+  if (missing.some((word) => word.endsWith(': Unavailable') || word === 'LeaseNotReached'))
+    return { message: 'it does not reach the API server', remedy: REACH_API_SERVER }
+  return { message: missing.join(', '), remedy: 'if this lasts, read its log' }
+}
+
+export const REACH_API_SERVER =
+  'check the API servers, and that pods reach the Service default/kubernetes. Under a default-deny policy, set networkpolicies.enabled=true, and networkpolicies.apiPort to the API server’s port'

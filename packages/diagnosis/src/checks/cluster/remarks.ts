@@ -1,0 +1,74 @@
+/** Facts that help the reader of one Service's explanation. They would be too many for the whole cluster. */
+
+import type { ClusterFacts } from '@clarion/cluster'
+import { poolOfAll, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
+import { isBgpKind } from '@clarion/kinds'
+import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
+import { type Decided, whyUnjudged } from '../../cluster/decide.ts'
+import { isUnread } from '../../cluster/reading.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { hasOtherAnnouncer } from '../../evidence/survey.ts'
+import { findUnshared } from '../../reports/address-faults.ts'
+import { computedPart } from '../../reports/announcement-part.ts'
+import { bgpPart } from '../../reports/bgp-part.ts'
+import { nodeOf } from '../../reports/foreign-addresses.ts'
+import { type Finding, note } from '../finding.ts'
+
+export function listRemarks({ connection, focus }: Evidence): readonly Finding[] {
+  if (isUnread(focus)) return []
+  const { view, decided } = focus
+  const { facts, unread } = connection
+  const remarks = [
+    ...(view.unknownAnnotations ?? []),
+    ...(view.hints ?? []),
+    ...addressesOfNodes(view, facts, decided),
+    ...closedByNetBox(view, decided),
+    ...(findUnshared(facts, decided).get(view.key) ?? []).map(({ message }) => message),
+    ...decided.faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
+    ...decided.bgpFaults.map(({ message }) => `the BGP objects are refused, and the last valid ones stay in force: ${message}`),
+    ...whyNotAdvertised(view, connection, decided),
+    ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
+    ...connection.unknownNames,
+    ...[...unread.values()].filter((one) => !isBgpKind(one.unread) && one.unread !== 'ConfigurationState').map(whyUnread),
+    whyUnjudged(unread, facts.config) ?? [],
+  ]
+  return remarks.flat().map((message) => ({ ...note(message), name: view.key, is: 'service', line: message }))
+}
+
+/** An advertisement that is meant for the Service may have a wrong name or selector. */
+function whyNotAdvertised(view: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
+  const { no, advertisements } = computedPart(view.key, connection, decided, '')
+  if (no?.why !== 'NoMatchingAdvertisement' || bgpPart(view, connection, decided)?.no === null) return []
+  if (hasOtherAnnouncer(connection)) return ['there is no speaker and no advertisement, so another program must announce it']
+  const pool = poolOfAll(view, decided.config?.pools ?? [])?.name
+  const others = (decided.config?.l2Advertisements ?? []).filter(
+    ({ name, pools }) => pools.has(pool ?? '') && !advertisements.includes(name),
+  )
+  return [
+    ...others.map(
+      ({ name }) => `L2Advertisement/${name} covers the pool, but its spec.serviceSelectors do not match the Service`,
+    ),
+    ...decided.warnings
+      .filter(({ object }) => object === `IPAddressPool/${pool}` || object.startsWith('L2Advertisement/'))
+      .map(({ message }) => message),
+  ]
+}
+
+/** Without this note the remedies are misleading: they would add the address to a pool. */
+function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index: { pools } }: Decided): readonly string[] {
+  if (pools === undefined) return []
+  return ips.flatMap((ip) => {
+    const home = nodeOf(ip, nodes)
+    if (home === undefined || pools.find(ip) !== undefined) return []
+    return [
+      `${ip} belongs to node ${home.name}: another load balancer has written it, such as ServiceLB of K3s. Stop that program, and do not add the address to a pool`,
+    ]
+  })
+}
+
+function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
+  return ips.flatMap((ip) => {
+    const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
+    return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is closed by NetBox: ${why}`
+  })
+}

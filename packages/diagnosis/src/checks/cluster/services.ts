@@ -1,0 +1,149 @@
+/** Finds the symptoms: the Services that clients cannot reach, each with its reason. */
+
+import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
+import { countOf } from '@clarion/ui'
+import type { ClusterConnection } from '../../cluster/connection.ts'
+import { ifRead } from '../../cluster/reading.ts'
+import type { Workload } from '../../cluster/service-objects.ts'
+import { statusesOf } from '../../cluster/statuses.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { areOwnersKnown, hasOtherAnnouncer, listUnannounced } from '../../evidence/survey.ts'
+import { findConflict, findIdleExternalIps } from '../../reports/address-faults.ts'
+import { computedPart } from '../../reports/announcement-part.ts'
+import { bgpPart } from '../../reports/bgp-part.ts'
+import { type Reason, usesLayer2 } from '../../reports/explanation.ts'
+import { describeUnannounced } from '../../reports/unannounced.ts'
+import { nameNodes } from '../../words/name-nodes.ts'
+import { type Finding, ok, skipped } from '../finding.ts'
+
+/** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
+const MOST_ELECTIONS = 100
+/** A Service in a folder without a creationTimestamp gets one in 1970. */
+const EARLIEST_CREATION = Date.UTC(2000)
+const UNREPORTED = {
+  why: 'NoSpeakerAnnounces',
+  message: 'no speaker reports that it announces the IP',
+  remedy: 'run clarion explain for the Service, which shows why each node does not',
+}
+const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
+
+export function findUnannounced(evidence: Evidence): readonly Finding[] {
+  const around = { connection: evidence.connection, config: evidence.allocation.config }
+  return listUnannounced(evidence).map((view, i) => {
+    const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
+    return { level: 'problem', name: view.key, is: 'service', state: 'not announced', ...reason }
+  })
+}
+
+/** A workload that was not read yet is as unknown as one that may not be read. */
+function judgeIdle({ connection, allocation, services, workloads }: Evidence): readonly Finding[] {
+  const levels = { missing: 'problem', 'not ready': 'problem', unreadable: 'warning', 'scaled to zero': 'note' } as const
+  return services.idle.map((view) => {
+    const workload: Workload | undefined = workloads.has(view.key) ? workloads.get(view.key) : { is: 'unreadable' }
+    const reason = describeUnannounced(NO_ENDPOINTS, view, { connection, config: allocation.config, workload })
+    return { level: levels[workload?.is ?? 'missing'], name: view.key, is: 'service', state: 'no ready pod', ...reason }
+  })
+}
+
+export const findIdle = (evidence: Evidence): readonly Finding[] => judgeIdle(evidence).filter(({ level }) => level !== 'note')
+
+export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
+  judgeIdle(evidence)
+    .filter(({ level }) => level === 'note')
+    .map((one) => ({ ...one, remedy: null, line: `${one.name} is not announced, because ${one.message}`, likeness: 'all' }))
+
+export function findExternalIps({ connection, allocation }: Evidence): readonly Finding[] {
+  const found = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]
+  return found.map(([name, words]) => ({ level: 'problem', name, is: 'service', state: 'IP not requested', ...words }))
+}
+
+export function findWaiting({ connection, allocation, services }: Evidence): readonly Finding[] {
+  const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
+  return (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => {
+    const since = created > EARLIEST_CREATION ? new Date(created).toISOString() : null
+    return {
+      level: 'problem',
+      name: key,
+      is: 'service',
+      state: 'no address',
+      since,
+      ...(allocation.refusals.get(key) ?? unwritten),
+    }
+  })
+}
+
+/** Such a Service keeps its address for now. With a refused configuration the rules refuse every Service. */
+export function findRefused({ allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
+  return (isBlind || config === undefined ? [] : services).flatMap(({ key, ips }) => {
+    const reason = ips.length > 0 ? refusals.get(key) : undefined
+    if (reason === undefined || reason.why === 'MassReleaseHeld') return []
+    return { level: 'problem', name: key, is: 'service', state: 'request refused', ...reason }
+  })
+}
+
+/** The rules give an address that the status does not show. */
+export function whyNotYet({ lease }: ClusterConnection): string {
+  const given = 'an IP is free for it'
+  if (lease === undefined) return `${given}, but no controller has written it yet. Is one running?` // a folder, or an account with few rights
+  if (lease === 'absent') return `${given}, but no controller has led here yet. Is one running?`
+  if (lease?.holder === '') return `${given}, but no controller leads. Is one running?`
+  return `${given}, but the controller has not written it yet`
+}
+
+/** A pending Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */
+export function findOtherClass({ connection: { facts, client, settings } }: Evidence): readonly Finding[] {
+  const { lbClass } = settings
+  const isOrphan = (view: ServiceView) =>
+    view.isLoadBalancer && !isOurs(view, lbClass) && view.ips.length === 0 && view.assignedCondition === undefined
+  const wanted = lbClass === undefined ? 'without spec.loadBalancerClass' : `with spec.loadBalancerClass: ${lbClass}`
+  const words = {
+    state: 'no address',
+    why: 'OtherClass',
+    message: 'Clarion ignores it because of its class, and no other load balancer has given it an IP',
+    remedy: `recreate the Service ${wanted}, or start the load balancer of its class`,
+  }
+  const orphans = client === undefined ? [] : [...facts.services.values()].filter(isOrphan)
+  return orphans.map(({ key }) => ({ level: 'problem', name: key, is: 'service', ...words }))
+}
+
+/** A speaker's word comes first. The condition comes after the rules, because it is old while no controller leads. */
+function whyUnanswered(view: ServiceView, mayCompute: boolean, { connection, allocation }: Evidence): Reason {
+  const reported = readUnanswered(statusesOf(view.key, connection.facts).find(({ unanswered }) => unanswered)?.unanswered ?? '')
+  if (reported !== undefined) return reported
+  if (!mayCompute || allocation.isBlind) return readUnanswered(view.announcedCondition?.message ?? '') ?? UNREPORTED
+  const announcement = computedPart(view.key, connection, allocation, '')
+  const bgp = bgpPart(view, connection, allocation)
+  return (usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no) ?? UNREPORTED
+}
+
+export function findSeveralOwners({ speakers }: Evidence): readonly Finding[] {
+  return speakers.disagreements.map(({ address, nodes }) => {
+    const message = `${nameNodes(nodes)} answer at the same time`
+    const remedy = 'it ends within seconds, unless their speakers do not hear each other: see docs/network.md'
+    return { level: 'problem', name: address, is: 'address', state: 'several owners', message, remedy }
+  })
+}
+
+export function findConflicts({ speakers, connection, neighbours }: Evidence): readonly Finding[] {
+  const conflicts = new Map<string, Finding>()
+  for (const owner of speakers.owners) {
+    const words = findConflict(owner, connection.facts, ifRead(neighbours))
+    if (words)
+      conflicts.set(`${owner.address} ${owner.service}`, {
+        level: 'problem',
+        name: owner.service,
+        is: 'service',
+        state: 'conflict',
+        ...words,
+      })
+  }
+  return [...conflicts.values()]
+}
+
+export function describeOwners(evidence: Evidence): readonly Finding[] {
+  if (hasOtherAnnouncer(evidence.connection)) return [skipped('the program that announces is not checked')]
+  if (!areOwnersKnown(evidence)) return [skipped('no speaker could be asked, and no report of a speaker can be read')]
+  const { size } = new Set(evidence.speakers.owners.filter(({ from }) => from !== 'nobody').map(({ address }) => address))
+  const source = evidence.states.length > 0 ? '' : ', as the speakers have last reported to the cluster'
+  return [ok(`${countOf(size, 'address is', 'addresses are')} announced, none by two nodes${source}`)]
+}

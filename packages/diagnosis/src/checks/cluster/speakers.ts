@@ -1,0 +1,167 @@
+/** Finds the faults of single speakers. Pods and Nodes show most of them, so they are also found if no speaker can be asked. */
+import { type SpeakerPodView, standingRemedy } from '@clarion/core'
+import { isUnread } from '../../cluster/reading.ts'
+import { nameSome, silenceNotes } from '../../cluster/speaker-answers.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { hasNoLeader, hasOtherAnnouncer } from '../../evidence/survey.ts'
+import type { NodeReport } from '../../feed/report.ts'
+import { type Finding, ok, skipped } from '../finding.ts'
+import { findWantedNodes } from '../settings/neighbours.ts'
+import { describeStop, describeUnready } from './pod-words.ts'
+
+/** A new pod is ready well within this time, so an update is no trouble. */
+const STARTS_WITHIN_MS = 30_000
+const OTHER_KEY = 'OtherGossipKey: '
+
+interface NodeFault extends Omit<Finding, 'level'> {
+  readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
+}
+
+export const findNodeFaults =
+  (wanted: NodeFault['kind']) =>
+  (evidence: Evidence): readonly Finding[] =>
+    judgeNodes(evidence).flatMap(({ kind, ...fault }) => (kind === wanted ? { level: 'problem', ...fault } : []))
+
+/** Each node has one fault at most: the one that explains its others. */
+export function judgeNodes(evidence: Evidence): readonly NodeFault[] {
+  const pods = Map.groupBy(evidence.connection.facts.speakers.values(), ({ node }) => node)
+  const ofNodes = evidence.speakers.nodes.flatMap((node): readonly NodeFault[] => {
+    const pod = pods.get(node.name)?.find(({ state }) => state !== 'terminating')
+    const words = judgeMachine(node, pod, evidence) ?? judgeSpeaker(node, pod, evidence)
+    return words === undefined ? [] : [{ ...words, name: node.name, is: 'node' }]
+  })
+  return [...findOtherKeys(evidence), ...findMissingPods(evidence), ...ofNodes]
+}
+
+function judgeMachine(
+  { name, lost, links, version }: NodeReport,
+  pod: SpeakerPodView | undefined,
+  { connection }: Evidence,
+): NodeFault | undefined {
+  const dark = links.filter(({ carrier }) => carrier === false).map((link) => link.name)
+  const gone = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
+  if (lost !== null && dark.length > 0 && !links.some(({ carrier }) => carrier))
+    return { ...gone, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
+  if (version === null && connection.facts.nodes.get(name)?.notReady)
+    return {
+      ...gone,
+      message: 'Kubernetes reports the node as not ready',
+      remedy: 'check the node: its power, network and kubelet',
+    }
+  if (version === null && pod?.stoppedBy !== undefined)
+    return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
+  if (lost !== null) return { ...gone, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
+  if (dark.length === 0) return undefined
+  const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
+  return { kind: 'link', state: 'link down', message: `there is no carrier on ${dark.join(', ')}`, remedy }
+}
+
+function judgeSpeaker(
+  { name, missing: all, version }: NodeReport,
+  pod: SpeakerPodView | undefined,
+  { connection, now }: Evidence,
+): NodeFault | undefined {
+  const state = 'speaker not ready'
+  const missing = all.filter((word) => !word.startsWith(OTHER_KEY))
+  const isStarting = version === null ? pod?.state === 'starting' : missing.includes('NotSynced')
+  if (isStarting && connection.facts.nodesWithoutGossipSecret?.has(name)) {
+    const message = 'it waits for the Secret with the gossip key, which the controller creates'
+    const remedy = hasNoLeader(connection) ? 'repair the controller' : 'wait a minute, then read the log of the controller'
+    return { kind: 'gossip-key', state, message, remedy }
+  }
+  if (missing.length > 0) return { kind: 'speaker', state, ...describeUnready(missing) }
+  const isOverdue = pod?.state === 'starting' && now - (pod.unreadySince ?? 0) > STARTS_WITHIN_MS
+  if (!isOverdue || all.length > 0) return undefined
+  const readLog = `read its log: kubectl logs -n ${connection.namespace} -l app.kubernetes.io/component=speaker`
+  if (version === null) return { kind: 'speaker', state, message: 'its pod is not ready', remedy: readLog }
+  const { remedy } = describeStop('speaker', 'Completed', connection.settings)
+  return { kind: 'speaker', state, message: 'the speaker works, but its pod is not ready', remedy }
+}
+
+/** Speakers read the key when they start. If the others restart before one with a former key, it is left alone. */
+function findOtherKeys({ speakers, states, connection }: Evidence): readonly NodeFault[] {
+  const nodes = new Map(Array.from(connection.facts.speakers.values(), ({ ip, node }): [string, string] => [ip, node]))
+  const nodeAt = (address: string) => nodes.get(address) ?? address
+  const apart = speakers.nodes.flatMap(({ name, missing }) =>
+    missing.filter((word) => word.startsWith(OTHER_KEY)).map((word) => [name, nodeAt(word.slice(OTHER_KEY.length))] as const),
+  )
+  const other = {
+    state: 'other gossip key',
+    why: 'OtherGossipKey',
+    message: 'other speakers cannot read its gossip',
+    remedy: 'restart its speaker, and check that it mounts the same Secret as the others',
+  }
+  const former = {
+    state: 'former gossip key',
+    message: 'its speaker knows no newer key',
+    remedy: 'restart it before any other speaker',
+  }
+  const onFormerKey = new Set(states.flatMap(({ onFormerKey = [] }) => onFormerKey.map(nodeAt)))
+  return [
+    ...findOutsiders(apart).map((name): NodeFault => ({ kind: 'gossip-key', name, ...other })),
+    ...Array.from(onFormerKey, (name): NodeFault => ({ kind: 'gossip-key', name, ...former })),
+  ]
+}
+
+/** Takes pairs of nodes that cannot talk, and returns the nodes that are in the most pairs. Both sides of a pair blame the other. */
+export function findOutsiders(pairs: readonly (readonly [string, string])[]): readonly string[] {
+  const distinct = new Map(pairs.map((pair) => [pair.toSorted().join(), pair]))
+  const counts = Map.groupBy([...distinct.values()].flat(), (node) => node)
+  const most = Math.max(...Array.from(counts.values(), ({ length }) => length))
+  return [...counts].flatMap(([node, { length }]) => (length === most ? node : [])).sort()
+}
+
+/** An operator keeps speakers off a node on purpose. This does harm only if no second speaker is left for a failover. */
+function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFault[] {
+  const wantedNodes = isUnread(neighbours) ? undefined : findWantedNodes(connection, neighbours)
+  const { facts, namespace } = connection
+  const events = `kubectl -n ${namespace} describe daemonsets`
+  const remedy =
+    facts.speakers.size === 0
+      ? `see the DaemonSet’s events for causes such as PodSecurity: ${events}. If another program announces, delete the advertisements`
+      : `add the node’s taints to speaker.tolerations, check speaker.nodeSelector, or read the events: ${events}`
+  return listNodesWithoutSpeaker(connection)
+    .filter((name) => facts.speakers.size < 2 || wantedNodes?.has(name))
+    .map((name) => ({
+      kind: 'speaker',
+      name,
+      is: 'node',
+      state: 'no speaker',
+      message: 'the DaemonSet has no running pod there',
+      remedy,
+    }))
+}
+
+function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly string[] {
+  const { facts, unread, client } = connection
+  const isFolderWithoutPods = client === undefined && facts.speakers.size === 0
+  if (unread.has('Pod') || isFolderWithoutPods || hasOtherAnnouncer(connection)) return []
+  const served = new Set(Array.from(facts.speakers.values(), ({ node }) => node))
+  return [...facts.nodes.keys()].filter((name) => !served.has(name)).sort()
+}
+
+export function describeSpeakers({ connection, speakers }: Evidence): readonly Finding[] {
+  if (hasOtherAnnouncer(connection))
+    return [ok('there is no speaker and no advertisement, so another program must announce the addresses')]
+  const { unread } = connection
+  const without = listNodesWithoutSpeaker(connection)
+  const others =
+    without.length === 0 ? '' : `. None runs on ${nameSome(without)}: see speaker.tolerations and speaker.nodeSelector`
+  const names = speakers.nodes.map(({ name }) => name)
+  return [
+    ...(unread.has('Node') || unread.has('Pod')
+      ? [skipped('Nodes or pods may not be listed, so missing speakers are not found')]
+      : []),
+    ...(names.length === 0 ? [] : [ok(`${speakers.isLive ? 'they' : 'their pods'} run on ${nameSome(names)}${others}`)]),
+  ]
+}
+
+export function listUnasked({ connection, states, silent }: Evidence): readonly Finding[] {
+  const [asked, reachable] = [states.length + silent.length, connection.speakers().length]
+  return [...(asked < reachable ? [`only ${asked} of ${reachable} speakers were asked`] : []), ...silenceNotes(silent)].map(
+    skipped,
+  )
+}
+
+export const describeCarriers = ({ states }: Evidence): readonly Finding[] =>
+  states.length === 0 ? [] : [ok('every link that announces has a carrier')]

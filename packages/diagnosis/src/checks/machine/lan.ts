@@ -1,0 +1,78 @@
+import type { SpeakerState } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import { ifRead, isUnread, type Reading } from '../../cluster/reading.ts'
+import { indexAnswering, nameSome } from '../../cluster/speaker-answers.ts'
+import type { ArpAnswer, EchoAnswers } from '../../evidence/ask-lan.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { listOwnLinks, type Machine, ON_A_NODE } from '../../evidence/machine.ts'
+import { describeConflict } from '../../reports/address-faults.ts'
+import { type Finding, isProblem, ok, problem, skipped } from '../finding.ts'
+
+/** Two nodes may answer on two LANs, so the answers are compared link by link. */
+export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far'>, cluster: Witnesses): readonly Finding[] {
+  const unasked = far.length === 0 ? [] : [skipped(`no LAN of this machine has the subnet of ${nameSome(far)}. ${ON_A_NODE}`)]
+  if (isUnread(arp)) return [...unasked, skipped(`ARP cannot be checked from here: ${arp.failure}`)]
+  if (arp.length + far.length === 0) return [skipped('there is no IPv4 address to ask for')]
+  const findings = [...Map.groupBy(arp, ({ address }) => address)].flatMap(([name, answers]): readonly Finding[] => {
+    const judged = answers.flatMap((answer) => judgeAnswer(answer, here, cluster) ?? [])
+    const isSilent = judged.length === 0 && listOwnLinks(here, name).length === 0
+    const where = answers.map(({ link }) => link).join(', ')
+    const found = isSilent
+      ? [{ ...problem(`no machine answers ARP for ${name} on ${where}`, LET_ARP_PASS), likeness: where }]
+      : judged
+    return found.map((one) => (isProblem(one) ? { ...one, name, is: 'address', line: one.message } : one))
+  })
+  return [...unasked, ...findings]
+}
+
+type Witnesses = Pick<Evidence, 'states' | 'neighbours'>
+
+const LET_ARP_PASS =
+  'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)'
+
+/** Returns undefined if no machine answers. */
+function judgeAnswer(
+  answer: ArpAnswer,
+  here: SpeakerState | undefined,
+  { states: speakers, neighbours }: Witnesses,
+): Finding | undefined {
+  const { address, link } = answer
+  const [where, macs] = [`on ${link}`, [...answer.macs]]
+  const [only, ...others] = macs
+  const isOurs = here !== undefined && listOwnLinks(here, address).includes(link)
+  if (others.length > 0 || (isOurs && only !== undefined)) {
+    const one = (isOurs ? [here] : speakers).find((speaker) => macs.every((mac) => linkWith(mac, speaker) !== undefined))
+    if (one !== undefined) {
+      const names = macs.map((mac) => linkWith(mac, one)).join(' and ')
+      return ok(`${address} is answered by node ${one.node} alone; more than one of its links is on this LAN (${names})`)
+    }
+    const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => linkWith(mac, speaker))?.node }))
+    const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))
+    const message = `${address} is answered by ${[...(isOurs ? ['this node'] : []), ...names].join(' and ')} ${where}`
+    const owner = indexAnswering(speakers).get(address)?.[0]?.owner
+    const rival = machines.find(({ node }) => node === undefined) ?? machines.find(({ node }) => node !== owner)
+    const remedy = rival?.node && describeConflict(address, rival, ifRead(neighbours)).remedy
+    return problem(message, remedy ?? 'find the machine whose MAC is not that of a node: it has this address, or proxy ARP')
+  }
+  if (isOurs) return ok(`${address} is answered by this node alone ${where}`)
+  return only === undefined ? undefined : ok(`${address} is answered by ${only} ${where}`)
+}
+
+const linkWith = (mac: string, { links }: SpeakerState): string | undefined => links.items.find((link) => link.mac === mac)?.name
+
+/** `runsIpvs`: kube-proxy runs in ipvs mode, and the node that answers for an address also has it. */
+export function echoFindings(asked: Reading<EchoAnswers>, runsIpvs: boolean): readonly Finding[] {
+  if ('failure' in asked) return [skipped(`ICMP echo cannot be sent from here: ${asked.failure}`)]
+  if (asked.asked.length === 0) return [skipped('no other machine answers ARP here, so no ICMP echo is requested')]
+  return asked.asked.map((address) => finding(address, asked.answered.has(address), runsIpvs))
+}
+
+function finding(address: Ip, answers: boolean, runsIpvs: boolean): Finding {
+  if (answers) return ok(`${address} answers ICMP echo`)
+  if (!runsIpvs)
+    return ok(`${address} answers no ICMP echo. This is usual: the service proxy forwards only the ports of the Service`)
+  return problem(
+    `${address} answers no ICMP echo, but it should: with kube-proxy in mode ipvs the node has the address`,
+    'run clarion doctor on the node that announces it',
+  )
+}

@@ -1,0 +1,68 @@
+import { familyOf } from '@clarion/inet'
+import { type CountingLinks, findNeededFilter, judgeLink, type Link, type ReversePathFilter } from '@clarion/link/rules'
+import type { Machine, ReadText, Selection } from '../../evidence/machine.ts'
+import { type Finding, note, ok, problem, skipped } from '../finding.ts'
+import { CONF, settingOf } from './kernel.ts'
+
+const FILTERS: readonly ReversePathFilter[] = ['off', 'strict', 'loose']
+
+/** With BGP, and if no address is known, clients may come by any link. */
+export function reversePathFindings(
+  read: ReadText,
+  links: CountingLinks | undefined,
+  selections: readonly Selection[],
+  usesBgp = false,
+): readonly Finding[] {
+  if (links === undefined) return [skipped('the links cannot be listed')]
+  if (links.counting.length < 2) return [ok('fewer than two links announce, so it has no effect')]
+  const readFilter = (name: string) => Number.parseInt(read(`${CONF}/${name}/rp_filter`) ?? '', 10)
+  const all = readFilter('all')
+  if (Number.isNaN(all)) return [skipped(`${CONF}/all/rp_filter cannot be read`)]
+  const withClients = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
+  const findings = links.counting.flatMap((link) => {
+    const value = Math.max(all, readFilter(link.name) || 0) // the kernel takes the higher one (ip-sysctl)
+    const needed = findNeededFilter(link, FILTERS[value] ?? 'loose')
+    if (needed === 'loose' && (withClients.has(link) || usesBgp || selections.length === 0)) return reportStrictFilter(link)
+    return needed === 'off' && withClients.has(link) ? reportMissingAddress(link, value) : []
+  })
+  return findings.length > 0 ? findings : [ok('it lets the packets of clients pass on all announcing links')]
+}
+
+/** Clients are on the links that an advertisement names. Without names they are in the subnet of the address, or else anywhere. */
+function findLinksWithClients({ counting, onlyByName }: CountingLinks, { address, interfaces }: Selection): readonly Link[] {
+  if (familyOf(address) !== 'ipv4') return []
+  if (interfaces !== 'all') return counting.filter(({ name }) => interfaces.includes(name))
+  const selected = counting.filter(({ index, carrier }) => carrier && !onlyByName.has(index))
+  const inSubnet = selected.filter((link) => judgeLink(link, address) === 'InSubnet')
+  return inSubnet.length > 0 ? inSubnet : selected
+}
+
+const reportStrictFilter = ({ name }: Link): Finding =>
+  problem(
+    `${name} drops packets that arrive on another link than the answer leaves by (rp_filter 1)`,
+    `sysctl ${settingOf('ipv4', name, 'rp_filter=2')}`,
+  )
+
+const reportMissingAddress = ({ name }: Link, value: number): Finding =>
+  problem(
+    `${name} has no IPv4 address, so it drops the packets of clients whose answer leaves by another link (rp_filter ${value})`,
+    `if ${name} has no clients, leave it out of spec.interfaces of the L2Advertisement. Otherwise give it an address, or run ` +
+      `sysctl ${settingOf('ipv4', 'all', 'rp_filter=0')} ${settingOf('ipv4', name, 'rp_filter=0')}`,
+  )
+
+/** It is only a note, because proxies in eBPF or Open vSwitch, and pods on the host network, need no forwarding. */
+export function checkForwarding({ here, read, links, selections, usesBgp }: Machine): readonly Finding[] {
+  if (here === undefined || links === undefined) return []
+  const withClients = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
+  const used = links.counting.filter((link) => withClients.has(link) || usesBgp || selections.length === 0)
+  // For IPv6 only the setting `all` decides (ip-sysctl).
+  const ofIpv6 = selections.some(({ address }) => familyOf(address) === 'ipv6') ? [['ipv6', 'all'] as const] : []
+  return [...used.map(({ name }) => ['ipv4', name] as const), ...ofIpv6].map(([family, link]) => {
+    const [setting, value] = [settingOf(family, link, 'forwarding'), read(`/proc/sys/net/${family}/conf/${link}/forwarding`)]
+    const name = family === 'ipv4' ? link : 'IPv6'
+    if (value === undefined) return skipped(`${setting} cannot be read`)
+    if (value.trim() !== '0') return ok(`the kernel forwards the packets of ${name}`)
+    const line = `forwarding is off for ${name}, so clients do not reach pods, unless the service proxy uses eBPF or Open vSwitch`
+    return { ...note(line, `sysctl ${setting}=1. On OpenShift, set ipForwarding: Global`), name, line }
+  })
+}

@@ -1,0 +1,59 @@
+import { type Cidr, cidrContains, familyOf, type Ip } from '@clarion/inet'
+import { ifRead, type Reading } from '../../cluster/reading.ts'
+import type { RoutedAnswers } from '../../evidence/ask-by-route.ts'
+import type { Machine } from '../../evidence/machine.ts'
+import { type Finding, ok, problem, skipped } from '../finding.ts'
+import { excuseOutsideCluster } from './kernel.ts'
+
+export function checkRoutes(machine: Machine): readonly Finding[] {
+  const { byRoute, echoes, subnets, unaskedByRoute, isNamed } = machine
+  const found = routeFindings(byRoute, ifRead(echoes)?.answered ?? new Set(), subnets, unaskedByRoute)
+  return isNamed ? found : excuseOutsideCluster(found, machine)
+}
+
+/**
+ * `onLink`: addresses that answered a ping on a link of this machine. `subnets`: those in which it has an address. `unasked`: how many
+ * addresses were too many.
+ */
+export function routeFindings(
+  asked: readonly Reading<RoutedAnswers>[],
+  onLink: ReadonlySet<Ip>,
+  subnets: readonly Cidr[],
+  unasked = 0,
+): readonly Finding[] {
+  const findings = asked.flatMap((one) =>
+    'failure' in one
+      ? [skipped(`ICMP echo cannot be sent by the kernel’s routing from here: ${one.failure}`)]
+      : one.asked.map((address) => finding(address, one, onLink.has(address), subnets)),
+  )
+  if (asked.length === 0) return [skipped('there is no address to ask for')]
+  return unasked > 0 ? [...findings, skipped(`${unasked} more addresses were not asked`)] : findings
+}
+
+function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLink: boolean, subnets: readonly Cidr[]): Finding {
+  const families = new Set(subnets.map(({ family }) => family))
+  if (answered.has(address)) return ok(`${address} answers ICMP echo by the kernel’s routing`)
+  const why = refused.get(address)
+  if (why !== undefined && !families.has(familyOf(address)))
+    return skipped(`${address} cannot be asked: this machine has no address of its family`)
+  if (why?.includes('not permitted')) return skipped(`${address} cannot be asked: a firewall of this machine forbids the ping`)
+  if (why !== undefined) {
+    return problem(
+      `the kernel sends nothing to ${address}: ${why}`,
+      'add a route to the network of this address, or a default route, on this machine',
+    )
+  }
+  if (answersOnLink) {
+    return problem(
+      `${address} answers ICMP echo on the link, but not by the kernel’s routing`,
+      `see which way the kernel takes: ip route get ${address}`,
+    )
+  }
+  if (!subnets.some((subnet) => cidrContains(subnet, address))) {
+    const way = 'its packets go to a router, which needs an interface on the LAN of the nodes and a route to the address'
+    return ok(`${address} answers no ICMP echo, and is in no subnet of this machine: ${way}`)
+  }
+  return ok(
+    `${address} answers no ICMP echo by the kernel’s routing. This is usual: the service proxy forwards only the ports of the Service`,
+  )
+}

@@ -1,0 +1,116 @@
+/**
+ * Runs the table of checks, and puts each finding under its cause.
+ *
+ * A default-deny policy keeps the controller from the API server, for example. So it makes no gossip key, the speakers wait, and no Service
+ * gets an address. The problems are `no-leader` and `gossip-key`. Gossip is not checked, and each waiting Service stands under `no-leader`.
+ */
+
+import { nameSome } from '../cluster/speaker-answers.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { type Finding, isProblem, note, skipped } from './finding.ts'
+import { CHECKS, type CheckKind } from './table.ts'
+
+const MOST_LINES_OF_A_KIND = 10
+
+export interface Found extends Finding {
+  readonly kind: CheckKind
+  /** The problems that explain it. They have no cause themselves. */
+  readonly causes: readonly Found[]
+}
+
+/** The problems of one row. */
+interface Problems {
+  readonly all: readonly Found[]
+  readonly byName: ReadonlyMap<string | undefined, readonly Found[]>
+}
+
+export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly Found[] {
+  const problems = new Map<string, Problems>()
+  const failed = new Set<string>()
+  const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
+  return kinds.flatMap((kind) => {
+    const { check, find, needs, otherwise } = CHECKS[kind]
+    const place = (finding: Finding): Found => ({ ...finding, kind, causes: findCauses(finding, kind, problems, evidence) })
+    const obstacle = needs?.find((one) => problems.has(one))
+    if (obstacle !== undefined) return place(skipped(`solve the problem of the check "${CHECKS[obstacle].check}" first`))
+    const found = find(evidence)
+      .filter(({ is, name = '' }) => is !== 'service' || evidence.includes(name))
+      .map(place)
+    const all = found.filter(isProblem)
+    if (all.length > 0) {
+      problems.set(kind, { all, byName: Map.groupBy(all, ({ name }) => name) })
+      failed.add(check)
+    }
+    return failed.has(check) || otherwise === undefined ? found : [...found, ...otherwise(evidence).map(place)]
+  })
+}
+
+function findCauses(
+  finding: Finding,
+  kind: CheckKind,
+  problems: ReadonlyMap<string, Problems>,
+  evidence: Evidence,
+): readonly Found[] {
+  const isRemark = finding.name === undefined && finding.remedy === null
+  if (isRemark || finding.level === 'skipped') return []
+  for (const [earlier, explains] of Object.entries(CHECKS[kind].causes ?? {})) {
+    const known = problems.get(earlier)
+    const subjects = known && explains(finding, evidence)
+    if (!subjects) continue
+    const causes = subjects === true ? known.all : subjects.flatMap((name) => known.byName.get(name) ?? [])
+    if (causes[0] !== undefined) return causes[0].causes.length > 0 ? causes[0].causes : causes
+  }
+  return []
+}
+
+/** Each group has the findings of one kind. Those with a cause follow the group of that cause. */
+export function arrangeByCause(found: readonly Found[]): readonly (readonly Found[])[] {
+  const byCause = Map.groupBy(found, ({ causes }) => causes[0]?.kind)
+  const groupUnder = (cause?: CheckKind) => Map.groupBy(byCause.get(cause) ?? [], ({ kind }) => kind)
+  return [...groupUnder()].flatMap(([kind, own]) => [own, ...groupUnder(kind).values()])
+}
+
+/** One line of `doctor`. `-o json` prints it. */
+export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy'> {
+  readonly check: string
+  /** The check whose problem explains this line. */
+  readonly cause?: string
+}
+
+export function writeLines(found: readonly Found[]): readonly FindingLine[] {
+  return arrangeByCause(found).flatMap((group) => {
+    const lines = joinAlike(group)
+    const cut = new Set(lines.filter(isProblem).slice(MOST_LINES_OF_A_KIND))
+    const [first] = cut
+    const rest = skipped(`${cut.size} more problems are not listed: clarion explain shows those of one Service`)
+    return first === undefined ? lines : [...lines.filter((line) => !cut.has(line)), { check: first.check, ...rest }]
+  })
+}
+
+/** Findings with the same words become one line, which names their subjects. */
+export function joinAlike(found: readonly Found[]): readonly FindingLine[] {
+  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>
+    `${kind} ${level} ${causes.length > 0 ? (state ?? message) : (likeness ?? line ?? [state, message, remedy])}`
+  return [...Map.groupBy(found, likenessOf).values()].flatMap((alike) =>
+    alike.slice(0, 1).map((first) =>
+      writeLine(
+        first,
+        alike.flatMap(({ name }) => name ?? []),
+      ),
+    ),
+  )
+}
+
+function writeLine(
+  { kind, level, causes: [cause], state, why, line, message, remedy }: Found,
+  names: readonly string[],
+): FindingLine {
+  const { check } = CHECKS[kind]
+  const seen = state && `${nameSome(names)}: ${state}`
+  // Scripts know these levels: a connection under a cause has always been a note, and any other consequence a skipped check.
+  if (cause) return { check, ...(kind === 'connect' ? note : skipped)(seen ?? message), cause: CHECKS[cause.kind].check }
+  if (line === undefined && seen)
+    return { check, level, message: `${seen}${why === undefined ? '' : ` (${why})`}: ${message}`, remedy }
+  const likewise = names.length > 1 ? `. Likewise: ${nameSome(names.slice(1))}` : ''
+  return { check, level, message: (line ?? message) + likewise, remedy }
+}

@@ -1,0 +1,194 @@
+/** Findings about other programs of the cluster: the load balancer of K3s, kube-router, Cilium, and taints that keep speakers away. */
+import type { SpeakerState } from '@clarion/core'
+import { CILIUM_IPAM } from '@clarion/core'
+import { type Cidr, cidrLast, parseAddresses, parseCidr } from '@clarion/inet'
+import type { ClusterConnection } from '../../cluster/connection.ts'
+import {
+  type Container,
+  type DaemonSet,
+  listKubeRouters,
+  type Neighbours,
+  PEERS_ANNOTATION,
+  type Rival,
+  type Taint,
+  type Toleration,
+} from '../../cluster/read-neighbours.ts'
+import { ifRead, isUnread } from '../../cluster/reading.ts'
+import type { Settings } from '../../cluster/settings.ts'
+import { nameSome } from '../../cluster/speaker-answers.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { type Finding, note, ok, problem, skipped } from '../finding.ts'
+import { sharedRouterFindings } from './shared-router.ts'
+
+type Cluster = Pick<ClusterConnection, 'facts' | 'settings'>
+type CiliumConfig = Readonly<Record<string, string>>
+
+const PROXY_HEALTH_PORT = '10256'
+
+export function checkNeighbours({ connection: cluster, neighbours, states }: Evidence): readonly Finding[] {
+  if (cluster.client === undefined) return []
+  if (isUnread(neighbours)) return [skipped(`K3s, kube-router and Cilium are not checked: ${neighbours.failure}`)]
+  const { daemonSets, cilium } = neighbours
+  const router = listKubeRouters(daemonSets).find((one) => isOn(one, 'run-service-proxy'))
+  const config = typeof cilium === 'string' ? undefined : cilium?.config
+  const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
+  const speaker = findSpeakers(cluster, daemonSets)?.spec.template.spec.containers[0]
+  return [
+    ...serviceLbFindings(daemonSets, cluster.settings),
+    ...(router === undefined ? [] : kubeRouterFindings(cluster, router)),
+    ...(typeof cilium === 'string' ? [skipped(`Cilium is not checked: ${cilium}`)] : []),
+    ...(config === undefined ? [] : [...hostFirewallFindings(cluster, config, states), ...vlanFindings(cluster, config, states)]),
+    ...(hasKubeProxy || !waitsForProxy(speaker) ? [] : healthPortFindings(router, config)),
+  ]
+}
+
+export const describeNeighbours = ({ neighbours }: Evidence): readonly Finding[] =>
+  isUnread(neighbours) || typeof neighbours.cilium === 'string'
+    ? []
+    : [ok('no setting of K3s, kube-router or Cilium is in the way')]
+
+/** Cilium ignores Services with a class that is not its own. */
+export function findOtherAllocator({ neighbours, connection }: Evidence): readonly Finding[] {
+  const cilium = ifRead(neighbours)?.cilium
+  const pools = typeof cilium === 'object' ? cilium.pools : []
+  if (pools.length === 0 || connection.settings.lbClass) return []
+  const message = `CiliumLoadBalancerIPPool ${nameSome(pools)} turns on its address management, which removes or replaces the IPs of all Services without a class`
+  return [{ level: 'problem', name: 'Cilium', state: 'assigns IPs too', message, remedy: CILIUM_IPAM.remedy }]
+}
+
+export function checkKubeRouterPeers({ connection, neighbours }: Evidence): readonly Finding[] {
+  if (isUnread(neighbours)) return []
+  const rivals = listKubeRouters(neighbours.daemonSets).flatMap((one) => listRivals(one, neighbours.annotatedRouters))
+  return sharedRouterFindings(connection, 'kube-router', rivals)
+}
+
+/** Returns the nodes on which the DaemonSet wants a speaker. Kubernetes lets every DaemonSet tolerate its own taints. */
+export function findWantedNodes(cluster: Cluster, { daemonSets, taints }: Neighbours): ReadonlySet<string> | undefined {
+  const pod = findSpeakers(cluster, daemonSets)?.spec.template.spec
+  if (pod === undefined || pod.affinity?.nodeAffinity !== undefined) return undefined
+  const isSelected = (node: string): boolean =>
+    Object.entries(pod.nodeSelector).every(([key, value]) => cluster.facts.nodes.get(node)?.labels.get(key) === value)
+  const bars = (taint: Taint): boolean =>
+    taint.effect !== 'PreferNoSchedule' &&
+    !taint.key.startsWith('node.kubernetes.io/') &&
+    !pod.tolerations.some((toleration) => tolerates(toleration, taint))
+  return new Set([...taints].flatMap(([node, all]) => (isSelected(node) && !all.some(bars) ? node : [])))
+}
+
+function tolerates({ key, operator, value = '', effect }: Toleration, taint: Taint): boolean {
+  if ((effect && effect !== taint.effect) || (key && key !== taint.key)) return false
+  return operator === 'Exists' || value === (taint.value ?? '')
+}
+
+function findSpeakers(
+  { settings: { namespace, speakerLabels } }: Cluster,
+  daemonSets: readonly DaemonSet[],
+): DaemonSet | undefined {
+  const wanted = speakerLabels.split(',').map((label) => label.split(/==?/))
+  return daemonSets.find(
+    ({ metadata, spec }) =>
+      metadata.namespace === namespace && wanted.every(([key = '', value]) => spec.template.metadata.labels[key] === value),
+  )
+}
+
+/** ServiceLB makes a DaemonSet for each Service without a class. */
+function serviceLbFindings(daemonSets: readonly DaemonSet[], { lbClass }: Settings): readonly Finding[] {
+  const services = daemonSets.flatMap(({ metadata }) => metadata.labels['svccontroller.k3s.cattle.io/svcname'] ?? [])
+  if (services.length === 0 || lbClass) return []
+  const message = `the load balancer of K3s handles ${nameSome(services)} too, and writes the addresses of nodes as external IPs`
+  return [problem(message, 'start every K3s server with --disable=servicelb')]
+}
+
+/** From 2.8 on its service proxy ignores addresses outside its ranges. An image without a version counts as new. */
+function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Finding[] {
+  const isOld = /:v?([01]\.|2\.[0-7](\D|$))/.test(router.image.split('/').at(-1)?.split('@')[0] ?? '')
+  if (isOld || !isOn(router, 'strict-external-ip-validation')) return []
+  const ranges = readFlag(router, 'loadbalancer-ip-range').flatMap((list) =>
+    list.split(',').flatMap((text) => parseCidr(text) ?? []),
+  )
+  const isAllowed = (entry: string): boolean => {
+    const cidrs = parseAddresses(entry)
+    return 'fault' in cidrs || cidrs.every((cidr) => covers(ranges, cidr))
+  }
+  const outside = facts.config.pools.filter(({ spec }) => !spec.addresses.every(isAllowed)).map(({ name }) => name)
+  if (outside.length === 0) return []
+  const message = `kube-router forwards no address outside its ranges, which do not cover the pool ${nameSome(outside)}`
+  return [problem(message, 'add the networks of the pools to --loadbalancer-ip-range of kube-router')]
+}
+
+function listRivals(kubeRouter: Container, annotated: readonly string[]): readonly Rival[] {
+  if (!isOn(kubeRouter, 'run-router')) return []
+  const byFlag = readFlag(kubeRouter, 'peer-router-ips').flatMap((list) => list.split(','))
+  return [
+    ...byFlag.map((address) => ({ setting: '--peer-router-ips', address })),
+    ...annotated.map((address) => ({ setting: `annotation ${PEERS_ANNOTATION}`, address })),
+  ]
+}
+
+function covers(ranges: readonly Cidr[], cidr: Cidr): boolean {
+  let next = cidr.first
+  for (const range of ranges.toSorted((a, b) => Number(a.first - b.first)))
+    if (range.family === cidr.family && range.first <= next && next <= cidrLast(range)) next = cidrLast(range) + 1n
+  return next > cidrLast(cidr)
+}
+
+/** The speakers know best: the setting is no problem if they hear heartbeats, or send none. */
+function hostFirewallFindings({ facts }: Cluster, config: CiliumConfig, states: readonly SpeakerState[]): readonly Finding[] {
+  const isDeaf = states.length === 0 || states.some(({ heartbeatsFrom }) => heartbeatsFrom?.items.length === 0)
+  if (config['enable-host-firewall'] !== 'true' || facts.speakers.size < 2 || !isDeaf) return []
+  const remedy = 'set hostFirewall.enabled=false for Cilium, or speaker.fastFailureDetection=false to do without heartbeats'
+  return [problem('the host firewall of Cilium drops heartbeats, so failover takes seconds', remedy)]
+}
+
+/** Cilium drops the tags of VLANs whose devices it does not manage. Only the name of an interface shows its tag here. */
+function vlanFindings({ facts }: Cluster, config: CiliumConfig, states: readonly SpeakerState[]): readonly Finding[] {
+  const listOf = (key: string): readonly string[] => config[key]?.match(/[^\s,"[\]]+/g) ?? []
+  const [bypassed, devices] = [listOf('vlan-bpf-bypass'), listOf('devices')]
+  const names = new Set([
+    ...facts.config.l2Advertisements.flatMap(({ spec }) => spec.interfaces),
+    ...states.flatMap(({ addresses }) => addresses.items.flatMap(({ interfaces }) => interfaces)),
+  ])
+  return [...names].flatMap((name) => {
+    const tag = /(?:\.|^vlan)(\d+)$/.exec(name)?.[1]
+    if (tag === undefined || bypassed.includes('0') || bypassed.includes(tag) || isManaged(name, devices)) return []
+    const remedy = `add ${tag} to bpf.vlanBypass of Cilium, or 0 for all tags if a node has more than five VLANs`
+    return devices.length > 0
+      ? problem(`Cilium does not manage ${name}, so it drops the frames of VLAN ${tag} on a NIC that it manages`, remedy)
+      : skipped(`Cilium drops the frames of VLAN ${tag} unless it has detected ${name} at its start. To be safe, ${remedy}`)
+  })
+}
+
+/** `+` at the end of an entry of Cilium's `devices` stands for any rest. */
+const isManaged = (name: string, devices: readonly string[]): boolean =>
+  devices.some((device) => (device.endsWith('+') ? name.startsWith(device.slice(0, -1)) : name === device))
+
+/** Both answer on the health port of kube-proxy before they forward anything. Without an answer there, a speaker waits 30 s after a boot. */
+function healthPortFindings(router: Container | undefined, cilium: CiliumConfig | undefined): readonly Finding[] {
+  const isEarly = (program: string, remedy: string) => [
+    note(
+      `${program} reports health on port ${PROXY_HEALTH_PORT} before it has any rule, so a speaker may announce too early after a boot. ${remedy}`,
+    ),
+  ]
+  if (router !== undefined && readFlag(router, 'health-port').at(-1) === PROXY_HEALTH_PORT)
+    return isEarly('kube-router', 'Give kube-router and its probes another --health-port')
+  if (cilium?.['kube-proxy-replacement-healthz-bind-address']?.endsWith(`:${PROXY_HEALTH_PORT}`))
+    return isEarly('Cilium', 'Unset its kubeProxyReplacementHealthzBindAddr')
+  return []
+}
+
+const waitsForProxy = (speaker: Container | undefined): boolean =>
+  speaker === undefined ||
+  (isOn(speaker, 'wait-for-proxy') &&
+    !speaker.env.some(({ name, value }) => name === 'CLARION_WAIT_FOR_PROXY' && value === 'false'))
+
+/** Returns the values of `--name=value` and `--name value`. */
+function readFlag({ command, args }: Container, name: string): readonly string[] {
+  const words = [...command, ...args]
+  return words.flatMap((word, i) => {
+    if (word === `--${name}`) return words[i + 1] ?? ''
+    return word.startsWith(`--${name}=`) ? word.slice(name.length + 3) : []
+  })
+}
+
+/** Reads a switch that is on by default. */
+const isOn = (container: Container, name: string): boolean => !/^(false|f|0)$/i.test(readFlag(container, name).at(-1) ?? '')

@@ -1,0 +1,95 @@
+/** One exchange with a port. A handshake alone proves little: a stateful router may pass the SYN, and drop all that follows. */
+import { readFile } from 'node:fs/promises'
+import type { Socket } from 'node:net'
+import { Duplex } from 'node:stream'
+import { connect as connectTls } from 'node:tls'
+import { familyOf, type Ip } from '@clarion/inet'
+import { VERSION } from '@clarion/program'
+import { DIAL_WITHIN_MS, type DialResult, dial, sendDatagram } from '../cluster/dial.ts'
+import type { ServicePort } from '../cluster/service-objects.ts'
+
+const REPLY_WITHIN_MS = 3_500
+/** The request fills a packet of the usual MTU, so that it gets lost where full packets do. */
+const PADDING_BYTES = 1_500
+/** A query for the A record of `localhost` without recursion (RFC 1035 §4.1). A server needs no other server to answer or refuse it. */
+const DNS_QUERY = Buffer.concat([Buffer.from('c1a000000001000000000000', 'hex'), Buffer.from('\x09localhost\0\0\x01\0\x01')])
+
+/** `none` sends no data, and closes this side of the connection. */
+export type Request = 'http' | 'tls' | 'dns' | 'none'
+
+/** What followed the handshake, from worst to best. `unknown`: only Linux shows whether a half-close was acknowledged. */
+export const REPLIES = ['silent', 'hung up', 'unknown', 'acknowledged', 'replied'] as const
+export type Reply = (typeof REPLIES)[number]
+
+export interface Exchanged {
+  readonly result: DialResult
+  readonly reply?: Reply | undefined
+}
+
+const BY_NAME: readonly (readonly [RegExp, Request])[] = [
+  [/(^|[-/])(https|tls|wss|websecure)(-|$)/, 'tls'],
+  [/(^|[-/])(http|ws|web)(-|$)/, 'http'],
+  [/(^|-)(dns|domain)(-?tcp|-?udp)?$/, 'dns'],
+]
+const BY_NUMBER: Readonly<Record<number, Request>> = { 53: 'dns', 80: 'http', 443: 'tls', 8080: 'http', 8443: 'tls' }
+
+/** An `appProtocol` has the last word. The result is undefined for a port that cannot be tested. */
+export function chooseRequest({ protocol, appProtocol, name, port }: Omit<ServicePort, 'targetPort'>): Request | undefined {
+  const named = BY_NAME.find(([pattern]) => pattern.test((appProtocol ?? name).toLowerCase()))?.[1]
+  const request = named ?? (appProtocol === undefined ? BY_NUMBER[port] : undefined) ?? 'none'
+  return protocol === 'TCP' || (protocol === 'UDP' && request === 'dns') ? request : undefined
+}
+
+/** `number` is the port itself or its node port. Any reply counts, so none is parsed. */
+export async function exchange(host: Ip, number: number, port: ServicePort, withinMs = REPLY_WITHIN_MS): Promise<Exchanged> {
+  if (port.protocol === 'UDP') {
+    const result = await sendDatagram(host, number, DNS_QUERY, withinMs)
+    return result === 'accepted' ? { result, reply: 'replied' } : { result }
+  }
+  const bytes = await encodeRequest(chooseRequest(port), host)
+  let reply: Reply | undefined
+  const result = await dial(host, number, DIAL_WITHIN_MS, async (socket) => {
+    const heard = await awaitReply(socket, bytes, withinMs)
+    reply = bytes === undefined ? await judgeHalfClose(heard, socket) : heard
+  })
+  return { result, reply }
+}
+
+async function encodeRequest(request: Request | undefined, host: Ip): Promise<Uint8Array | undefined> {
+  if (request === 'tls') return makeClientHello()
+  if (request === 'dns') return Buffer.concat([Buffer.of(0, DNS_QUERY.length), DNS_QUERY])
+  if (request !== 'http') return undefined
+  const headers = [
+    `Host: ${familyOf(host) === 'ipv6' ? `[${host}]` : host}`,
+    `User-Agent: clarion/${VERSION}`,
+    'Connection: close',
+  ]
+  return Buffer.from(['HEAD / HTTP/1.1', ...headers, `X-Padding: ${'0'.repeat(PADDING_BYTES)}`, '', ''].join('\r\n'))
+}
+
+/** Node's own TLS client writes the hello into a stream that leads nowhere. */
+function makeClientHello(): Promise<Uint8Array> {
+  const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>()
+  const client = connectTls({ socket: new Duplex({ read() {}, write: (bytes) => resolve(bytes) }) }).on('error', reject)
+  return promise.finally(() => client.destroy())
+}
+
+async function awaitReply(socket: Socket, bytes: Uint8Array | undefined, withinMs: number): Promise<Reply> {
+  if (socket.destroyed) return 'hung up'
+  return new Promise((resolve) => {
+    socket.on('data', () => resolve('replied')).on('close', () => resolve('hung up'))
+    socket.setTimeout(withinMs, () => setImmediate(resolve, 'silent'))
+    if (bytes === undefined) socket.end()
+    else socket.write(bytes)
+  })
+}
+
+/** Most servers close their side too. Otherwise the kernel's state FIN_WAIT2, which has the number 5, shows the acknowledgement. */
+async function judgeHalfClose(heard: Reply, { localPort = 0, remotePort = 0, remoteFamily }: Socket): Promise<Reply> {
+  if (heard !== 'silent') return heard === 'hung up' ? 'acknowledged' : heard
+  const table = await readFile(`/proc/net/tcp${remoteFamily === 'IPv6' ? '6' : ''}`, 'utf8').catch(() => '')
+  const [local, remote] = [localPort, remotePort].map((port) => port.toString(16).padStart(4, '0'))
+  const state = new RegExp(`:${local} \\w+:${remote} (04|05) `, 'i').exec(table)?.[1]
+  if (state === undefined) return 'unknown'
+  return state === '05' ? 'acknowledged' : 'silent'
+}

@@ -1,0 +1,62 @@
+/** From a Service to the verdict, on a network that ends each connection as a test prescribes. */
+
+import { type Cidr, type Ip, parseCidr } from '@clarion/inet'
+import { expect, test } from '@jest/globals'
+import { checkConnections } from '../checks/connections.ts'
+import type { Found } from '../checks/run-checks.ts'
+import { endpointsYaml, nodeYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import type { Evidence, Sample } from '../evidence/evidence.ts'
+import type { OwnerReport } from '../reports/owners.ts'
+import { judgeInstallation, listAttempts } from '../verdict.ts'
+import type { Exchanged } from './exchange.ts'
+import { tryServices } from './try-services.ts'
+
+const ENDS: Readonly<Record<string, Exchanged>> = {
+  '+': { result: 'accepted', reply: 'replied' },
+  s: { result: 'accepted', reply: 'silent' },
+  h: { result: 'accepted', reply: 'hung up' },
+  '-': { result: 'timed out' },
+}
+
+/** The Service has pods on three nodes. The last letter of `ends` holds for all further connections. */
+async function examine(ends: string, { port = {}, spec = {}, isLocal = false, owner = 'n1' as string | null } = {}) {
+  const service = { metadata: {}, spec: { ports: [{ port: 80, targetPort: 80, ...port }], ...spec } }
+  const request = async ({ path }: { path: string }) => ({
+    ok: true,
+    body: { items: path.includes('/services?') ? [service] : [] },
+  })
+  const web = serviceYaml('web', { ip: '192.0.2.128', spec: isLocal ? ', externalTrafficPolicy: Local' : '' })
+  const cluster = await testCluster(nodeYaml('n1') + web + endpointsYaml('web', 'n1', 'n2', 'n3'), {
+    client: { request } as never,
+  })
+  let dials = 0
+  const network = {
+    exchange: async () => ENDS[ends.charAt(Math.min(dials++, ends.length - 1))] as Exchanged,
+    reachNode: async () => true,
+  }
+  const owners = [{ address: '192.0.2.128', node: owner } as OwnerReport]
+  const trials = await tryServices([...cluster.facts.services.values()], cluster, { states: [], owners }, network)
+  const own = [{ ip: '192.0.2.9' as Ip, subnet: parseCidr('192.0.2.0/24') as Cidr }]
+  const sample: Sample = { trials: trials.map((trial) => ({ ...trial, own, vantage: 'outside' })), others: [] }
+  const found = checkConnections({ sample } as Evidence).map((one): Found => ({ ...one, kind: 'connect', causes: [] }))
+  const { verdict, findings } = judgeInstallation(found, listAttempts({ sample }, found), ['shop/web'])
+  return `${dials} ${verdict.outcome} ${findings[0]?.level}: ${findings[0]?.message} ${JSON.stringify(verdict)}`
+}
+
+test.each<[string, string, Parameters<typeof examine>[1], RegExp]>([
+  ['all reply', '+', {}, /^8 Works ok: .*8 of 8 .*"services":\[\]/],
+  ['session affinity', '+', { spec: { sessionAffinity: 'ClientIP' } }, /^1 Works .*session affinity/],
+  ['Local with an owner', '+', { isLocal: true }, /^1 Works (?!.*missed)/],
+  ['Local by BGP', '+', { isLocal: true, owner: null }, /^8 Works/],
+  ['SSH', '+', { port: { port: 22 } }, /^1 Works .*1 connection is too few/],
+  ['silence', 's', {}, /^8 CannotTell warning: .*stateful router.*PROXY.*MTU/],
+  ['one silent pod', '+s+', {}, /^8 CannotTell warning: .*nothing comes back \(1 of 8/],
+  ['a server that hangs up', 'h', {}, /^8 CannotTell note: .*PROXY/],
+  ['a rate limit', '+++++-', {}, /^12 CannotTell warning: .*accepted 5 connections.*rate limit/],
+  ['bad luck that begins like a limit', '++++++--+', {}, /^13 Fails problem: .*11 of 13/],
+  ['a broken pod', '+-+', {}, /^8 Fails problem: .*7 of 8/],
+  ['none works', '-', {}, /^8 Fails problem: .*times out/],
+  ['DNS', '+', { port: { port: 53, protocol: 'UDP' } }, /^8 Works ok: .*53\/UDP works/],
+  ['silent DNS', '-', { port: { port: 53, protocol: 'UDP' } }, /^8 CannotTell warning: .*only certain clients/],
+  ['other UDP', '+', { port: { protocol: 'UDP' } }, /^0 CannotTell skipped: .*"services":\["shop\/web"\]/],
+])('%s', async (_, ends, setting, expected) => expect(await examine(ends, setting)).toMatch(expected))

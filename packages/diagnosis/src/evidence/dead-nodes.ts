@@ -1,0 +1,44 @@
+/** The speakers miss a dead node, but also one on which only the speaker has crashed. */
+import type { ClusterFacts } from '@clarion/cluster'
+import type { ServiceView } from '@clarion/core'
+import { dialNode } from '../cluster/dial.ts'
+import { countPodsByNode } from '../cluster/ready-pods.ts'
+import { type ClusterSurvey, listLost } from './survey.ts'
+
+const MOST_DIALLED = 50
+
+/** Takes the nodes whose speakers are lost. Returns those that show no sign of life, and that Kubernetes still takes for ready. */
+export async function findLifeless(
+  { speakers, nodes }: ClusterFacts,
+  lost: readonly string[],
+  dial = dialNode,
+): Promise<ReadonlySet<string>> {
+  const unnoticed = [...speakers.values()]
+    .filter(({ node }) => lost.includes(node) && !nodes.get(node)?.notReady)
+    .filter(({ state, stoppedBy }) => state === 'ready' && stoppedBy === undefined) // Only a living kubelet reports anything else.
+  const dialling = unnoticed.slice(0, MOST_DIALLED).map(async (pod) => {
+    const result = await dial(pod)
+    return result === 'accepted' || result === 'refused' ? [] : pod.node
+  })
+  return new Set((await Promise.all(dialling)).flat())
+}
+
+/** A node is dead before and after Kubernetes notices it. One that the speakers still hear has only lost its kubelet. */
+export function findDeadNodes({ connection, speakers }: ClusterSurvey, lifeless: ReadonlySet<string>): ReadonlySet<string> {
+  const lost = listLost(speakers.nodes)
+  const isHeard = (node: string) => speakers.isLive && !lost.includes(node) && speakers.nodes.some(({ name }) => name === node)
+  const noticed = connection.facts.nodes.values().filter(({ name, notReady }) => notReady && !isHeard(name))
+  return new Set([...lost.filter((name) => lifeless.has(name)), ...noticed.map(({ name }) => name)])
+}
+
+/** The Services that may have a ready endpoint on one of these nodes. An endpoint without a node's name may have a node's address. */
+export function listExposed({ connection, services }: ClusterSurvey, dead: ReadonlySet<string>): readonly ServiceView[] {
+  if (dead.size === 0) return []
+  return [...services.announced, ...services.unanswered].filter(({ key }) => {
+    const slices = connection.facts.endpoints.get(key) ?? []
+    return (
+      slices.some(({ servingElsewhere }) => servingElsewhere) ||
+      [...countPodsByNode(slices).keys()].some((node) => dead.has(node))
+    )
+  })
+}

@@ -1,0 +1,159 @@
+/** What this machine shows: the settings of its kernel, and the answers on its own links. */
+import { readFileSync } from 'node:fs'
+import type { ClusterFacts } from '@clarion/cluster'
+import { announce, interfacesOn, type SpeakerPodView, type SpeakerState, type TableEntry } from '@clarion/core'
+import { type Cidr, familyOf, type Ip } from '@clarion/inet'
+import { type LinkFault, netlinkFault, packetSocketFault } from '@clarion/link/net'
+import { type CountingLinks, isInSubnet } from '@clarion/link/rules'
+import { reachHere } from '../cluster/ask-speakers.ts'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { decideCluster, rank, toAnnounceFacts } from '../cluster/decide.ts'
+import { type DialResult, dial, listOwnAddresses, sendDatagram } from '../cluster/dial.ts'
+import { GOSSIP_PORT } from '../cluster/gossip-ports.ts'
+import { isUnread, type Reading } from '../cluster/reading.ts'
+import { readStates, type SpeakerStates } from '../cluster/speaker-answers.ts'
+import { findVantage, listNodeIps, reachNode } from '../connect/vantage.ts'
+import { askByRoute, type RoutedAnswers } from './ask-by-route.ts'
+import { type ArpAnswer, announcingLinks, askArp, askEcho, type EchoAnswers } from './ask-lan.ts'
+import { type ClusterSurvey, hasOtherAnnouncer, listUnannounced } from './survey.ts'
+
+const MOST_ASKED = 16 // addresses of a family, if none is named
+const MOST_BY_ROUTE = 64
+const MOST_NODES_TRIED = 5
+const MOST_GOSSIP_PORTS = 50
+const GOSSIP_WITHIN_MS = 2_000
+
+/** The text of a file; undefined if it cannot be read. */
+export type ReadText = (path: string) => string | undefined
+
+/** An address, and the interfaces that its advertisements select on this node. */
+export type Selection = Pick<TableEntry, 'address' | 'interfaces'>
+
+export interface GossipPort {
+  readonly pod: SpeakerPodView
+  readonly tcp: DialResult
+  readonly udp: DialResult
+}
+
+export interface Machine {
+  /** The speaker of this machine. */
+  readonly here: SpeakerState | undefined
+  /** This machine is known not to be a node. */
+  readonly isElsewhere: boolean
+  /** The user has named the addresses, so they should answer wherever this machine stands. */
+  readonly isNamed: boolean
+  readonly read: ReadText
+  readonly packetFault: LinkFault | undefined
+  readonly netlinkFault: LinkFault | undefined
+  readonly subnets: readonly Cidr[]
+  readonly links: CountingLinks | undefined
+  readonly selections: readonly Selection[]
+  readonly usesBgp: boolean
+  readonly gossipPorts: readonly GossipPort[]
+  /** These addresses are on no LAN of this machine, so it has not asked for them by ARP. */
+  readonly far: readonly Ip[]
+  readonly arp: Reading<readonly ArpAnswer[]>
+  readonly echoes: Reading<EchoAnswers>
+  readonly byRoute: readonly Reading<RoutedAnswers>[]
+  readonly unaskedByRoute: number
+}
+
+export const ON_A_NODE = 'Run clarion doctor on a node to check this'
+
+export const askLocalSpeaker = async ({ settings }: ClusterConnection): Promise<SpeakerStates> =>
+  readStates(process.platform === 'linux' ? await reachHere(settings.healthPort).ask('/state') : [])
+
+export async function probeMachine(
+  survey: ClusterSurvey,
+  named: readonly Ip[],
+  here: SpeakerState | undefined,
+): Promise<Reading<Machine>> {
+  if (process.platform !== 'linux') return { failure: `the checks of a node, ARP and ping need Linux. ${ON_A_NODE}` }
+  const { connection } = survey
+  const { facts } = connection
+  const [isNamed, own] = [named.length > 0, listOwnAddresses()]
+  const addresses = [...new Set(isNamed ? named : chooseAddresses(survey))]
+  // If no address of a node is known, this machine may be one.
+  const isElsewhere = here === undefined && listNodeIps(facts).length > 0 && findVantage(facts, own, process.env) !== 'node'
+  const mayBeAway = isElsewhere && !isNamed
+  const selections = listSelections(connection, here?.node)
+  const links = await announcingLinks(new Set(selections.flatMap(({ interfaces }) => (interfaces === 'all' ? [] : interfaces))))
+  const routed = new Set(survey.speakers.owners.flatMap(({ from, address }) => (from === 'bgp' ? address : [])))
+  const onLan = isNamed || !hasOtherAnnouncer(connection) ? addresses.filter((ip) => isIpv4(ip) && !routed.has(ip)) : []
+  const far = onLan.filter((ip) => mayBeAway && !links?.counting.some((link) => isInSubnet(link, ip)))
+  const near = onLan.filter((ip) => !far.includes(ip))
+  const [gossipPorts, byRoute, answers] = await Promise.all([
+    Promise.all(
+      facts.speakers
+        .values()
+        .take(isElsewhere ? 0 : MOST_GOSSIP_PORTS)
+        .map(probeGossipPort),
+    ),
+    askByRoute(addresses.slice(0, MOST_BY_ROUTE)),
+    links ? askArp(near, links.counting, (ip) => listOwnLinks(here, ip).length > 0) : { failure: 'its links cannot be listed' },
+  ])
+  const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
+  const echoes = isUnread(arp) ? arp : await askEcho(arp, links?.counting ?? [])
+  const place = {
+    here,
+    isElsewhere,
+    isNamed,
+    subnets: own.map(({ subnet }) => subnet),
+    links,
+    selections,
+    usesBgp: routed.size > 0,
+  }
+  const kernel = { read: readText, packetFault: packetSocketFault(), netlinkFault: netlinkFault() }
+  return { ...place, ...kernel, gossipPorts, far, arp, echoes, byRoute, unaskedByRoute: addresses.length - MOST_BY_ROUTE }
+}
+
+/** The links on which this machine's own speaker answers for an address. It does not hear its own machine there. */
+export const listOwnLinks = (here: SpeakerState | undefined, ip: Ip): readonly string[] =>
+  here?.addresses.items.find(({ address, owner }) => address === ip && owner === here.node)?.interfaces ?? []
+
+export async function probeGossipPort(pod: SpeakerPodView): Promise<GossipPort> {
+  const { ip, gossipPort: port = GOSSIP_PORT } = pod
+  const [tcp, udp] = await Promise.all([
+    dial(ip, port, GOSSIP_WITHIN_MS),
+    sendDatagram(ip, port, new Uint8Array(), GOSSIP_WITHIN_MS / 4),
+  ])
+  return { pod, tcp, udp }
+}
+
+/** A LAN at home often has the same subnet as the nodes. */
+async function doubtOtherLan(arp: Machine['arp'], { speakers }: ClusterFacts): Promise<Machine['arp']> {
+  if (isUnread(arp) || arp.every(({ macs }) => macs.size === 1)) return arp
+  const reached = await Promise.all(speakers.values().take(MOST_NODES_TRIED).map(reachNode))
+  return reached.includes(true)
+    ? arp
+    : { failure: 'this machine reaches no node, so it may be on another LAN with the same subnet' }
+}
+
+const isIpv4 = (ip: Ip): boolean => familyOf(ip) === 'ipv4'
+
+/** It leaves out the Services that another check reports as not announced. */
+function chooseAddresses(survey: ClusterSurvey): readonly Ip[] {
+  const silent = new Set(survey.allocation.isBlind ? [] : listUnannounced(survey))
+  const all = [...survey.services.announced, ...survey.services.unanswered].flatMap((view) => (silent.has(view) ? [] : view.ips))
+  return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MOST_ASKED))
+}
+
+/** Lists the addresses for which the node may have to answer, also those that another node has now. */
+function listSelections(connection: ClusterConnection, name: string | undefined): readonly Selection[] {
+  const { services, nodes } = connection.facts
+  const node = nodes.get(name ?? '')
+  const config = node && decideCluster(connection).config
+  if (node === undefined || config === undefined) return []
+  return [...services.keys()].flatMap((key) => {
+    const decided = announce({ ...toAnnounceFacts(connection, config), ignoreExcludeLB: true }, key, rank)
+    return 'why' in decided ? [] : decided.ips.map((address) => ({ address, interfaces: interfacesOn(decided, node) }))
+  })
+}
+
+const readText: ReadText = (path) => {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,62 @@
+/** `explain IP:PORT`. kubectl prints a port as `80:30080/TCP`, so people often dial the node port at the external IP. */
+
+import type { ServiceKey } from '@clarion/core'
+import { type Ip, parseIp } from '@clarion/inet'
+import { serviceKey } from '@clarion/kinds'
+import { CommandRefused } from '@clarion/program'
+import * as z from 'zod'
+import type { ClusterConnection } from '../cluster/connection.ts'
+import { readObjects } from '../cluster/read-objects.ts'
+import { ifRead } from '../cluster/reading.ts'
+import { nameSome } from '../cluster/speaker-answers.ts'
+import { listNodeIps } from '../connect/vantage.ts'
+import type { Explanation } from '../reports/explanation.ts'
+
+export interface Target {
+  readonly ip: Ip
+  readonly port: number
+}
+
+export function parseTarget(text: string): Target | undefined {
+  const [, six, four, digits] = /^(?:\[(.*)\]|([\d.]+)):(\d+)$/.exec(text) ?? []
+  const [ip, port] = [parseIp(six ?? four ?? ''), Number(digits)]
+  if (ip !== undefined && (port < 1 || port > 65_535)) throw new CommandRefused(`${digits} is not a port.`)
+  return ip && { ip, port }
+}
+
+const service = z.object({
+  metadata: z.object({ namespace: z.string(), name: z.string() }),
+  spec: z.object({ ports: z.array(z.object({ port: z.number(), nodePort: z.number().optional() })) }),
+})
+
+/** Finds the Service that has this node port, and the port that belongs to it. */
+export async function findNodePort(
+  wanted: number,
+  { client }: ClusterConnection,
+  namespace?: string,
+): Promise<{ readonly key: ServiceKey; readonly port: number } | undefined> {
+  const path = `/api/v1${namespace === undefined ? '' : `/namespaces/${namespace}`}/services`
+  const listed = client && ifRead(await readObjects(client, path, 'spec.type=LoadBalancer'))
+  for (const { metadata, spec } of listed?.objects.flatMap((one) => service.safeParse(one).data ?? []) ?? []) {
+    const port = spec.ports.find(({ nodePort }) => nodePort === wanted)?.port
+    if (port !== undefined) return { key: serviceKey(metadata.namespace, metadata.name), port }
+  }
+  return undefined
+}
+
+/** Replaces the verdict if the target is not a port of the Service, however healthy the Service is. */
+export async function judgeTarget(
+  explanation: Explanation,
+  { ip, port }: Target,
+  connection: ClusterConnection,
+): Promise<Explanation> {
+  const { service: key, ports, addresses } = explanation
+  if (ports.some((one) => one.startsWith(`${port}/`))) return explanation
+  const found = await findNodePort(port, connection, key.split('/')[0])
+  const isNodePort = found?.key === key
+  const message = isNodePort
+    ? `${port} is a node port of ${key}, which is meant for the nodes’ own IPs. At its external IP, use port ${found.port}.`
+    : `${key} has no port ${port}. Its ports are ${nameSome(ports)}.`
+  const mayWork = isNodePort && (!addresses.includes(ip) || listNodeIps(connection.facts).includes(ip))
+  return { ...explanation, verdict: { outcome: mayWork ? 'CannotTell' : 'Fails', message } }
+}
