@@ -1,10 +1,10 @@
 /** Which quick unit tests a change can affect. */
+
 import { execFileSync } from 'node:child_process'
 import { join, relative } from 'node:path'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
+import { packageOf } from './groups.ts'
 import { findQuickUnitTests } from './suites.ts'
-
-export const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
 
 /**
  * The tests that import one of the files, also through other files and packages. Those of the files' own packages come with them, because

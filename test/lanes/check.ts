@@ -4,8 +4,9 @@
  */
 
 import { jest, lint, types } from '../../scripts/tools.ts'
-import { findAffectedTests, packageOf } from './affected.ts'
+import { findAffectedTests } from './affected.ts'
 import { findFilesInWork } from './changed-files.ts'
+import { packageOf } from './groups.ts'
 import { SUITE_ENV } from './suites.ts'
 
 /** These tests read the whole repository, so any change concerns them. */
