@@ -70,8 +70,8 @@ export interface Simulation {
   controllerDiesBefore(effect: Effect['do']): void
   /** `survives` sees each effect of every controller before it is done. If it returns false, the controller dies instead. */
   beforeEachEffect(survives: (effect: Effect) => boolean): void
-  /** Default: with gossip. */
-  startSpeaker(node: string, gossips?: boolean): void
+  /** Default: with gossip. `ownArgs` replace the flags of the simulation. */
+  startSpeaker(node: string, gossips?: boolean, ownArgs?: readonly string[]): void
   /** SIGTERM. Resolves when it has ended, which needs an advancing clock. */
   stopSpeaker(node: string): Promise<void>
   /** SIGKILL. */
@@ -214,7 +214,7 @@ export function simulate({
     controllerDiesBefore(effect) {
       deathBefore = effect
     },
-    startSpeaker(name, gossips = true) {
+    startSpeaker(name, gossips = true, ownArgs = args) {
       const node = nodeNamed(name)
       if (node.speaker !== undefined) throw new Error(`a speaker runs on ${name} already`)
       const own = leash(clock)
@@ -225,7 +225,11 @@ export function simulate({
         node: name,
         ip: node.ip,
         gossips,
-        args: [...args, ...(heartbeats ? [] : ['--fast-failure-detection=false']), ...(lbClass ? ['--lb-class', lbClass] : [])],
+        args: [
+          ...ownArgs,
+          ...(heartbeats ? [] : ['--fast-failure-detection=false']),
+          ...(lbClass ? ['--lb-class', lbClass] : []),
+        ],
         cluster,
         host,
         transport,
