@@ -1,14 +1,13 @@
-/** A cgroup of its own in every hierarchy (cgroup v1), for a machine and all that runs on it. */
+/** A cgroup for a machine and all that runs on it, with cgroup v1 or v2. */
 import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 
 const MOUNTS = '/sys/fs/cgroup'
-const NEEDED = ['cpu', 'cpuset', 'devices', 'freezer', 'memory', 'pids', 'systemd']
 const REMOVED_WITHIN = 5_000 // ms; killed processes take a moment to disappear
 const PAUSE = 20 // ms
-/** A machine has CPUs of its own: ten times the share of everything else here, which is 1024. */
-const OWN_SHARE = '10240'
+/** A machine has CPUs of its own: so many times the share of everything else here. */
+const OWN_SHARE = 10
 
 export interface Cgroup {
   /** Its path in each hierarchy. */
@@ -24,52 +23,94 @@ export interface Cgroup {
   thaw(): void
 }
 
-/** Why there are none here, in one sentence; undefined if there are. */
-export function whyNoCgroups(): string | undefined {
-  const missing = NEEDED.filter((name) => !existsSync(join(MOUNTS, name, 'cgroup.procs')))
-  if (missing.length === 0) return undefined
-  return `Kubelets need cgroup hierarchies of version 1 here, and there is none of ${missing.join(', ')}.`
+/** The two versions of cgroups differ in these parts. */
+interface Version {
+  whyUnusable(): string | undefined
+  /** The folder of each hierarchy. */
+  listRoots(): readonly string[]
+  /** Makes a cgroup, and returns the folders that its processes enter. */
+  make(name: string): readonly string[]
+  readMemory(name: string): number
+  setFrozen(name: string, isFrozen: boolean): void
 }
 
-export function makeCgroup(name: string, lifetime: Lifetime): Cgroup {
-  const folders = hierarchies().map((hierarchy) => join(MOUNTS, hierarchy, name))
-  lifetime.onEnd(() => {
-    writeFileSync(join(MOUNTS, 'freezer', name, 'freezer.state'), 'THAWED')
-    for (const folder of [...folders, join(MOUNTS, 'unified', name)]) remove(folder)
-  })
-  for (const folder of folders) {
-    mkdirSync(folder)
+const read = (path: string): string => readFileSync(join(MOUNTS, path), 'utf8')
+const write = (path: string, value: string | number): void => writeFileSync(join(MOUNTS, path), String(value))
+const exists = (path: string): boolean => existsSync(join(MOUNTS, path))
+const listHierarchies = (): readonly string[] => readdirSync(MOUNTS).filter((name) => exists(`${name}/cgroup.procs`))
+const listControllers = (): readonly string[] => read('cgroup.controllers').trim().split(' ')
+
+function whyLacking(needed: readonly string[], present: readonly string[]): string | undefined {
+  const missing = needed.filter((name) => !present.includes(name))
+  return missing.length === 0 ? undefined : `Kubelets need cgroups, and ${MOUNTS} lacks ${missing.join(', ')}.`
+}
+
+const V1: Version = {
+  whyUnusable: () => whyLacking(['cpu', 'cpuset', 'devices', 'freezer', 'memory', 'pids', 'systemd'], listHierarchies()),
+  listRoots: () => listHierarchies().map((hierarchy) => join(MOUNTS, hierarchy)),
+  make(name) {
+    // The hierarchy `unified` controls nothing, and only runc makes cgroups there.
+    const folders = listHierarchies().flatMap((hierarchy) => (hierarchy === 'unified' ? [] : join(MOUNTS, hierarchy, name)))
+    for (const folder of folders) mkdirSync(folder, { recursive: true })
     // They are empty at first, and no process may enter then.
-    for (const file of ['cpuset.cpus', 'cpuset.mems'])
-      if (existsSync(join(folder, file))) writeFileSync(join(folder, file), readFileSync(join(folder, '..', file)))
-  }
-  writeFileSync(join(MOUNTS, 'cpu', name, 'cpu.shares'), OWN_SHARE)
-  const freezer = (state: string) => writeFileSync(join(MOUNTS, 'freezer', name, 'freezer.state'), state)
+    for (const file of ['cpuset.cpus', 'cpuset.mems']) write(`cpuset/${name}/${file}`, read(`cpuset/${file}`))
+    write(`cpu/${name}/cpu.shares`, OWN_SHARE * 1_024)
+    return folders
+  },
+  readMemory: (name) => Number(/^total_rss (\d+)$/m.exec(read(`memory/${name}/memory.stat`))?.[1]),
+  setFrozen: (name, isFrozen) => write(`freezer/${name}/freezer.state`, isFrozen ? 'FROZEN' : 'THAWED'),
+}
+
+/** A cgroup that passes controllers on to its children may have no processes itself, unless it is the kernel's root. */
+const V2: Version = {
+  whyUnusable() {
+    const isOccupiedContainer = exists('cgroup.type') && read('cgroup.procs') !== ''
+    if (isOccupiedContainer) return 'Kubelets need the cgroups of the host: start this container with --cgroupns=host.'
+    return whyLacking(['cpu', 'memory', 'pids'], listControllers())
+  },
+  listRoots: () => [MOUNTS],
+  make(name) {
+    const besidePods = join(MOUNTS, name, 'system')
+    mkdirSync(besidePods, { recursive: true })
+    const enabled = listControllers().map((controller) => `+${controller}`)
+    for (const parent of ['.', name]) write(`${parent}/cgroup.subtree_control`, enabled.join(' '))
+    write(`${name}/cpu.weight`, OWN_SHARE * 100)
+    return [besidePods]
+  },
+  readMemory: (name) => Number(/^anon (\d+)$/m.exec(read(`${name}/memory.stat`))?.[1]),
+  setFrozen: (name, isFrozen) => write(`${name}/cgroup.freeze`, Number(isFrozen)),
+}
+
+const VERSION = exists('cgroup.controllers') ? V2 : V1
+
+/** Why there are none here, in one sentence; undefined if there are. */
+export const whyNoCgroups = (): string | undefined => (exists('.') ? VERSION.whyUnusable() : 'This kernel has no cgroups.')
+
+export function makeCgroup(name: string, lifetime: Lifetime): Cgroup {
+  const thaw = (): void => VERSION.setFrozen(name, false)
+  lifetime.onEnd(() => {
+    thaw()
+    removeCgroups((other) => other === name)
+  })
   return {
     path: `/${name}`,
-    files: folders.map((folder) => join(folder, 'cgroup.procs')),
-    memory: () => Number(/^total_rss (\d+)$/m.exec(readFileSync(join(MOUNTS, 'memory', name, 'memory.stat'), 'utf8'))?.[1]),
+    files: VERSION.make(name).map((folder) => join(folder, 'cgroup.procs')),
+    memory: () => VERSION.readMemory(name),
     listProcesses: () =>
-      globSync(join(MOUNTS, 'pids', name, '**', 'cgroup.procs')).flatMap(
+      globSync(join(MOUNTS, VERSION === V1 ? 'pids' : '', name, '**', 'cgroup.procs')).flatMap(
         (file) =>
           readFileSync(file, 'utf8')
             .match(/[1-9]\d*/g)
             ?.map(Number) ?? [],
       ),
-    freeze: () => freezer('FROZEN'),
-    thaw: () => freezer('THAWED'),
+    freeze: () => VERSION.setFrozen(name, true),
+    thaw,
   }
 }
 
-/** Removes the cgroups of a run that was killed. */
-export function removeCgroups(left: (name: string) => boolean): void {
-  for (const hierarchy of readdirSync(MOUNTS))
-    for (const name of readdirSync(join(MOUNTS, hierarchy))) if (left(name)) remove(join(MOUNTS, hierarchy, name))
+export function removeCgroups(isChosen: (name: string) => boolean): void {
+  for (const root of VERSION.listRoots()) for (const name of readdirSync(root)) if (isChosen(name)) remove(join(root, name))
 }
-
-/** Those with processes of ours; in `unified` (version 2), which controls nothing beside them, runc makes some for its containers. */
-const hierarchies = (): readonly string[] =>
-  readdirSync(MOUNTS).filter((name) => name !== 'unified' && existsSync(join(MOUNTS, name, 'cgroup.procs')))
 
 function remove(folder: string): void {
   if (!existsSync(folder)) return
