@@ -1,46 +1,9 @@
 /** `clarion restore` in a cluster that lives on, beside the controller's real loop: nodes, quotas, sharers, pools and Ctrl-C. */
 import { describe, expect, test } from '@jest/globals'
 import { isRestored, renderRestore } from '../../packages/cli/src/commands/backup/restore-report.ts'
-import type { ServiceWords } from '../sim/manifests.ts'
 import { watchWrites } from './failures.ts'
-import { FakeNetBox } from './fake.ts'
-import { type Gate, openSite, type Site } from './site.ts'
-
-const MINUTE = 60_000
-const at = (n: number): string => `192.0.2.${n}`
-const annotated = (key: string, value: string): ServiceWords => ({ annotations: { [`metallb.io/${key}`]: value } })
-const KINDS: Readonly<Record<string, ServiceWords>> = {
-  http: { ...annotated('allow-shared-ip', 'web'), spec: { ports: [{ port: 80 }] } },
-  https: { ...annotated('allow-shared-ip', 'web'), spec: { ports: [{ port: 443 }] } },
-  dual: { spec: { ipFamilies: ['IPv4', 'IPv6'], ipFamilyPolicy: 'RequireDualStack' } },
-}
-
-const tableOf = ({ sim }: Site) =>
-  Object.fromEntries(sim.folder.facts.services.values().map(({ name, ips }) => [name, ips.join()]))
-const movesIn = ({ sim }: Site) => [...sim.folder.facts.claims.values()].flatMap(({ move }) => move ?? [])
-
-function write({ sim }: Site, apiVersion: string, kind: string, name: string, more: object): Promise<void> {
-  sim.folder.write(`${kind}-${name}.yaml`, JSON.stringify({ apiVersion, kind, metadata: { name }, ...more }))
-  return sim.after(1_000)
-}
-
-const addNode = (site: Site, address: string) =>
-  write(site, 'v1', 'Node', 'n9', { status: { addresses: [{ type: 'InternalIP', address }] } })
-const limit = (site: Site, most: number) =>
-  write(site, 'clarion.dev/v1alpha1', 'AddressQuota', 'team', {
-    spec: { scope: 'EachNamespace', namespaces: ['shop'], ipv4: most, ipv6: most },
-  })
-
-/** Backs up a cluster with these Services, and opens an empty one with the same pool. */
-async function rebuild(former: string, size = 9) {
-  const [lost, site] = ['lost', 'new'].map((id) => openSite(new FakeNetBox({ tags: [] }), { id })) as [Site, Site]
-  for (const one of [lost, site]) one.pool('lan', [`${at(1)}-${at(size)}`, '2001:db8::1-2001:db8::9'], {})
-  const createIn = async (one: Site, names: string) => {
-    for (const name of names.split(' ')) await one.create(name, KINDS[name.replace(/\d+$/, '')])
-  }
-  await createIn(lost, former)
-  return { site, saved: await lost.backUp(), wanted: tableOf(lost), create: (names: string) => createIn(site, names) }
-}
+import { addNode, annotated, at, limit, MINUTE, movesIn, rebuild, tableOf } from './rebuilt-site.ts'
+import type { Gate, Site } from './site.ts'
 
 describe('the address of a node', () => {
   test('is no destination of a move', async () => {

@@ -149,7 +149,7 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
 }
 
 /** Lists and creates claims, reservations and pools, and patches claims, as an API server does. */
-function answerFromFolder({ method, path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
+export function answerFromFolder({ method, path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
   if (body === undefined) {
     const files = [...folder.facts.reservations.keys(), ...folder.facts.config.pools.map(({ name }) => `pool-${name}`)]
     const all: PlainObject[] = [...folder.state.values(), ...files.map((file) => parse(folder.read(`${file}.yaml`) ?? ''))]

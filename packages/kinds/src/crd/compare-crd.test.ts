@@ -134,9 +134,14 @@ test.each([
   ['spec.map{}.mode', true],
   ['spec.map{}.mode=a.b', true],
   ['spec.map{}.mode=c', false],
+  ['spec.modes[]=b', true],
+  ['spec.modes[]=c', false],
+  ['spec.other=a', false],
+  ['spec.toString', false],
+  ['spec.flag[]', false],
   ['spec.map.*', true],
   ['spec.flag.inner', false],
 ])('an object uses %s: %s', (field, expected) => {
-  const object = { spec: { flag: false, none: [], peers: [{}, { name: 'tor' }], map: { x: { mode: 'a.b' } } } }
+  const object = { spec: { flag: false, none: [], modes: ['a', 'b'], peers: [{}, { name: 'tor' }], map: { x: { mode: 'a.b' } } } }
   expect(usesField(object, field)).toBe(expected)
 })

@@ -27,7 +27,7 @@ interface ServedKind {
 
 class NotRead extends Error {}
 
-export async function checkDroppedFields(client: ApiClient, namespace: string): Promise<Caveats> {
+export async function checkDroppedFields(client: Pick<ApiClient, 'request'>, namespace: string): Promise<Caveats> {
   const read = async (path: string): Promise<PlainObject> => {
     const answer = await client.request({ method: 'GET', path })
     if (!answer.ok) throw new NotRead(answer.message)
