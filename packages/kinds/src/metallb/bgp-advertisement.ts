@@ -35,5 +35,3 @@ export const bgpAdvertisementSchema = z
     status: noStatus,
   })
   .describe('Announces addresses of pools to BGP peers.')
-
-export type BGPAdvertisementObject = z.output<typeof bgpAdvertisementSchema>

@@ -47,8 +47,6 @@ export const bgpPeerV1beta1Schema = z
   })
   .describe('A router that nodes open a BGP session with. Deprecated: use v1beta2.')
 
-export type BGPPeerV1beta1Object = z.output<typeof bgpPeerV1beta1Schema>
-
 const OLD = 'metallb.io/v1beta1'
 const NEW = 'metallb.io/v1beta2'
 

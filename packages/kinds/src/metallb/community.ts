@@ -22,5 +22,3 @@ export const communitySchema = z
     status: noStatus,
   })
   .describe('Gives BGP communities names for BGPAdvertisements to use.')
-
-export type CommunityObject = z.output<typeof communitySchema>

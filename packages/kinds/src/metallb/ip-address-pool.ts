@@ -39,8 +39,6 @@ export const ipAddressPoolSchema = z
   })
   .describe('A pool of addresses for Services of type LoadBalancer.')
 
-export type IPAddressPoolObject = z.output<typeof ipAddressPoolSchema>
-
 const INT64_MAX = 2n ** 63n - 1n
 
 /** The merge patch of an IPAddressPool's subresource `status`; its fields are int64. */

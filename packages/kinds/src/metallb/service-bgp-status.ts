@@ -16,8 +16,6 @@ export const serviceBGPStatusSchema = z
   })
   .describe('Which BGP peers a node announces the addresses of a Service to.')
 
-export type ServiceBGPStatusObject = z.output<typeof serviceBGPStatusSchema>
-
 /** This label distinguishes our objects from those of MetalLB's speakers. */
 const MANAGED_BY = 'app.kubernetes.io/managed-by'
 
