@@ -7,7 +7,7 @@
  * Then the CPU time that requests for foreign addresses cost the speaker. `--sync`: at the end so many Services arrive at once while all cores
  * are busy, and requests go on; there the speaker never has real-time priority.
  */
-import { join } from 'node:path'
+
 import { parseArgs } from 'node:util'
 import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { IPV6_MANIFESTS } from '@clarion/lab/cluster/manifests'
@@ -17,6 +17,7 @@ import { metersAreUrgent, nodeProgram, start } from '@clarion/lab/machine/proces
 import { run } from '@clarion/lab/machine/run'
 import { cpuSeconds, fastThread } from '@clarion/lab/machine/usage'
 import { whyNoLan } from '@clarion/lab/network/lane'
+import { pathInLab } from '@clarion/lab/path-in-lab'
 import { bundle } from '../scripts/build.ts'
 import { askFromMany, type Requests } from './answers/ask-from-many.ts'
 import { addServices, announcementsEnded, keepServices, watchAnnouncements } from './answers/many.ts'
@@ -106,7 +107,7 @@ function print(what: string, { micros, unanswered, asked }: AnswerTimes): void {
 /** CPU time of the speaker while another machine floods the LAN, and while it does not. */
 async function flood({ lan, speaker, lifetime }: LanCluster): Promise<void> {
   const cpu = () => cpuSeconds(speaker(lan.node('n1')))
-  const program = nodeProgram(join(import.meta.dirname, 'answers', 'flood.ts'), ['eth0', `${FLOOD.rate}`, `${FLOOD.seconds}`])
+  const program = nodeProgram(pathInLab('instruments/flood.ts'), ['eth0', `${FLOOD.rate}`, `${FLOOD.seconds}`])
   const idleFrom = cpu()
   await new Promise((resolve) => setTimeout(resolve, FLOOD.seconds * 1_000))
   const idle = cpu() - idleFrom

@@ -1,6 +1,6 @@
 /** `flood.ts INTERFACE RATE SECONDS TARGET`: ARP requests for an address that no speaker has. Prints {msg: flooded, sent} at the end. */
-import { question } from '@clarion/lab/instruments/arp-frame'
-import { openArpPort } from '@clarion/lab/instruments/arp-port'
+import { question } from './arp-frame.ts'
+import { openArpPort } from './arp-port.ts'
 
 const [name = 'eth0', rate = '20000', seconds = '5', target = '192.0.2.250'] = process.argv.slice(2)
 const port = openArpPort(name, () => {})
