@@ -20,9 +20,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # These are the two halves of `npm test`. A lane that is asked for by name fails if none of its tests can run.
-      - run: npm run test:unit -- --quick
-      - run: npm run test:lan -- --quick
+      # A lane that is asked for by name fails if none of its tests can run.
+      - run: npm run test:unit
+      - run: npm run test:lan
 
   build:
     needs: test

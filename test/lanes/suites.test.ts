@@ -7,7 +7,7 @@ test.each([
   ['packages/l2/src/a.test.ts', '', 'quick normal'],
   ['packages/l2/src/a.slow.test.ts', '', 'normal rest'],
   ['test/sim/a.slow.test.ts', reads('CLARION_QUICK'), 'quick normal rest'],
-  ['test/lan/arp.test.ts', '', 'quick normal'],
+  ['test/lan/failover.test.ts', '', 'quick normal'],
   ['test/lan/a.test.ts', '', 'normal rest'],
   ['test/lan/a.slow.test.ts', '', 'slow'],
   ['test/apiserver/a.test.ts', reads('CLARION_LONG'), 'normal rest slow'],
@@ -16,6 +16,6 @@ test.each([
   expect(names.join(' ')).toBe(expected)
 })
 
-test('the main paths on real sockets exist', () => {
+test('the failover on real sockets exists', () => {
   expect(findTestFiles().map(({ path }) => path)).toEqual(expect.arrayContaining(QUICK_ON_LAN))
 })

@@ -19,10 +19,8 @@ export const SUITE_ENV: Readonly<Record<Suite, NodeJS.ProcessEnv>> = {
   slow: { CLARION_LONG: '1' },
 }
 
-/** These files of test/lan are the main paths on real sockets. */
-export const QUICK_ON_LAN = ['arp', 'bgp', 'cli', 'failover', 'isolation', 'link', 'ndp', 'programs'].map(
-  (name) => `test/lan/${name}.test.ts`,
-)
+/** `npm test` has one failover on real sockets. */
+export const QUICK_ON_LAN = ['test/lan/failover.test.ts']
 
 /** Each of these lanes is a folder of test/. All other test files are the lane `unit`. */
 export const FOLDER_LANES = ['lan', 'apiserver', 'images', 'servers', 'kubernetes']
