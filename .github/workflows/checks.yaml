@@ -10,6 +10,29 @@ permissions:
 
 jobs:
   checks:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include: # A test compares these steps with those of .ci/run.
+          - name: lint
+            steps: lint types 'earlier releases' 'kubectl and helm'
+          - name: quick
+            steps: >-
+              'npm test' 'planted bugs, recent'
+          - name: unit
+            steps: >-
+              'unit, the rest'
+          - name: lan
+            steps: >-
+              'LAN, the rest'
+          - name: demo
+            steps: demo 'demo, simulated' 'demo, BGP' 'chaos, one history'
+          - name: systems
+            steps: servers images
+          - name: apiserver
+            steps: >-
+              'API server'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -20,18 +43,25 @@ jobs:
         with:
           fetch-depth: 0 # The tests of upgrades build earlier releases.
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/set-up
         with:
-          go-version-file: test/apiserver/kubernetes/go.mod
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2 # The tests take kubectl and helm from conda-forge.
+          cache: ${{ matrix.name }}
+      - run: .ci/run ${{ matrix.steps }}
+
+  # This job only reports, because a gate would invite tests that assert nothing useful.
+  stryker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      - uses: actions/cache@v4
-        with:
-          path: ~/.cache/clarion
-          key: clarion-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'packages/lab/src/cluster/release.ts') }}
-      - run: chown -R root . # Git refuses a repository of another user.
-      - run: mount -o remount,exec /dev/shm # Docker mounts it with noexec, and the second kernel keeps its memory there.
-      - run: .ci/run
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Mutate the changed lines
+        continue-on-error: true
+        timeout-minutes: 50
+        run: npm run -s test:stryker -- "$BASE" 2>&1 | tee "$RUNNER_TEMP/stryker.txt"
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+      - name: Show the report in the summary
+        run: tail -c 500000 "$RUNNER_TEMP/stryker.txt" | sed 's/\x1b\[[0-9;]*m//g; s/^/    /' >> "$GITHUB_STEP_SUMMARY"

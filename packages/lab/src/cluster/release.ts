@@ -80,3 +80,10 @@ function npm(cwd: string, args: readonly string[]): void {
   const { status, stderr } = spawnSync('npm', args, { cwd, encoding: 'utf8', timeout: LONGEST })
   if (status !== 0) throw new Error(`npm ${args.join(' ')} in ${cwd} failed: ${stderr.trim().split('\n').at(-1)}`)
 }
+
+// Tests skip a release that is missing, so `.ci/run` starts this file to fail instead.
+if (import.meta.main) {
+  const reasons = Object.values(RELEASES).flatMap((commit) => whyNoRelease(commit) ?? [])
+  for (const reason of reasons) console.error(reason)
+  process.exitCode = reasons.length === 0 ? 0 : 1
+}
