@@ -1,3 +1,4 @@
+import { SPEAKER_WAITS } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { KINDS } from './kinds.ts'
@@ -91,6 +92,12 @@ describe('an event', () => {
   test('a message that is too long for the server is cut', () => {
     expect(String(eventObject({ ...tell, message: 'x'.repeat(5000) }, about, NOW).message)).toHaveLength(1024)
   })
+})
+
+test.each([...SPEAKER_WAITS, undefined])('the wait %s of a speaker is read as it was written', (wait) => {
+  const state = { do: 'write-configuration-state', name: 'speaker-n1', result: 'Valid', errors: [], warnings: [], wait } as const
+  const object = configurationStateObject(state, { namespace: 'x', since: 0, hash: (text) => text })
+  expect(viewSpeakerReport(configurationStateSchema.parse(object))).toMatchObject({ node: 'n1', wait })
 })
 
 test('ServiceL2Status: interfaces in order, labels that fit', () => {

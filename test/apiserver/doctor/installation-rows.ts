@@ -286,6 +286,15 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     },
   },
   {
+    name: 'an upgrade has turned early marking off, and has left its role',
+    is: 'healthy',
+    says: /marking +early marking is off.*clarion-marking\.yaml/s,
+    async arrange(site) {
+      for (const document of parseAllDocuments(readFileSync(MARKING_ROLES, 'utf8'))) await site.apply(document.toJS())
+      return undefined
+    },
+  },
+  {
     name: 'a policy keeps a controller with early marking from the nodes',
     is: 'at risk',
     says: /marking +n1, n2, n3: not reached.*TCP 7946/s,

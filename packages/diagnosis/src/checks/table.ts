@@ -24,6 +24,7 @@ import {
 } from './cluster/services.ts'
 import { checkSessions, sumUpSessions } from './cluster/sessions.ts'
 import { describeCarriers, describeSpeakers, findNodeFaults, listUnasked } from './cluster/speakers.ts'
+import { findWaitingSpeakers } from './cluster/waits.ts'
 import { checkConnections } from './connections.ts'
 import { ok } from './finding.ts'
 import { checkGossipPorts } from './machine/gossip-port.ts'
@@ -41,6 +42,7 @@ import { checkForwarding, reversePathFindings } from './machine/reverse-path.ts'
 import { checkRoutes } from './machine/route.ts'
 import { always, counted, defineChecks, type Explains, forReason, itsAddress, onMachine, onNode, sameSubject } from './row.ts'
 import { limitFindings } from './settings/limits.ts'
+import { findUnusedMarkingRole } from './settings/marking-role.ts'
 import { checkKubeRouterPeers, checkNeighbours, describeNeighbours, findOtherAllocator } from './settings/neighbours.ts'
 import { netBoxFindings } from './settings/netbox.ts'
 import { checkCalico } from './settings/shared-router.ts'
@@ -97,6 +99,7 @@ export const CHECKS = defineChecks({
     otherwise: describeSpeakers,
     headline: ['fault', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
   },
+  'speaker-waits': { check: 'speakers', find: findWaitingSpeakers, causes: { lost: sameSubject }, headline: null },
   unasked: { check: 'speakers', find: listUnasked, headline: null },
   link: {
     check: 'carrier',
@@ -252,6 +255,7 @@ export const CHECKS = defineChecks({
     causes: { lost: sameSubject },
     headline: ['risk', () => 'Early marking is blocked'],
   },
+  'marking-role': { check: 'marking', find: findUnusedMarkingRole, headline: null },
   limits: {
     check: 'limits',
     find: ({ connection, states }) => limitFindings(connection.facts, states),

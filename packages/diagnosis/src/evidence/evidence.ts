@@ -8,7 +8,7 @@
 
 import type { ServiceKey, ServiceView } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import type { ApiAnswer } from '@clarion/kube'
+import type { ApiAnswer, ApiClient } from '@clarion/kube'
 import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
 import { type ClusterConnection, findForbidden } from '../cluster/connection.ts'
 import type { Decided } from '../cluster/decide.ts'
@@ -41,6 +41,7 @@ export interface Inspection extends SpeakerStates {
   readonly workloads: Workloads
   readonly neighbours: Reading<Neighbours>
   readonly calicoRouters: Reading<readonly Rival[]>
+  readonly markingRole: Reading<{ readonly exists: boolean }>
   /** The nodes with a lost speaker whose machines do not answer either. */
   readonly lifeless: ReadonlySet<string>
   readonly backends: Reading<Backends>
@@ -61,6 +62,7 @@ export const NOT_INSPECTED: Inspection = {
   workloads: new Map(),
   neighbours: UNASKED,
   calicoRouters: UNASKED,
+  markingRole: UNASKED,
   lifeless: new Set(),
   backends: UNASKED,
 }
@@ -94,16 +96,24 @@ export async function gatherEvidence(
 export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStates): Promise<Inspection> {
   const { connection, services, speakers } = survey
   const { client, facts } = connection
-  const [controllers, neighbours, calicoRouters, workloads, lifeless] = await Promise.all([
+  const [controllers, neighbours, calicoRouters, markingRole, workloads, lifeless] = await Promise.all([
     client ? askControllers(connection) : IN_FOLDER,
     client ? readNeighbours(client, facts) : IN_FOLDER,
     client && facts.config.bgp?.peers.length ? readCalicoRouters(client) : [],
+    client ? readMarkingRole(client) : IN_FOLDER,
     readWorkloads(services.idle, client),
     findLifeless(facts, listLost(speakers.nodes)),
   ])
   const exposed = listExposed(survey, findDeadNodes(survey, lifeless))
   const backends = client && exposed.length > 0 ? await fetchBackends(connection, client, exposed) : UNASKED
-  return { ...answers, controllers, neighbours, calicoRouters, workloads, lifeless, backends }
+  return { ...answers, controllers, neighbours, calicoRouters, markingRole, workloads, lifeless, backends }
+}
+
+export const MARKING_ROLE = 'clarion-mark-pods'
+
+async function readMarkingRole(client: ApiClient): Promise<Inspection['markingRole']> {
+  const answer = await client.request({ method: 'GET', path: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${MARKING_ROLE}` })
+  return answer.ok || answer.status === 404 ? { exists: answer.ok } : { failure: answer.message }
 }
 
 /** Behind a firewall that drops, the call would outlast our client's patience. */

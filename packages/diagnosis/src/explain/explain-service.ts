@@ -12,7 +12,7 @@ import { statusesOf } from '../cluster/statuses.ts'
 import { type Evidence, gatherEvidence, probeServices } from '../evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
-import { computedPart, reportedPart } from '../reports/announcement-part.ts'
+import { computedPart, reportedPart, withWaits } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { decisionPart } from '../reports/decision-part.ts'
 import type { AnnouncementPart, Explanation, Reason } from '../reports/explanation.ts'
@@ -148,7 +148,7 @@ async function announcementOf(
   const reports = statusesOf(key, connection.facts)
   const reported = reportedPart(replies, reports, at)
   const part = 'silent' in reported ? computedPart(key, connection, decided, at) : reported
-  const candidates = part.candidates.map((one) =>
+  const candidates = withWaits(part.candidates, connection.facts).map((one) =>
     one.standing === 'NoSpeaker' && lacksSpeaker(one.node, connection.facts) ? { ...one, remedy: RUN_SPEAKER } : one,
   )
   return { ...part, candidates, notes: [...part.notes, ...('silent' in reported ? reported.silent : [])] }

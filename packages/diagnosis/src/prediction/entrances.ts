@@ -2,7 +2,9 @@
 import {
   announce,
   answers,
+  applyWait,
   type BgpPeerView,
+  believedWaits,
   expectedOwner,
   NO_BGP,
   type Routed,
@@ -43,7 +45,12 @@ function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceVi
   const announcement = announce(facts, key, rank)
   if ('why' in announcement) return undefined
   const eligible = announcement.candidates.filter((node) => speakers.has(node))
-  const elect = (dead?: string) => [expectedOwner(announcement, new Set(eligible.filter((node) => node !== dead))) ?? []].flat()
+  const waits = believedWaits(connection.facts)
+  const elect = (dead?: string) => {
+    const living = eligible.filter((node) => node !== dead)
+    const forwarding = living.filter((node) => waits.get(node) !== 'WaitsForCNIAgent')
+    return [expectedOwner(announcement, new Set(forwarding.length > 0 ? forwarding : living)) ?? []].flat()
+  }
   const reported = statusesOf(key, connection.facts).filter((status) => answers(status) && eligible.includes(status.node))
   const used = reported.length > 0 ? reported.map(({ node }) => node) : elect()
   return {
@@ -68,7 +75,9 @@ function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceVi
 function enterByBgp(site: Site, { key }: ServiceView): Entrance {
   const { facts, speakers, connection } = site
   const { sessions = new Map() } = connection.facts
-  const senders = [...facts.nodes.values()].flatMap((node) => {
+  const waits = believedWaits(connection.facts)
+  const nodes = Array.from(facts.nodes.values(), (node) => applyWait(node, waits.get(node.name)))
+  const senders = nodes.flatMap((node) => {
     const speaker = speakers.get(node.name)
     const routed = speaker && readSwitch(speaker, 'bgp', 'CLARION_BGP') !== false ? routeService(facts, key, node) : undefined
     if (routed === undefined || 'why' in routed) return []

@@ -5,6 +5,7 @@ import {
   type AnnouncingNode,
   announce,
   answers,
+  believedWaits,
   explain,
   type MachineState,
   type OwnerState,
@@ -73,6 +74,17 @@ export function reportedPart(
     ),
     notes: [...conflictNotes(states), ...others, ...notes],
   }
+}
+
+/** No speaker knows that another one waits after a boot. The owner keeps its standing, because it answers all the same. */
+export function withWaits(candidates: readonly CandidatePart[], facts: ClusterFacts): readonly CandidatePart[] {
+  const waits = believedWaits(facts)
+  return candidates.map((one) => {
+    const wait = waits.get(one.node)
+    if (wait === undefined || wait === 'WaitsForPodNetwork') return one
+    if (one.standing === 'Owner') return { ...one, remedy: standingRemedy(wait) }
+    return ['NotOwner', 'Returning'].includes(one.standing) ? { ...one, standing: wait, remedy: standingRemedy(wait) } : one
+  })
 }
 
 /** The nodes that clients of none of the Service's addresses reach. */

@@ -113,6 +113,17 @@ describe('Cilium', () => {
     expect(await report([CILIUM, speakers({ args: ['--wait-for-proxy=false'] })], data)).toMatch(NOTHING)
   })
 
+  test.each([
+    [{}, [], NOTHING],
+    [{ 'set-cilium-node-taints': undefined }, [], /^note: .*operator.setNodeTaints=true/],
+    [{ 'agent-not-ready-taint-key': 'example.com/cilium' }, [], /^note: .*example.com.*agentNotReadyTaintKey/],
+    [{}, ['--wait-for-proxy=false'], /^note: .*Remove that flag/],
+  ])('must set the taint that speakers wait for: %j, %j', async (data, args, expected) => {
+    const usual = { 'agent-not-ready-taint-key': 'node.cilium.io/agent-not-ready', 'set-cilium-node-taints': 'true' }
+    const set = Object.entries({ ...usual, ...data }).filter(([, value]) => value !== undefined)
+    expect(await report([CILIUM, speakers({ args })], Object.fromEntries(set))).toMatch(expected)
+  })
+
   const openCilium = (data: object, manifests = LAN, lbClass?: string) => {
     const named = { items: [{ metadata: { name: 'team' } }] }
     const objects = { ciliumloadbalancerippools: named, ciliuml2announcementpolicies: named }

@@ -23,6 +23,7 @@ import { sharedRouterFindings } from './shared-router.ts'
 type Cluster = Pick<ClusterConnection, 'facts' | 'settings'>
 type CiliumConfig = Readonly<Record<string, string>>
 
+const CILIUM_TAINT = 'node.cilium.io/agent-not-ready'
 const PROXY_HEALTH_PORT = '10256'
 
 export function checkNeighbours({ connection: cluster, neighbours, states }: Evidence): readonly Finding[] {
@@ -39,6 +40,7 @@ export function checkNeighbours({ connection: cluster, neighbours, states }: Evi
     ...(typeof cilium === 'string' ? [skipped(`Cilium is not checked: ${cilium}`)] : []),
     ...(config === undefined ? [] : [...hostFirewallFindings(cluster, config, states), ...vlanFindings(cluster, config, states)]),
     ...(hasKubeProxy || !waitsForProxy(speaker) ? [] : healthPortFindings(router, config)),
+    ...(config === undefined ? [] : taintFindings(config, speaker)),
   ]
 }
 
@@ -174,6 +176,20 @@ function healthPortFindings(router: Container | undefined, cilium: CiliumConfig 
   if (cilium?.['kube-proxy-replacement-healthz-bind-address']?.endsWith(`:${PROXY_HEALTH_PORT}`))
     return isEarly('Cilium', 'Unset its kubeProxyReplacementHealthzBindAddr')
   return []
+}
+
+/** Cilium's chart always writes the taint's name, and the switch only if it is on. */
+function taintFindings(config: CiliumConfig, speaker: Container | undefined): readonly Finding[] {
+  const taint = config['agent-not-ready-taint-key']
+  if (taint === undefined) return []
+  const isEarly = (cause: string, remedy: string) => [
+    note(`${cause}, so after a boot a speaker may announce before Cilium forwards. ${remedy}`),
+  ]
+  if (!waitsForProxy(speaker))
+    return isEarly('--wait-for-proxy=false makes the speakers ignore Cilium’s taint', 'Remove that flag')
+  if (config['set-cilium-node-taints'] !== 'true')
+    return isEarly('Cilium does not taint a node whose agent is not ready', 'Set its operator.setNodeTaints=true')
+  return taint === CILIUM_TAINT ? [] : isEarly(`speakers do not know Cilium’s taint ${taint}`, 'Unset its agentNotReadyTaintKey')
 }
 
 const waitsForProxy = (speaker: Container | undefined): boolean =>

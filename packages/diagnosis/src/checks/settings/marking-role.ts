@@ -1,0 +1,17 @@
+import { ifRead } from '../../cluster/reading.ts'
+import { type Evidence, MARKING_ROLE } from '../../evidence/evidence.ts'
+import { readSwitch } from '../../prediction/site.ts'
+import { type Finding, warning } from '../finding.ts'
+
+/** A manifest that is applied over clarion-marking.yaml removes the flag, and leaves the role. Helm removes both. */
+export function findUnusedMarkingRole({ connection, markingRole }: Evidence): readonly Finding[] {
+  const controllers = connection.installation?.programs.filter(({ role }) => role === 'controller') ?? []
+  const isOff = controllers.length > 0 && !controllers.some((one) => readSwitch(one, 'mark-pods-of-lost-nodes'))
+  if (!isOff || !ifRead(markingRole)?.exists) return []
+  return [
+    warning(
+      `early marking is off, but its ClusterRole ${MARKING_ROLE} exists. An upgrade with another manifest may have turned it off`,
+      `apply clarion-marking.yaml to turn it on again, or remove the permission: kubectl delete clusterrolebinding,clusterrole ${MARKING_ROLE}`,
+    ),
+  ]
+}
