@@ -74,6 +74,7 @@ export {
   type LinkState,
   type MachineState,
   type OwnerState,
+  ROUTER_REMEDY,
   type ServiceState,
   SLOW_REMEDIES,
   type SlowInterface,

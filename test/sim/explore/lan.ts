@@ -6,7 +6,7 @@ import { Failover, type HeartbeatEffect } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
 import { virtualClock } from 'memberlist-ts'
 import { CHECK_MS } from '../../../packages/heartbeat/src/rules/timing.ts'
-import { ROUND_INTERVAL_MS, ROUNDS } from '../../../packages/l2/src/rules/beacons.ts'
+import { ROUND_INTERVAL_MS, ROUNDS } from '../../../packages/l2/src/rules/index.ts'
 import { Meter, type Score } from '../../chaos/score.ts'
 
 /** These are the words of chaos/history.ts. */

@@ -47,10 +47,22 @@ export interface SpeakerState extends Said {
   readonly slowInterfaces?: readonly SlowInterface[] | undefined
   /** The BGP peers that it dials, with states and counts for a bug report. Missing before 0.3.0. */
   readonly sessions?: Some<{ readonly name: string; readonly state: string; readonly routesSent: number }> | undefined
+  /** Missing before 0.9.0. */
+  readonly routerNotAnswering?: Some<RouterNotAnswering> | undefined
   readonly links: Some<LinkState>
   /** Addresses that this node answers for, or would if it could. */
   readonly addresses: Some<AddressState>
 }
+
+/** The router answers the node's own probes on the interface, but no request that has this address as its sender. */
+export interface RouterNotAnswering {
+  readonly address: string
+  readonly interface: string
+  readonly router: string
+}
+
+export const ROUTER_REMEDY =
+  'look for a filter against IP spoofing in the hypervisor, or for ARP inspection in the switch, and let the nodes send from the IPs of the pool'
 
 export interface SlowInterface {
   readonly interface: string

@@ -260,6 +260,8 @@ export class Failover {
   /** Whether this speaker would have heard of a better holder on the link, so that it may repeat its announcements. */
   mayRepeat = (link: number, now: number): boolean => this.#links.get(link)?.reception.mayRepeat(now) === true
 
+  requestedOn = (link: number): LinkRules['requested'] | undefined => this.#links.get(link)?.requested
+
   /** The links whose heartbeats are further apart than the profile asks. */
   slowLinks(): readonly SlowLink[] {
     const shared = [...this.#links.values()].filter(({ members, interval }) => members.size > 0 && interval.why !== 'Profile')

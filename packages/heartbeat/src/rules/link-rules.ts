@@ -47,6 +47,7 @@ import { Waits } from './waits.ts'
 export class LinkRules implements LinkView {
   readonly index: number
   readonly holds = new OwnHolds()
+  readonly requested = new Requested()
   readonly members: Members
   readonly announcements: Announcements
   readonly reception: Reception
@@ -60,7 +61,6 @@ export class LinkRules implements LinkView {
   readonly #reader: HoldReader
   readonly #agenda: Agenda
   readonly #waits: Waits
-  readonly #requested = new Requested()
   /** The state at the last tick. */
   #state: LinkState | undefined
   #isJustBack = false
@@ -149,7 +149,7 @@ export class LinkRules implements LinkView {
     else if (beat.kind === 'beat') this.#reader.readBeat(heard.member, beat, at, now)
     if (beat.kind === 'beat') this.#kernels.hearReports(beat, at)
     this.#waits.noteHeard(heard.member, at)
-    this.#requested.heard(beat.requested ?? [])
+    for (const address of beat.requested ?? []) this.requested.add(address)
     if (heard.change !== undefined) this.#changed(heard.change)
     else if (before !== undefined && !isSameState(before, heard.member.beat)) this.#touchHoldsOf(heard.member)
     if (this.hasCarrier && this.#common.electsByHeartbeat) this.#outbox.beatIfLate(now)
@@ -420,9 +420,9 @@ export class LinkRules implements LinkView {
   }
 
   #touchHoldsOf(member: LinkMember): void {
-    for (const address of this.#requested.first(member.holds.addresses())) {
+    for (const address of this.requested.first(member.holds.addresses())) {
       this.touch(address)
-      if (this.#requested.has(address)) this.#agenda.hurry(address)
+      if (this.requested.has(address)) this.#agenda.hurry(address)
     }
   }
 }

@@ -2,20 +2,18 @@ import type { Ip } from '@clarion/inet'
 
 const MOST = 1_000
 
-/** Addresses that clients have requested lately, as far as heartbeats of their holders name them. */
+/** Addresses that clients have requested lately: from this node, or from a holder whose heartbeats name them. */
 export class Requested {
   /** The latest at the end. */
   readonly #addresses = new Set<Ip>()
+  #latest: Ip | undefined
 
-  heard(addresses: readonly Ip[]): void {
-    for (const address of addresses) {
-      this.#addresses.delete(address)
-      this.#addresses.add(address)
-    }
-    for (const address of this.#addresses) {
-      if (this.#addresses.size <= MOST) break
-      this.#addresses.delete(address)
-    }
+  add(address: Ip): void {
+    if (address === this.#latest) return // One client may send a flood of requests.
+    this.#latest = address
+    this.#addresses.delete(address)
+    this.#addresses.add(address)
+    if (this.#addresses.size > MOST) for (const oldest of this.#addresses.keys().take(1)) this.#addresses.delete(oldest)
   }
 
   has = (address: Ip): boolean => this.#addresses.has(address)

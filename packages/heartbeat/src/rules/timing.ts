@@ -95,6 +95,8 @@ export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
 /** Answers to two speakers that are this close together count as simultaneous. */
 export const SAME_ANSWER_MS = 30
+/** A living kernel is offered this often for a test of the probes. The link needs one answer, and gives up after a few tests. */
+export const TEST_KERNEL_PROBE_EVERY_MS = 60_000
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
 /** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */

@@ -149,3 +149,21 @@ test('a gateway with only IPv6 gets solicitations: to its group, then to itself'
   expect(asked).toEqual(['ff02::1:ff00:1', gateway])
   expect(told.filter((line) => line.startsWith('gateway'))).toHaveLength(2)
 })
+
+test.each([
+  [true, '0.0.0.0'],
+  [false, '192.0.2.11'],
+])('a living node has answered a request from 0.0.0.0: %s, so a silent one is asked from %s', (passes, sender) => {
+  const { clock, told, asked, router: node, probe } = lan()
+  node.is = passes
+  for (let test = 0; test < 5; test++) {
+    probe.testAskNode(2, ip('192.0.2.12'), node.mac)
+    clock.advance(60_000)
+  }
+  expect([asked.splice(0).length, told]).toEqual([passes ? 1 : 0, []])
+  node.is = true
+  probe.testAskNode(2, ip('192.0.2.12'), node.mac)
+  probe.askNode(2, ip('192.0.2.12'), node.mac)
+  clock.advance(1)
+  expect([asked, told]).toEqual([[`${sender} asks ${node.mac} for 192.0.2.12`], [`192.0.2.12 from ${node.mac} on 2 @300000`]])
+})

@@ -4,7 +4,8 @@
  *     probe.askGateway(eth0.index)    → onGateway(2, 5017.3)   the next hop of the default route has answered
  *     probe.countFrames(eth0.index)   → onArrival(2, 5000)     some frame has arrived since the count before
  *
- * It also asks the kernels of nodes whose speaker is silent.
+ * It also asks the kernels of nodes whose speaker is silent. An EVPN leaf with Linux 6.1 answers such a request itself, also for a dead
+ * node, unless its sender is 0.0.0.0. Filters against spoofing may drop just that form, so a link uses it once a living node has answered it.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
@@ -15,6 +16,9 @@ import { type Answer, canAsk, type Neighbour, openNeighbour } from './neighbour.
 const UNANSWERED = 2
 /** The socket for a node is closed so long after the last request. */
 const IDLE_MS = 5_000
+/** A filter may log each request from 0.0.0.0, so the tests end. */
+const MOST_TESTS = 5
+const TEST_LASTS_MS = 1_000
 
 export interface LinkProbeOptions {
   readonly open: OpenPacketSocket
@@ -35,6 +39,8 @@ export interface LinkProbe {
   /** It costs some ten microseconds. */
   countFrames(linkIndex: number): void
   askGateway(linkIndex: number): void
+  /** Finds out with a living node whether requests from 0.0.0.0 pass, unless that is known. */
+  testAskNode(linkIndex: number, ip: Ip, mac: Mac): void
   askNode(linkIndex: number, ip: Ip, mac: Mac): void
   close(): void
 }
@@ -48,6 +54,7 @@ interface Probed {
   unanswered: number
   received: number | undefined
   lookedAt: number
+  readonly anonymous: { passes: boolean; tests: number; endTest: () => void }
 }
 
 export function createLinkProbe({ open, counters, clock, onGateway, onArrival, onNode, onFault }: LinkProbeOptions): LinkProbe {
@@ -57,9 +64,10 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
     stop(link.index)
     onFault(link.name, why instanceof Error ? why.message : String(why))
   }
-  const listen = (link: Link, ip: Ip, hear: (answer: Answer, at: number) => void): Neighbour =>
+  const listen = (link: Link, ip: Ip, hear: (answer: Answer, at: number) => void, isAnonymous = false): Neighbour =>
     openNeighbour(link, ip, {
       open,
+      isAnonymous,
       onAnswer: (answer, ageMs) => hear(answer, clock.now() - ageMs),
       onClosed: (why) => fail(link, why),
     })
@@ -81,6 +89,7 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
         unanswered: 0,
         received: counters.received(link.index),
         lookedAt: clock.now(),
+        anonymous: { passes: false, tests: 0, endTest() {} },
       })
     } catch (error) {
       fail(link, error)
@@ -91,7 +100,24 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
     if (asked === undefined) return
     probed.delete(index)
     asked.gateway?.close()
+    asked.anonymous.endTest()
     for (const ip of asked.nodes.keys()) closeNode(asked, ip)
+  }
+
+  const testAnonymous = ({ link, anonymous }: Probed, ip: Ip, mac: Mac): void => {
+    anonymous.endTest()
+    anonymous.tests++
+    const hear = ({ source }: Answer): void => {
+      anonymous.passes ||= source === mac
+    }
+    const neighbour = listen(link, ip, hear, true)
+    const cancel = clock.after(TEST_LASTS_MS, () => anonymous.endTest())
+    anonymous.endTest = () => {
+      anonymous.endTest = () => {}
+      cancel()
+      neighbour.close()
+    }
+    neighbour.ask(link, mac)
   }
 
   return {
@@ -120,12 +146,22 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
       const asked = probed.get(index)
       asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
     },
+    testAskNode(index, ip, mac) {
+      const asked = probed.get(index)
+      if (asked === undefined || asked.anonymous.passes || asked.anonymous.tests >= MOST_TESTS || familyOf(ip) !== 'ipv4') return
+      try {
+        testAnonymous(asked, ip, mac)
+      } catch (error) {
+        fail(asked.link, error)
+      }
+    },
     askNode(index, ip, mac) {
       const asked = probed.get(index)
       if (asked === undefined || !canAsk(asked.link, ip)) return
-      const { link, nodes } = asked
+      const { link, nodes, anonymous } = asked
       try {
-        const neighbour = nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at))
+        const neighbour =
+          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), anonymous.passes)
         nodes.get(ip)?.cancelIdle()
         nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
         neighbour.ask(link, mac)

@@ -27,6 +27,8 @@ export interface Answer {
 
 export interface NeighbourOptions {
   readonly open: OpenPacketSocket
+  /** ARP requests have 0.0.0.0 as their sender, and only the answers to these count. */
+  readonly isAnonymous?: boolean
   readonly onAnswer: (answer: Answer, ageMs: number) => void
   readonly onClosed: (why: string) => void
 }
@@ -34,12 +36,16 @@ export interface NeighbourOptions {
 /** Without an own IPv6 address a request would be a duplicate check of the neighbour's. */
 export const canAsk = ({ addresses }: Link, ip: Ip): boolean => familyOf(ip) === 'ipv4' || ownAddress(addresses, ip) !== undefined
 
-export function openNeighbour(link: Link, ip: Ip, { open, onAnswer, onClosed }: NeighbourOptions): Neighbour {
+export function openNeighbour(
+  link: Link,
+  ip: Ip,
+  { open, isAnonymous = false, onAnswer, onClosed }: NeighbourOptions,
+): Neighbour {
   const isIpv6 = familyOf(ip) === 'ipv6'
   const socket = open(link, {
     etherType: isIpv6 ? ETHERTYPE_IPV6 : ETHERTYPE_ARP,
     onFrame({ bytes, ageMicros }) {
-      const mac = answerOf(ip, bytes)
+      const mac = answerOf(ip, bytes, isAnonymous)
       if (mac !== undefined) onAnswer({ mac, source: macAt(bytes, 6) }, ageMicros / 1_000)
     },
     onDrop() {}, // the responder's socket counts the same frames
@@ -48,10 +54,10 @@ export function openNeighbour(link: Link, ip: Ip, { open, onAnswer, onClosed }: 
   // Floods of requests, and all other IPv6 packets, must wake no program.
   if (isIpv6) socket.match({ offsets: [NDP_TARGET], width: 16, set: [ipBytes(ip)] })
   else socket.filterGroups({ offset: 0, words: [] })
-  return { ask: (from, to) => void socket.send(requestOf(from, ip, to)), close: () => socket.close() }
+  return { ask: (from, to) => void socket.send(requestOf(from, ip, to, isAnonymous)), close: () => socket.close() }
 }
 
-function requestOf({ mac, addresses }: Link, ip: Ip, to: Mac | undefined): Uint8Array {
+function requestOf({ mac, addresses }: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
   const source = ownAddress(addresses, ip) ?? NO_IP // routers answer these in the network that they share
   if (familyOf(ip) === 'ipv6')
     return encodeNdpFrame({
@@ -60,17 +66,18 @@ function requestOf({ mac, addresses }: Link, ip: Ip, to: Mac | undefined): Uint8
       linkMac: mac,
       ...(to && { destinationMac: to, destination: ip }),
     })
-  const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: source, targetMac: NO_MAC, targetIp: ip }
+  const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: isAnonymous ? NO_IP : source, targetMac: NO_MAC, targetIp: ip }
   return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
 }
 
 /** The MAC of the neighbour, if the frame is its answer. */
-function answerOf(ip: Ip, bytes: Uint8Array): Mac | undefined {
+function answerOf(ip: Ip, bytes: Uint8Array, isAnonymous: boolean): Mac | undefined {
   if (familyOf(ip) === 'ipv6') {
     const frame = decodeNdpFrame(bytes)
     const isAnswer = !isDrop(frame) && frame.kind === 'advertisement' && frame.solicited && frame.target === ip
     return isAnswer ? (frame.linkMac ?? frame.sourceMac) : undefined
   }
   const frame = decodeArpFrame(bytes)
-  return !isDrop(frame) && frame.arp.op === ARP_REPLY && frame.arp.senderIp === ip ? frame.arp.senderMac : undefined
+  if (isDrop(frame) || (isAnonymous && frame.arp.targetIp !== NO_IP)) return undefined
+  return frame.arp.op === ARP_REPLY && frame.arp.senderIp === ip ? frame.arp.senderMac : undefined
 }

@@ -13,7 +13,7 @@ interface Question {
   readonly asked: ReadonlySet<Ip>
   /** undefined: on all. */
   readonly link: string | undefined
-  readonly counts: (answer: AddressClaimed) => boolean
+  readonly counts: QuestionTerms['counts']
   readonly answers: Map<Ip, Map<Mac, string>>
 }
 
@@ -21,14 +21,15 @@ export interface QuestionTerms {
   /** undefined: on all. */
   readonly link?: string | undefined
   readonly waitMs: number
-  readonly counts: (answer: AddressClaimed) => boolean
+  /** `isConfirmed`: the answer comes from the machine itself, and not from the cache of a switch. */
+  readonly counts: (answer: AddressClaimed, isConfirmed: boolean) => boolean
 }
 
 export interface Questions {
   /** Resolves after the time for answers. `send`: sends the requests, when their answers are expected. */
   ask(addresses: readonly Ip[], terms: QuestionTerms, send: (address: Ip) => void): Promise<Answers>
-  /** A machine has answered for the address. */
-  claimed(claim: AddressClaimed, link: string): void
+  /** A machine has answered for the address. Returns whether a question would count that answer only if it were confirmed. */
+  claimed(claim: AddressClaimed, link: string, isConfirmed: boolean): boolean
   /** Addresses with an open request. */
   asked(): readonly Ip[]
   isAsked(address: Ip): boolean
@@ -46,12 +47,16 @@ export function createQuestions(clock: Clock): Questions {
       open.delete(question)
       return question.answers
     },
-    claimed(claim, on) {
+    claimed(claim, on, isConfirmed) {
       const { senderIp, senderMac } = claim
+      let needsConfirmation = false
       for (const { asked, link, counts, answers } of open) {
-        if (!asked.has(senderIp) || (link !== undefined && link !== on) || !counts(claim)) continue
-        answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
+        if (!asked.has(senderIp) || (link !== undefined && link !== on)) continue
+        if (counts(claim, isConfirmed))
+          answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
+        else needsConfirmation ||= counts(claim, true)
       }
+      return needsConfirmation
     },
     isAsked: (address) => open.values().some(({ asked }) => asked.has(address)),
     asked: () => Array.from(open, ({ asked }) => [...asked]).flat(),

@@ -31,7 +31,7 @@ export interface ReceiverCallbacks {
   /** Reads frames that may show another answering node: before each answer, because a late one must not contradict it. */
   readonly beforeAnswer?: () => void
   readonly onDrop: (why: ResponderDrop, count: number) => void
-  readonly onAnswered: (address: Ip, link: string) => void
+  readonly onAnswered: (address: Ip, link: string, asker: Mac) => void
   /** A request for the address has a signature (rules/question.ts), or other bytes in its place. */
   readonly onSigned?: (address: Ip, from: Mac, signature: Mac) => void
   /** A stand-in has got a request. False: it comes from a speaker, whose checks must get the MAC of this node. */
@@ -46,6 +46,8 @@ interface ResponderState {
   readonly standInOf: (address: Ip, link: string) => Mac | undefined
   /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
   readonly claimed: (claim: AddressClaimed, link: string) => Foreign | undefined
+  /** A machine has answered a request from the address. True: it is the router, and has acknowledged an announcement. */
+  readonly acknowledge: (link: string, router: Ip, address: Ip) => boolean
   /** The MACs of the ports of bonds and bridges. */
   cards(): ReadonlySet<Mac>
   isQuiet(): boolean
@@ -59,7 +61,7 @@ interface Receiver {
 
 export function createReceiver(options: ReceiverCallbacks, state: ResponderState): Receiver {
   const { onDrop, onAnswered, onForeign } = options
-  const { table, standInOf, claimed } = state
+  const { table, standInOf, claimed, acknowledge } = state
 
   /** A stand-in keeps its own Ethernet source, so switches learn nothing wrong. */
   const sendArp = (socket: LinkSocket, answer: ArpFrame): boolean => {
@@ -86,7 +88,9 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
       return
     }
     const { link } = socket
-    const { op, senderIp, senderMac, targetIp } = query.arp
+    const { op, senderIp, senderMac, targetIp, targetMac } = query.arp
+    const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.cards().has(targetMac))
+    if (isReplyToUs && acknowledge(link.name, senderIp, targetIp)) return
     const claim = claimed({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
     if (table.has(query.arp.targetIp)) options.beforeAnswer?.()
     const answer = link.carrier ? answerArp(query, link, table, state.cards()) : drop('arp-link-without-carrier')
@@ -94,7 +98,7 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
     if (isDrop(answer)) onDrop(answer.drop, 1)
     else if (isOverdueProbe) onDrop('frame-too-old', 1)
-    else if (sendArp(socket, answer)) onAnswered(query.arp.targetIp, link.name)
+    else if (sendArp(socket, answer)) onAnswered(targetIp, link.name, senderMac)
     else onDrop('arp-answer-not-sent', 1)
     if (signature !== undefined) options.onSigned?.(targetIp, senderMac, signature)
     if (claim !== undefined) onForeign(claim)
@@ -108,11 +112,12 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     }
     const { link } = socket
     const { target } = query
+    if (query.kind === 'advertisement' && query.solicited && acknowledge(link.name, target, query.destination)) return
     const claim = query.kind === 'advertisement' ? claimed(claimOf(query, link), link.name) : undefined
     if (table.has(target)) options.beforeAnswer?.()
     const answer = link.carrier ? answerNdp(query, link, table, !state.isQuiet()) : drop('ndp-link-without-carrier')
     if (isDrop(answer)) onDrop(answer.drop, 1)
-    else if (sendNdp(socket, answer)) onAnswered(target, link.name)
+    else if (sendNdp(socket, answer)) onAnswered(target, link.name, query.sourceMac)
     else onDrop('ndp-answer-not-sent', 1)
     if (query.kind === 'solicitation' && query.nonce !== undefined) options.onSigned?.(target, query.sourceMac, query.nonce)
     if (claim !== undefined) onForeign(claim)

@@ -95,6 +95,8 @@ test('another machine with the address is noticed, and found by a request', asyn
     ndpProbe(SHARING, eth0.mac),
   ])
   socket.receive(theirs)
+  clock.advance(20)
+  socket.receive(theirs) // It confirms its answer.
   clock.advance(300)
   expect(new Set((await taken).keys())).toEqual(new Set([VIP]))
 })

@@ -49,11 +49,33 @@ test('who has the same address? A proxy of neighbour discovery has not; 200 ms a
   arp.receive(claims(IPV4, STRANGER))
   ndp.receive(encodeNdpFrame({ ...ndpAnnouncement(IPV6, CLONE, false), ...SOLICITED }))
   ndp.receive(claims(IPV6, STRANGER))
-  clock.advance(200)
+  clock.advance(20)
+  expect(read(arp.sent[1] ?? new Uint8Array())).toMatchObject({
+    destination: STRANGER,
+    arp: { senderIp: '0.0.0.0', targetIp: IPV4 },
+  })
+  arp.receive(claims(IPV4, STRANGER))
+  clock.advance(180)
   const own = new Map([[STRANGER, 'eth0']])
   expect(await answers).toEqual(new Map([IPV4, IPV6].map((address) => [address, own])))
 })
 const CLONE = mac('02:00:00:00:00:97')
+
+test.each([
+  [IPV4, ETHERTYPE_ARP],
+  [IPV6, ETHERTYPE_IPV6],
+])(
+  'an answer for %s from the cache of a switch is no conflict and no foreign claim, but a client would get it',
+  async (address, etherType) => {
+    const { responder, sockets, clock, foreign } = testResponder()
+    responder.setLinks([eth0])
+    responder.announce(address, 'all')
+    const [conflicts, asClient] = [responder.conflicts([address]), responder.whoHas([address], 'eth0')]
+    for (const _ of [conflicts, asClient]) sockets.on('eth0', etherType).receive(claims(address, STRANGER))
+    clock.advance(300)
+    expect([(await conflicts).size, (await asClient).size, foreign]).toEqual([0, 1, []])
+  },
+)
 
 test('requests for announced addresses leave the filter as it is: with thousands of addresses a new one costs time', async () => {
   const { responder, sockets, clock } = testResponder()
@@ -64,6 +86,8 @@ test('requests for announced addresses leave the filter as it is: with thousands
   const [arp, ndp] = filters()
   expect(arp).toMatchObject({ width: 4 })
   const answers = responder.conflicts([IPV4, IPV6])
+  sockets.on('eth0').receive(claims(IPV4, STRANGER))
+  clock.advance(20)
   sockets.on('eth0').receive(claims(IPV4, STRANGER))
   clock.advance(1_000)
   expect(await answers).toEqual(new Map([[IPV4, new Map([[STRANGER, 'eth0']])]]))

@@ -1,15 +1,55 @@
-import { BROADCAST_MAC, type Ip, type Mac } from '@clarion/inet'
+/** The frames that tell a LAN where an address is, and their order. beacons.ts decides when they are sent. */
+import { BROADCAST_MAC, type Family, familyOf, type Ip, type Mac } from '@clarion/inet'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
-import type { ArpFrame } from '../wire/arp-frame.ts'
+import { type ArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
+import { encodeNdpFrame, encodeRouterSolicitation } from '../wire/ndp.ts'
+import { ndpAnnouncement } from './answer-ndp.ts'
+import { requestFrom } from './question.ts'
 
-export type AnnouncementForm = 'request' | 'reply'
+/**
+ *     form      IPv4                             IPv6
+ *     request   a gratuitous request             an unsolicited advertisement
+ *     reply     a gratuitous reply
+ *     update    a request for 255.255.255.255    a router solicitation
+ *
+ * An EVPN leaf that runs Linux passes only the update to the other leaves. Hosts correct an entry from its sender (RFC 826, "Packet
+ * Reception"), but in IPv6 only routers do (RFC 4861 §6.2.6).
+ */
+export type AnnouncementForm = 'request' | 'reply' | 'update'
+
+/** The frames of each round. */
+export type Schedule = readonly (readonly AnnouncementForm[])[]
+
+export const ROUNDS = 5
+
+export const PLAIN_SCHEDULES: Readonly<Record<Family, Schedule>> = {
+  ipv4: Array.from({ length: ROUNDS }, () => ['request', 'reply']),
+  ipv6: Array.from({ length: ROUNDS }, () => ['request']),
+}
+
+/**
+ * For an address in the subnet of a router, which may be a leaf. The request to that router is the tenth ARP frame. Its answer ends no
+ * round, because a leaf answers before the other leaves have learned anything. Linux ignores an update for a second after a change.
+ */
+export const ROUTED_SCHEDULES: Readonly<Record<Family, Schedule>> = {
+  ipv4: [['request', 'update', 'reply'], ['request', 'update'], ['request'], ['update'], ['request', 'reply']],
+  ipv6: [['request', 'update'], ['request', 'update'], ['request'], ['request', 'update'], ['request']],
+}
+
+const NOBODY = '255.255.255.255' as Ip
+
+export function encodeAnnouncement(form: AnnouncementForm, address: Ip, mac: Mac): Uint8Array {
+  const isIpv4 = familyOf(address) === 'ipv4'
+  if (form === 'update') return isIpv4 ? requestFrom(address, mac, NOBODY) : encodeRouterSolicitation(address, mac)
+  return isIpv4 ? encodeArpFrame(announcement(form, address, mac)) : encodeNdpFrame(ndpAnnouncement(address, mac))
+}
 
 /**
  * Announces the address to all hosts. There are two forms, because devices differ: the request moves an entry at once on every tested
  * system; Linux accepts a reply as an announcement only if its target is its sender (MetalLB's has the broadcast address there, and is
  * ignored for a second after the last update).
  */
-export function announcement(form: AnnouncementForm, address: Ip, mac: Mac): ArpFrame {
+export function announcement(form: 'request' | 'reply', address: Ip, mac: Mac): ArpFrame {
   const [op, targetMac] = form === 'request' ? ([ARP_REQUEST, BROADCAST_MAC] as const) : ([ARP_REPLY, mac] as const)
   return {
     destination: BROADCAST_MAC,

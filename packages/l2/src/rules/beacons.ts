@@ -1,17 +1,19 @@
 /**
- * Decides which announcements are due on which link. After an address is taken over it is announced at 0, 1.1, 2.2, 3.3 and 4.4 s, each
- * time in both forms of ARP or by one neighbour advertisement. Switches guard themselves against storms, so every link has a budget: the
- * first frame of each address, the one that moves clients, goes at the takeover rate, all others share a lower one. If the budget is short,
- * addresses that another machine has claimed go first, then the frame that has waited longest.
+ * Decides which announcements are due on which link. After an address is taken over it is announced at 0, 1.1, 2.2, 3.3 and 4.4 s
+ * (announcement.ts has the frames of each round), and its router gets a request until it answers (router-requests.ts).
  *
- * A few addresses stay below the limit of ARP inspection: frames that move no client wait for room in the budget that they share with probes.
+ * Switches guard themselves against storms, so every link has a budget: the first frame of each address, the one that moves clients, goes at
+ * the takeover rate, all others share a lower one. If the budget is short, addresses that another machine has claimed get their first frame
+ * before the others. The requests to the router follow, then the first updates for other leaves, then the frame that has waited longest.
+ *
+ * A few addresses stay below the limit of ARP inspection: all frames but the first wait for room in the budget that they share with probes.
  */
 import { familyOf, type Ip } from '@clarion/inet'
-import type { AnnouncementForm } from './announcement.ts'
+import { type AnnouncementForm, PLAIN_SCHEDULES, ROUNDS, ROUTED_SCHEDULES, type Schedule } from './announcement.ts'
 import { createQueue, type Queue } from './queue.ts'
-import { createRateLimit } from './rate-limit.ts'
+import { createRateLimit, type RateLimit } from './rate-limit.ts'
+import { AFTER_FIRST_FRAMES_MS, RouterRequests } from './router-requests.ts'
 
-export const ROUNDS = 5
 export const ROUND_INTERVAL_MS = 1_100
 const BURST_SECONDS = 0.05 // a timer late by 50 ms loses nothing
 
@@ -24,8 +26,11 @@ export interface BeaconBudget {
 /** Switches may limit ARP frames (network.md#switches). */
 export const DEFAULT_BUDGET: BeaconBudget = { takeover: 1_000, other: 100 }
 
-/** A reminder is the first frame for an address that was ours before, and that nobody has claimed. A repetition is any further frame. */
-type WaitingFrame = 'reminder' | 'repetition'
+/**
+ * A reminder is the first frame for an address that was ours before, and that nobody has claimed. A follow-up is a request to the router or
+ * the first update, without which some clients do not move. A repetition is any further frame.
+ */
+type WaitingFrame = 'reminder' | 'follow-up' | 'repetition'
 
 /** The ARP frames of a link's port, which a switch counts whatever their purpose. */
 export interface PortBudget {
@@ -33,15 +38,32 @@ export interface PortBudget {
   count(link: string, now: number): void
 }
 
+export interface RouterFacts {
+  routerOf(link: string, address: Ip): Ip | undefined
+  /** The router gets a request from this address only if it has fewer entries because of this node. */
+  mostEntries(link: string, address: Ip): number
+}
+
 const AT_ONCE = Number.NEGATIVE_INFINITY
+const NEVER = Number.POSITIVE_INFINITY
 const UNLIMITED_PORT: PortBudget = { roomAt: () => AT_ONCE, count() {} }
+const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, mostEntries: () => 0 }
 /** The first frames of more addresses exceed the limit of a port anyway, even if half of them are of IPv6. */
 const FEW_ADDRESSES = 24
 
-export interface DueBeacon {
+type Frame =
+  | { readonly form: AnnouncementForm; readonly address: Ip }
+  | { readonly form: 'router-request'; readonly address: Ip; readonly router: Ip }
+  /** `address` is the router's, and the sender is the node's own. The answer goes to `hearRouter`. */
+  | { readonly form: 'router-probe'; readonly address: Ip }
+
+export type DueBeacon = Frame & { readonly link: string }
+
+/** The router answers the node's own probes on the link, but not the requests from this address. */
+export interface IgnoredRequest {
   readonly link: string
   readonly address: Ip
-  readonly form: AnnouncementForm
+  readonly router: Ip
 }
 
 /** `now` in ms, never going back. */
@@ -52,8 +74,16 @@ export interface Beacons {
   remind(link: string, address: Ip): void
   /** Another machine claims the address, so clients have a wrong entry: its next first frame goes before those of other addresses. */
   claimed(link: string, address: Ip): void
-  /** One round, soon; if the address is being announced anyway, its next one. */
+  /** One round, soon; if the address is being announced anyway, its next one. An unanswered request to the router is repeated too. */
   refresh(link: string, address: Ip, now: number): void
+  /** The same with the frames of a first round, because the router and other leaves may have a wrong entry too. */
+  correct(link: string, address: Ip, now: number): void
+  /** A machine has answered a request from the address. Returns whether that is an awaited answer of its router. */
+  acknowledge(link: string, router: Ip, address: Ip, now: number): boolean
+  hearRouter(link: string, router: Ip, now: number): void
+  /** Ends the requests to all other routers of the link. */
+  keepRouters(link: string, gateways: readonly Ip[]): void
+  listIgnored(): readonly IgnoredRequest[]
   stop(link: string, address: Ip): void
   stopLink(link: string): void
   /** The frames to send now. They count as sent, and so do all but the first of an address on a link that may not repeat. */
@@ -62,186 +92,269 @@ export interface Beacons {
   wakeAt(): number | undefined
 }
 
+export function createBeacons(
+  budget: BeaconBudget = DEFAULT_BUDGET,
+  port: PortBudget = UNLIMITED_PORT,
+  routers: RouterFacts = NO_ROUTERS,
+): Beacons {
+  const links = new Map<string, LinkBeacons>()
+  const on = (link: string): LinkBeacons => {
+    const beacons = links.get(link) ?? new LinkBeacons(link, budget, port, routers)
+    links.set(link, beacons)
+    return beacons
+  }
+  return {
+    start: (link, address) => on(link).start(address),
+    remind: (link, address) => on(link).start(address, true),
+    claimed: (link, address) => on(link).claimed(address),
+    refresh: (link, address, now) => on(link).refresh(address, false, now),
+    correct: (link, address, now) => on(link).refresh(address, true, now),
+    acknowledge: (link, router, address, now) => links.get(link)?.requests.get(router)?.acknowledge(address, now) === true,
+    hearRouter: (link, router, now) => links.get(link)?.requests.get(router)?.hearProbeAnswer(now),
+    keepRouters(link, gateways) {
+      for (const [router, requests] of links.get(link)?.requests ?? []) if (!gateways.includes(router)) requests.stopAll()
+    },
+    listIgnored: () => [...links.values()].flatMap((beacons) => beacons.listIgnored()),
+    stop: (link, address) => links.get(link)?.stop(address),
+    stopLink: (link) => links.get(link)?.stopAll(),
+    due(now, mayRepeat = () => true) {
+      const due: DueBeacon[] = []
+      for (const [link, beacons] of links) {
+        beacons.sendDue(now, (frame, isRepetition) => {
+          if (isRepetition && !mayRepeat(link)) return false
+          due.push({ link, ...frame })
+          if (beacons.sharesBudget(frame.address)) port.count(link, now)
+          return true
+        })
+        if (beacons.isIdle(now)) links.delete(link)
+      }
+      return due
+    },
+    wakeAt() {
+      const at = links.values().reduce((earliest, beacons) => Math.min(earliest, beacons.wakeAt()), NEVER)
+      return at === NEVER ? undefined : at
+    },
+  }
+}
+
 interface Beacon {
   readonly address: Ip
+  schedule: Schedule
+  /** The number of rounds that have begun. */
   round: number
-  /** Its first frame was sent. */
-  isRepeated?: true
   roundStart: number
+  /** The frames that are left of this round. */
+  forms: readonly AnnouncementForm[]
+  /** Clients may have a wrong entry, so the next round has the frames of a first one. */
+  isNews: boolean
+  /** Its first frame was sent. */
+  isRepeated: boolean
   /** The queue in which it waits for its first frame. */
   waitsIn: Queue<Beacon> | undefined
   /** Removed from its queue when it reaches the front. */
   stopped: boolean
 }
 
+/** Returns false if the frame is a repetition that was held back. */
+type Send = (frame: Frame, isRepetition: boolean) => boolean
+
 /** The next frame of a queue, and its due time. */
 interface Step {
-  readonly queue: Queue<Beacon>
-  readonly beacon: Beacon
   readonly at: number
+  take(send: Send, now: number): void
 }
 
-export function createBeacons(budget: BeaconBudget = DEFAULT_BUDGET, port: PortBudget = UNLIMITED_PORT): Beacons {
-  const links = new Map<string, LinkBeacons>()
-  const on = (link: string): LinkBeacons => {
-    const known = links.get(link)
-    if (known !== undefined) return known
-    const made = createLinkBeacons(budget, (frame) => port.roomAt(link, frame))
-    links.set(link, made)
-    return made
-  }
-  return {
-    start: (link, address) => on(link).start(address),
-    remind: (link, address) => on(link).start(address, true),
-    claimed: (link, address) => on(link).claimed(address),
-    refresh: (link, address, now) => on(link).refresh(address, now),
-    stop: (link, address) => links.get(link)?.stop(address),
-    stopLink: (link) => links.get(link)?.stopAll(),
-    due(now, mayRepeat = () => true) {
-      const due: DueBeacon[] = []
-      for (const [link, beacons] of links) {
-        beacons.due(now, ({ address, isRepeated }, form) => {
-          if ((isRepeated || form === 'reply') && !mayRepeat(link)) return
-          due.push({ link, address, form })
-          if (beacons.sharesBudget(address)) port.count(link, now)
-        })
-        if (beacons.idle(now)) links.delete(link)
-      }
-      return due
-    },
-    wakeAt() {
-      let earliest: number | undefined
-      for (const beacons of links.values()) {
-        const at = beacons.wakeAt()
-        if (at !== undefined && (earliest === undefined || at < earliest)) earliest = at
-      }
-      return earliest
-    },
-  }
-}
-
-interface LinkBeacons {
-  start(address: Ip, isReminder?: boolean): void
-  claimed(address: Ip): void
-  refresh(address: Ip, now: number): void
-  stop(address: Ip): void
-  stopAll(): void
-  sharesBudget(address: Ip): boolean
-  due(now: number, emit: (beacon: Beacon, form: AnnouncementForm) => void): void
-  wakeAt(): number | undefined
-  /** Nothing runs and the budget is full again: a link that flaps has no more of it than another. */
-  idle(now: number): boolean
-}
-
-function createLinkBeacons(budget: BeaconBudget, portRoomAt: (frame: WaitingFrame) => number): LinkBeacons {
-  const running = new Map<Ip, Beacon>()
-  const claimed = new Set<Ip>() // by another machine, since the last request of ours
-  const takeoverRate = createRateLimit(budget.takeover, Math.max(1, budget.takeover * BURST_SECONDS))
-  const otherRate = createRateLimit(budget.other, Math.max(1, budget.other * BURST_SECONDS))
+class LinkBeacons {
+  readonly requests = new Map<Ip, RouterRequests>()
+  readonly #link: string
+  readonly #port: PortBudget
+  readonly #routers: RouterFacts
+  readonly #takeoverRate: RateLimit
+  readonly #otherRate: RateLimit
+  readonly #running = new Map<Ip, Beacon>()
+  readonly #claimed = new Set<Ip>() // by another machine, since the last request of ours
   // A beacon is in one queue at a time, and each queue is in the order of its due times.
-  const first = createQueue<Beacon>() // nothing sent yet
-  const urgent = createQueue<Beacon>() // the same, for claimed addresses
-  const reminders = createQueue<Beacon>() // the same, for addresses that were ours before
-  const replies = createQueue<Beacon>() // the request of this round was sent, its reply was not
-  const rounds = createQueue<Beacon>() // waits for its next round
+  readonly #first = createQueue<Beacon>() // nothing sent yet
+  readonly #urgent = createQueue<Beacon>() // the same, for claimed addresses
+  readonly #reminders = createQueue<Beacon>() // the same, for addresses that were ours before
+  readonly #updates = createQueue<Beacon>() // the first update is next
+  readonly #begun = createQueue<Beacon>() // another frame of this round is next
+  readonly #rounds = createQueue<Beacon>() // waits for its next round
 
-  const end = (address: Ip): void => {
-    const beacon = running.get(address)
-    if (beacon === undefined) return
-    beacon.stopped = true
-    running.delete(address)
-  }
-  const stop = (address: Ip): void => {
-    end(address)
-    claimed.delete(address)
-  }
-  const start = (address: Ip, isReminder = false): void => {
-    const waitsIn = running.get(address)?.waitsIn
-    const unclaimed = isReminder && waitsIn !== first ? reminders : first
-    const queue = claimed.has(address) ? urgent : unclaimed
-    if (waitsIn === queue) return
-    end(address)
-    const beacon: Beacon = { address, round: 0, roundStart: 0, waitsIn: queue, stopped: false }
-    running.set(address, beacon)
-    queue.push(beacon)
-  }
-  const sharesBudget = (address: Ip): boolean => running.size <= FEW_ADDRESSES && familyOf(address) === 'ipv4'
-  const whenRoom = ({ address }: Beacon, at: number, frame: WaitingFrame = 'repetition'): number =>
-    sharesBudget(address) ? Math.max(at, portRoomAt(frame)) : at
-
-  const nextFirst = (): Step | undefined => {
-    const queue = [urgent, first].find((one) => head(one) !== undefined) ?? reminders
-    const beacon = head(queue)
-    return beacon && { queue, beacon, at: queue === reminders ? whenRoom(beacon, AT_ONCE, 'reminder') : AT_ONCE }
+  constructor(link: string, budget: BeaconBudget, port: PortBudget, routers: RouterFacts) {
+    this.#link = link
+    this.#port = port
+    this.#routers = routers
+    this.#takeoverRate = createRateLimit(budget.takeover, Math.max(1, budget.takeover * BURST_SECONDS))
+    this.#otherRate = createRateLimit(budget.other, Math.max(1, budget.other * BURST_SECONDS))
   }
 
-  /** The reply or round that has waited longest. Ties go to the reply: a round is finished before the next begins. */
-  const next = (): Step | undefined => {
-    const reply = head(replies)
-    const round = head(rounds)
-    if (round !== undefined && (reply === undefined || round.roundStart + ROUND_INTERVAL_MS < reply.roundStart)) {
-      return { queue: rounds, beacon: round, at: whenRoom(round, round.roundStart + ROUND_INTERVAL_MS) }
+  start(address: Ip, isReminder = false): void {
+    const waitsIn = this.#running.get(address)?.waitsIn
+    const unclaimed = isReminder && waitsIn !== this.#first ? this.#reminders : this.#first
+    const queue = this.#claimed.has(address) ? this.#urgent : unclaimed
+    if (waitsIn !== queue) queue.push(this.#replace(address, { round: 0, roundStart: 0, isNews: true, waitsIn: queue }))
+  }
+
+  claimed(address: Ip): void {
+    this.#claimed.add(address)
+    if (this.#running.get(address)?.waitsIn !== undefined) this.start(address)
+  }
+
+  refresh(address: Ip, isNews: boolean, now: number): void {
+    if (!isNews) for (const requests of this.requests.values()) requests.repeat(address, now)
+    const known = this.#running.get(address)
+    if (known !== undefined) {
+      known.isRepeated = false
+      known.isNews ||= isNews
+    } else this.#rounds.push(this.#replace(address, { round: ROUNDS - 1, roundStart: now, isNews, waitsIn: undefined }))
+  }
+
+  stop(address: Ip): void {
+    this.#end(address)
+    this.#claimed.delete(address)
+    for (const requests of this.requests.values()) requests.stop(address)
+  }
+
+  stopAll(): void {
+    for (const address of this.#running.keys()) this.#end(address)
+    this.#claimed.clear()
+    for (const requests of this.requests.values()) requests.stopAll()
+  }
+
+  listIgnored(): readonly IgnoredRequest[] {
+    const link = this.#link
+    return [...this.requests].flatMap(([router, requests]) =>
+      requests.listIgnored().map((address) => ({ link, address, router })),
+    )
+  }
+
+  sharesBudget = (address: Ip): boolean => this.#running.size <= FEW_ADDRESSES && familyOf(address) === 'ipv4'
+
+  /** Nothing runs and the budget is full again: a link that flaps has no more of it than another. */
+  isIdle(now: number): boolean {
+    for (const [router, requests] of this.requests) if (requests.isIdle(now)) this.requests.delete(router)
+    const isRested = this.#takeoverRate.forgottenAt() <= now && this.#otherRate.forgottenAt() <= now
+    return isRested && this.#running.size + this.#claimed.size + this.requests.size === 0
+  }
+
+  sendDue(now: number, send: Send): void {
+    const drain = (list: () => readonly Step[], rate: RateLimit): void => {
+      const next = (): Step | undefined => (rate.readyAt() <= now ? list().find(({ at }) => at <= now) : undefined)
+      for (let step = next(); step !== undefined && rate.take(now); step = next()) step.take(send, now)
     }
-    return reply === undefined ? undefined : { queue: replies, beacon: reply, at: whenRoom(reply, reply.roundStart) }
+    drain(this.#listFirstSteps, this.#takeoverRate)
+    drain(this.#listOtherSteps, this.#otherRate)
   }
 
-  return {
-    start,
-    claimed(address) {
-      claimed.add(address)
-      if (running.get(address)?.waitsIn !== undefined) start(address)
-    },
-    refresh(address, now) {
-      const known = running.get(address)
-      if (known !== undefined) return void delete known.isRepeated
-      // As if the last but one had just been sent.
-      const beacon: Beacon = { address, round: ROUNDS - 1, roundStart: now, waitsIn: undefined, stopped: false }
-      running.set(address, beacon)
-      rounds.push(beacon)
-    },
-    stop,
-    sharesBudget,
-    stopAll() {
-      for (const address of running.keys()) end(address)
-      claimed.clear()
-    },
-    idle: (now) => running.size + claimed.size === 0 && takeoverRate.forgottenAt() <= now && otherRate.forgottenAt() <= now,
-    due(now, emit) {
-      const endRound = (beacon: Beacon): void => {
-        beacon.round++
-        if (beacon.round < ROUNDS) rounds.push(beacon)
-        else running.delete(beacon.address)
-      }
-      const sendRequest = (beacon: Beacon, queue: Queue<Beacon>): void => {
-        queue.skip()
-        emit(beacon, 'request')
-        claimed.delete(beacon.address)
-        beacon.isRepeated = true
-        beacon.waitsIn = undefined
-        beacon.roundStart = now
-        if (familyOf(beacon.address) === 'ipv4') replies.push(beacon)
-        else endRound(beacon)
-      }
-      const sendReply = (beacon: Beacon): void => {
-        replies.skip()
-        emit(beacon, 'reply')
-        endRound(beacon)
-      }
-      for (let step = nextFirst(); step !== undefined && step.at <= now && takeoverRate.take(now); step = nextFirst()) {
-        sendRequest(step.beacon, step.queue)
-      }
-      for (let step = next(); step !== undefined && step.at <= now && otherRate.take(now); step = next()) {
-        if (step.queue === rounds) sendRequest(step.beacon, rounds)
-        else sendReply(step.beacon)
-      }
-    },
-    wakeAt() {
-      const [firstStep, step] = [nextFirst(), next()]
-      const takeoverAt = firstStep === undefined ? undefined : Math.max(firstStep.at, takeoverRate.readyAt())
-      const otherAt = step === undefined ? undefined : Math.max(step.at, otherRate.readyAt())
-      if (takeoverAt === undefined || otherAt === undefined) return takeoverAt ?? otherAt
-      return Math.min(takeoverAt, otherAt)
-    },
+  wakeAt(): number {
+    const earliest = (steps: readonly Step[], rate: RateLimit): number =>
+      Math.max(rate.readyAt(), Math.min(...steps.map(({ at }) => at)))
+    return Math.min(earliest(this.#listFirstSteps(), this.#takeoverRate), earliest(this.#listOtherSteps(), this.#otherRate))
+  }
+
+  // The next frames, in the order of their priority
+
+  #listFirstSteps = (): readonly Step[] => {
+    const queue = [this.#urgent, this.#first].find((one) => head(one) !== undefined)
+    if (queue !== undefined) return this.#stepOf(queue, () => AT_ONCE)
+    return this.#stepOf(this.#reminders, ({ address }) => this.#whenRoom(address, AT_ONCE, 'reminder'))
+  }
+
+  #listOtherSteps = (): readonly Step[] => {
+    const requests = [...this.requests.values()]
+    const limitedUntil = Math.max(...requests.map(({ limitsUntil }) => limitsUntil))
+    const stepAfter = (ms: number, queue: Queue<Beacon>, frame: WaitingFrame): readonly Step[] =>
+      this.#stepOf(queue, ({ address, roundStart }) => this.#whenRoom(address, Math.max(limitedUntil, roundStart + ms), frame))
+    const startOf = (queue: Queue<Beacon>): number => head(queue)?.roundStart ?? NEVER
+    const isRoundOlder = startOf(this.#rounds) + ROUND_INTERVAL_MS < startOf(this.#begun) // In a tie, a round is finished first.
+    return [
+      ...requests.flatMap(this.#stepToRouter),
+      ...stepAfter(AFTER_FIRST_FRAMES_MS, this.#updates, 'follow-up'),
+      ...(isRoundOlder ? stepAfter(ROUND_INTERVAL_MS, this.#rounds, 'repetition') : stepAfter(0, this.#begun, 'repetition')),
+    ]
+  }
+
+  #stepOf(queue: Queue<Beacon>, dueAt: (beacon: Beacon) => number): readonly Step[] {
+    const beacon = head(queue)
+    if (beacon === undefined) return []
+    const take: Step['take'] = (send, now) => {
+      queue.skip()
+      this.#sendNext(beacon, send, now)
+    }
+    return [{ at: dueAt(beacon), take }]
+  }
+
+  #stepToRouter = (requests: RouterRequests): readonly Step[] => {
+    const [{ router }, next] = [requests, requests.next()]
+    if (next === undefined) return []
+    const { address, at } = next
+    const take: Step['take'] = (send, now) => {
+      if (address !== undefined) requests.noteRequest(address, send({ form: 'router-request', address, router }, true), now)
+      else if (send({ form: 'router-probe', address: router }, false)) requests.noteProbe(now)
+    }
+    return [{ at: this.#whenRoom(router, at, address === undefined ? 'repetition' : 'follow-up'), take }]
+  }
+
+  #whenRoom(address: Ip, at: number, frame: WaitingFrame): number {
+    return this.sharesBudget(address) ? Math.max(at, this.#port.roomAt(this.#link, frame)) : at
+  }
+
+  // One beacon
+
+  #sendNext(beacon: Beacon, send: Send, now: number): void {
+    const beginsRound = beacon.forms.length === 0
+    const isNews = beginsRound && beacon.isNews
+    const [form = 'request', ...left] = beginsRound ? this.#beginRound(beacon, now) : beacon.forms
+    send({ form, address: beacon.address }, beacon.isRepeated || form !== 'request')
+    beacon.isRepeated ||= beginsRound
+    beacon.forms = left
+    if (isNews && left[0] === 'update') this.#updates.push(beacon)
+    else if (left.length > 0) this.#begun.push(beacon)
+    else if (beacon.round < ROUNDS || beacon.isNews) this.#rounds.push(beacon)
+    else this.#running.delete(beacon.address)
+  }
+
+  /** Returns the frames of the round. */
+  #beginRound(beacon: Beacon, now: number): readonly AnnouncementForm[] {
+    const { address, isNews, round } = beacon
+    if (isNews) beacon.schedule = this.#tellRouter(address, now)
+    this.#claimed.delete(address)
+    beacon.round++
+    beacon.roundStart = now
+    beacon.isNews = false
+    beacon.waitsIn = undefined
+    return beacon.schedule[isNews ? 0 : round] ?? []
+  }
+
+  /** Returns the schedule that fits. An update of IPv6 creates an entry in the router too, so it has the same bound as the requests. */
+  #tellRouter(address: Ip, now: number): Schedule {
+    const [family, router] = [familyOf(address), this.#routers.routerOf(this.#link, address)]
+    if (router === undefined) return PLAIN_SCHEDULES[family]
+    const requests = this.requests.get(router) ?? new RouterRequests(router)
+    this.requests.set(router, requests)
+    const hasRoom = requests.begin(address, this.#routers.mostEntries(this.#link, address), now)
+    return hasRoom || family === 'ipv4' ? ROUTED_SCHEDULES[family] : PLAIN_SCHEDULES[family]
+  }
+
+  #replace(address: Ip, start: Pick<Beacon, 'round' | 'roundStart' | 'isNews' | 'waitsIn'>): Beacon {
+    this.#end(address)
+    const beacon = {
+      address,
+      schedule: PLAIN_SCHEDULES[familyOf(address)],
+      forms: [],
+      isRepeated: false,
+      stopped: false,
+      ...start,
+    }
+    this.#running.set(address, beacon)
+    return beacon
+  }
+
+  #end(address: Ip): void {
+    const beacon = this.#running.get(address)
+    if (beacon !== undefined) beacon.stopped = true
+    this.#running.delete(address)
   }
 }
 

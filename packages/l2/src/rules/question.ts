@@ -4,6 +4,7 @@ import type { Link } from '@clarion/link/rules'
 import { ARP_REQUEST, type Arp } from '../wire/arp.ts'
 import { encodeArpFrame } from '../wire/arp-frame.ts'
 import { encodeNdpFrame } from '../wire/ndp.ts'
+import { putMac } from '../wire/put-mac.ts'
 import { ndpProbe } from './answer-ndp.ts'
 
 const NO_MAC = '00:00:00:00:00:00' as Mac
@@ -17,7 +18,11 @@ export function probeOf(address: Ip, mac: Mac): Uint8Array {
 /** A request of a client, from an address of the link: switches that answer for others answer only these. Without an address it is a probe. */
 export function questionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
   const source = ownAddress(addresses, address)
-  if (source === undefined) return probeOf(address, mac)
+  return source === undefined ? probeOf(address, mac) : requestFrom(source, mac, address)
+}
+
+/** An ordinary request to all. The host that has `address` notes that `source` is at this MAC. */
+export function requestFrom(source: Ip, mac: Mac, address: Ip): Uint8Array {
   if (familyOf(address) === 'ipv4') return arpRequest(address, mac, source)
   return encodeNdpFrame({ ...ndpProbe(address, mac), source, linkMac: mac })
 }
@@ -34,6 +39,13 @@ export function quietQuestionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresse
     ...(source && { source, linkMac: mac }),
     ...(signature && { nonce: signature }),
   })
+}
+
+/** The same question to one MAC. A solicitation keeps the IP address of its group, because the kernel of a speaker would forward any other. */
+export function quietQuestionTo(to: Mac, link: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
+  const frame = quietQuestionOf(link, address)
+  putMac(frame, 0, to)
+  return frame
 }
 
 export const signatureOf = ({ senderIp, targetMac }: Arp): Mac | undefined =>

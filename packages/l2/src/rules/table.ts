@@ -33,8 +33,9 @@ export function arpMatch(table: Table, link: string): FrameMatch {
 }
 
 export const NDP_TARGET = 62 // wire/ndp.ts
+const NDP_DESTINATION = 38
 
-/** The same for IPv6: solicitations and advertisements have their target at one place. */
+/** The same for IPv6: solicitations and advertisements have their target at one place, and a router's answer goes to the address. */
 export function ndpMatch(table: Table, link: string): FrameMatch {
-  return { offsets: [NDP_TARGET], width: 16, set: ofFamily(table, link, 'ipv6') }
+  return { offsets: [NDP_TARGET, NDP_DESTINATION], width: 16, set: ofFamily(table, link, 'ipv6') }
 }

@@ -1,9 +1,9 @@
 import { fromHex, isDrop, toHex } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { ip } from '../../../inet/src/testing/addresses.ts'
+import { ip, mac } from '../../../inet/src/testing/addresses.ts'
 import { NDP_VECTORS } from '../testing/ndp-vectors.ts'
-import { decodeNdpFrame, encodeNdpFrame, solicitedNodeGroup } from './ndp.ts'
+import { decodeNdpFrame, encodeNdpFrame, encodeRouterSolicitation, solicitedNodeGroup } from './ndp.ts'
 
 const withoutFlowLabel = (hex: string) => `${hex.slice(0, 28)}60000000${hex.slice(36)}`
 const isOurForm = (hex: string, meaning: string) => !/padding|unknown option/.test(meaning) && hex.length <= 2 * 86
@@ -36,4 +36,10 @@ test('noise never throws, and never causes much work', () =>
 
 test('the group of an address ends in its last three bytes', () => {
   expect(solicitedNodeGroup(ip('2001:db8::12:3456'))).toEqual({ ip: 'ff02::1:ff12:3456', mac: '33:33:ff:12:34:56' })
+})
+
+test('a router solicitation has the bytes of RFC 4861 §4.1, with a checksum computed separately', () => {
+  const addresses = '20010db8000000000000000000000040 ff020000000000000000000000000002'
+  const hex = `333300000002 020000000011 86dd 60000000 0010 3a ff ${addresses} 85 00 4aa5 00000000 01 01 020000000011`
+  expect(toHex(encodeRouterSolicitation(ip('2001:db8::40'), mac('02:00:00:00:00:11')))).toBe(hex.replaceAll(' ', ''))
 })

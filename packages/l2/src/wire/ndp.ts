@@ -12,6 +12,7 @@ import { checksum } from './checksum.ts'
 import { putMac } from './put-mac.ts'
 import { repeatedIpv6At, repeatedMacAt } from './repeated.ts'
 
+const ROUTER_SOLICITATION = 133
 const SOLICITATION = 135
 const ADVERTISEMENT = 136
 const ICMPV6 = 58 // IANA, protocol numbers
@@ -131,6 +132,28 @@ function refusalOf(b: Uint8Array): NdpFrameDrop | undefined {
 export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
   const nonce = frame.kind === 'solicitation' ? frame.nonce : undefined
   const length = OPTIONS - MESSAGE + (frame.linkMac === undefined ? 0 : OPTION_UNIT) + (nonce === undefined ? 0 : OPTION_UNIT)
+  const b = withHeaders(frame, length)
+  putIpv6(b, TARGET, frame.target)
+  if (frame.kind === 'solicitation') b[MESSAGE] = SOLICITATION
+  else {
+    b[MESSAGE] = ADVERTISEMENT
+    b[58] = (frame.router ? ROUTER : 0) | (frame.solicited ? SOLICITED : 0) | (frame.override ? OVERRIDE : 0)
+  }
+  if (frame.linkMac !== undefined) putOption(b, OPTIONS, frame.kind === 'solicitation' ? SOURCE_MAC : TARGET_MAC, frame.linkMac)
+  if (nonce !== undefined) putOption(b, b.length - OPTION_UNIT, NONCE, nonce)
+  return withChecksum(b)
+}
+
+/** RFC 4861 §4.1. It has no target, so its option follows the first eight bytes. */
+export function encodeRouterSolicitation(source: Ip, sourceMac: Mac): Uint8Array {
+  const b = withHeaders({ destinationMac: ALL_ROUTERS.mac, sourceMac, source, destination: ALL_ROUTERS.ip }, 2 * OPTION_UNIT)
+  b[MESSAGE] = ROUTER_SOLICITATION
+  putOption(b, MESSAGE + OPTION_UNIT, SOURCE_MAC, sourceMac)
+  return withChecksum(b)
+}
+
+/** Returns a frame with room for a message of this length. */
+function withHeaders(frame: Omit<Addressed, 'target'>, length: number): Uint8Array {
   const b = new Uint8Array(MESSAGE + length)
   putMac(b, 0, frame.destinationMac)
   putMac(b, 6, frame.sourceMac)
@@ -141,15 +164,11 @@ export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
   b[21] = HOP_LIMIT
   putIpv6(b, SOURCE, frame.source)
   putIpv6(b, DESTINATION, frame.destination)
-  putIpv6(b, TARGET, frame.target)
-  if (frame.kind === 'solicitation') b[MESSAGE] = SOLICITATION
-  else {
-    b[MESSAGE] = ADVERTISEMENT
-    b[58] = (frame.router ? ROUTER : 0) | (frame.solicited ? SOLICITED : 0) | (frame.override ? OVERRIDE : 0)
-  }
-  if (frame.linkMac !== undefined) putOption(b, OPTIONS, frame.kind === 'solicitation' ? SOURCE_MAC : TARGET_MAC, frame.linkMac)
-  if (nonce !== undefined) putOption(b, b.length - OPTION_UNIT, NONCE, nonce)
-  putU16(b, 56, checksum(b, SOURCE, b.length, length + ICMPV6))
+  return b
+}
+
+function withChecksum(b: Uint8Array): Uint8Array {
+  putU16(b, 56, checksum(b, SOURCE, b.length, b.length - MESSAGE + ICMPV6))
   return b
 }
 
@@ -159,6 +178,7 @@ function putOption(b: Uint8Array, at: number, type: number, value: Mac): void {
   putMac(b, at + 2, value)
 }
 
+const ALL_ROUTERS = { ip: 'ff02::2' as Ip, mac: '33:33:00:00:00:02' as Mac }
 export const ALL_NODES = { ip: 'ff02::1' as Ip, mac: '33:33:00:00:00:01' as Mac }
 
 /** The group for solicitations of an address (RFC 4291 §2.7.1): it ends in the address's last three bytes. */

@@ -96,6 +96,11 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     help: 'Addresses of this node for which another machine answers.',
     registers,
   })
+  const routerNotAnswering = new Gauge({
+    name: 'clarion_layer2_router_not_answering',
+    help: 'Addresses of this node whose ARP or NDP requests the router does not answer, although it answers those of the node.',
+    registers,
+  })
   const corrections = new Counter({
     name: 'clarion_layer2_corrections_total',
     help: 'Answers that only the periodic pass started or stopped. Each shows a bug of the speaker, and costs a few seconds.',
@@ -176,6 +181,7 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
       sent(counters.answered, counters.gone)
       gratuitous(counters.gratuitous, counters.gone)
       corrections.inc(counters.corrections ?? 0)
+      routerNotAnswering.set(new Set(counters.ignoredRequests?.map(({ address }) => address)).size)
       dropped(counters.drops)
       health.set(counters.gossipHealth)
       heard.set(counters.heardNodes === undefined ? 0 : counters.heardNodes.length + 1)

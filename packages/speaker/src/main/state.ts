@@ -74,6 +74,10 @@ export function createState({
         }),
         onFormerKey: observed.onFormerKey().slice(0, MOST_NODES),
         ...(sessions !== undefined && { sessions: some(sessions(), MOST_LINKS) }),
+        routerNotAnswering: some(observed.ignoredRequests(), MOST_ADDRESSES, ({ link, ...request }) => ({
+          ...request,
+          interface: link,
+        })),
         links: describeLinks(observed),
         addresses: some(mine, MOST_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
       }

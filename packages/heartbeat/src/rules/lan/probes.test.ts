@@ -57,3 +57,18 @@ test('routine leaves room for the gateway and for the probes of a verdict', () =
 test('taken addresses are checked at 50 a second while no kernel is probed', () => {
   expect(play([['taken', 1_000]], Infinity, Infinity)).toHaveLength(500)
 })
+
+test.each([
+  [0, 7, true],
+  [0, 8, false],
+  [5, 5, true],
+  [5, 6, false],
+  [5, 10, false],
+  [5, 11, true],
+])('after %i probes of a kernel and %i announcements, a follow-up has room at once: %s', (kernels, announcements, hasRoom) => {
+  const probes = new Probes()
+  probes.take('kernel', LINK + 1, 0)
+  for (let n = 0; n < kernels; n++) probes.take('kernel', LINK, 0)
+  for (let n = 0; n < announcements; n++) probes.countAnnouncement(LINK, 0)
+  expect(probes.roomAt('follow-up', LINK) <= 0).toBe(hasRoom)
+})

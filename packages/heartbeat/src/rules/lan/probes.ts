@@ -7,6 +7,7 @@
  *     a probe of a new or contested address                    never
  *     a probe of a kernel or the gateway                       12 probes
  *     a reminder: an address of ours is announced again        11 frames
+ *     a follow-up for the router or other leaves               11 frames after a failure, otherwise 8
  *     a routine probe                                          9 frames
  *     a repetition of an announcement                          8 frames
  *
@@ -91,7 +92,8 @@ export class Probes {
     this.#count({ scope: link, kind: 'announcement', at: now })
   }
 
-  roomAt(kind: keyof typeof MOST_IN_WINDOW, scope: Scope): number {
+  roomAt(kind: keyof typeof MOST_IN_WINDOW | 'follow-up', scope: Scope): number {
+    if (kind === 'follow-up') return this.#followUpAt(scope)
     const isForVerdict = kind === 'kernel' || kind === 'gateway'
     const frames = isForVerdict ? this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent') : this.#sent
     const at = findRoom(frames, scope, MOST_IN_WINDOW[kind])
@@ -109,6 +111,13 @@ export class Probes {
 
   wakeAt(now: number): number {
     return this.#lanes.reduce((next, lane) => Math.min(next, this.#dueAt(lane, now)), Number.POSITIVE_INFINITY)
+  }
+
+  /** After a failure, the probes of the dead node fill most of the budget. At other times our own kernel may have to answer such probes. */
+  #followUpAt(scope: Scope): number {
+    const frames = this.#sent.filter((sent) => sent.scope === scope || sent.scope === 'all')
+    if (frames.length > FEW) return LONG_AGO
+    return this.roomAt(frames.some(({ kind }) => kind === 'kernel') ? 'reminder' : 'repetition', scope)
   }
 
   #dueAt(lane: Lane, now: number): number {

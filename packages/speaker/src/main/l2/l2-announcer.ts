@@ -15,6 +15,7 @@ import { createDuePods } from './due-pods.ts'
 import type { Observed } from './observed.ts'
 import { peersOf } from './peers.ts'
 import { createReporter } from './reporter.ts'
+import { createRouterReport } from './router-report.ts'
 import { createUnanswered } from './unanswered.ts'
 
 export interface L2Options extends AnnouncerOptions {
@@ -97,6 +98,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     changed: reporter.unanswered,
   })
 
+  const reportRouters = createRouterReport({ node, log, facts, decisions: decider.decisions, perform })
+
   let revision: bigint | undefined
   const table = new TableSender<TableDelta>((deltas, isLast) => {
     if (isLast) revision = cluster.revision?.()
@@ -153,6 +156,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       if (message.type === 'links') state.links = message.counting.length
       if (message.type === 'joined') state.joined = true
       if (message.type === 'other-key') state.otherKey = message.addresses
+      if (message.type === 'counters') reportRouters(message.counters.ignoredRequests ?? [])
       if (state.joined && TOUCHES.has(message.type)) unanswered.touch()
       if (message.type === 'owners') reporter.owners(message.changes)
       else if (message.type === 'answering') reporter.answering(message.addresses.keys())

@@ -1,6 +1,7 @@
 /** The present state, from the reports of the worker: for requests to the speaker. */
 import type { NodeLosses, SlowInterface } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
+import type { IgnoredRequest } from '@clarion/l2'
 import type { FromWorker, OwnerChange, UnheardMember } from '../../protocol.ts'
 import { Losses } from './losses.ts'
 
@@ -21,6 +22,7 @@ export interface Observed {
   heardNodes(): readonly string[] | undefined
   unheard(): readonly UnheardMember[]
   slowInterfaces(): readonly SlowInterface[]
+  ignoredRequests(): readonly IgnoredRequest[]
   losses(): readonly NodeLosses[]
   links(): Links
   /** How each address came to its owner. */
@@ -52,6 +54,7 @@ export function createObserved(wallNow: () => number): Observed {
   let heardNodes: readonly string[] | undefined
   let unheard: readonly UnheardMember[] = []
   let slowInterfaces: readonly SlowInterface[] = []
+  let ignoredRequests: readonly IgnoredRequest[] = []
   const losses = new Losses(wallNow)
   const answering = new Map<Ip, readonly string[]>()
 
@@ -73,7 +76,8 @@ export function createObserved(wallNow: () => number): Observed {
     take(message) {
       if (message.type === 'owners') for (const change of message.changes) note(change)
       else if (message.type === 'links') links = message
-      else if (message.type === 'counters') ({ heardNodes, unheard = [], slowInterfaces = [] } = message.counters)
+      else if (message.type === 'counters')
+        ({ heardNodes, unheard = [], slowInterfaces = [], ignoredRequests = [] } = message.counters)
       else if (message.type === 'verdict' && message.isFailure) losses.note(message.node, message.link)
       else if (message.type === 'former-key') onFormerKey = message.addresses
       else if (message.type === 'conflict') {
@@ -91,6 +95,7 @@ export function createObserved(wallNow: () => number): Observed {
     heardNodes: () => heardNodes,
     unheard: () => unheard,
     slowInterfaces: () => slowInterfaces,
+    ignoredRequests: () => ignoredRequests,
     losses: () => losses.list(),
     links: () => links,
     owners: () => owners.values(),

@@ -84,6 +84,11 @@ export class Speakers {
     return this.#members.values().every(({ sendsHeartbeats, knowsTerminating }) => knowsTerminating || !sendsHeartbeats)
   }
 
+  /** The number of speakers that run or have a pod, with this one. */
+  get count(): number {
+    return Math.max(this.#members.size + 1, this.#nodesWithPod.length)
+  }
+
   /** Gossip reaches no other speaker. */
   get isAlone(): boolean {
     return this.hasGossip && this.#members.size === 0

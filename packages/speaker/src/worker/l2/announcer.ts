@@ -115,14 +115,15 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       beforeAnswer: () => this.#heartbeats?.drain(),
       refreshMs: refreshMs === 0 ? undefined : refreshMs,
       mayRepeat: (link) => this.#fast.mayRepeat(link),
+      mostRouterEntries: (link, address) => this.#fast.mostRouterEntries(link, address),
       port: {
         roomAt: (link, frame) => this.#fast.port.roomAt(link, frame),
         count: (link, now) => this.#fast.port.count(link, now),
       },
       onDrop: this.#tally.drop,
-      onAnswered: (address, link) => {
+      onAnswered: (address, link, asker) => {
         this.#tally.answered(address)
-        this.#fast.noteAnswered(address, link)
+        this.#fast.noteAnswered(address, link, asker)
       },
       onAnnounced: (address, link, frames) => {
         this.#tally.announced(address, link, frames)
@@ -153,7 +154,8 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
     }
     for (const [why, count] of Object.entries(lost)) if (count > 0) this.#tally.drop(why, count)
     const counted = this.#tally.read(this.#gossip?.health() ?? 0)
-    const counters = { ...counted, ...this.#fast.readCounters(), timerLateMs: this.#heartbeats?.timerLateMs() }
+    const ignoredRequests = this.#responder.ignoredRequests()
+    const counters = { ...counted, ignoredRequests, ...this.#fast.readCounters(), timerLateMs: this.#heartbeats?.timerLateMs() }
     this.#ground.report({ type: 'counters', counters })
     this.#ground.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters, SLACK_MS)
   }

@@ -277,6 +277,8 @@ export class Election {
   heardNodes = (): readonly string[] => Array.from(this.#rules.heardNodes(), this.#ids.nameOf).sort()
   betterCandidates = (address: Ip): readonly string[] => this.#rules.betterCandidates(address).map(this.#ids.nameOf)
 
+  requestedOn: Failover['requestedOn'] = (link) => this.#rules.requestedOn(link)
+
   slowInterfaces = (): readonly SlowInterface[] =>
     this.#rules.slowLinks().map(({ link, ms, why }) => ({ interface: this.#parts.links.nameOf(link), intervalMs: ms, why }))
 

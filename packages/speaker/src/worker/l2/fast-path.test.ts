@@ -101,6 +101,7 @@ function stage(heartbeats?: Heartbeats) {
     conflicts: () => new Promise((resolve) => clock.after(200, () => resolve(new Map()))),
     quiet: () => void did.push('quiet'),
     answering: () => table,
+    ignoredRequests: () => [],
     kernelDrops: () => 0,
     close: () => void did.push('close'),
   }

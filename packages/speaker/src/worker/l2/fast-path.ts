@@ -10,7 +10,7 @@
  */
 import type { TableDelta } from '@clarion/core'
 import type { Ip, Mac } from '@clarion/inet'
-import type { Foreign, PortBudget, Responder } from '@clarion/l2'
+import { type Foreign, type PortBudget, type Responder, shareRouterEntries } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
 import type { Counters, FromWorker, Layer2Message } from '../../protocol.ts'
 import { Speakers } from '../gossip/speakers.ts'
@@ -155,10 +155,14 @@ export class FastPath {
     if (node !== undefined) this.#speakers.learnMac(from, node)
   }
 
-  noteAnswered(address: Ip, name: string): void {
+  noteAnswered(address: Ip, name: string, asker: Mac): void {
     const link = this.#links.named(name)?.index
     if (link === undefined) return
-    this.#options.heartbeats?.answered(address, link)
+    const isClient = this.#speakers.nodeOf(asker) === undefined // Other speakers probe every address after a takeover.
+    if (isClient) {
+      this.#options.heartbeats?.answered(address, link)
+      this.#election.requestedOn(link)?.add(address)
+    }
     this.#election.hearRequest(link, address)
     this.#owners.noteRequest(link)
   }
@@ -166,6 +170,11 @@ export class FastPath {
   noteAnnounced = (address: Ip, link: string): void => this.#outages.noteAnnounced(address, link)
 
   mayRepeat = (name: string): boolean => this.#election.mayRepeat(this.#links.named(name)?.index)
+
+  mostRouterEntries(name: string, address: Ip): number {
+    const cluster = { addresses: this.#election.table.size, speakers: this.#speakers.count }
+    return shareRouterEntries(cluster, this.#election.requestedOn(this.#links.named(name)?.index ?? 0)?.has(address) === true)
+  }
 
   /** Announcements share the budget of the probes. */
   readonly port: PortBudget = {

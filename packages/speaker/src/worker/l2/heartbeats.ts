@@ -16,7 +16,10 @@ const MOST_CLUSTERS = 3
 const FEW = 50
 const MOST_WAITING = 1_000
 
-export type SendingEffect = Extract<HeartbeatEffect, { readonly do: 'send' | 'count-frames' | 'probe-gateway' | 'probe-kernel' }>
+export type SendingEffect = Extract<
+  HeartbeatEffect,
+  { readonly do: 'send' | 'count-frames' | 'probe-gateway' | 'probe-kernel' | 'test-kernel-probe' }
+>
 
 export interface HeartbeatSockets {
   readonly openHeartbeats: OpenHeartbeatPort
@@ -121,6 +124,7 @@ export class Heartbeats {
     if (effect.do === 'send') this.#send(effect)
     else if (effect.do === 'count-frames') this.#probe?.countFrames(effect.link)
     else if (effect.do === 'probe-gateway') this.#probe?.askGateway(effect.link)
+    else if (effect.do === 'test-kernel-probe') this.#probe?.testAskNode(effect.link, effect.ip, effect.mac)
     else this.#probe?.askNode(effect.link, effect.ip, effect.mac)
   }
 

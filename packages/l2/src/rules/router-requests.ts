@@ -1,0 +1,166 @@
+/**
+ * Some routers drop announcements, or take only a few each second. They still note the sender of a request for their own address (RFC 826;
+ * RFC 4861 §7.2.3). So the owner sends such a request from the announced address, and the router's answer acknowledges it.
+ *
+ *     requests ── some lack an answer ──▶ back-off ──▶ a probe from the node's own address ── the router answers ──▶ those requests again
+ *
+ * The probe keeps a cut-off node from repeating its claims, and it tells a dead router from a filter against spoofing.
+ */
+import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
+import type { Link } from '@clarion/link/rules'
+
+/** The requests follow the first frames of all addresses that move together, because those frames cannot wait for a budget. */
+export const AFTER_FIRST_FRAMES_MS = 5
+/** How long the responder waits for answers to its requests. */
+export const PROBE_MS = 300
+const FIRST_BACKOFF_MS = 200
+const LONGEST_BACKOFF_MS = 8_000
+const REPEAT_FOR_MS = 60_000
+/** A Linux router forgets an unused entry after this time (gc_stale_time). */
+const ENTRY_LASTS_MS = 60_000
+/** A router that has answered some requests this recently is probably limiting the others. */
+const LIMITING_FOR_MS = 1_000
+/** An address is reported when the router has answered this many probes, and no request in between. */
+const MOST_IGNORED = 5
+
+/** Each request may create an entry in the router, and Linux has room for 1,024. All speakers together use half of that. */
+export const MOST_ROUTER_ENTRIES = 512
+/** A speaker may exceed its share by this many addresses that clients have asked for. The router probably has their entries already. */
+const MOST_REQUESTED_ENTRIES = 256
+
+/** Returns the number of addresses for which one speaker may send requests to a router within a minute. */
+export function shareRouterEntries(
+  cluster: { readonly addresses: number; readonly speakers: number },
+  isRequested: boolean,
+): number {
+  const sharing = cluster.addresses > MOST_ROUTER_ENTRIES ? cluster.speakers : 1
+  return Math.floor(MOST_ROUTER_ENTRIES / sharing) + (isRequested ? MOST_REQUESTED_ENTRIES : 0)
+}
+
+/** Returns a gateway whose subnet has the address, since other routers would log the request. A link-local one is in every subnet of its link. */
+export function findRouter({ addresses, routed = [], gateways }: Link, address: Ip): Ip | undefined {
+  if (gateways.length === 0 || gateways.includes(address)) return undefined
+  const subnets = [...addresses, ...routed]
+    .map(({ ip, prefixLength }) => cidrOf(familyOf(ip), ipToInt(ip), prefixLength))
+    .filter((subnet) => cidrContains(subnet, address))
+  const isLinkLocal = (gateway: Ip): boolean => familyOf(address) === 'ipv6' && gateway.startsWith('fe80:')
+  return gateways.find((gateway) => subnets.some((subnet) => isLinkLocal(gateway) || cidrContains(subnet, gateway)))
+}
+
+interface OpenRequest {
+  readonly repeatsUntil: number
+  /** It has left the link since the router's last answer to a probe. */
+  isSent: boolean
+  ignored: number
+}
+
+/** The requests to one router on one link. `now` is in ms, and never goes back. */
+export class RouterRequests {
+  readonly router: Ip
+  /** The addresses that may have an entry in the router because of us, with the time of its end. The oldest is first. */
+  readonly #entries = new Map<Ip, number>()
+  readonly #open = new Map<Ip, OpenRequest>()
+  readonly #due = new Map<Ip, number>()
+  #backoffMs = FIRST_BACKOFF_MS
+  #probeAt = NEVER
+  #repeatsUntil = LONG_AGO
+  #acknowledgedAt = LONG_AGO
+  #probeAnsweredAt = LONG_AGO
+
+  constructor(router: Ip) {
+    this.router = router
+  }
+
+  /** Returns false, and sends nothing, if the router would have more than `mostEntries` because of us. */
+  begin(address: Ip, mostEntries: number, now: number): boolean {
+    this.#forgetEntries(now)
+    if (!this.#entries.delete(address) && this.#entries.size >= mostEntries) return false
+    this.#entries.set(address, now + ENTRY_LASTS_MS)
+    this.#repeatsUntil = now + REPEAT_FOR_MS
+    this.#open.set(address, { isSent: false, ignored: 0, ...this.#open.get(address), repeatsUntil: this.#repeatsUntil })
+    this.#backoffMs = FIRST_BACKOFF_MS
+    this.repeat(address, now + AFTER_FIRST_FRAMES_MS)
+    return true
+  }
+
+  /** Sends the request once more, unless it was acknowledged. */
+  repeat(address: Ip, at: number): void {
+    if (this.#open.has(address) && !this.#due.has(address)) this.#due.set(address, at)
+  }
+
+  stop(address: Ip): void {
+    this.#open.delete(address)
+    this.#due.delete(address)
+  }
+
+  stopAll(): void {
+    this.#open.clear()
+    this.#due.clear()
+  }
+
+  /** Returns whether the answer was awaited. */
+  acknowledge(address: Ip, now: number): boolean {
+    if (!this.#open.has(address)) return false
+    this.stop(address)
+    this.#acknowledgedAt = now
+    this.#backoffMs = FIRST_BACKOFF_MS
+    this.#probeAt = now + FIRST_BACKOFF_MS
+    return true
+  }
+
+  /** The router has answered the probe from the node's own address. */
+  hearProbeAnswer(now: number): void {
+    const hasAcknowledgedSome = this.#acknowledgedAt >= this.#probeAnsweredAt && this.#acknowledgedAt !== LONG_AGO
+    this.#probeAnsweredAt = now
+    for (const [address, request] of this.#open) {
+      if (request.isSent && !hasAcknowledgedSome) request.ignored++
+      request.isSent = false
+      if (now < request.repeatsUntil) this.repeat(address, now)
+    }
+  }
+
+  /** The next frame and its time. Without an address it is the probe. */
+  next(): { readonly address?: Ip; readonly at: number } | undefined {
+    for (const [address, at] of this.#due) return { address, at }
+    return this.#open.size > 0 && this.#probeAt < this.#repeatsUntil ? { at: this.#probeAt } : undefined
+  }
+
+  /** `isSent` is false if the request was held back, which says nothing about the router. */
+  noteRequest(address: Ip, isSent: boolean, now: number): void {
+    const request = this.#open.get(address)
+    if (request !== undefined) request.isSent ||= isSent
+    this.#due.delete(address)
+    this.#probeAt = now + this.#backoffMs
+  }
+
+  noteProbe(now: number): void {
+    this.#backoffMs = Math.min(2 * this.#backoffMs, LONGEST_BACKOFF_MS)
+    this.#probeAt = now + PROBE_MS + this.#backoffMs
+  }
+
+  /** Until this time, other frames would use up what the router takes. They must not wait for an address that it never answers. */
+  get limitsUntil(): number {
+    const isAwaited = this.#open.values().some(({ isSent, ignored }) => isSent && ignored === 0)
+    return isAwaited ? this.#acknowledgedAt + LIMITING_FOR_MS : LONG_AGO
+  }
+
+  /** The router answers this node, but not the requests from these addresses. */
+  listIgnored(): readonly Ip[] {
+    return [...this.#open].flatMap(([address, { ignored }]) => (ignored >= MOST_IGNORED ? address : []))
+  }
+
+  isIdle(now: number): boolean {
+    this.#forgetEntries(now)
+    return this.#open.size + this.#entries.size === 0
+  }
+
+  #forgetEntries(now: number): void {
+    for (const [address, until] of this.#entries) {
+      if (until > now) return
+      this.#entries.delete(address)
+    }
+  }
+}
+
+const NEVER = Number.POSITIVE_INFINITY
+const LONG_AGO = Number.NEGATIVE_INFINITY

@@ -1,0 +1,55 @@
+/**
+ * Reports the addresses whose requests the router does not answer: once, in the log and in an event of the Service. Clients in the nodes'
+ * subnet may still be served, so this changes neither the owner nor the condition `Announced`.
+ */
+import type { ClusterFacts } from '@clarion/cluster'
+import { type Effect, ROUTER_REMEDY, type ServiceKey } from '@clarion/core'
+import type { IgnoredRequest } from '@clarion/l2'
+import type { Log } from '@clarion/program'
+import type { AnnouncementDecision } from './decider.ts'
+
+const REASON = 'routerNotAnswering'
+const MOST_LOGGED_IPS = 16
+
+interface RouterReportOptions {
+  readonly node: string
+  readonly log: Log
+  readonly facts: Pick<ClusterFacts, 'services'>
+  readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
+  readonly perform: (effect: Effect) => Promise<void>
+}
+
+/** The returned function takes the present list, which the worker sends every second. */
+export function createRouterReport(options: RouterReportOptions): (ignored: readonly IgnoredRequest[]) => void {
+  const { node, log, facts, decisions, perform } = options
+  let reported: ReadonlySet<string> = new Set()
+
+  const logByRouter = (requests: readonly IgnoredRequest[]): void => {
+    for (const those of Map.groupBy(requests, ({ link, router }) => `${link} ${router}`).values()) {
+      const ips = those.slice(0, MOST_LOGGED_IPS).map(({ address }) => address)
+      const fields = { reason: REASON, router: those[0]?.router, interface: those[0]?.link, ips, count: those.length }
+      log.warn('router does not answer requests from external IPs', { ...fields, remedy: ROUTER_REMEDY })
+    }
+  }
+
+  const recordEvent = (service: ServiceKey, { address, link, router }: IgnoredRequest): void => {
+    const uid = facts.services.get(service)?.uid
+    const message = `router ${router} answers node "${node}" on interface "${link}", but not its requests from "${address}", so clients may not reach that IP: ${ROUTER_REMEDY}`
+    if (uid !== undefined) void perform({ do: 'record-event', service, uid, type: 'Warning', reason: REASON, message })
+  }
+
+  return (ignored) => {
+    if (ignored.length === 0 && reported.size > 0) log.info('no request to a router is unanswered')
+    const news = ignored.filter((request) => !reported.has(keyOf(request)))
+    reported = new Set(ignored.map(keyOf))
+    if (news.length === 0) return
+    logByRouter(news)
+    const byAddress = Map.groupBy(news, ({ address }) => address)
+    for (const decision of decisions().values()) {
+      const ips = 'candidates' in decision ? decision.ips : []
+      for (const request of ips.flatMap((ip) => byAddress.get(ip) ?? [])) recordEvent(decision.service, request)
+    }
+  }
+}
+
+const keyOf = ({ link, address }: IgnoredRequest): string => `${link} ${address}`
