@@ -113,6 +113,19 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     arrange: behindRouter('tcp dport != { 7946, 10250 }'),
   },
   {
+    name: 'a filter against spoofing keeps the IP from the router',
+    is: 'unreachable',
+    service: 'shop',
+    says: /router +192\.0\.2\.131: .*IP spoofing.*ARP inspection/s,
+    allSay: /router 192\.0\.2\.\d+ answers node n\d on eth0, but not its requests from this IP/,
+    async arrange(site) {
+      const heals = site.lan.nodes.map((node) => configure(node, `route add default via ${site.stranger.ip}`))
+      heals.push(site.faults.drop('arp saddr ip 192.0.2.131'))
+      await addShop(site, { loadBalancerIP: '192.0.2.131' })
+      return together(...heals)
+    },
+  },
+  {
     name: 'doctor runs beside Docker Desktop, and no client has a route to the nodes',
     is: 'blocked',
     says: /does not reach the node either.*it needs a route to the nodes\. Docker Desktop/s,

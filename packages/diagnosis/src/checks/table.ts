@@ -10,6 +10,7 @@ import { checkWebhook, describeLeader, findBlockedMarking, findControllerFaults,
 import { describeGossip, describeHeartbeats, findGossipOutsiders, findUnheard, findUnsteady } from './cluster/gossip.ts'
 import { findLostPods } from './cluster/lost-pods.ts'
 import { listRemarks } from './cluster/remarks.ts'
+import { findIgnoredByRouter } from './cluster/routers.ts'
 import {
   describeOwners,
   findConflicts,
@@ -235,11 +236,16 @@ export const CHECKS = defineChecks({
     otherwise: describeOwners,
     headline: ['outage', counted('address is used by another machine', 'addresses are used by other machines')],
   },
-  arp: onMachine('arp', checkArp),
+  router: {
+    check: 'router',
+    find: findIgnoredByRouter,
+    headline: ['fault', counted('address gets no answer from the router', 'addresses get no answer from the router')],
+  },
+  arp: { ...onMachine('arp', checkArp), causes: { router: sameSubject } },
   connect: {
     check: 'connect',
     find: checkConnections,
-    causes: { 'lost-pods': sameSubject, conflict: sameSubject, doubled: itsAddress, arp: itsAddress },
+    causes: { 'lost-pods': sameSubject, conflict: sameSubject, doubled: itsAddress, router: itsAddress, arp: itsAddress },
     hasSection: true,
     headline: null,
   },

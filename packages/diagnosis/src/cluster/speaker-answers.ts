@@ -51,6 +51,7 @@ const speakerState: z.ZodType<SpeakerState> = z.object({
   unheard: some(z.object({ node: z.string(), interface: z.string() })).optional(),
   losses,
   slowInterfaces: z.array(z.object({ interface: z.string(), intervalMs: z.number(), why: z.string() })).optional(),
+  routerNotAnswering: some(z.object({ address: z.string(), interface: z.string(), router: z.string() })).optional(),
   onFormerKey: z.array(z.string()).optional(),
   links: some(link),
   addresses: some(addressState),
