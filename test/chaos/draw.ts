@@ -100,6 +100,14 @@ export function drawMixedHistory(seed: number): History {
   return mixed
 }
 
+const NETWORKS = ['router-drops-announcements', 'router-limits-arp', 'arp-suppression']
+
+/** Puts the history on one of the networks that do not pass every announcement. Its router lives, because a client is behind it. */
+export function addNetwork(history: History, seed: number): History {
+  const others = history.filter((line) => !/^gateway |silent-gateway/.test(line))
+  return [new Dice(seed + 4).pick(NETWORKS), 'gateway ipv4', 'gateway ipv6', ...others]
+}
+
 /** The first Service gets the policy Local, and its pods terminate and return at the moments of other changes. */
 export function addRollouts(history: History, seed: number): History {
   const die = new Dice(seed + 3)

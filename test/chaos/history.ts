@@ -23,6 +23,9 @@ const SETTING = [
   'off-lan NODE', // With two networks, the node has no card on the LAN.
   'spare-card NODE', // The node has a second card on the LAN, without an address.
   'gateway (ipv4|ipv6)', // The default route leads to a router on the LAN.
+  'router-drops-announcements', // The simulated router learns only from requests for its own address. The client c1 is behind it.
+  'router-limits-arp', // The simulated router takes 30 ARP frames a second, and 10 at once. The client c1 is behind it.
+  'arp-suppression', // The simulated switch answers the nodes from its cache. The client c2 is behind another leaf.
   'chatter', // The clients broadcast twice a second. Otherwise the LAN is quiet.
   'switch-frames', // Simulated switches send a frame of their own to each port every 2 s, also where they forward nothing.
   'overlay', // Each node has a device of the pod network, on which a packet arrives now and then.

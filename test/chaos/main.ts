@@ -8,7 +8,7 @@ import { earlierRelease, RELEASED, whyNoRelease } from '@clarion/lab/cluster/rel
 import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../../scripts/build.ts'
 import { compareWithAccepted } from './accepted-breaches.ts'
-import { addRollouts, drawHistory, drawMixedHistory } from './draw.ts'
+import { addNetwork, addRollouts, drawHistory, drawMixedHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { listBreaches, Notes, playByGossip, playByRelease } from './play.ts'
@@ -32,6 +32,7 @@ const { values, positionals: files } = parseArgs({
     namespaces: { type: 'boolean', default: false },
     mixed: { type: 'boolean', default: false },
     rollouts: { type: 'boolean', default: false },
+    networks: { type: 'boolean', default: false },
     beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
@@ -42,7 +43,7 @@ const { values, positionals: files } = parseArgs({
 const releases = values.beside.split(',').filter((commit) => commit !== '')
 
 /** The accepted breaches are those of the plain seeds in the simulation. */
-const hasAccepted = !values.mixed && !values.rollouts && !values.namespaces
+const hasAccepted = !values.mixed && !values.rollouts && !values.networks && !values.namespaces
 
 type NamedHistory = readonly [name: string, history: History, seed?: number]
 
@@ -58,7 +59,8 @@ function* drawHistories(): Iterable<NamedHistory> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
   const drawFaults = values.mixed ? drawMixedHistory : drawHistory
-  const draw = (seed: number): History => (values.rollouts ? addRollouts(drawFaults(seed), seed) : drawFaults(seed))
+  const additions = [...(values.rollouts ? [addRollouts] : []), ...(values.networks ? [addNetwork] : [])]
+  const draw = (seed: number): History => additions.reduce((history, add) => add(history, seed), drawFaults(seed))
   const until = performance.now() + 60_000 * (minutes ?? Infinity)
   for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed), seed]
 }

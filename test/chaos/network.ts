@@ -27,6 +27,13 @@ const HOSTS: Readonly<Record<string, number>> = { router: 1, c1: 2, c2: 3, lapto
 
 export const routersOf = (facts: Facts): readonly string[] => (facts.has('second-router') ? ['router', 'router2'] : ['router'])
 
+/** The client c1 then learns of a move only when the router does. */
+export const isBehindRouter = (facts: Facts): boolean => facts.has('router-drops-announcements') || facts.has('router-limits-arp')
+
+/** Machines have the lower addresses of the LAN. */
+export const isInPool = (ip: string): boolean =>
+  /^2001:db8:1::\w{3,}$/.test(ip) || Number(/^192\.0\.2\.(\d+)$/.exec(ip)?.[1]) >= 28
+
 export const isNode = (machine: string): boolean => !(machine in HOSTS)
 
 /** The addresses of a machine end in its number: n3 has 192.0.2.13 and 02:00:00:00:00:13. */

@@ -7,6 +7,7 @@ import type { OpenPacketSocket, PacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import type { Clock } from '@clarion/program'
+import { isInPool } from '../network.ts'
 
 /** A frame that tells a client where an address is. */
 export interface Claim {
@@ -49,10 +50,10 @@ export function openHost(
     const frame = decodeArpFrame(bytes)
     if (isDrop(frame)) return
     const { op, senderIp, senderMac, targetIp, targetMac } = frame.arp
-    if (senderIp === targetIp) onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer: false })
-    else if (op === ARP_REPLY && targetMac === mac)
-      onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer: true })
-    else if (op === ARP_REQUEST && has(targetIp)) {
+    const isAnswer = op === ARP_REPLY && senderIp !== targetIp
+    const corrects = senderIp === targetIp || isInPool(senderIp) // RFC 826: a host corrects its entry from the sender of any request.
+    if (isAnswer ? targetMac === mac : corrects) onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer })
+    if (op === ARP_REQUEST && senderIp !== targetIp && has(targetIp)) {
       const reply = { op: ARP_REPLY, senderMac: mac, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
       arp.send(encodeArpFrame({ destination: senderMac, arp: reply }))
     }
@@ -65,6 +66,7 @@ export function openHost(
       const counts = frame.solicited ? frame.destinationMac === mac : frame.override // RFC 4861 §7.2.5
       if (counts) onClaim({ address: target, mac: frame.linkMac ?? sourceMac, from: sourceMac, isAnswer: frame.solicited })
     } else if (has(target)) {
+      if (isInPool(source)) onClaim({ address: source, mac: sourceMac, from: sourceMac, isAnswer: false }) // RFC 4861 §7.2.3
       const toSender = source !== '::' && { destination: source, destinationMac: sourceMac, solicited: true } // RFC 4861 §7.2.4
       ndp.send(encodeNdpFrame({ ...ndpAnnouncement(target, mac), ...toSender }))
     }

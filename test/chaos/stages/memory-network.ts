@@ -32,7 +32,10 @@ import {
   type Traffic,
 } from '../network.ts'
 import { ArpCounter } from './arp-counter.ts'
+import { CachingSwitch, type Handling } from './caching-switch.ts'
+import { filterOfRouter } from './router-filter.ts'
 
+const [ROUTER_MAC, FAR_CLIENT_MAC] = [hostCard('router').mac, hostCard('c2').mac]
 const GOSSIP_LATENCY_MS = 1
 const SWITCH_FRAME_EVERY_MS = 2_000
 /** No packet socket reads this frame, but the link counts it. */
@@ -47,6 +50,9 @@ export class MemoryNetwork {
   readonly #ways = new Map<string, Record<Traffic, ReadonlySet<string>>>()
   readonly #setting: Facts
   readonly #random: () => number
+  readonly #cachingSwitch = new CachingSwitch()
+  /** The switch shows a broadcast once for each receiver. */
+  readonly #handled = new WeakMap<Uint8Array, Handling>()
   #isLossy = false
   #lossyMacs: readonly string[] = []
 
@@ -54,9 +60,12 @@ export class MemoryNetwork {
     this.#random = random
     this.#setting = setting
     this.#clock = clock
+    const [routerTakes, suppresses] = [filterOfRouter(setting, clock), setting.has('arp-suppression')]
     const forwards = (from: Link, to: Link, frame: Uint8Array) => {
       this.arp.count(from.mac, frame, clock.now())
-      return this.#passes(from.mac, to.mac, trafficOf(frame)) && !this.#loses(from.mac, to.mac)
+      if (suppresses && this.#isSuppressed(from, to, frame)) return false
+      if (!this.#passes(from.mac, to.mac, trafficOf(frame)) || this.#loses(from.mac, to.mac)) return false
+      return to.mac !== ROUTER_MAC || routerTakes(frame)
     }
     const switches = { lan: memoryLan(clock, forwards), cluster: memoryLan(clock, forwards) }
     for (const card of allCards(setting)) {
@@ -136,6 +145,18 @@ export class MemoryNetwork {
     const main = nextRoutersOf(facts, machine).map((router) => via(router, ROUTE_TABLES.main))
     const defaultRoutes = [via('router', ROUTE_TABLES.other), ...main]
     if (!isDeepStrictEqual(defaultRoutes, port.link.defaultRoutes)) port.change({ defaultRoutes })
+  }
+
+  /** The cache is beside the router, so a node that is cut off from the router does not reach it. */
+  #isSuppressed(from: Link, to: Link, frame: Uint8Array): boolean {
+    const sender = this.#cards.get(from.mac)
+    if (sender === undefined || !isNode(sender.card.machine) || !this.#passes(from.mac, ROUTER_MAC, 'other')) return false
+    const known = this.#handled.get(frame)
+    const { answer, reaches } = known ?? this.#cachingSwitch.handle(frame)
+    this.#handled.set(frame, { reaches })
+    if (answer !== undefined && this.#passes(ROUTER_MAC, from.mac, 'other'))
+      this.#clock.after(0, () => sender.port.arrive(answer))
+    return reaches === 'nobody' || (reaches === 'leaf' && to.mac === FAR_CLIENT_MAC)
   }
 
   #passes(fromMac: string, toMac: string, traffic: Traffic): boolean {

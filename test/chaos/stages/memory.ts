@@ -12,7 +12,7 @@ import { readLostNodes } from '../../../packages/kinds/src/metallb/configuration
 import type { KeptFacts } from '../../../packages/speaker/src/main/kept-facts.ts'
 import { foreignAddresses, manifestsOf, reachesApi, type Speaker } from '../cluster.ts'
 import type { Facts } from '../history.ts'
-import { CLIENTS, gossipAddress } from '../network.ts'
+import { CLIENTS, gossipAddress, isBehindRouter } from '../network.ts'
 import { type Claim, type HeardClaim, type Host, openHost } from './host.ts'
 import { MemoryNetwork } from './memory-network.ts'
 import { MemoryRouters } from './memory-routers.ts'
@@ -42,7 +42,8 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
   const claims = new Map(CLIENTS.map((client): [string, HeardClaim[]] => [client, []]))
   const hosts = new Map<string, Host>()
   for (const { card, port } of network.cards) {
-    const onClaim = (claim: Claim) => claims.get(card.machine)?.push({ ...claim, at: clock.now() })
+    const onClaim = (claim: Claim) =>
+      claims.get(learnerOf(setting, card.machine, claim) ?? '')?.push({ ...claim, at: clock.now() })
     if (card.ips.length > 0) hosts.set(card.machine, openHost(port.openInKernel, port.link, card.ips, onClaim))
   }
   if (setting.has('chatter')) for (const client of CLIENTS) hosts.get(client)?.chatter(clock)
@@ -78,6 +79,13 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
       for (const node of nodes.values()) node.halt('killed')
     },
   }
+}
+
+/** A client behind the router follows the router's table. Its own requests stand for those of the router. */
+function learnerOf(setting: Facts, receiver: string, { isAnswer }: Claim): string | undefined {
+  if (isAnswer || !isBehindRouter(setting)) return receiver
+  if (receiver === 'router') return 'c1'
+  return receiver === 'c1' ? undefined : receiver
 }
 
 /** Like Cilium's health port, they pass before the node forwards. */
