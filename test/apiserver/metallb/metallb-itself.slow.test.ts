@@ -12,6 +12,7 @@ import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
+import { addRouter } from '@clarion/lab/network/router'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { stringify } from 'yaml'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
@@ -162,6 +163,7 @@ function testMigration(version: MetalLBModule['version']): void {
     kubectl(['apply', '-f', '-'], manifestText(module))
     kubectl(['wait', '--for=condition=Established', 'crd', '--all', '--timeout=30s'])
     lan = buildLan({ prefix: 'clarion-mlb', nodes: 3, lifetime })
+    addRouter(lan, lifetime) // Clarion's speakers then send requests from the Services' IPs.
     faults = faultsOf(lan)
     for (const node of lan.nodes) await makeNode(lane, node)
     await makeReachable(lane.server.port, lan.nodes, join(lane.server.folder, 'reach'), lifetime)
@@ -221,6 +223,10 @@ function testMigration(version: MetalLBModule['version']): void {
     watch.ask(await assigned('mixed'))
     await answeredInOrder(READY_MS)
     judge('one speaker replaced', since)
+    assert.deepEqual(
+      speakers.get('n1')?.log.lines.filter(({ text }) => /conflict|routerNotAnswering/.test(text)),
+      [],
+    )
   })
 
   test('a node with MetalLB’s speaker dies: both kinds take over their addresses', async () => {

@@ -160,6 +160,16 @@ export function buildLan({ prefix, nodes: count, others: names = [], lifetime, n
   }
 }
 
+/** Makes a further namespace, without cables, that is named like those of the LAN. */
+export function addNamespace({ switchNs }: Lan, name: string, lifetime: Lifetime): string {
+  const ns = switchNs.replace(/sw$/, name)
+  run('ip', ['netns', 'add', ns])
+  lifetime.onEnd(() => void succeeds('ip', ['netns', 'del', ns]))
+  setSysctls(ns)
+  ipBatch(ns, ['link set lo up'])
+  return ns
+}
+
 /** Bits of the cluster network's addresses, which are for documentation too. */
 const CLUSTER_NETWORK = '198.51.100'
 

@@ -1,0 +1,93 @@
+/** One failover, as clients behind a router or a leaf see it. The owner loses power, and its switch port keeps the carrier. */
+import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { HTTP_PORT, UDP_PORT } from '../cluster/manifests.ts'
+import { type Meter, serve, startMeter } from '../instruments/instruments.ts'
+import { eventually } from '../machine/eventually.ts'
+import type { Lifetime } from '../machine/lifetime.ts'
+import { run } from '../machine/run.ts'
+import type { LanRouter } from '../network/router.ts'
+import type { Host, Lan } from '../network/topology.ts'
+
+const DATAGRAMS_PER_SECOND = 100
+const START_WITHIN_MS = 60_000
+
+export interface Flow {
+  readonly client: Host
+  readonly address: string
+}
+
+export interface TrialTerms {
+  readonly lifetime: Lifetime
+  /** The fault comes this long after all clients are served, so that the first announcements can end. */
+  readonly settleMs: number
+  /** A longer outage counts as infinite. */
+  readonly patienceMs: number
+  /** Changes the network just before the fault. */
+  readonly harden?: () => void
+}
+
+/** Returns the outage of each flow in ms. All addresses must have the same owner. */
+export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: TrialTerms): Promise<readonly number[]> {
+  const { lifetime, settleMs, patienceMs } = terms
+  await Promise.all(lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
+  const meters: Meter[] = []
+  for (const { client, address } of flows)
+    meters.push(await startMeter(client, { address, port: UDP_PORT, rate: DATAGRAMS_PER_SECOND }, lifetime))
+  const listAnswerers = (): readonly unknown[] => [...new Set(meters.map(({ program }) => program.log.lines.at(-1)?.fields.node))]
+  const hasOneOwner = async (): Promise<boolean> => listAnswerers().length === 1 && listAnswerers()[0] !== undefined
+  await eventually('one node to serve all clients', hasOneOwner, START_WITHIN_MS)
+  await sleep(settleMs)
+  await eventually('one node to serve all clients still', hasOneOwner, START_WITHIN_MS)
+  const owner = lan.node(String(listAnswerers()[0]))
+  await Promise.all(meters.map((meter) => meter.lap()))
+  terms.harden?.()
+  const outages = meters.map(async (meter) => {
+    const wait = { within: patienceMs, since: meter.program.log.lines.length }
+    const [moved] = await Promise.allSettled([meter.program.log.message('answerer', wait, ({ node }) => node !== owner.name)])
+    await sleep(settleMs / 2) // A leaf may lose the new entry again.
+    const { longestGap } = await meter.stop()
+    return moved.status === 'fulfilled' ? longestGap.ms : Number.POSITIVE_INFINITY
+  })
+  powerOff(owner)
+  return Promise.all(outages)
+}
+
+export interface TableMove {
+  readonly moved: number
+  /** So many entries still lead to the dead node at the end. */
+  readonly stale: number
+  readonly ms: number
+}
+
+/** Measures the time until the router has corrected the entries of the node with the most addresses. */
+export async function measureTable(
+  lan: Lan,
+  router: LanRouter,
+  addresses: readonly string[],
+  { settleMs, patienceMs, harden }: TrialTerms,
+): Promise<TableMove> {
+  const countAt = ({ mac }: Host): number => {
+    const table = router.readNeighbours()
+    return addresses.filter((address) => table.get(address) === mac).length
+  }
+  const knowsAll = async (): Promise<boolean> => {
+    run('ip', ['netns', 'exec', router.client.ns, 'bash', '-c', 'for ip; do echo >/dev/udp/$ip/9; done', 'bash', ...addresses])
+    return lan.nodes.reduce((sum, node) => sum + countAt(node), 0) === addresses.length
+  }
+  await eventually('the router to know all addresses', knowsAll, START_WITHIN_MS)
+  await sleep(settleMs)
+  const owner = lan.nodes.toSorted((a, b) => countAt(b) - countAt(a))[0] ?? assert.fail('the LAN has no node')
+  const moved = countAt(owner)
+  harden?.()
+  const from = performance.now()
+  powerOff(owner)
+  while (countAt(owner) > 0 && performance.now() - from < patienceMs) await sleep(50)
+  const stale = countAt(owner)
+  return { moved, stale, ms: stale > 0 ? Number.POSITIVE_INFINITY : performance.now() - from }
+}
+
+export function powerOff({ ns }: Host): void {
+  const chain = (hook: string): string => `chain ${hook} { type filter hook ${hook} device eth0 priority 0; policy drop; }`
+  run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], `table netdev off { ${chain('ingress')}; ${chain('egress')}; }`)
+}

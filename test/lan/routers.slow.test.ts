@@ -1,0 +1,104 @@
+/** EVPN on real FRR, and the harm that requests to a router could do. */
+import assert from 'node:assert/strict'
+import { describe, type TestContext, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { MOST_ROUTER_ENTRIES } from '@clarion/l2/rules'
+import { whyNoRouter } from '@clarion/lab/bgp/routers'
+import { announceServices, DUAL_STACK } from '@clarion/lab/cluster/announce-services'
+import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
+import { getHttp } from '@clarion/lab/instruments/instruments'
+import { measureFlows, powerOff } from '@clarion/lab/judges/routed-takeover'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
+import type { Program } from '@clarion/lab/machine/processes'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { buildFabric } from '@clarion/lab/network/fabric'
+import { whyNoLan } from '@clarion/lab/network/lane'
+import { addRouter, startForwarding } from '@clarion/lab/network/router'
+import { buildLan, DOCUMENTATION, type Host } from '@clarion/lab/network/topology'
+
+const [IPV4, IPV6] = DUAL_STACK
+/** The rounds of an announcement, and the check for conflicts that follows them, are over after this time. */
+const AFTERMATH_MS = 8_000
+
+function openLan(t: TestContext, nodes: number) {
+  const lifetime = openLifetime()
+  t.after(() => lifetime.end())
+  return { lifetime, lan: buildLan({ prefix: 'clarion-fabric', nodes, lifetime }) }
+}
+
+const listConflicts = (speakers: readonly Program[]) =>
+  speakers.flatMap(({ log }) =>
+    log.lines.flatMap(({ text }) => (/conflict|claims our|routerNotAnswering/.test(text) ? text : [])),
+  )
+
+describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 }, () => {
+  test('on EVPN, a new IPv6 address is reached, and clients behind all leaves follow a failover', {
+    skip: whyNoRouter('frr') ?? false,
+  }, async (t) => {
+    const { lifetime, lan } = openLan(t, 3)
+    const leaves = await buildFabric(lan, lifetime)
+    const speakers = await announceServices(lan.nodes, [DUAL_STACK], lifetime)
+    const knowsIpv6 = ({ ns }: { ns: string }) => run('ip', ['-n', ns, 'neigh', 'show', IPV6, 'nud', 'all']).includes('lladdr')
+    await eventually('all leaves to know the address without any client', async () => leaves.every(knowsIpv6))
+    const flows = leaves.flatMap(({ neighbour, routed }) => [
+      { client: neighbour, address: IPV4 },
+      ...DUAL_STACK.map((address) => ({ client: routed, address })),
+    ])
+    const outages = await measureFlows(lan, flows, { lifetime, settleMs: 2 * AFTERMATH_MS, patienceMs: 10_000 })
+    t.diagnostic(`outages of ${outages.map(Math.round)} ms`)
+    assert.ok(Math.max(...outages) < 4_000, `outages of ${outages} ms`)
+    assert.deepEqual(listConflicts(speakers), [])
+  })
+
+  test('a takeover of 2,000 unused IPs stays within the bound of entries', async (t) => {
+    const { lifetime, lan } = openLan(t, 2)
+    const router = addRouter(lan, lifetime)
+    const services = Array.from({ length: 4_100 }, (_, i) => [`2001:db8:1:0:8000::${(i + 1).toString(16)}`])
+    await announceServices(lan.nodes, services, lifetime)
+    const countAnnounced = async (node: Host) =>
+      (await getHttp(node, 'http://127.0.0.1:9120/metrics', lifetime)).body.split('\nmetallb_layer2_gratuitous_sent{').length - 1
+    const countEntries = () => [...router.readNeighbours().keys()].filter((address) => address.includes(':8000:')).length
+    await sleep(90_000) // The start has used the speakers' shares for a minute.
+    assert.ok(countEntries() <= MOST_ROUTER_ENTRIES, `${countEntries()} entries after the start`)
+    ipBatch(router.ns, ['neigh flush dev eth0'])
+    powerOff(lan.node('n1'))
+    await eventually('n2 to announce all IPs', async () => (await countAnnounced(lan.node('n2'))) === services.length)
+    await sleep(AFTERMATH_MS)
+    t.diagnostic(`${countEntries()} entries`)
+    assert.ok(countEntries() > 0 && countEntries() <= MOST_ROUTER_ENTRIES, `${countEntries()} entries after the takeover`)
+  })
+
+  test('nodes that forward IPv6 pass the router’s answer on neither in a loop nor to all', async (t) => {
+    const { lifetime, lan } = openLan(t, 2)
+    const router = addRouter(lan, lifetime)
+    const nft = (script: string) => run('ip', ['netns', 'exec', lan.switchNs, 'nft', '-f', '-'], script)
+    for (const { ns } of lan.nodes) {
+      ipBatch(ns, [`route del local ${DOCUMENTATION.pools[1]} dev lo`]) // As with kube-proxy's iptables, the kernel lacks the IP.
+      startForwarding(ns)
+    }
+    nft('table bridge seen { chain all { type filter hook prerouting priority 0; icmpv6 type != 143 counter; }; }')
+    await announceServices(lan.nodes, [[IPV6]], lifetime)
+    await eventually('the router to learn the IP', async () => router.readNeighbours().has(IPV6))
+    await sleep(AFTERMATH_MS)
+    const frames = Number(/packets (\d+)/.exec(nft('list table bridge seen'))?.[1])
+    t.diagnostic(`${frames} frames of ICMPv6`)
+    assert.ok(frames >= 10 && frames < 40, `${frames} frames of ICMPv6`)
+  })
+
+  for (const released of ['n1', 'n2'])
+    test(`a speaker of the last release on ${released} sees no conflict in them`, {
+      skip: whyNoRelease() ?? false,
+    }, async (t) => {
+      const { lifetime, lan } = openLan(t, 2)
+      const router = addRouter(lan, lifetime)
+      const { dist } = earlierRelease(console.error)
+      const speakers = await announceServices(lan.nodes, [DUAL_STACK], lifetime, ({ name }) =>
+        name === released ? dist : undefined,
+      )
+      const flows = DUAL_STACK.map((address) => ({ client: router.client, address }))
+      const outages = await measureFlows(lan, flows, { lifetime, settleMs: AFTERMATH_MS, patienceMs: 10_000 })
+      assert.ok(Math.max(...outages) < 2_000, `outages of ${outages} ms`)
+      assert.deepEqual(listConflicts(speakers), [])
+    })
+})
