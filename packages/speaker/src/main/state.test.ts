@@ -94,6 +94,7 @@ describe('the answers of a speaker', () => {
       missing: ['NotJoined'],
       members: { items: ['a', 'b'], more: 0 },
       onFormerKey: ['192.0.2.12'],
+      routerNotAnswering: { items: [], more: 0 },
       links: {
         items: [
           { name: 'eth0', carrier: true, refused: null },

@@ -7,7 +7,7 @@ import type { Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { type Member, type MemberEvent, type Memberlist, virtualClock } from 'memberlist-ts'
 import type { FromWorker } from '../../protocol.ts'
-import { encodeMeta } from '../gossip/meta.ts'
+import { cardsOf, encodeMeta } from '../gossip/meta.ts'
 import { FastPath } from './fast-path.ts'
 import type { Heartbeats } from './heartbeats.ts'
 
@@ -441,4 +441,17 @@ test('a stand-in tells the checks of speakers from the requests of clients', asy
   gossip.meta = encodeMeta({ sendsHeartbeats: true, cards: [{ mac: speaker, subnet: 0, lacksIpv6: false }] })
   member('update', 'b', 'alive', 'a', 'b')
   expect([speaker, OUR_MAC, client].map((from) => fast.hearStandInRequest(VIP, 'eth0', from))).toEqual([false, false, true])
+})
+
+test('an address that a client has asked for may exceed the share of the router’s entries, and one that a speaker has probed may not', async () => {
+  const { fast, gossip, link, member, serving } = stage()
+  await serving()
+  const [speaker, client] = [mac('02:00:00:00:00:0b'), mac('02:00:00:00:00:99')]
+  gossip.meta = encodeMeta({ sendsHeartbeats: false, cards: cardsOf([{ ...link('eth0', 2, true), mac: speaker }]) })
+  member('update', 'b', 'alive', 'a', 'b')
+  const others = Array.from({ length: 600 }, (_, i) => entry(ip(`10.0.${i >> 8}.${i & 255}`), 'b'))
+  fast.handle({ type: 'table', deltas: others.map((one) => ({ do: 'set', entry: one })) })
+  fast.noteAnswered(VIP, 'eth0', client)
+  fast.noteAnswered(OTHER, 'eth0', speaker)
+  expect([VIP, OTHER].map((address) => fast.mostRouterEntries('eth0', address))).toEqual([512, 256])
 })
