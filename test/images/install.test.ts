@@ -49,6 +49,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
       const acts = user.run(folder, 'npx', 'clarion', 'demo', '--simulated', '--json').trim().split('\n')
       assert.ok(acts.length > 3)
       for (const act of acts) assert.ok(JSON.parse(act))
+      assert.match(user.run(join(folder, 'node_modules', 'clarion'), 'npm', 'run', '-s', 'demo', '--', '--help'), /clarion demo/)
 
       const manifests = user.emptyFolder(`${source.replace(' ', '-')}-manifests`)
       const files = clusterManifests({ nodes: [NODE], addresses: ['192.0.2.128/25'], secret: 'two-and-twenty-letters' })

@@ -20,6 +20,11 @@ test('a build in a container gets every file from which a release makes its mani
   expect(files.filter((file) => !isCopied(file))).toEqual([])
 })
 
+test('it also gets the plain JavaScript that sets a checkout up and starts the programs', () => {
+  const files = globSync(['{bin,scripts}/*.mjs', 'packages/lab/src/machine/*.mjs'], { cwd: ROOT })
+  expect(files.filter((file) => !isCopied(file))).toEqual([])
+})
+
 test.each(['backup.yaml', 'kustomize/mine/secret.yaml', 'packages/cli/token.txt'])('%s stays out of the image', (file) => {
   expect(isCopied(file)).toBe(false)
 })
