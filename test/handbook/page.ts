@@ -1,6 +1,6 @@
 /**
  * The instructions in a page of the handbook: files to write, commands to run, expected output. Readers see the code blocks. Whatever only
- * the test needs stands in HTML comments that begin with `handbook:`. CONTRIBUTING.md#docs has the convention.
+ * the test needs stands in HTML comments that begin with `handbook:`. test/README.md#test-the-manual has the convention.
  */
 export type HandbookStep =
   | { readonly do: 'write'; readonly line: number; readonly file: string; readonly text: string }
