@@ -55,12 +55,12 @@ Service. `-o json` has the fields `service`, `node`, `outcome`, `seconds`, `shar
 | `BackAfterBFD`, `BackAfterHoldTime` | The router uses the dead node until BFD or the hold time ends the session. |
 | `ShareFailsUntilMarked` | Other nodes send connections to the dead pods until early marking takes them out, after about 3 s. The death of a control plane can take 21 s. |
 | `ShareFailsUntilNoticed` | They do so until Kubernetes notices the loss, after about 50 s. The row says why marking cannot act. |
-| `ShareFailsUntilNodeReturns` | Nothing ends it: Kubernetes stops with the node, the Service has `publishNotReadyAddresses`, or the hold time is 0. |
-| `DownUntilPodReplaced` | All pods run on the node. A Deployment replaces them after about six minutes, and a StatefulSet only when you delete them. |
-| `DownUntilNodeReturns` | All pods run on the node, and Kubernetes stops with it. |
+| `ShareFailsUntilNodeReturns` | Nothing ends it: Kubernetes stops with the node, the Service has `publishNotReadyAddresses` or an EndpointSlice of your own, or the hold time is 0. |
+| `DownUntilPodReplaced` | All pods run on the node. A Deployment replaces them after about six minutes. |
+| `DownUntilNodeReturns` | All endpoints are on the node, and nothing replaces them: they belong to a StatefulSet, a DaemonSet or your own EndpointSlice, or Kubernetes stops too. |
 | `NoOtherNode` | No other node may announce the IP. |
 | `NotAnnounced` | The Service is down already. |
-| `CannotTell` | You may not list something, the configuration has faults, or the speakers' timing is not known. |
+| `CannotTell` | You may not list something, the configuration has faults, another controller manages the EndpointSlice, or the speakers' timing is not known. |
 
 With `--strict`, an outage above 2 s causes exit code 1, and so does `CannotTell`. The prediction has these limits:
 
@@ -68,4 +68,7 @@ With `--strict`, an outage above 2 s causes exit code 1, and so does `CannotTell
 - It assumes the default timers of Kubernetes, and a service proxy that follows the hints of `trafficDistribution`, as kube-proxy 1.34 does.
 - It assumes that etcd runs on the control planes, unless nodes have the label `node-role.kubernetes.io/etcd`.
 - It takes the hold time and BFD's interval from your objects, but the router can negotiate other ones.
+- It ranks routes by prefix length, local preference, prepending and MED, as one router without a policy would.
+- It recognises a StatefulSet by the numbers in its pods' names, and a DaemonSet only if you may list it.
+- A share is an average. With session affinity, each client loses all connections or none.
 - It knows nothing of the pods' own dependencies, such as a database on the dead node.
