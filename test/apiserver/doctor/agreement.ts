@@ -39,10 +39,12 @@ export async function assertAgreement(site: Site, { service = 'web', is, allSay 
 
   const ofCluster = problems.filter(({ check, message }) => check !== 'connect' && message.includes(key))
   assert.equal(said.page.includes(`"${key}"`), isDown || ofCluster.length > 0, said.page)
-  if (is === 'healthy') assert.equal(page.verdict.level, 'well', said.page)
+  const warns = doctor.findings.some(({ level, check }) => level === 'warning' && !NOT_ON_PAGE.includes(check))
+  if (is === 'healthy') assert.equal(page.verdict.level, warns ? 'unknown' : 'well', said.page)
   if (problems.some(({ check }) => !NOT_ON_PAGE.includes(check))) assert.equal(page.verdict.level, 'bad', said.page)
+  const hasCause = doctor.findings.some(({ cause, message }) => cause !== undefined && message.includes(key))
   for (const need of page.needs.filter(({ names }) => ofCluster.length > 0 && names.some(({ text }) => text === key)))
-    assert.ok(need.why.includes('has not written') || ofCluster.some(({ remedy }) => remedy === need.helps), said.page)
+    assert.ok(need.helps.includes('its cause') ? hasCause : ofCluster.some(({ remedy }) => remedy === need.helps), said.page)
 
   const attempt = isDown ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)
   assert.deepEqual([explained.connection?.result, explained.connection?.place], [attempt?.result, attempt?.place], said.explain)

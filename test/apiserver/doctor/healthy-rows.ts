@@ -57,7 +57,7 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       const shared = { 'metallb.io/allow-shared-ip': 'shop', 'metallb.io/loadBalancerIPs': '192.0.2.130' }
       await addShop(site, {}, shared)
       await site.apply(endpoints('dns'))
-      await site.apply(service('dns', { ports: [{ port: 53, protocol: 'UDP' }] }, shared))
+      await site.apply(service('dns', { ports: [{ port: 514, protocol: 'UDP' }] }, shared))
       await site.stage.assigned('dns')
       return undefined
     },

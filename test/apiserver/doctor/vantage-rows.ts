@@ -117,6 +117,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     is: 'unreachable',
     service: 'shop',
     says: /router +192\.0\.2\.131: .*IP spoofing.*ARP inspection/s,
+    onLaptop: 'connect',
     allSay: /router 192\.0\.2\.\d+ answers node n\d on eth0, but not its requests from this IP/,
     async arrange(site) {
       const heals = site.lan.nodes.map((node) => configure(node, `route add default via ${site.stranger.ip}`))

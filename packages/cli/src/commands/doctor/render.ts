@@ -46,7 +46,7 @@ function sumUp({ verdict, announced, connections }: Examination, isWide: boolean
 function countConnections(attempts: readonly Attempt[], announced: number): string {
   const reached = attempts.filter(({ verdict }) => verdict.outcome === 'Works').length
   const failed = attempts.filter(({ result }) => result === 'Failed').length
-  const erratic = attempts.filter(({ ports }) => ports.some(isErratic)).length
+  const erratic = attempts.filter(({ ports }) => ports.some((port) => isErratic(port) && !port.isLimited)).length
   const tried = attempts.filter(({ result }) => result !== 'Untried').length
   const counts = {
     reachable: reached,
