@@ -98,7 +98,7 @@ describe('reading', { timeout: 180_000 }, () => {
 
     const pod = {
       metadata: { name: 'speaker-1', labels: { app: 'metallb', component: 'speaker' } },
-      spec: { nodeName: 'n1', containers: [{ name: 'speaker', image: 'none' }], serviceAccountName: 'speaker' },
+      spec: { nodeName: 'n1', containers: [{ name: 'speaker', image: 'clarion' }], serviceAccountName: 'speaker' },
     }
     await lane.admin('POST', `/api/v1/namespaces/${NAMESPACE}/pods`, pod)
     const status = { status: { phase: 'Running', podIP: '192.0.2.201', podIPs: [{ ip: '192.0.2.201' }] } }
