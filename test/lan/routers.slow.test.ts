@@ -77,13 +77,18 @@ describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 },
       ipBatch(ns, [`route del local ${DOCUMENTATION.pools[1]} dev lo`]) // As with kube-proxy's iptables, the kernel lacks the IP.
       startForwarding(ns)
     }
-    nft('table bridge seen { chain all { type filter hook prerouting priority 0; icmpv6 type != 143 counter; }; }')
-    await announceServices(lan.nodes, [[IPV6]], lifetime)
-    await eventually('the router to learn the IP', async () => router.readNeighbours().has(IPV6))
+    nft('table bridge seen { chain frames { type filter hook prerouting priority 0; icmpv6 type != 143 counter; }; }')
+    const speakers = await announceServices(lan.nodes, [[IPV6]], lifetime)
+    const findOwner = () => lan.nodes.findIndex(({ mac }) => mac === router.readNeighbours().get(IPV6))
+    await eventually('the router to learn the IP', async () => findOwner() >= 0)
+    await sleep(AFTERMATH_MS)
+    const first = findOwner()
+    await speakers[first]?.stop() // Its kernel goes on forwarding.
+    await eventually('the router to follow the move', async () => findOwner() !== first)
     await sleep(AFTERMATH_MS)
     const frames = Number(/packets (\d+)/.exec(nft('list table bridge seen'))?.[1])
     t.diagnostic(`${frames} frames of ICMPv6`)
-    assert.ok(frames >= 10 && frames < 40, `${frames} frames of ICMPv6`)
+    assert.ok(frames >= 20 && frames < 80, `${frames} frames of ICMPv6`)
   })
 
   for (const released of ['n1', 'n2'])

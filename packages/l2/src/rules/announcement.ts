@@ -38,10 +38,17 @@ export const ROUTED_SCHEDULES: Readonly<Record<Family, Schedule>> = {
 
 const NOBODY = '255.255.255.255' as Ip
 
-export function encodeAnnouncement(form: AnnouncementForm, address: Ip, mac: Mac): Uint8Array {
+export type Announcement =
+  | { readonly form: 'request' | 'reply'; readonly address: Ip }
+  | { readonly form: 'update' | 'router-request'; readonly address: Ip; readonly router: Ip }
+
+export function encodeAnnouncement(frame: Announcement, mac: Mac): Uint8Array {
+  const { address } = frame
   const isIpv4 = familyOf(address) === 'ipv4'
-  if (form === 'update') return isIpv4 ? requestFrom(address, mac, NOBODY) : encodeRouterSolicitation(address, mac)
-  return isIpv4 ? encodeArpFrame(announcement(form, address, mac)) : encodeNdpFrame(ndpAnnouncement(address, mac))
+  if (frame.form === 'router-request') return requestFrom(address, mac, frame.router)
+  if (frame.form === 'update')
+    return isIpv4 ? requestFrom(address, mac, NOBODY) : encodeRouterSolicitation(address, mac, frame.router)
+  return isIpv4 ? encodeArpFrame(announcement(frame.form, address, mac)) : encodeNdpFrame(ndpAnnouncement(address, mac))
 }
 
 /**

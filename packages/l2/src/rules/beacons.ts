@@ -9,7 +9,7 @@
  * A few addresses stay below the limit of ARP inspection: all frames but the first wait for room in the budget that they share with probes.
  */
 import { familyOf, type Ip } from '@clarion/inet'
-import { type AnnouncementForm, PLAIN_SCHEDULES, ROUNDS, ROUTED_SCHEDULES, type Schedule } from './announcement.ts'
+import { type Announcement, type AnnouncementForm, PLAIN_SCHEDULES, ROUNDS, ROUTED_SCHEDULES } from './announcement.ts'
 import { createQueue, type Queue } from './queue.ts'
 import { createRateLimit, type RateLimit } from './rate-limit.ts'
 import { AFTER_FIRST_FRAMES_MS, RouterRequests } from './router-requests.ts'
@@ -52,8 +52,7 @@ const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, mostEntries: () => 
 const FEW_ADDRESSES = 24
 
 type Frame =
-  | { readonly form: AnnouncementForm; readonly address: Ip }
-  | { readonly form: 'router-request'; readonly address: Ip; readonly router: Ip }
+  | Announcement
   /** `address` is the router's, and the sender is the node's own. The answer goes to `hearRouter`. */
   | { readonly form: 'router-probe'; readonly address: Ip }
 
@@ -139,7 +138,8 @@ export function createBeacons(
 
 interface Beacon {
   readonly address: Ip
-  schedule: Schedule
+  /** With a router it follows the routed schedule. */
+  router: Ip | undefined
   /** The number of rounds that have begun. */
   round: number
   roundStart: number
@@ -306,47 +306,43 @@ class LinkBeacons {
     const beginsRound = beacon.forms.length === 0
     const isNews = beginsRound && beacon.isNews
     const [form = 'request', ...left] = beginsRound ? this.#beginRound(beacon, now) : beacon.forms
-    send({ form, address: beacon.address }, beacon.isRepeated || form !== 'request')
+    const { address, router, isRepeated } = beacon
+    if (form !== 'update') send({ form, address }, isRepeated || form === 'reply')
+    else if (router !== undefined) send({ form, address, router }, true)
     beacon.isRepeated ||= beginsRound
     beacon.forms = left
     if (isNews && left[0] === 'update') this.#updates.push(beacon)
     else if (left.length > 0) this.#begun.push(beacon)
     else if (beacon.round < ROUNDS || beacon.isNews) this.#rounds.push(beacon)
-    else this.#running.delete(beacon.address)
+    else this.#running.delete(address)
   }
 
   /** Returns the frames of the round. */
   #beginRound(beacon: Beacon, now: number): readonly AnnouncementForm[] {
     const { address, isNews, round } = beacon
-    if (isNews) beacon.schedule = this.#tellRouter(address, now)
+    if (isNews) beacon.router = this.#tellRouter(address, now)
     this.#claimed.delete(address)
     beacon.round++
     beacon.roundStart = now
     beacon.isNews = false
     beacon.waitsIn = undefined
-    return beacon.schedule[isNews ? 0 : round] ?? []
+    const schedules = beacon.router === undefined ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
+    return schedules[familyOf(address)][isNews ? 0 : round] ?? []
   }
 
-  /** Returns the schedule that fits. An update of IPv6 creates an entry in the router too, so it has the same bound as the requests. */
-  #tellRouter(address: Ip, now: number): Schedule {
-    const [family, router] = [familyOf(address), this.#routers.routerOf(this.#link, address)]
-    if (router === undefined) return PLAIN_SCHEDULES[family]
+  /** Returns the router if the address gets updates. One of IPv6 creates an entry too, so it has the same bound as the requests. */
+  #tellRouter(address: Ip, now: number): Ip | undefined {
+    const router = this.#routers.routerOf(this.#link, address)
+    if (router === undefined) return undefined
     const requests = this.requests.get(router) ?? new RouterRequests(router)
     this.requests.set(router, requests)
     const hasRoom = requests.begin(address, this.#routers.mostEntries(this.#link, address), now)
-    return hasRoom || family === 'ipv4' ? ROUTED_SCHEDULES[family] : PLAIN_SCHEDULES[family]
+    return hasRoom || familyOf(address) === 'ipv4' ? router : undefined
   }
 
   #replace(address: Ip, start: Pick<Beacon, 'round' | 'roundStart' | 'isNews' | 'waitsIn'>): Beacon {
     this.#end(address)
-    const beacon = {
-      address,
-      schedule: PLAIN_SCHEDULES[familyOf(address)],
-      forms: [],
-      isRepeated: false,
-      stopped: false,
-      ...start,
-    }
+    const beacon = { address, router: undefined, forms: [], isRepeated: false, stopped: false, ...start }
     this.#running.set(address, beacon)
     return beacon
   }

@@ -39,7 +39,9 @@ test('the group of an address ends in its last three bytes', () => {
 })
 
 test('a router solicitation has the bytes of RFC 4861 §4.1, with a checksum computed separately', () => {
-  const addresses = '20010db8000000000000000000000040 ff020000000000000000000000000002'
-  const hex = `333300000002 020000000011 86dd 60000000 0010 3a ff ${addresses} 85 00 4aa5 00000000 01 01 020000000011`
-  expect(toHex(encodeRouterSolicitation(ip('2001:db8::40'), mac('02:00:00:00:00:11')))).toBe(hex.replaceAll(' ', ''))
+  const addresses = '20010db8000000000000000000000040 fe800000000000000000000000000001'
+  const hex = `333300000002 020000000011 86dd 60000000 0010 3a ff ${addresses} 85 00 4b28 00000000 01 01 020000000011`
+  expect(toHex(encodeRouterSolicitation(ip('2001:db8::40'), mac('02:00:00:00:00:11'), ip('fe80::1')))).toBe(
+    hex.replaceAll(' ', ''),
+  )
 })

@@ -144,9 +144,12 @@ export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
   return withChecksum(b)
 }
 
-/** RFC 4861 §4.1. It has no target, so its option follows the first eight bytes. */
-export function encodeRouterSolicitation(source: Ip, sourceMac: Mac): Uint8Array {
-  const b = withHeaders({ destinationMac: ALL_ROUTERS.mac, sourceMac, source, destination: ALL_ROUTERS.ip }, 2 * OPTION_UNIT)
+/**
+ * RFC 4861 §4.1. The frame goes to all routers, and the packet in it to one address, which all leaves of a fabric share. Nodes count as
+ * routers too, and would otherwise keep an entry that sends stray packets in a circle after the next move.
+ */
+export function encodeRouterSolicitation(source: Ip, sourceMac: Mac, router: Ip): Uint8Array {
+  const b = withHeaders({ destinationMac: ALL_ROUTERS_MAC, sourceMac, source, destination: router }, 2 * OPTION_UNIT)
   b[MESSAGE] = ROUTER_SOLICITATION
   putOption(b, MESSAGE + OPTION_UNIT, SOURCE_MAC, sourceMac)
   return withChecksum(b)
@@ -178,7 +181,7 @@ function putOption(b: Uint8Array, at: number, type: number, value: Mac): void {
   putMac(b, at + 2, value)
 }
 
-const ALL_ROUTERS = { ip: 'ff02::2' as Ip, mac: '33:33:00:00:00:02' as Mac }
+const ALL_ROUTERS_MAC = '33:33:00:00:00:02' as Mac
 export const ALL_NODES = { ip: 'ff02::1' as Ip, mac: '33:33:00:00:00:01' as Mac }
 
 /** The group for solicitations of an address (RFC 4291 §2.7.1): it ends in the address's last three bytes. */

@@ -38,7 +38,8 @@ export function addRouter(lan: Lan, lifetime: Lifetime): LanRouter {
     client,
     dropAnnouncements() {
       dropAtCpu('arp', `arp daddr ip != ${DOCUMENTATION.ipv4}.1`)
-      dropAtCpu('ip6', 'ip6 daddr { ff02::1, ff02::2 }')
+      dropAtCpu('ip6', 'ip6 daddr ff02::1')
+      dropAtCpu('ip6', 'icmpv6 type nd-router-solicit')
     },
     limitArp: (perSecond) => dropAtCpu('arp', `limit rate over ${perSecond}/second burst 10 packets`),
     readNeighbours() {
