@@ -64,7 +64,7 @@ test('facts.json opens after an upgrade, and without BGP after a roll-back', { s
     peers: ['192.0.2.12'],
   }
   await earlier.writeFacts(folder, 'n1', layer2, now)
-  assert.deepEqual(await ourFacts.readFacts(folder, 'n1', now), { ...layer2, bgp: undefined })
+  assert.deepEqual(await ourFacts.readFacts(folder, 'n1', now), { ...layer2, hasMetalLB: undefined, bgp: undefined })
 
   const routes = new Map([['203.0.113.1/32', [{ ...ROUTE, peer: 'tor' }]]])
   const tor = { ...PEER, name: 'tor', bfd: undefined, ebgpMultiHop: false }
@@ -85,7 +85,7 @@ test('facts.json opens after an upgrade, and without BGP after a roll-back', { s
   const withoutGateways: typeof ourFacts = await importEarlier('speaker/src/main/kept-facts.ts', RELEASE_WITHOUT_GATEWAYS)
   assert.deepEqual(await withoutGateways.readFacts(folder, 'n1', now), theirs)
   const reread = await ourFacts.readFacts(folder, 'n1', now)
-  assert.deepEqual(await last.readFacts(folder, 'n1', now), reread)
+  assert.deepEqual({ ...(await last.readFacts(folder, 'n1', now)), hasMetalLB: undefined }, reread)
   assert.ok(reread !== undefined && 'bgp' in reread && reread.bgp !== undefined)
   assert.deepEqual(
     unpackBgp(reread.bgp, undefined).peers.map(({ at }) => at),
