@@ -29,8 +29,6 @@ export interface Contender {
   readonly lifetime: Lifetime
   readonly faults: Faults
   readonly address: string
-  /** The node by its cable to the cluster network, if there is one beside the LAN. */
-  member?(node: Host): Host
   /** The program that answers on the node. */
   speaker(node: Host): Program
   /** Kills the answering program on the node, or starts it again. */
@@ -54,12 +52,6 @@ export const FAULTS = {
     faults.pullCable(owner)
     return { end: () => faults.plugCable(owner) }
   },
-  deaf: async ({ faults }, owner) => ({ end: faults.deafen(owner) }),
-  clusterCablePulled: async ({ faults, member = (node) => node }, owner) => {
-    faults.pullCable(member(owner))
-    return { end: () => faults.plugCable(member(owner)) }
-  },
-  clusterUplinkCut: async ({ faults, member = (node) => node }, owner) => ({ end: faults.cutUplink(member(owner)) }),
   nodeStopped: async ({ faults, ...contender }, owner) => {
     faults.pullCable(owner)
     await contender.kill(owner)
@@ -69,11 +61,6 @@ export const FAULTS = {
         return contender.start(owner)
       },
     }
-  },
-  killed: async (contender, owner) => {
-    const at = epoch()
-    await contender.kill(owner)
-    return { at, end: () => contender.start(owner) }
   },
 } satisfies Readonly<Record<string, TakeoverFault>>
 

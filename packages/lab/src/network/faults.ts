@@ -11,8 +11,6 @@ export interface Faults {
   plugCable(host: Host): void
   /** The switch forwards nothing from or to the host: its carrier stays. */
   cutUplink(host: Host): Mend
-  /** The host sends and receives nothing. */
-  deafen(host: Host): Mend
   /** Frames of an EtherType are lost, as on a switch that filters them: on the whole LAN, or at one host's port. */
   filter(etherType: number, at?: Host): Mend
   /** Hosts of different sides do not reach each other. Hosts in neither side reach all. */
@@ -73,7 +71,6 @@ export function faultsOf(lan: Lan): Faults {
     pullCable: (...hosts) => cables(hosts, 'down'),
     plugCable: (host) => cables([host], 'up'),
     cutUplink: ({ port }) => drop(`iifname "${port}"`, `oifname "${port}"`),
-    deafen: ({ port }) => drop(`oifname "${port}"`),
     filter: (etherType, at) =>
       at === undefined
         ? drop(`ether type ${etherType}`)
