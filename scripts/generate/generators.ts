@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { dirname, join, relative } from 'node:path'
 import { crdFiles } from '../../packages/kinds/src/crd/crd-object.ts'
 import { ROOT } from '../tools.ts'
+import { BASE_OBJECTS, renderBaseObjects } from './base-objects.ts'
 import { CHART, chartFiles } from './chart/render-chart.ts'
 import { PICTURE, renderDashboard } from './dashboard/render-dashboard.ts'
 import { renderManifests } from './manifests.ts'
@@ -21,7 +22,13 @@ const CRDS = 'packages/kinds/crds'
 
 export const GENERATORS: ReadonlyMap<string, Generator> = new Map<string, Generator>([
   ['crds', { about: `${CRDS}, from packages/kinds/src`, files: () => within(join(ROOT, CRDS), crdFiles()), folder: CRDS }],
-  ['manifests', { about: 'manifests, from kustomize and the CRDs', files: () => within('', renderManifests()) }],
+  [
+    'manifests',
+    {
+      about: 'manifests and the base of clarion plan, from kustomize and the CRDs',
+      files: () => within('', new Map([...renderManifests(), [BASE_OBJECTS, renderBaseObjects()]])),
+    },
+  ],
   ['chart', { about: 'parts of charts/clarion, from kustomize/base', files: () => within(CHART, chartFiles()) }],
   [
     'reference',

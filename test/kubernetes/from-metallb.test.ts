@@ -16,14 +16,12 @@ import {
 import { applyClarion, rolledOut, runLeave, waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
-import { chartOf, installMetalLB, installMetalLBsChart } from './metallb.ts'
+import { chartOf, installMetalLB, installMetalLBsChart, SILENCE_BACK } from './metallb.ts'
 import { openShell, readCommands, type Shell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const readSection = (heading: string) => readCommands('docs/from-metallb.md', heading).join('')
 const skip = whyNoKubelets() ?? whyNoMetalLB() ?? false
-/** MetalLB's speaker joins the gossip before it can answer: no node answers for up to two seconds. */
-const SILENCE_BACK = 8_000 // ms
 const THEIRS = /^(quay\.io\/metallb\/\S+ ?)+$/
 const UPGRADE = `helm upgrade --namespace ${NAMESPACE} --reset-then-reuse-values --wait metallb`
 

@@ -12,7 +12,9 @@ import { importImages } from './containerd.ts'
 import { openClusterHelm } from './helm.ts'
 import { imageOfProgram } from './images.ts'
 
-const CONFIGURED_WITHIN = 60_000 // ms; its webhook answers when it has a certificate
+/** MetalLB's speaker joins the gossip before it can answer: no node answers for up to two seconds. */
+export const SILENCE_BACK = 8_000 // ms
+export const CONFIGURED_WITHIN = 60_000 // ms; its webhook answers when it has a certificate
 
 export const chartOf = ({ source }: MetalLBModule): string => join(source, 'charts', 'metallb')
 

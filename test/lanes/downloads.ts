@@ -50,7 +50,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/metallb-(routes|bgp)/, whyNoFrrMode],
   [/metallb/, () => whyNoMetalLB() ?? metallbModule(progress)],
   [/metallb/, () => whyNoMetalLB() ?? warnOfNewerMetalLB(progress)],
-  [/metallb-itself|from-metallb/, () => whyNoMetalLB() ?? metallbModule(progress, OLD_METALLB_VERSION)],
+  [/metallb-itself|metallb-installers|from-metallb/, () => whyNoMetalLB() ?? metallbModule(progress, OLD_METALLB_VERSION)],
   [/metallb-itself/, () => whyNoMetalLB() ?? metallbModule(progress, SAME_KEY_METALLB_VERSION)],
   [/bgp-tshark/, () => ensure([TSHARK], progress)],
   [/\/servers\/links/, () => ensure([OPEN_VSWITCH], progress)],

@@ -66,6 +66,7 @@ const RELEASED_LINKS = {
     'migrate-a-helm-release',
     'migrate-a-manifest-installation',
     'migrate-from-another-load-balancer',
+    'migrate-from-kube-vip',
     'migrate-from-metallb-013',
     'migrate-other-installations',
     'migrate-with-flux-or-argo-cd',

@@ -1,6 +1,7 @@
 /** Every flag and variable of MetalLB's programs starts ours: it works, or a warning explains why it does nothing. */
 import { describe, expect, test } from '@jest/globals'
-import { CARRIED_FLAGS, warnOfDroppedFlags } from '../../packages/cli/src/commands/plan/move/dropped-flags.ts'
+import { CARRIED_FLAGS, compareFlags } from '../../packages/cli/src/commands/plan/installed/compare-flags.ts'
+import { viewBase } from '../../packages/cli/src/commands/plan/installed/installed.ts'
 import { controllerFlags } from '../../packages/controller/src/flags.ts'
 import { speakerFlags } from '../../packages/speaker/src/flags.ts'
 
@@ -76,18 +77,11 @@ describe.each([
   ['controller', controllerFlags, CONTROLLER, {}],
   ['speaker', speakerFlags, SPEAKER, { METALLB_NODE_NAME: 'n1' }],
 ] as const)('the %s', (role, read, rows, env) => {
-  const pod = {
-    role,
-    pod: 'p',
-    node: 'n1',
-    stoppedBy: undefined,
-    image: '',
-    isClarion: false,
-    namespace: 'lb',
-    lbClass: undefined,
-  }
+  const base = viewBase()
   const advise = (name: string, value: string) =>
-    warnOfDroppedFlags([{ ...pod, labels: {}, env: new Map(), flags: new Map([[name, value]]) }]).join()
+    compareFlags([{ role, labels: {}, env: new Map(), flags: new Map([[name, value]]) }], base, false)
+      .map(({ message }) => message)
+      .join()
 
   test('clarion plan advises exactly the flags that it accepts', () => {
     const names = [
@@ -106,6 +100,8 @@ describe.each([
         expect([name, value, advise(name, value).includes('is dropped by the move')]).toEqual([name, value, isAccepted])
       }
   })
+  test('a flag that the kustomization appends wins over that of the base', () =>
+    expect(parse(read, ['--port=9120', '--port=9130'], env).values.get('port')).toBe(9130))
   test('clarion plan prints no gossip key', () =>
     expect(advise('ml-secret-key', 'hidden')).toBe(
       `flag --ml-secret-key of MetalLB's ${role} has no equivalent in Clarion: leave it out`,

@@ -1805,7 +1805,7 @@ spec:
                         x-kubernetes-list-type: atomic
                     x-kubernetes-map-type: atomic
                 preferredNodeSelectors:
-                  description: Nodes to prefer among those that may answer; the highest sum of weights wins. Unknown to MetalLB 0.16.
+                  description: Nodes to prefer among those that may answer; the highest sum of weights wins. MetalLB has it since 0.16.2.
                   type: array
                   items:
                     type: object

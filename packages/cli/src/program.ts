@@ -40,8 +40,9 @@ import { watchOwners } from './commands/owners-watch.ts'
 import { findRouter } from './commands/peers/find-router.ts'
 import { renderPeers } from './commands/peers/peers.ts'
 import { routerConfig } from './commands/peers/router-config.ts'
+import { parseImage } from './commands/plan/installed/files.ts'
 import { type NodeFailureOptions, planNodeFailure } from './commands/plan/node-failure.ts'
-import { type PlanOptions, planManifests } from './commands/plan/plan.ts'
+import { isFailure, type PlanOptions, planManifests, printMigrationFile } from './commands/plan/plan.ts'
 import { renderPlan } from './commands/plan/render.ts'
 import { poolReports, renderPools } from './commands/pools.ts'
 import { parseInterface, renderNftables } from './commands/pools-nftables.ts'
@@ -218,19 +219,30 @@ function addCheckCommands({ program, take, warn }: Commands): void {
         'show what clients would see if this node died (default: the worst node for each Service)',
       ).conflicts(['filename', 'prune', 'offline']),
     )
+    .addOption(migrationOption('--kustomization', "print a kustomization of Clarion that keeps MetalLB's settings"))
+    .addOption(migrationOption('--image <name>', "Clarion's image in that kustomization").argParser(parsed(parseImage)))
+    .addOption(
+      migrationOption('--snapshot', "print MetalLB's objects that the migration replaces, for the way back").conflicts(
+        'kustomization',
+      ),
+    )
     .option('--strict', 'exit code 1 for warnings too; with --node-failure, for an outage above 2 s', false)
     .action(async (options: PlanOptions & NodeFailureOptions) => {
       if (options.nodeFailure !== undefined) {
         const connection = await connectCluster(options, { ...WITH_BGP, mayMiss: ['AddressClaim'] })
         return take(await planNodeFailure(connection, options).finally(connection.close), options)
       }
+      if (options.kustomization || options.snapshot) return take(await printMigrationFile(options), options)
       const report = await planManifests(options)
-      const { faults, bgpFaults, warnings, changes } = report
-      const complaints = [...faults, ...bgpFaults, ...(options.strict ? warnings : [])]
-      const isWorse = complaints.length > 0 || changes.some(({ problem }) => problem !== null)
-      take({ value: report, text: (paint) => renderPlan(report, paint), code: isWorse ? 1 : 0 }, options)
+      take(
+        { value: report, text: (paint) => renderPlan(report, paint), code: isFailure(report, options.strict) ? 1 : 0 },
+        options,
+      )
     })
 }
+
+const migrationOption = (flags: string, about: string): Option =>
+  new Option(flags, about).conflicts(['filename', 'prune', 'offline', 'nodeFailure'])
 
 /** Adds the commands that write to the cluster or to a file. */
 function addUpkeepCommands({ program, take, warn }: Commands): void {

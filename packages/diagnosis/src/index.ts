@@ -11,6 +11,7 @@ export { isFaulty } from './checks/cluster/sessions.ts'
 export { isProblem, note } from './checks/finding.ts'
 export { URGENCIES } from './checks/row.ts'
 export { arrangeByCause, type FindingLine, type Found, runChecks } from './checks/run-checks.ts'
+export { estimateMemoryMib } from './checks/settings/limits.ts'
 export { CHECKS } from './checks/table.ts'
 export { reachPorts } from './cluster/ask-speakers.ts'
 export {
@@ -28,10 +29,13 @@ export { decideCluster, isOtherAllocatorActive, judgeable, rank, sha256, whyUnju
 export { followCluster, type LiveConnection } from './cluster/follow-cluster.ts'
 export {
   backsUpServices,
+  COMPONENT_LABELS,
   findInstallation,
   type InstalledProgram,
+  isProgram,
   locateInstallation,
   settingsOf,
+  viewContainer,
 } from './cluster/installation.ts'
 export { readObjects } from './cluster/read-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from './cluster/settings.ts'

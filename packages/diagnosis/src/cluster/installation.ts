@@ -32,7 +32,7 @@ export interface Installation {
   readonly isKnown: boolean
 }
 
-const COMPONENT_LABELS = ['component', 'app.kubernetes.io/component']
+export const COMPONENT_LABELS = ['component', 'app.kubernetes.io/component']
 const texts = z.array(z.string()).default([])
 const container = z.object({
   name: z.string().default(''),
@@ -119,12 +119,10 @@ async function listPrograms(client: Client, path: string): Promise<readonly Inst
 
 /** Other projects have pods with these labels too. An evicted pod may have flags that were changed long ago. */
 function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: string): InstalledProgram | undefined {
-  const hasVariable = ({ env }: z.output<typeof container>, prefix: string) => env.some(({ name }) => name.startsWith(prefix))
-  const main = spec.containers.find((one) => hasVariable(one, 'METALLB_') || /metallb|clarion/.test(one.image))
+  const main =
+    spec.containers.find((one) => one.name === metadata.labels[label] && isProgram(one)) ?? spec.containers.find(isProgram)
   if (main === undefined || status.phase === 'Failed' || status.phase === 'Succeeded') return undefined
-  const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))
-  const expand = (word: string) => word.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all)
-  const flags = parseGoFlags([...main.command, ...main.args].map(expand))
+  const { isClarion, flags, env } = viewContainer(main)
   const seen = status.containerStatuses?.find(({ name }) => name === main.name)
   return {
     role: metadata.labels[label] === 'speaker' ? 'speaker' : 'controller',
@@ -132,13 +130,26 @@ function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: st
     node: spec.nodeName,
     stoppedBy: seen && whyStopped(seen),
     image: main.image,
-    isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'),
+    isClarion,
     namespace: metadata.namespace,
     lbClass: flags.get('lb-class') || undefined,
     labels: metadata.labels,
     flags,
     env,
   }
+}
+
+type Container = z.output<typeof container>
+
+const hasVariable = ({ env }: Container, prefix: string): boolean => env.some(({ name }) => name.startsWith(prefix))
+
+export const isProgram = (one: Container): boolean => hasVariable(one, 'METALLB_') || /metallb|clarion/.test(one.image)
+
+export function viewContainer(main: Container): Pick<InstalledProgram, 'isClarion' | 'flags' | 'env'> {
+  const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))
+  const expand = (word: string) => word.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all)
+  const flags = parseGoFlags([...main.command, ...main.args].map(expand))
+  return { isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'), flags, env }
 }
 
 /** Go accepts one dash or two, and the value after `=` or as the next word. */

@@ -112,7 +112,7 @@ function findGossipPort({ command, args, env }: z.output<typeof container>): str
 }
 
 /** Reads a Kubernetes quantity such as 100m, 0.5, 128Mi or 1e8. Other text gives NaN. */
-function parseQuantity(text = ''): number {
+export function parseQuantity(text = ''): number {
   const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i)?$/.exec(text) ?? []
   if (prefix === undefined) return Number(text)
   if (prefix === 'm') return Number(digits) / 1_000

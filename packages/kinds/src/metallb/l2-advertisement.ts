@@ -17,7 +17,7 @@ export const l2AdvertisementSchema = z
         nodeSelectors: selectors.describe('Labels of the nodes that may answer; any selector may match. Empty: every node.'),
         preferredNodeSelectors: z
           .array(preferredNode)
-          .describe('Nodes to prefer among those that may answer; the highest sum of weights wins. Unknown to MetalLB 0.16.')
+          .describe('Nodes to prefer among those that may answer; the highest sum of weights wins. MetalLB has it since 0.16.2.')
           .optional(),
         interfaces: texts.describe('Names of the interfaces that answer, on every node. Empty: every interface.'),
         serviceSelectors: selectors.describe('Labels of the Services it is for; any selector may match. Empty: every Service.'),

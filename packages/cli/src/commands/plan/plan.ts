@@ -1,7 +1,7 @@
 /**
  * `clarion plan`: the manifests that an API server would accept are laid over the cluster (overlay.ts), the controller is rehearsed on the
  * result (predict/), and each Service is compared with its present state (compare.ts). Without manifests the change is the move from
- * MetalLB (move/).
+ * MetalLB (move/), whose installation is compared with Clarion's manifest (installed/).
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,6 +12,7 @@ import { type FoundObjects, factsOf, objectsOf, type Sources, whyServerRefuses }
 import { BGP_KINDS, unknownIn } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import type { CommonOptions } from '../../options.ts'
+import type { Answer } from '../../output/answer.ts'
 import {
   UNCHECKED_OFFLINE,
   uncheckedIn,
@@ -22,11 +23,11 @@ import {
 } from './caveats.ts'
 import { compareClusters } from './compare.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
+import { buildKustomization, buildSnapshot, toYaml } from './installed/files.ts'
 import { checkBgpMode } from './move/bgp-modes.ts'
 import { checkDroppedFields } from './move/dropped-fields.ts'
-import { warnOfDroppedFlags } from './move/dropped-flags.ts'
 import { checkLeftovers } from './move/leftovers.ts'
-import { findMigration, warnOfPreferredNodes } from './move/migration.ts'
+import { compareForFiles, findMigration, warnOfPreferredNodes } from './move/migration.ts'
 import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
@@ -36,6 +37,9 @@ export interface PlanOptions extends CommonOptions {
   readonly prune: boolean
   readonly offline: boolean
   readonly strict: boolean
+  readonly kustomization?: boolean
+  readonly snapshot?: boolean
+  readonly image?: string
 }
 
 interface Manifests extends FoundObjects {
@@ -57,6 +61,20 @@ export async function planManifests(given: PlanOptions): Promise<PlanReport> {
   } finally {
     connection.close()
   }
+}
+
+export function isFailure({ faults, bgpFaults, warnings, changes, migration }: PlanReport, isStrict: boolean): boolean {
+  const complaints = [...faults, ...bgpFaults, ...(isStrict ? warnings : [])]
+  const breaksClients = migration?.differences.some(({ severity }) => severity === 'BreaksClients') === true
+  return complaints.length > 0 || breaksClients || changes.some(({ problem }) => problem !== null)
+}
+
+/** Answers --kustomization and --snapshot. */
+export async function printMigrationFile(options: PlanOptions): Promise<Answer> {
+  const connection = await connectCluster(options, KINDS_TO_READ)
+  const comparison = await compareForFiles(connection).finally(connection.close)
+  const value = options.snapshot ? buildSnapshot(comparison) : buildKustomization(comparison, options.image)
+  return { value, text: () => toYaml(value), code: 0 }
 }
 
 async function readManifestFiles(paths: readonly string[]): Promise<Manifests> {
@@ -108,11 +126,10 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
   const programs = connection.installation?.programs ?? []
   const ofMetalLB = programs.filter(({ isClarion }) => !isClarion)
   const speaker = ofMetalLB.find(({ role }) => role === 'speaker')
-  const program = speaker ?? ofMetalLB[0]
-  const isClarionAlone = programs.length > 0 && program === undefined
+  const isClarionAlone = programs.length > 0 && ofMetalLB.length === 0
   const [found, ...others] = await Promise.all([
-    client && program && findMigration(program, client),
-    { warnings: [...warnOfDroppedFlags(ofMetalLB), ...(speaker ? warnOfPreferredNodes(after.config) : [])], unchecked: [] },
+    findMigration(connection, { ...options, hasBgpPeers: Boolean(after.config.bgp?.peers.length) }),
+    { warnings: speaker ? warnOfPreferredNodes(after.config) : [], unchecked: [] },
     client && speaker && checkBgpMode(speaker, after.config.bgp, client),
     client && !isClarionAlone ? checkDroppedFields(client, namespace) : undefined,
     client && checkLeftovers(client, options.lbClass),

@@ -1,22 +1,42 @@
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
-import type { PlanReport, ServiceChange } from './report.ts'
+import type { Migration, PlanReport, ReportedDifference, ServiceChange, Step } from './report.ts'
 
 const MOST_REASONS = 20
 const MOST_NAMES = 5
-const CORDON_ADVICE =
-  'Set the Helm value speaker.moveOnCordon to false, or CLARION_MOVE_ON_CORDON=false on the speakers, so that IPs stay on a cordoned node as with MetalLB.'
 
 export function renderPlan(report: PlanReport, paint: Paint): string {
-  return renderMigration(report) + renderEffects(report, paint)
+  const { migration } = report
+  if (migration === undefined) return renderEffects(report, paint)
+  const { version, manager, manual, differences } = migration
+  const found = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
+  const warnings = report.warnings.filter((warning) => !differences.some(({ message }) => message === warning))
+  return [
+    `The cluster runs ${found}. The manual for it is ${manual}\n${renderEffects({ ...report, warnings }, paint)}`,
+    ...(differences.length === 0 ? [] : [renderDifferences(differences, paint)]),
+    renderWays(report, migration),
+  ].join('\n')
 }
 
-function renderMigration({ migration }: PlanReport): string {
-  if (migration === undefined) return ''
-  const { version, manager, manual } = migration
-  const found = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
-  return `The cluster runs ${found}. To migrate, follow ${manual}\n${CORDON_ADVICE}\n`
+function renderDifferences(differences: readonly ReportedDifference[], paint: Paint): string {
+  const { BreaksClients = [], Warning = [] } = Object.groupBy(differences, ({ severity }) => severity)
+  const describe = ({ message, remedy }: ReportedDifference) => `${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
+  return [
+    'Without their fixes, these differences would affect the migration:\n',
+    ...BreaksClients.map((one) => `${paint.bad('Breaks clients:')} ${describe(one)}`),
+    ...Warning.map((one) => `Warning: ${describe(one)}`),
+  ].join('')
 }
+
+function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBack, whyNoSteps }: Migration): string {
+  if (whyNoSteps !== null) return `There are no steps, because ${whyNoSteps}.\n`
+  const isHarmful = faults.length + bgpFaults.length > 0 || changes.some(({ problem }) => problem !== null)
+  const caution = isHarmful ? 'First fix the configuration and the Services above. The steps do not.\n\n' : ''
+  return `${caution}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`
+}
+
+const renderSteps = (steps: readonly Step[]): string =>
+  steps.flatMap(({ text, commands }, i) => [`${i + 1}. ${text}\n`, ...commands.map((command) => `     ${command}\n`)]).join('')
 
 function renderEffects(report: PlanReport, paint: Paint): string {
   const { folder, faults, judged, bgpFaults, warnings, changes, unchanged, hold } = report

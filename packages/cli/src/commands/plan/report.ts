@@ -27,7 +27,7 @@ export interface PlanReport {
   readonly migration?: Migration
 }
 
-export type Manager = 'manifest' | 'Helm' | 'Flux' | 'Argo CD' | 'operator'
+export type Manager = 'manifest' | 'Helm' | 'Flux' | 'Argo CD' | 'operator' | 'K3s or RKE2' | 'k0s' | 'other'
 
 /** The installed MetalLB. Null means unknown. */
 export interface Migration {
@@ -35,6 +35,54 @@ export interface Migration {
   readonly manager: Manager | null
   /** The page and the section that describe the move from it. */
   readonly manual: string
+  /** Their messages are among the report's warnings too. */
+  readonly differences: readonly ReportedDifference[]
+  readonly steps: readonly Step[]
+  readonly stepsBack: readonly Step[]
+  /** Null: there are steps. */
+  readonly whyNoSteps: string | null
+}
+
+/** A way in which the installation differs from what Clarion's manifest would leave (docs/reference/migration.md#differences). */
+export interface ReportedDifference {
+  readonly why: DifferenceReason
+  /** BreaksClients makes the plan fail. */
+  readonly severity: 'BreaksClients' | 'Warning'
+  /** It says what would happen without the fix. */
+  readonly message: string
+  readonly remedy: string
+}
+
+export type DifferenceReason =
+  | 'OtherNamespace'
+  | 'OtherName'
+  | 'OtherSelector'
+  | 'OtherPlacement'
+  | 'OtherPodSetting'
+  | 'OtherResources'
+  | 'LimitTooLow'
+  | 'OtherRollout'
+  | 'OtherSecurityContext'
+  | 'OtherGossipKey'
+  | 'NoGossip'
+  | 'OtherEnvironment'
+  | 'OtherVolume'
+  | 'OtherContainers'
+  | 'OtherInterfaces'
+  | 'FlagDropped'
+  | 'FlagRefused'
+  | 'ContainersStay'
+  | 'WorkloadStays'
+  | 'WebhookStays'
+  | 'WebhookClosed'
+  | 'WebhookEnforced'
+  | 'OtherBinding'
+  | 'OtherOwner'
+
+export interface Step {
+  readonly text: string
+  /** Each is one line for a POSIX shell. */
+  readonly commands: readonly string[]
 }
 
 /** A Service whose addresses depend on the order in which the controller sees the edits and finishes its writes. */

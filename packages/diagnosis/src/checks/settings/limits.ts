@@ -19,15 +19,20 @@ const ROUNDED_TO_MIB = 16
 
 type Hearing = Pick<SpeakerState, 'node' | 'heartbeatsFrom'>
 
+/** Below this limit the kernel may kill a pod while it starts. */
+export function estimateMemoryMib({ services, nodes: { size: nodeCount } }: Pick<ClusterFacts, 'services' | 'nodes'>): number {
+  const balancers = [...services.values()].filter(({ isLoadBalancer }) => isLoadBalancer).length
+  const furtherMib = balancers * MIB_PER_SERVICE + nodeCount * (MIB_PER_NODE + balancers * MIB_PER_PAIR)
+  return LEAST_MIB + ROUNDED_TO_MIB * Math.round(furtherMib / ROUNDED_TO_MIB)
+}
+
 export function limitFindings(
-  { speakers, services, nodes: { size: nodeCount } }: Pick<ClusterFacts, 'speakers' | 'services' | 'nodes'>,
+  { speakers, services, nodes }: Pick<ClusterFacts, 'speakers' | 'services' | 'nodes'>,
   states: readonly Hearing[] = [],
 ): readonly Finding[] {
   const pods = [...speakers.values()]
   if (pods.length === 0) return []
-  const balancers = [...services.values()].filter(({ isLoadBalancer }) => isLoadBalancer).length
-  const furtherMib = balancers * MIB_PER_SERVICE + nodeCount * (MIB_PER_NODE + balancers * MIB_PER_PAIR)
-  const neededMib = LEAST_MIB + ROUNDED_TO_MIB * Math.round(furtherMib / ROUNDED_TO_MIB)
+  const neededMib = estimateMemoryMib({ services, nodes })
   const problems = [
     ...findLimitsBelow(LEAST_CORES, pods, (pod) => pod.cpuLimitCores).map(({ limit, nodes }) =>
       problem(

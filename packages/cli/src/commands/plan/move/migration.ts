@@ -1,9 +1,12 @@
 /** The way from MetalLB depends on its version, and on the tool that has installed it. */
 import type { ConfigObjects } from '@clarion/core'
-import type { InstalledProgram } from '@clarion/diagnosis'
-import type { Fits, MisfitsOf, V1DaemonSet } from '@clarion/kinds'
-import type { ApiClient } from '@clarion/kube'
-import * as z from 'zod'
+import { type ClusterConnection, estimateMemoryMib } from '@clarion/diagnosis'
+import { CommandRefused } from '@clarion/program'
+import { type Comparison, compareInstalled } from '../installed/compare-installed.ts'
+import { findWorkload, viewBase } from '../installed/installed.ts'
+import { nameOf } from '../installed/objects.ts'
+import { readInstalled } from '../installed/read-installed.ts'
+import { listSteps, type StepOptions } from '../installed/steps.ts'
 import type { Manager, Migration } from '../report.ts'
 import type { Caveats } from './bgp-modes.ts'
 
@@ -14,44 +17,83 @@ const SECTIONS: Readonly<Record<Manager, string>> = {
   Flux: 'docs/from-metallb.md#migrate-with-flux-or-argo-cd',
   'Argo CD': 'docs/from-metallb.md#migrate-with-flux-or-argo-cd',
   operator: OTHER_INSTALLATIONS,
+  'K3s or RKE2': OTHER_INSTALLATIONS,
+  k0s: OTHER_INSTALLATIONS,
+  other: OTHER_INSTALLATIONS,
 }
 /** The newest release of MetalLB that the tests migrate from. */
 export const TESTED_METALLB = '0.16.2'
 
 export const isNewerThanTested = (version: string): boolean => version.localeCompare(TESTED_METALLB, 'en', { numeric: true }) > 0
 
-const texts = z.record(z.string(), z.string()).default({})
-const workload = z.object({
-  metadata: z.object({
-    labels: texts,
-    annotations: texts,
-    ownerReferences: z.array(z.object({ kind: z.string() })).default([]),
-    managedFields: z.array(z.object({ manager: z.string().default('') })).default([]),
-  }),
-  spec: z.object({ selector: z.object({ matchLabels: texts }) }),
-})
-type Workload = z.output<typeof workload>
+interface FoundMetalLB {
+  readonly comparison: Comparison
+  readonly image: string
+  readonly version: string | null
+  readonly unread: readonly string[]
+}
+
+async function findMetalLB({ client, installation, facts }: ClusterConnection): Promise<FoundMetalLB | undefined> {
+  const pods = installation?.programs.filter(({ isClarion }) => !isClarion) ?? []
+  const pod = pods.find(({ role }) => role === 'speaker') ?? pods[0]
+  if (client === undefined || pod === undefined) return undefined
+  const base = viewBase()
+  const { live, unread } = await readInstalled(client, pod.namespace, base)
+  const workload = findWorkload(live, pod.role)
+  // During a move, the workload has Clarion's version already.
+  const label = workload?.isClarion ? undefined : workload?.object.metadata.labels['app.kubernetes.io/version']
+  return {
+    comparison: compareInstalled(live, base, pods, estimateMemoryMib(facts)),
+    image: pod.image,
+    version: readVersion(pod.image, label),
+    unread,
+  }
+}
 
 export async function findMigration(
-  program: InstalledProgram,
-  client: ApiClient,
-): Promise<Caveats & { readonly migration: Migration }> {
-  const plural = program.role === 'speaker' ? 'daemonsets' : 'deployments'
-  const answer = await client.request({ method: 'GET', path: `/apis/apps/v1/namespaces/${program.namespace}/${plural}` })
-  const workloads = answer.ok ? z.object({ items: z.array(workload) }).parse(answer.body).items : []
-  const own = workloads.find((one) => selectsPod(one, program))
-  const manager = own === undefined ? null : findManager(own)
-  const version = readVersion(program.image, own)
+  connection: ClusterConnection,
+  options: StepOptions,
+): Promise<(Caveats & { readonly migration: Migration }) | undefined> {
+  const found = await findMetalLB(connection)
+  if (found === undefined) return undefined
+  const { comparison, image, version, unread } = found
+  const manager = comparison.owner?.manager ?? null
+  const differences = comparison.differences.map(({ why, severity, message, remedy }) => ({ why, severity, message, remedy }))
+  const whyNoSteps = findObstacle(found)
+  const steps = whyNoSteps === null ? listSteps(comparison, options) : { steps: [], stepsBack: [] }
   return {
-    migration: { version, manager, manual: chooseSection(version, manager, program.image) },
-    warnings: version !== null && isNewerThanTested(version) ? [warnOfVersion(version)] : [],
+    migration: { version, manager, manual: chooseSection(version, manager, image), differences, ...steps, whyNoSteps },
+    warnings: [
+      ...(version !== null && isNewerThanTested(version) ? [warnOfVersion(version)] : []),
+      ...differences.map(({ message }) => message),
+    ],
     unchecked: [
-      ...(manager === null ? [`how MetalLB was installed: ${answer.ok ? 'its pod has no workload' : answer.message}`] : []),
+      ...unread,
+      ...(manager === null && unread.length === 0 ? ['how MetalLB was installed: its pod has no workload'] : []),
       ...(version === null
         ? [`MetalLB's version, because its image names none; the newest tested one is ${TESTED_METALLB}`]
         : []),
     ],
   }
+}
+
+/** Returns the comparison from which the kustomization and the snapshot are made, or refuses if they would be wrong. */
+export async function compareForFiles(connection: ClusterConnection): Promise<Comparison> {
+  const found = await findMetalLB(connection)
+  if (found === undefined) throw new CommandRefused('No pod of MetalLB was found, so there is nothing to migrate.')
+  const obstacle = findObstacle(found)
+  if (obstacle !== null)
+    throw new CommandRefused([`This file cannot be made, because ${obstacle}.`, ...found.unread].join('\n  '))
+  if (found.comparison.release === undefined) return found.comparison
+  throw new CommandRefused(`MetalLB comes from a chart, and would keep running beside a kustomization: follow ${SECTIONS.Helm}`)
+}
+
+function findObstacle({ comparison: { live, owner }, version, unread }: FoundMetalLB): string | null {
+  const moved = live.workloads.find(({ isClarion }) => isClarion)
+  if (moved !== undefined) return `${nameOf(moved.object)} already runs Clarion`
+  if (isConfiguredByConfigMap(version)) return `MetalLB ${version} is too old for a rolling update`
+  if (unread.length > 0) return "some of MetalLB's objects could not be read (docs/reference/migration.md#permissions)"
+  return owner === undefined ? "MetalLB's pods have no Deployment or DaemonSet" : null
 }
 
 const warnOfVersion = (version: string): string =>
@@ -67,33 +109,17 @@ export function warnOfPreferredNodes({ l2Advertisements }: ConfigObjects): reado
     )
 }
 
-function selectsPod({ spec }: Workload, { labels }: InstalledProgram): boolean {
-  const wanted = Object.entries(spec.selector.matchLabels)
-  return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value)
+/** Values can pin an older image than the chart's. But a tag that does not begin with 0 can be the version of a distribution. */
+export function readVersion(image: string, label = ''): string | null {
+  const ofTag = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1]
+  const ofChart = /^v?(\d+\.\d+\.\d+)/.exec(label)?.[1]
+  return ofTag?.startsWith('0.') ? ofTag : (ofChart ?? ofTag ?? null)
 }
 
-/** The operator, Flux and Argo CD use the chart too, so they come before Helm. */
-function findManager({ metadata: { labels, annotations, ownerReferences, managedFields } }: Workload): Manager {
-  const marks = [...Object.keys({ ...labels, ...annotations }), ...managedFields.map(({ manager }) => manager)]
-  const hasMark = (pattern: RegExp) => marks.some((mark) => pattern.test(mark))
-  if (ownerReferences.some(({ kind }) => kind === 'MetalLB')) return 'operator'
-  if (hasMark(/^(helm|kustomize)\.toolkit\.fluxcd\.io\/name$/)) return 'Flux'
-  if (hasMark(/^argocd(\.argoproj\.io\/(tracking-id|instance)|(-application)?-controller)$/)) return 'Argo CD'
-  return hasMark(/^(meta\.helm\.sh\/release-name|helm\.sh\/chart)$/) ? 'Helm' : 'manifest'
-}
-
-/** Values can pin an older image than the chart's. During a move, the workload has Clarion's version already. */
-function readVersion(image: string, own: Workload | undefined): string | null {
-  const labels = own?.metadata.labels ?? {}
-  const ofChart = labels['app.kubernetes.io/part-of'] === 'clarion' ? undefined : labels['app.kubernetes.io/version']
-  return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? /^v?(\d+\.\d+\.\d+)/.exec(ofChart ?? '')?.[1] ?? null
-}
+const isConfiguredByConfigMap = (version: string | null): boolean => /^0\.(\d|1[0-2])\./.test(version ?? '')
 
 function chooseSection(version: string | null, manager: Manager | null, image: string): string {
-  const isConfiguredByConfigMap = /^0\.(\d|1[0-2])\./.test(version ?? '')
-  if (isConfiguredByConfigMap) return 'docs/from-metallb.md#migrate-from-another-load-balancer'
+  if (isConfiguredByConfigMap(version)) return 'docs/from-other-load-balancers.md#migrate-from-another-load-balancer'
   if (image.includes('bitnami')) return OTHER_INSTALLATIONS
   return manager === null ? 'docs/from-metallb.md' : SECTIONS[manager]
 }
-
-export type Misfits = [Fits<MisfitsOf<typeof workload, V1DaemonSet>>]

@@ -1,0 +1,225 @@
+/** Compares what the programs read, which is their environment and their files, and the containers beside them. */
+import { isDeepStrictEqual } from 'node:util'
+import { at, textAt } from '@clarion/kinds'
+import { parseDocument } from 'yaml'
+import * as z from 'zod'
+import { type Difference, KEPT, MAIN, POD, patch, set, setVariable, setVolume, show } from './difference.ts'
+import { findNamesake, type Installed, type Pair, type Workload } from './installed.ts'
+import { type Container, LAST_APPLIED, nameOf, omit, type Volume } from './objects.ts'
+
+const GOSSIP_VOLUME = 'memberlist'
+const CERTIFICATE_VOLUME = 'cert'
+const GOSSIP_KEY = 'secretkey'
+
+/** These have no effect in Clarion, or the comparisons of flags and gossip deal with them. */
+const UNCARRIED_VARIABLE = /^(FRR_|FRRK8S_|METALLB_(BGP_|ML_SECRET_|(HOST|DEPLOYMENT|ML_BIND_PORT)$))/
+
+/** The message has only names, because a value can be a password. */
+export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[] {
+  const { env, envFrom, args } = theirs.main
+  const isReferredTo = (name: string) => [...args, ...theirs.env.values()].some((text) => text.includes(`$(${name})`))
+  const sourceOf = ({ value, valueFrom }: Container['env'][number]) => value ?? textAt(valueFrom, 'fieldRef', 'fieldPath')
+  const carried = env
+    .filter(({ name }) => !UNCARRIED_VARIABLE.test(name) || isReferredTo(name))
+    .filter((one) => !ours.main.env.some((our) => our.name === one.name && sourceOf(our) === sourceOf(one)))
+  const names = [...carried.map(({ name }) => name), ...(envFrom === undefined ? [] : ['envFrom'])]
+  if (names.length === 0) return []
+  const operations = [
+    ...carried.flatMap((one) => setVariable(ours, one)),
+    ...(envFrom === undefined ? [] : [set(`${MAIN}/envFrom`, envFrom)]),
+  ]
+  return [
+    {
+      why: 'OtherEnvironment',
+      severity: 'Warning',
+      message: `${nameOf(theirs.object)} sets ${names.join(', ')} in its environment, unlike Clarion's manifest`,
+      remedy: KEPT,
+      patches: [patch(ours.object, ...operations)],
+    },
+  ]
+}
+
+const findVolume = ({ pod }: Workload, name: string | undefined): Volume | undefined =>
+  pod.volumes.find((one) => one.name === name)
+
+/** Returns what a volume contains, without its modes. */
+function contentOf(volume: Volume | undefined): unknown {
+  const source = volume?.secret ?? volume?.configMap
+  return source === undefined ? omit(volume ?? {}, 'name') : [at(source, 'secretName'), at(source, 'name'), at(source, 'items')]
+}
+
+/** Up to 0.13.7 MetalLB takes the key from a variable. The result then is a volume with the same key. */
+function findGossipVolume(speaker: Workload): Volume | undefined {
+  const { main, flags, env } = speaker
+  const reference = main.env.find(({ name }) => name === 'METALLB_ML_SECRET_KEY')?.valueFrom?.secretKeyRef
+  if (reference !== undefined) {
+    const key = textAt(reference, 'key')
+    const items = key === GOSSIP_KEY ? {} : { items: [{ key, path: GOSSIP_KEY }] }
+    return { name: GOSSIP_VOLUME, secret: { secretName: textAt(reference, 'name'), ...items } }
+  }
+  const folder = flags.get('ml-secret-key-path') ?? env.get('METALLB_ML_SECRET_KEY_PATH')
+  const mount = main.volumeMounts.find(({ mountPath }) => `${folder}/`.startsWith(mountPath.replace(/\/?$/, '/')))
+  return findVolume(speaker, mount?.name ?? GOSSIP_VOLUME)
+}
+
+const SPLIT_GOSSIP = 'old and new speakers could not gossip, so the rollout would stop, or two nodes would answer for an IP'
+
+export function compareGossipKey({ theirs, ours }: Pair, base: Installed): readonly Difference[] {
+  const common = { why: 'OtherGossipKey', severity: 'BreaksClients' } as const
+  if (theirs.flags.has('ml-secret-key') || theirs.env.has('METALLB_ML_SECRET_KEY'))
+    return [
+      {
+        ...common,
+        message: `${nameOf(theirs.object)} contains the gossip key itself: ${SPLIT_GOSSIP}`,
+        remedy: `store the key as ${GOSSIP_KEY} in a Secret, and let METALLB_ML_SECRET_KEY refer to it`,
+      },
+    ]
+  const volume = findGossipVolume(theirs)
+  if (volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findGossipVolume(ours)))) return []
+  const secret = textAt(volume, 'secret', 'secretName')
+  const source = secret === undefined ? `the volume ${volume.name}` : `Secret/${secret}`
+  const nameSecret = (one: Workload) => patch(one.object, ...setVariable(one, { name: 'METALLB_ML_SECRET_NAME', value: secret }))
+  return [
+    {
+      ...common,
+      message: `${nameOf(theirs.object)} reads the gossip key from ${source}, unlike Clarion's manifest: ${SPLIT_GOSSIP}`,
+      remedy: KEPT,
+      patches: [
+        patch(ours.object, ...setVolume(ours, { ...volume, name: GOSSIP_VOLUME })),
+        ...(secret === undefined ? [] : base.workloads.map(nameSecret)),
+      ],
+    },
+  ]
+}
+
+export function compareGossipUse({ theirs, ours }: Pair): readonly Difference[] {
+  const name = 'METALLB_ML_BIND_ADDR'
+  const gossips = ({ main, flags }: Workload) => flags.has('ml-bindaddr') || main.env.some((one) => one.name === name)
+  const mayGossip = gossips(theirs) || theirs.main.envFrom !== undefined
+  if (mayGossip || !gossips(ours)) return []
+  return [
+    {
+      why: 'NoGossip',
+      severity: 'Warning',
+      message: `${nameOf(theirs.object)} does not gossip, but the speakers of Clarion's manifest do, so both could answer for an IP during the rollout`,
+      remedy: KEPT,
+      patches: [patch(ours.object, ...setVariable(ours, { name, value: '' }))],
+    },
+  ]
+}
+
+/** FRR, its helpers and the proxies for metrics have no job beside Clarion. A mirror can rename their images. */
+const isObsolete = ({ name, image }: Container): boolean =>
+  /^(frr(-.*)?|cp-(frr-files|reloader|metrics|liveness)|kube-rbac-proxy.*)$/.test(name) || /frr[^/]*$/.test(image)
+
+const sidecarsOf = ({ pod, main }: Workload): readonly Container[] =>
+  [...pod.containers, ...pod.initContainers].filter((one) => one !== main)
+
+const mountedBy = (containers: readonly Container[]): ReadonlySet<string> =>
+  new Set(containers.flatMap(({ volumeMounts }) => volumeMounts.map(({ name }) => name)))
+
+const namesOf = (items: readonly { readonly name: string }[]): string => items.map(({ name }) => name).join(', ')
+
+/** `kubectl apply` removes only what its annotation lists. A tool that owns the workload removes what it has applied. */
+export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] {
+  const applied = at(readYaml(theirs.object.metadata.annotations[LAST_APPLIED]), 'spec', 'template', 'spec')
+  const removed = [at(applied, 'containers'), at(applied, 'initContainers')].flat().map((one) => textAt(one, 'name'))
+  const renamed = theirs.main.name === theirs.role ? [] : [theirs.main]
+  const staying = [...renamed, ...sidecarsOf(theirs).filter(isObsolete)].filter(({ name }) => !removed.includes(name))
+  if (staying.length === 0) return []
+  return [
+    {
+      why: 'ContainersStay',
+      severity: renamed.length > 0 ? 'BreaksClients' : 'Warning',
+      message: `the containers ${namesOf(staying)} of ${nameOf(theirs.object)} would stay beside Clarion, because kubectl apply removes only what it has applied`,
+      remedy: 'the kustomization leaves them out, and the steps delete them in the same rollout',
+    },
+  ]
+}
+
+/** Keeps the user's own containers and mounts. They can share a volume, so they are one difference. */
+export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] {
+  const sidecars = sidecarsOf(theirs).filter((one) => !isObsolete(one))
+  const replaced = new Set([...mountedBy(sidecarsOf(theirs).filter(isObsolete)), findGossipVolume(theirs)?.name])
+  const mounts = theirs.main.volumeMounts.filter(
+    ({ name, mountPath }) => !replaced.has(name) && !ours.main.volumeMounts.some((our) => our.mountPath === mountPath),
+  )
+  const added = [
+    ...sidecars.map(({ name }) => `the container ${name}`),
+    ...mounts.map(({ mountPath }) => `the mount ${show(mountPath)}`),
+  ]
+  if (added.length === 0) return []
+  const needed = new Set([...mountedBy(sidecars), ...mounts.map(({ name }) => name)])
+  const initContainers = theirs.pod.initContainers.filter((one) => sidecars.includes(one))
+  const operations = [
+    ...sidecars.filter((one) => !initContainers.includes(one)).map((one) => set(`${POD}/containers/-`, one)),
+    ...(initContainers.length === 0 ? [] : [set(`${POD}/initContainers`, initContainers)]),
+    ...mounts.map((one) => set(`${MAIN}/volumeMounts/-`, one)),
+    ...theirs.pod.volumes.filter(({ name }) => needed.has(name)).flatMap((one) => setVolume(ours, one)),
+  ]
+  return [
+    {
+      why: 'OtherContainers',
+      severity: 'Warning',
+      message: `${nameOf(theirs.object)} has ${added.join(' and ')}, which Clarion's manifest lacks`,
+      remedy: `${KEPT}; remove it there if it served only MetalLB`,
+      patches: [patch(ours.object, ...operations)],
+    },
+  ]
+}
+
+/** Finds the folders that both programs read, but that get their files from another Secret or ConfigMap. */
+export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
+  const bringsCertificate = theirs.flags.get('disable-cert-rotation') === 'true'
+  return ours.main.volumeMounts.flatMap(({ name, mountPath }) => {
+    const volume = findVolume(theirs, theirs.main.volumeMounts.find((one) => one.mountPath === mountPath)?.name)
+    const isRead = name === CERTIFICATE_VOLUME ? bringsCertificate : name !== GOSSIP_VOLUME
+    if (!isRead || volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findVolume(ours, name)))) return []
+    return {
+      why: 'OtherVolume',
+      severity: 'Warning',
+      message: `${nameOf(theirs.object)} fills ${mountPath} from ${show(omit(volume, 'name'))}, unlike Clarion's manifest`,
+      remedy: KEPT,
+      patches: [patch(ours.object, ...setVolume(ours, { ...volume, name }))],
+    }
+  })
+}
+
+const exclusions = z.object({ announcedInterfacesToExclude: z.array(z.string()) })
+
+/** Older releases of MetalLB write the patterns without anchors, and lack the one for Cilium's interfaces. */
+function readExclusions(configMap: unknown): readonly string[] {
+  const patterns = exclusions.safeParse(readYaml(textAt(configMap, 'data', 'excludel2.yaml'))).data?.announcedInterfacesToExclude
+  return (patterns ?? []).map((one) => one.replaceAll(/^\^|\$$/g, '')).filter((one) => one !== 'lxc.*')
+}
+
+export function compareExcludedInterfaces(live: Installed, base: Installed): readonly Difference[] {
+  return base.objects.flatMap((ours) => {
+    const theirs = ours.kind === 'ConfigMap' ? findNamesake(live.objects, ours) : undefined
+    if (theirs === undefined) return []
+    const [before, after] = [readExclusions(theirs), readExclusions(ours)]
+    const silenced = after.filter((one) => !before.includes(one))
+    const opened = before.filter((one) => !after.includes(one))
+    const effects = [
+      ...(silenced.length > 0 ? [`stop announcing on ${show(silenced)}`] : []),
+      ...(opened.length > 0 ? [`start announcing on ${show(opened)}`] : []),
+    ]
+    if (effects.length === 0) return []
+    return {
+      why: 'OtherInterfaces',
+      severity: 'BreaksClients',
+      message: `Clarion's manifest would overwrite ${nameOf(theirs)}, so speakers would ${effects.join(', and ')}`,
+      remedy: KEPT,
+      patches: [patch(ours, set('/data', theirs.data ?? {}))],
+    }
+  })
+}
+
+/** Text that is no YAML counts as empty. */
+function readYaml(text = ''): unknown {
+  try {
+    return parseDocument(text).toJS()
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,152 @@
+/** Clarion's manifest replaces the arguments of MetalLB's containers, and with them what an operator has added. */
+import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
+import { type Difference, KEPT, MAIN, type Operation, type Patch, patch, set, setItem, setKeys } from './difference.ts'
+import { type Installed, type Role, releaseOf, type Workload } from './installed.ts'
+
+export type FlagUser = Pick<Workload, 'role' | 'labels' | 'flags' | 'env'> & Partial<Pick<Workload, 'main'>>
+
+/** Clarion does the same without these flags. */
+const DEFAULTS: ReadonlySet<string> = new Set([
+  'port=9120',
+  'log-level=info',
+  'health-probe-port=17472',
+  'webhook-mode=enabled',
+  'tls-min-version=VersionTLS13',
+  'ml-bindport=7946',
+  'lb-class=',
+  'cert-service-name=metallb-webhook-service',
+])
+/** In early versions of MetalLB its value is the gossip key. */
+const SECRET_FLAG = 'ml-secret-key'
+
+/** Besides the common flags, these flags of MetalLB work in Clarion. test/unit/metallb-flags.test.ts gives each one to its program. */
+export const CARRIED_FLAGS: Readonly<Record<Role, Readonly<Record<string, Flag<unknown>['parse']>>>> = {
+  controller: {
+    'ml-secret-name': text,
+    deployment: text,
+    'webhook-mode': oneOf('enabled', 'disabled', 'onlywebhook'),
+    'webhook-secret': text,
+    'webhook-http2': boolean,
+    'cert-service-name': text,
+    'cert-dir': text,
+    'disable-cert-rotation': boolean,
+  },
+  speaker: {
+    'node-name': text,
+    'ml-bindaddr': text,
+    'ml-bindport': integer(1, 65_535),
+    'ml-labels': text,
+    'ml-secret-key-path': text,
+    'ml-wan-config': boolean,
+    'ignore-exclude-lb': boolean,
+    'gratuitous-arp-interval': integer(0, 86_400),
+  },
+}
+
+const CONSEQUENCES: ReadonlyMap<string, string> = new Map([
+  ['lb-class', 'without it, the Services of this class are not served'],
+  ['ignore-exclude-lb', 'without it, nodes with the label exclude-from-external-load-balancers announce nothing'],
+  ['port', 'without it, metrics are on port 9120'],
+  ['ml-bindport', 'without it, speakers gossip on port 7946'],
+  ['tls-min-version', 'without it, clients need TLS 1.3'],
+])
+
+const NEEDED_BY_CLIENTS = ['lb-class', 'ignore-exclude-lb', 'ml-bindport']
+/** These name objects and folders that the base brings itself. */
+const SET_BY_BASE = ['deployment', 'ml-secret-name', 'ml-secret-key-path', 'webhook-secret', 'cert-service-name']
+const OF_WEBHOOK = ['webhook-mode', 'disable-cert-rotation', 'cert-dir']
+/** MetalLB's own manifest has this flag up to 0.15, for metrics by HTTP. */
+const OLD_METRICS_PORT = 'port=7472'
+
+interface FlagUse {
+  readonly name: string
+  readonly value: string
+  readonly program: FlagUser
+}
+
+/** Returns one difference for each flag, however many programs have it. `hasWebhook`: the API server calls a webhook of MetalLB. */
+export function compareFlags(programs: readonly FlagUser[], base: Installed, hasWebhook: boolean): readonly Difference[] {
+  const byFlag = Map.groupBy(programs.flatMap(listFlags), ({ name, value }) =>
+    value === 'true' || name === SECRET_FLAG ? name : `${name}=${value}`,
+  )
+  return [...byFlag].flatMap(([flag, uses]): readonly Difference[] => {
+    const [use] = uses
+    if (use === undefined || use.value === 'false' || DEFAULTS.has(flag)) return []
+    const workloads = base.workloads.filter(({ role }) => uses.some(({ program }) => program.role === role))
+    const subject = `flag --${flag} of MetalLB's ${workloads.map(({ role }) => role).join(' and ')}`
+    const isChart = releaseOf(use.program) !== undefined
+    const refusal = whyRefused(use)
+    if (refusal !== undefined) {
+      const remedy = isChart ? 'make sure that your Helm values do not set it' : 'the kustomization leaves it out'
+      return [{ why: 'FlagRefused', severity: 'Warning', message: `${subject} ${refusal}`, remedy }]
+    }
+    const unless = isChart ? 'your Helm values set it' : "you add it to Clarion's manifest"
+    const message = [`${subject} is dropped by the move unless ${unless}`, CONSEQUENCES.get(use.name) ?? []].flat().join(': ')
+    const dropped = { why: 'FlagDropped', severity: 'Warning', message } as const
+    const remedy = isChart ? 'if you need it, keep it in your Helm values' : whyLeftOut(use, hasWebhook)
+    if (remedy !== undefined) return [{ ...dropped, remedy }]
+    const severity = NEEDED_BY_CLIENTS.includes(use.name) ? 'BreaksClients' : 'Warning'
+    return [{ ...dropped, severity, remedy: KEPT, patches: carryFlag(use, workloads, base) }]
+  })
+}
+
+function listFlags(program: FlagUser): readonly FlagUse[] {
+  const port = program.env.get('METALLB_ML_BIND_PORT')
+  const flags = new Map([...(port ? [['ml-bindport', port] as const] : []), ...program.flags])
+  return [...flags].map(([name, value]) => ({ name, value, program }))
+}
+
+function whyRefused({ name, value, program: { role, flags } }: FlagUse): string | undefined {
+  const carried = Object.entries(CARRIED_FLAGS[role]).map(
+    ([key, parse]) => [key, { parse, default: undefined, about: '' }] as const,
+  )
+  const known = { ...Object.fromEntries(carried), ...COMMON_FLAGS }
+  // Cipher suites are valid only together with the version of TLS.
+  const context = name === 'tls-cipher-suites' ? [`--tls-min-version=${flags.get('tls-min-version') ?? ''}`] : []
+  const parsed = together(role, parseFlags(role, '', known, [...context, `--${name}=${value}`], {}))
+  if ('exit' in parsed && Object.hasOwn(known, name)) return `would be refused by Clarion's ${parsed.text}`
+  if ('exit' in parsed || parsed.warnings.length > 0) return 'has no equivalent in Clarion: leave it out'
+  return undefined
+}
+
+function whyLeftOut({ name, value, program }: FlagUse, hasWebhook: boolean): string | undefined {
+  const isServedElsewhere = hasWebhook && program.flags.get('webhook-mode') === 'disabled'
+  if (isServedElsewhere && OF_WEBHOOK.includes(name)) return "none is needed, because Clarion's controller takes over the webhook"
+  if (SET_BY_BASE.includes(name)) return 'none is needed, because the kustomization has its own value'
+  return `${name}=${value}` === OLD_METRICS_PORT ? 'let Prometheus scrape port 9120 by HTTPS' : undefined
+}
+
+/** The last of two equal flags wins, so a flag of the base need not be removed. */
+function carryFlag(use: FlagUse, workloads: readonly Workload[], base: Installed): readonly Patch[] {
+  const flag = `--${use.name}=${use.value}`
+  return [
+    ...workloads.map((ours) => patch(ours.object, set(`${MAIN}/args/-`, flag), ...followPort(use, ours))),
+    ...(flag === '--webhook-mode=disabled' ? base.webhooks.map((one) => patch(one, set('/webhooks', []))) : []),
+  ]
+}
+
+/** Probes and Prometheus must follow a port. So must the declared ports, because the scheduler reserves them on a speaker's node. */
+function followPort({ name, value, program }: FlagUse, { main }: Workload): readonly Operation[] {
+  const port = Number(value)
+  if (!(port > 0)) return []
+  const declare = (prefix: string) =>
+    main.ports
+      .filter((one) => one.name?.startsWith(prefix))
+      .flatMap((one) => setItem(`${MAIN}/ports`, main.ports, { ...one, containerPort: port }))
+  switch (name) {
+    case 'ml-bindport':
+      // kubectl cannot change two ports that share a number, so these stay as MetalLB's pod declares them.
+      return program.main?.ports.some(({ containerPort }) => containerPort === port) ? declare('memberlist') : []
+    case 'port':
+      return [...declare('metrics'), ...setKeys('/spec/template/metadata/annotations', [['prometheus.io/port', value]])]
+    case 'health-probe-port':
+      return [
+        ...declare('health'),
+        ...Object.keys(main)
+          .filter((field) => field.endsWith('Probe'))
+          .map((probe) => set(`${MAIN}/${probe}/httpGet/port`, port)),
+      ]
+    default:
+      return []
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Compares the live MetalLB with what Clarion's manifest would leave. It knows no installer. For example, kubespray gives the speakers a
+ * node selector. The base has another one, so the result has a difference, which says that speakers would run on other nodes, and carries
+ * the patch that keeps the selector. steps.ts and files.ts turn the differences into commands and a kustomization.
+ */
+import {
+  compareAdditions,
+  compareEnvironment,
+  compareExcludedInterfaces,
+  compareGossipKey,
+  compareGossipUse,
+  compareVolumes,
+  findLeftoverContainers,
+} from './compare-containers.ts'
+import { compareFlags, type FlagUser } from './compare-flags.ts'
+import {
+  compareIdentity,
+  comparePodFields,
+  comparePodMetadata,
+  compareResources,
+  compareRollout,
+  compareSecurity,
+} from './compare-pods.ts'
+import { compareBindings, compareFailurePolicy, comparePolicies, compareWebhooks, hooksOfMetalLB } from './compare-references.ts'
+import type { Difference } from './difference.ts'
+import { findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
+import { nameOf } from './objects.ts'
+import { compareOwner, findOwner, isChosenTool, type Owner } from './owner.ts'
+
+export interface Comparison {
+  readonly live: Installed
+  readonly base: Installed
+  /** It is undefined if no workload was found. */
+  readonly owner: Owner | undefined
+  /** Clarion's chart replaces a release, and reads its values. Every other installation gets the kustomization. */
+  readonly release: string | undefined
+  readonly differences: readonly Difference[]
+}
+
+/** `pods` supply the flags of a program whose workload cannot be read. `neededMib` is the memory that a pod of Clarion needs here. */
+export function compareInstalled(live: Installed, base: Installed, pods: readonly FlagUser[], neededMib: number): Comparison {
+  const leading = findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
+  const owner = leading && findOwner(leading, live)
+  const pairs = pairWorkloads(live, base).filter(({ theirs }) => !theirs.isClarion)
+  const programs = [...pairs.map(({ theirs }) => theirs), ...pods.filter(({ role }) => !findWorkload(live, role))]
+  const release = [...live.workloads, ...pods].map(releaseOf)[0]
+  const hasWebhook = live.webhooks.some((one) => hooksOfMetalLB(one, live.namespace).length > 0)
+  const replacesManifest = release === undefined && programs.length > 0
+  const differences = [
+    ...(owner ? compareOwner(owner, leading, live) : []),
+    ...(replacesManifest ? compareManifest(live, base, pairs, owner) : []),
+    ...pairs.flatMap((pair) => compareResources(pair, neededMib, release !== undefined)),
+    ...compareFlags(programs, base, hasWebhook),
+    ...compareWebhooks(live, base, release),
+    ...pairs.flatMap((pair) => comparePolicies(pair, live, release)),
+  ]
+  return { live, base, owner, release, differences }
+}
+
+const PAIR_COMPARISONS: readonly ((pair: Pair, base: Installed) => readonly Difference[])[] = [
+  compareIdentity,
+  comparePodFields,
+  comparePodMetadata,
+  compareRollout,
+  compareSecurity,
+  compareGossipKey,
+  compareGossipUse,
+  compareEnvironment,
+  compareVolumes,
+  compareAdditions,
+]
+
+function compareManifest(
+  live: Installed,
+  base: Installed,
+  pairs: readonly Pair[],
+  owner: Owner | undefined,
+): readonly Difference[] {
+  return [
+    ...compareNamespace(live, base),
+    ...pairs.flatMap((pair) => PAIR_COMPARISONS.flatMap((compare) => compare(pair, base))),
+    ...(owner && isChosenTool(owner) ? [] : pairs.flatMap(findLeftoverContainers)),
+    ...findFurtherWorkloads(live),
+    ...compareExcludedInterfaces(live, base),
+    ...compareBindings(live, base),
+    ...compareFailurePolicy(live, base),
+  ]
+}
+
+function compareNamespace(live: Installed, base: Installed): readonly Difference[] {
+  if (live.namespace === base.namespace) return []
+  return [
+    {
+      why: 'OtherNamespace',
+      severity: 'BreaksClients',
+      message: `MetalLB runs in ${live.namespace}, and Clarion's manifest names ${base.namespace}: it would take over MetalLB's ClusterRoleBindings, replace none of its pods, and find no pool`,
+      remedy: 'the kustomization keeps your namespace',
+    },
+  ]
+}
+
+function findFurtherWorkloads(live: Installed): readonly Difference[] {
+  return live.workloads
+    .filter((one) => !one.isClarion && one !== findWorkload(live, one.role))
+    .map(({ object, role }) => ({
+      why: 'WorkloadStays',
+      severity: 'BreaksClients',
+      message: `${nameOf(object)} would keep running MetalLB, because Clarion replaces only one workload of the ${role}`,
+      remedy: "merge it into the other one first, or add a copy of Clarion's workload with this name to the kustomization",
+    }))
+}

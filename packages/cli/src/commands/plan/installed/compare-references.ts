@@ -1,0 +1,138 @@
+/** Compares what points at the workloads: webhook configurations, NetworkPolicies and bindings. */
+import { isDeepStrictEqual } from 'node:util'
+import { matches, parseSelector } from '@clarion/core'
+import { type Difference, patch, set, show } from './difference.ts'
+import { findNamesake, type Installed, type Pair, RELEASE_LABEL, ROLES } from './installed.ts'
+import { type AnyObject, type Binding, type NetworkPolicy, nameOf, type WebhookConfiguration } from './objects.ts'
+
+const WEBHOOK_PORT_NAME = 'webhook-server'
+const POLICY_NAME = 'clarion-webhook'
+
+/** Helm replaces or deletes the objects of the release itself. */
+const isOfRelease = ({ metadata }: AnyObject, release: string | undefined): boolean =>
+  release !== undefined && [metadata.labels[RELEASE_LABEL], metadata.annotations['meta.helm.sh/release-name']].includes(release)
+
+/** The namespace can hold other programs with webhooks, such as frr-k8s. */
+export const hooksOfMetalLB = ({ webhooks }: WebhookConfiguration, namespace: string): WebhookConfiguration['webhooks'] =>
+  webhooks.filter(
+    ({ clientConfig, rules }) =>
+      clientConfig.service?.namespace === namespace && rules.some(({ apiGroups }) => apiGroups.includes('metallb.io')),
+  )
+
+export function compareWebhooks(live: Installed, base: Installed, release: string | undefined): readonly Difference[] {
+  return live.webhooks.flatMap((configuration) => {
+    const hooks = hooksOfMetalLB(configuration, live.namespace)
+    const isReplaced = findNamesake(base.webhooks, configuration) !== undefined || isOfRelease(configuration, release)
+    if (isReplaced || hooks.length === 0) return []
+    const name = nameOf(configuration)
+    const isShared = hooks.length < configuration.webhooks.length
+    const removal = { webhooks: hooks.map((hook) => ({ name: hook.name, $patch: 'delete' })) }
+    return {
+      why: 'WebhookStays',
+      severity: 'Warning',
+      message: `${name} would stay and still call MetalLB's webhook, so the API server could refuse every change of a pool`,
+      remedy: isShared ? "the steps remove MetalLB's webhooks from it" : 'the steps delete it',
+      first: [{ args: isShared ? ['patch', name, '--patch', JSON.stringify(removal)] : ['delete', name] }],
+      changes: [configuration],
+    }
+  })
+}
+
+/** Where the API server cannot reach pods, people delete MetalLB's webhook configuration, or let the server ignore its failures. */
+export function compareFailurePolicy(live: Installed, base: Installed): readonly Difference[] {
+  const hooks = live.webhooks.flatMap((one) => hooksOfMetalLB(one, live.namespace))
+  const isDisabled = live.workloads.some(({ flags }) => flags.get('webhook-mode') === 'disabled')
+  const isDeleted = hooks.length === 0 && !isDisabled && live.objects.some(({ kind }) => kind === 'Service')
+  if (!isDeleted && !hooks.some(({ failurePolicy }) => failurePolicy === 'Ignore')) return []
+  const today = isDeleted ? 'no webhook configuration of MetalLB was found' : "MetalLB's webhooks have the failurePolicy Ignore"
+  return [
+    {
+      why: 'WebhookEnforced',
+      severity: 'Warning',
+      message: `${today}, but with Clarion's manifest no pool could change unless the API server reaches the controller`,
+      remedy: "the kustomization gives Clarion's webhooks the failurePolicy Ignore",
+      patches: base.webhooks.map((ours) =>
+        patch(ours, ...ours.webhooks.map((_, i) => set(`/webhooks/${i}/failurePolicy`, 'Ignore'))),
+      ),
+    },
+  ]
+}
+
+/** Policies only add up. So the fix is one more policy, because a default-deny can remain when another one is deleted. */
+export function comparePolicies({ theirs, ours }: Pair, live: Installed, release: string | undefined): readonly Difference[] {
+  const port = ours.main.ports.find(({ name }) => name === WEBHOOK_PORT_NAME)?.containerPort
+  const hasWebhook = live.webhooks.some((one) => hooksOfMetalLB(one, live.namespace).length > 0)
+  const servesToday = theirs.flags.get('webhook-mode') !== 'disabled'
+  if (port === undefined || theirs.pod.hostNetwork === true || !(servesToday || hasWebhook)) return []
+  const podSelector = theirs.object.spec.selector
+  const labels = release === undefined ? { ...theirs.labels, ...ours.labels, ...podSelector.matchLabels } : theirs.labels
+  const isolating = live.policies.filter((policy) => isolates(policy, labels))
+  const isOpen = isolating.some((policy) => isOfRelease(policy, release) || admitsApiServer(policy, port, servesToday))
+  if (isolating.length === 0 || isOpen) return []
+  const input = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: POLICY_NAME, namespace: live.namespace },
+    spec: { podSelector, ingress: [{ ports: [{ port }] }] },
+  }
+  return [
+    {
+      why: 'WebhookClosed',
+      severity: 'Warning',
+      message: `${isolating.map(nameOf).join(' and ')} would close port ${port} of Clarion's webhook, so the API server would refuse every change of a pool`,
+      remedy: `the steps add NetworkPolicy/${POLICY_NAME}, which opens that port`,
+      first: [{ args: ['apply', '-f', '-'], input }],
+      undo: [{ args: ['-n', live.namespace, 'delete', `NetworkPolicy/${POLICY_NAME}`] }],
+    },
+  ]
+}
+
+function isolates({ spec }: NetworkPolicy, labels: Readonly<Record<string, string>>): boolean {
+  const selector = parseSelector(spec.podSelector)
+  return spec.policyTypes.includes('Ingress') && ('fault' in selector || matches(selector, new Map(Object.entries(labels))))
+}
+
+/** The API server's address is unknown. A rule with sources counts only if MetalLB's webhook works behind it today. */
+function admitsApiServer({ spec }: NetworkPolicy, wanted: number, servesToday: boolean): boolean {
+  return spec.ingress.some(({ ports, from }) => {
+    const hasPort = ports.some(({ protocol, port = wanted, endPort }) => {
+      const covers = typeof port === 'string' ? port === WEBHOOK_PORT_NAME : port <= wanted && wanted <= (endPort ?? port)
+      return protocol === 'TCP' && covers
+    })
+    return (ports.length === 0 || hasPort) && (from.length === 0 || servesToday)
+  })
+}
+
+export function compareBindings(live: Installed, base: Installed): readonly Difference[] {
+  return base.bindings.flatMap((ours) => {
+    const theirs = findNamesake(live.bindings, ours)
+    return theirs === undefined ? [] : compareBinding(theirs, ours, live)
+  })
+}
+
+function compareBinding(theirs: Binding, ours: Binding, live: Installed): readonly Difference[] {
+  if (!isDeepStrictEqual(theirs.roleRef, ours.roleRef))
+    return [
+      {
+        why: 'OtherBinding',
+        severity: 'BreaksClients',
+        message: `${nameOf(theirs)} binds the role ${show(theirs.roleRef.name)}, which cannot change, so Clarion would start without its permissions`,
+        remedy: "the kustomization gives Clarion's binding another name",
+        patches: [patch(ours, set('/metadata/name', `${ours.metadata.name}-clarion`))],
+      },
+    ]
+  const isAccount = ({ kind, name, namespace = live.namespace }: Binding['subjects'][number], names: readonly unknown[]) =>
+    kind === 'ServiceAccount' && namespace === live.namespace && names.includes(name)
+  const lost = theirs.subjects.filter((one) => !isAccount(one, ROLES))
+  if (lost.length === 0) return []
+  const running = live.workloads.map(({ pod }) => pod.serviceAccountName)
+  return [
+    {
+      why: 'OtherBinding',
+      severity: lost.some((one) => isAccount(one, running)) ? 'BreaksClients' : 'Warning',
+      message: `Clarion's manifest would take over ${nameOf(theirs)}, so ${lost.map(({ kind, name }) => `${kind} ${show(name)}`).join(' and ')} would lose its permissions`,
+      remedy: "the kustomization keeps these subjects, which then have Clarion's role",
+      patches: [patch(ours, ...lost.map((one) => set('/subjects/-', one)))],
+    },
+  ]
+}

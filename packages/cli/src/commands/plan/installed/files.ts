@@ -1,0 +1,89 @@
+/** The two files of a migration. Values from the cluster reach them only through a serializer, and never as comments. */
+import { isPlainObject } from '@clarion/kinds'
+import { FlagRefused } from '@clarion/program'
+import { Document, visit } from 'yaml'
+import type { Comparison } from './compare-installed.ts'
+import { type Patch, patch, setVariable } from './difference.ts'
+import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
+import { type AnyObject, anyObject, LAST_APPLIED, omit } from './objects.ts'
+
+/** Kubernetes reads YAML 1.1, in which `yes` is no string, and some of these letters end a line. */
+const UNSAFE_LETTERS = /[\u007f-\u009f\u2028\u2029]/g
+
+const escapeLetters = (text: string): string =>
+  text.replaceAll(UNSAFE_LETTERS, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
+
+export function toYaml(value: unknown): string {
+  const document = new Document(value, { version: '1.1', aliasDuplicateObjects: false })
+  visit(document, {
+    Scalar(_, scalar) {
+      if (String(scalar.value).search(UNSAFE_LETTERS) >= 0) scalar.type = 'QUOTE_DOUBLE'
+    },
+  })
+  return escapeLetters(document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }))
+}
+
+const IMAGE = /^([a-z\d][a-z\d_./:-]*?)(?::(\w[\w.-]*))?(?:@(sha256:[a-f\d]{64}))?$/
+
+export function parseImage(text: string): string {
+  if (!IMAGE.test(text) || text.includes('//')) throw new FlagRefused('must name an image, such as registry.example/clarion')
+  return text
+}
+
+export const imageOf = ({ workloads }: Installed): string => workloads[0]?.main.image ?? ''
+
+export function buildKustomization({ live, base, differences }: Comparison, image: string | undefined): object {
+  const speakers = base.workloads.filter(({ role }) => role === 'speaker')
+  const stayOnCordon = speakers.map((ours) =>
+    patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
+  )
+  const patches = [...stayOnCordon, ...differences.flatMap((one) => one.patches ?? [])]
+  const [, newName, newTag, digest] = IMAGE.exec(image ?? '') ?? []
+  return {
+    apiVersion: 'kustomize.config.k8s.io/v1beta1',
+    kind: 'Kustomization',
+    namespace: live.namespace,
+    resources: ['kustomize/base'],
+    images: image && [{ name: IMAGE.exec(imageOf(base))?.[1], newName, newTag, digest }],
+    patches: [...Map.groupBy(patches, ({ target }) => `${target.kind}/${target.name}`).values()].map(joinPatches),
+  }
+}
+
+/** Each operation takes one line of JSON. */
+function joinPatches(patches: readonly Patch[]): object {
+  const lines = patches.flatMap(({ operations }) => operations.map((one) => `- ${JSON.stringify(one)}\n`))
+  return { target: patches[0]?.target, patch: escapeLetters(lines.join('')) }
+}
+
+/**
+ * Returns the objects that the migration overwrites or deletes, as they are now. Applying them is the way back. They also become kubectl's
+ * record of its last apply, so that it removes what Clarion does not have, whichever tool has installed it.
+ */
+export function buildSnapshot({ live, base, differences }: Comparison): object {
+  const pairs = pairWorkloads(live, base)
+  const overwritten = base.objects.flatMap((ours) => {
+    const replaced = pairs.find((pair) => findNamesake([pair.ours.object], ours))?.theirs.object
+    const theirs = findNamesake(live.objects, replaced ?? ours)
+    if (theirs === undefined) return []
+    // Other labels and annotations stay out of the record, so that kubectl leaves them alone in both directions.
+    const labels = Object.entries(theirs.metadata.labels).filter(([key]) => Object.hasOwn(ours.metadata.labels, key))
+    return toManifest(withoutGenerated(theirs), { labels: Object.fromEntries(labels) })
+  })
+  const changed = differences
+    .flatMap((one) => one.changes ?? [])
+    .map((one) => toManifest(one, { labels: one.metadata.labels, annotations: omit(one.metadata.annotations, LAST_APPLIED) }))
+  return { apiVersion: 'v1', kind: 'List', items: [...overwritten, ...changed] }
+}
+
+function toManifest({ apiVersion, kind, metadata: { name, namespace }, ...content }: AnyObject, marks: object): object {
+  return { apiVersion, kind, metadata: { name, namespace, ...marks }, ...omit(content, 'status') }
+}
+
+/** The API server assigns the addresses of a Service, and the running controller writes the certificates. */
+function withoutGenerated(object: AnyObject): AnyObject {
+  const { kind, spec } = object
+  if (kind === 'Service' && isPlainObject(spec)) return { ...object, spec: { selector: spec.selector, ports: spec.ports } }
+  const dropCertificate = (key: string, value: unknown) =>
+    key === 'clientConfig' && isPlainObject(value) ? omit(value, 'caBundle') : value
+  return anyObject.parse(JSON.parse(JSON.stringify(object, dropCertificate)))
+}
