@@ -29,13 +29,8 @@ export function DetailsOfLocation({ revision }: { revision: number }): VNode {
 
 function Contents({ route, revision }: { route: Route; revision: number }): VNode {
   const details = useFetched<Details>(`details?${writeRoute(route)}`, revision)
-  if (typeof details !== 'object')
-    return (
-      <>
-        {route.subject?.kind !== 'move' && <h2>{reveal(route.subject?.name ?? '')}</h2>}
-        <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : 'Asking …'}</p>
-      </>
-    )
+  const asking = `Asking about ${route.subject?.kind} ${reveal(route.subject?.name ?? '')} …`
+  if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : asking}</p>
   const { title, notes, needs, pools, tables, command } = details
   return (
     <>
