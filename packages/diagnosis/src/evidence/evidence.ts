@@ -13,8 +13,9 @@ import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-c
 import { type ClusterConnection, findForbidden } from '../cluster/connection.ts'
 import type { Decided } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
+import type { Installation } from '../cluster/installation.ts'
 import { type Neighbours, type Rival, readCalicoRouters, readNeighbours } from '../cluster/read-neighbours.ts'
-import { ifRead, type NotRead, type Reading } from '../cluster/reading.ts'
+import { ifRead, isUnread, type NotRead, type Reading } from '../cluster/reading.ts'
 import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
 import type { SpeakerStates } from '../cluster/speaker-answers.ts'
 import type { Trial, Untried } from '../connect/trial.ts'
@@ -36,6 +37,8 @@ export interface Evidence extends ClusterSurvey, Inspection, Probes {
 
 /** The speakers' streams to the page lack the state of gossip and heartbeats, so their full answers belong here. */
 export interface Inspection extends SpeakerStates {
+  /** The page does not follow the flags of the pods, so these replace those that its connection has read at the start. */
+  readonly installation: Reading<Installation>
   readonly controllers: Reading<readonly ControllerState[]>
   /** The workloads of the Services without a ready pod. */
   readonly workloads: Workloads
@@ -58,6 +61,7 @@ const IN_FOLDER: NotRead = { failure: 'a folder has no API server' }
 export const NOT_INSPECTED: Inspection = {
   states: [],
   silent: [],
+  installation: UNASKED,
   controllers: UNASKED,
   workloads: new Map(),
   neighbours: UNASKED,
@@ -73,7 +77,10 @@ export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED):
   const states = inspection.states.filter(({ node }) => !lost.includes(node))
   const deadNodes = findDeadNodes(survey, inspection.lifeless)
   const probes: Probes = { webhook: UNASKED, machine: UNASKED, sample: UNASKED }
-  return { ...survey, ...inspection, ...probes, states, deadNodes, focus: UNASKED, includes: () => true, now: Date.now() }
+  const { installation } = inspection
+  const connection = isUnread(installation) ? survey.connection : { ...survey.connection, installation }
+  const present = { connection, states, deadNodes }
+  return { ...survey, ...inspection, ...probes, ...present, focus: UNASKED, includes: () => true, now: Date.now() }
 }
 
 /** With `only`, the scope is one Service. Otherwise it is the namespace of -n, or the whole cluster. */
@@ -95,7 +102,7 @@ export async function gatherEvidence(
 
 export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStates): Promise<Inspection> {
   const { connection, services, speakers } = survey
-  const { client, facts } = connection
+  const { client, facts, installation = IN_FOLDER } = connection
   const [controllers, neighbours, calicoRouters, markingRole, workloads, lifeless] = await Promise.all([
     client ? askControllers(connection) : IN_FOLDER,
     client ? readNeighbours(client, facts) : IN_FOLDER,
@@ -106,7 +113,7 @@ export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStat
   ])
   const exposed = listExposed(survey, findDeadNodes(survey, lifeless))
   const backends = client && exposed.length > 0 ? await fetchBackends(connection, client, exposed) : UNASKED
-  return { ...answers, controllers, neighbours, calicoRouters, markingRole, workloads, lifeless, backends }
+  return { ...answers, installation, controllers, neighbours, calicoRouters, markingRole, workloads, lifeless, backends }
 }
 
 export const MARKING_ROLE = 'clarion-mark-pods'

@@ -128,6 +128,13 @@ test('the page is not green before the checks of doctor have run, nor if one fai
   expect(levels).toEqual(['unknown', 'bad'])
 })
 
+test('the checks judge the flags of the last inspection, and a warning keeps the page from green', async () => {
+  const installation = { isKnown: true, programs: [{ role: 'controller', flags: new Map(), env: new Map() } as never] }
+  const inspection = { ...NOT_INSPECTED, installation, markingRole: { exists: true } }
+  const { verdict, needs } = buildView({ ...(await survey(SERVED, { owners })), inspection }, undefined, NOW)
+  expect([verdict.level, needs[0]?.why]).toEqual(['unknown', expect.stringMatching(/^early marking is off/)])
+})
+
 test('the last counts of the pools stay while the configuration has faults', async () => {
   const shown = buildView(await survey(SERVED + OVERLAP), await view(SERVED), NOW)
   expect(shown).toMatchObject({ arePoolsOld: true, pools: [{ name: 'lan', counts: { used: 1 } }] })
