@@ -33,7 +33,7 @@ export type HeartbeatEffect =
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac }
   /** This kernel is alive, so it can show which form of probe the switch passes. Its answer decides nothing here. */
   | { readonly do: 'test-kernel-probe'; readonly link: number; readonly ip: Ip; readonly mac: Mac }
-  /** The link has a new state, or the member of `node` a new verdict. It only feeds the log. */
+  /** The link has a new state, or the member of `node` a new verdict. */
   | { readonly do: 'state'; readonly link: number; readonly node: NodeId | undefined; readonly state: string }
   | {
       readonly do: 'verdict'

@@ -49,7 +49,10 @@ export interface ElectionParts extends LanEffectParts {
   readonly random: () => number
   readonly links: Links
   readonly speakers: Speakers
-  readonly lifecycle: Pick<Lifecycle, 'isServing' | 'isHeartbeatsOnly' | 'isLost' | 'isAlone' | 'isAloneWith' | 'rejoin'>
+  readonly lifecycle: Pick<
+    Lifecycle,
+    'isServing' | 'isHeartbeatsOnly' | 'isLost' | 'isAlone' | 'isAloneWith' | 'rejoin' | 'meetHeard'
+  >
   readonly heartbeats: Pick<Heartbeats, 'timing' | 'perform' | 'drain'> | undefined
   /** This node has taken the address on a link, or has stopped. */
   readonly onStep: (address: Ip, cause: Cause) => void
@@ -394,6 +397,7 @@ export class Election {
     } else if (effect.do === 'announce') this.#lan.correctClients(effect.address, effect.link)
     else if (effect.do === 'defend') this.#lan.defend(effect.address, this.#now())
     else if (effect.do === 'state') {
+      if (effect.state === 'Heard') this.#parts.lifecycle.meetHeard()
       const fields = {
         op: 'heartbeats',
         interface: links.nameOf(effect.link),

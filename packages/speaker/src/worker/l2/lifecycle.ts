@@ -11,7 +11,15 @@ import { createRejoin, type Rejoin } from '../gossip/rejoin.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import type { Cause } from './causes.ts'
 import type { LinkChange, Links } from './links.ts'
-import { ANNOUNCE_AGAIN_MS, AWAIT_PAUSED_PEER_MS, JOIN_MS, LEAVE_MS, REJOIN_MS, SERVE_AFTER_MS } from './timing.ts'
+import {
+  ANNOUNCE_AGAIN_MS,
+  AWAIT_PAUSED_PEER_MS,
+  JOIN_MS,
+  LEAVE_MS,
+  MEET_HEARD_AFTER_MS,
+  REJOIN_MS,
+  SERVE_AFTER_MS,
+} from './timing.ts'
 
 /** Names of lost members come from outside. */
 const MOST_LOST = 1_000
@@ -51,6 +59,7 @@ export class Lifecycle {
   /** Members that were lost without a leave. */
   readonly #lost = new Set<string>()
   #missedUntil = 0
+  #willMeet = false
 
   constructor(options: LifecycleOptions) {
     this.#options = options
@@ -108,6 +117,17 @@ export class Lifecycle {
 
   async shutDownGossip(): Promise<void> {
     await this.#memberlist?.shutdown()
+  }
+
+  /** The heartbeats of another node arrive again. The next regular dial may be ten seconds away, and gossip has given that node up. */
+  meetHeard(): void {
+    const { speakers, clock } = this.#options
+    if (this.#willMeet || !this.isServing || !speakers.isAlone) return
+    this.#willMeet = true
+    clock.after(MEET_HEARD_AFTER_MS, () => {
+      this.#willMeet = false
+      if (speakers.isAlone) this.rejoin.soon()
+    })
   }
 
   /** Meets the members again after carriers have come back. */

@@ -16,6 +16,8 @@ export const REJOIN_MS = 2_500
 export const LEAVE_MS = 1_000
 /** Our addresses are announced again once in this time, however often members report that they counted us as dead. */
 export const ANNOUNCE_AGAIN_MS = 500
+/** A speaker that gossip leaves alone dials the others this long after their heartbeats are back. After 5 s it would count as isolated. */
+export const MEET_HEARD_AFTER_MS = 3_500
 
 // Sockets
 
