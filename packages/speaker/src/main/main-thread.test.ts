@@ -17,7 +17,7 @@ const [VIP, GONE] = [ip('192.0.2.40'), ip('192.0.2.41')]
 function stage(proxyChecks?: ProxyChecks) {
   const clock = virtualClock()
   const web = servedService('web', VIP)
-  const now = { revision: 7n }
+  const now = { revision: 7n, health: WELL }
   const facts = {
     ...clusterFacts({
       services: new Map([[web.key, web]]),
@@ -44,7 +44,7 @@ function stage(proxyChecks?: ProxyChecks) {
       return () => {}
     },
     revision: () => now.revision,
-    health: () => WELL,
+    health: () => now.health,
     perform: async () => ({ done: true }),
     close: async () => {},
   }
@@ -54,6 +54,10 @@ function stage(proxyChecks?: ProxyChecks) {
   const setPods = (...pods: readonly SpeakerPodView[]) => {
     facts.speakers = new Map(pods.map((pod) => [pod.name, pod]))
     onChange([{ kind: 'speakers' }])
+  }
+  const losePods = (why: 'Forbidden' | 'Unavailable') => {
+    now.health = { ...WELL, stale: [{ kind: 'Pod', why, message: '', since: 0 }] }
+    onChange([{ kind: 'health' }])
   }
   const send: MainThreadOptions['send'] = (message) => {
     if (message.type === 'serve') sent.push(`serve ${message.cluster}`)
@@ -84,7 +88,18 @@ function stage(proxyChecks?: ProxyChecks) {
     proxyChecks,
     keep: (facts) => kept.push(facts),
   })
-  return { addLocalService, facts, setPods, keys: () => keys.splice(0), clock, now, main, kept, sent: () => sent.splice(0) }
+  return {
+    addLocalService,
+    facts,
+    setPods,
+    losePods,
+    keys: () => keys.splice(0),
+    clock,
+    now,
+    main,
+    kept,
+    sent: () => sent.splice(0),
+  }
 }
 
 test('the worker gets the age of its table, also when only time has passed', async () => {
@@ -157,4 +172,14 @@ test('at a start, the Secret of the API server is newer than the mounted file', 
   facts.gossipSecret = NEW
   main.serve(OLD)
   expect(keys()).toEqual(['old/32', 'new/32', 'serve new/32'])
+})
+
+test.each([
+  ['Forbidden', true],
+  ['Unavailable', false],
+] as const)('a watch of pods that is %s means that the role of MetalLB 0.13 is back: %s', (why, isAccepted) => {
+  const { main, keys, losePods } = stage()
+  main.serve(OLD)
+  losePods(why)
+  expect(keys().includes('old/32, old/16')).toBe(isAccepted)
 })

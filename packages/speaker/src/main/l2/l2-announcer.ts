@@ -1,6 +1,6 @@
 /** Layer 2 in the main thread: the worker gets the candidates of each address and the gossip peers, and its reports go to the operator. */
 import { isDeepStrictEqual } from 'node:util'
-import type { Change } from '@clarion/cluster'
+import { type Change, staleKinds } from '@clarion/cluster'
 import { coverage, type Rank, type ServiceKey, type TableDelta, type Unanswered } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Log } from '@clarion/program'
@@ -133,11 +133,15 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   host.proxy.onChange(sendProxy)
 
   const keys = new GossipKeys(send)
+  /** The role of MetalLB 0.13 forbids watching pods. On the way back to it, that refusal may be all that this speaker sees. */
+  const mayHaveMetalLB = (): boolean =>
+    facts.speakers.values().some(({ isMetalLB }) => isMetalLB) ||
+    staleKinds(cluster).some(({ kind, why }) => kind === 'Pod' && why === 'Forbidden')
 
   const sendGossipFacts = (changes: readonly Change[] | undefined) => {
     if (touches(changes, 'gossip-secret') && facts.gossipSecret !== undefined) keys.setSecret(facts.gossipSecret)
+    if (touches(changes, 'speakers') || touches(changes, 'health')) keys.setMetalLB(mayHaveMetalLB())
     if (touches(changes, 'speakers')) {
-      keys.setMetalLB(facts.speakers.values().some(({ isMetalLB }) => isMetalLB))
       const pods = [...facts.speakers.values()].filter(({ state }) => state !== 'terminating')
       state.hasPod = pods.some((pod) => pod.node === node)
       send({ type: 'pods', nodes: new Map(pods.map(({ node, state }) => [node, state === 'ready'])) })
