@@ -13,11 +13,11 @@ updates:
     ignore:
       # The addons are compiled for one major version of Node. pnpm-workspace.yaml says why fast-check stays.
       - dependency-name: node-*
-        update-types: ['version-update:semver-major']
-      - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
+        update-types: ["version-update:semver-major"]
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
       - dependency-name: fast-check
-        update-types: ['version-update:semver-major']
+        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/*]
@@ -25,4 +25,4 @@ updates:
       interval: monthly
     groups:
       actions:
-        patterns: ['*']
+        patterns: ["*"]

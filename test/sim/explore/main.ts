@@ -16,7 +16,7 @@ let played = 0
 for (const one of listCases(offsetsMs)) {
   let effects = ''
   const outcome = new SmallLan(one, (at, node, effect) => {
-    if (effect.do === 'state') return // It only feeds the log.
+    if (effect.do === 'state') return // It decides nothing about addresses.
     const detail = effect.do === 'send' ? effect.heartbeat.holdDigest : 'why' in effect ? effect.why : ''
     effects += `${at} ${node} ${effect.do} ${detail}\n`
   }).play()

@@ -81,8 +81,10 @@ function npm(cwd: string, args: readonly string[]): void {
   if (status !== 0) throw new Error(`npm ${args.join(' ')} in ${cwd} failed: ${stderr.trim().split('\n').at(-1)}`)
 }
 
-// Tests skip a release that is missing, so `.ci/run` starts this file to fail instead.
+// Tests skip a release that is missing, so `.ci/run` starts this file to fail instead. A shallow clone first fetches its history.
 if (import.meta.main) {
+  if (whyNoRelease(RELEASES['0.1']) !== undefined)
+    spawnSync('git', ['-C', ROOT, 'fetch', '--unshallow'], { stdio: 'inherit', timeout: LONGEST })
   const reasons = Object.values(RELEASES).flatMap((commit) => whyNoRelease(commit) ?? [])
   for (const reason of reasons) console.error(reason)
   process.exitCode = reasons.length === 0 ? 0 : 1
