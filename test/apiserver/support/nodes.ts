@@ -13,7 +13,7 @@ export async function makeNode({ admin }: ApiServerLane, { name, ip }: Host): Pr
   await admin('POST', '/api/v1/nodes', { metadata: { name } })
   await admin('POST', pods, {
     metadata: { name: `speaker-${name}`, labels },
-    spec: { nodeName: name, containers: [{ name: 'speaker', image: 'clarion' }] },
+    spec: { nodeName: name, containers: [{ name: 'speaker', image: 'none' }] },
   })
   const status = { phase: 'Running', podIP: ip, podIPs: [{ ip }] }
   await admin('PATCH', `${pods}/speaker-${name}/status`, { status }, MERGE)
