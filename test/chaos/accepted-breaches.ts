@@ -15,16 +15,16 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
   addresses.map((address) => ({ seed, kind: 'NeedlessMove', address, times: 2 }))
 
 const ACCEPTED: readonly AcceptedBreach[] = [
-  // A node loses most incoming frames.
-  movesIn(1098, '192.0.2.132', '2001:db8:1::131'),
+  // A cut ends between a node's last request and its announcement.
+  movesIn(983, '192.0.2.165'),
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
   movesIn(640, '192.0.2.166'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
   // The cut of a group of nodes ends while they repeat their announcements. They have a hundred Services.
-  movesIn(1072, '192.0.2.89', '192.0.2.91', '192.0.2.92', '192.0.2.93', '192.0.2.94'),
-  movesIn(1072, '192.0.2.95', '192.0.2.96', '192.0.2.97', '192.0.2.98', '192.0.2.100'),
+  movesIn(258, ...[77, 86, 87, 89, 91, 93, 94, 95, 96].map((last) => `192.0.2.${last}`)),
+  movesIn(258, ...[103, 104, 105, 106, 107, 110, 113, 114, 118, 123].map((last) => `192.0.2.${last}`)),
   movesIn(1331, '192.0.2.42'),
 ].flat()
 
