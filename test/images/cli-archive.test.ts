@@ -25,7 +25,7 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
     const lines = user.run(release, 'sha256sum', '--check', '--strict', 'SHA256SUMS').trim().split('\n')
     assert.ok(lines.includes(`cli/${NAME}.tar.gz: OK`))
     assert.ok(lines.includes(`charts/metallb-${VERSION}.tgz: OK`))
-    assert.equal(lines.length, 17)
+    assert.equal(lines.length, 18)
   })
 
   /** The first bytes are those of Mach-O with its processor, and of an MS-DOS header. */
