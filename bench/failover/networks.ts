@@ -140,6 +140,8 @@ async function runOnce(network: Network, program: Program): Promise<readonly num
 }
 
 function formatOutages(outages: readonly number[]): string {
+  const unserved = outages.filter(Number.isNaN).length
+  if (unserved > 0) return `unreachable before the fault in ${unserved} of ${outages.length} runs`
   const format = (ms: number): string => (Number.isFinite(ms) ? `${(ms / 1_000).toFixed(2)} s` : `over ${PATIENCE_MS / 1_000} s`)
   const [median, worst] = [format(percentile(outages, 0.5)), format(Math.max(...outages))]
   return median === worst ? median : `${median} (${worst})`

@@ -27,22 +27,26 @@ export interface TrialTerms {
   readonly harden?: () => void
 }
 
-/** Returns the outage of each flow in ms. All addresses must have the same owner. */
+/** Returns the outage of each flow in ms, or NaN if it got no answer even before the fault. All addresses must have the same owner. */
 export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: TrialTerms): Promise<readonly number[]> {
   const { lifetime, settleMs, patienceMs } = terms
   await Promise.all(lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
   const meters: Meter[] = []
   for (const { client, address } of flows)
     meters.push(await startMeter(client, { address, port: UDP_PORT, rate: DATAGRAMS_PER_SECOND }, lifetime))
-  const listAnswerers = (): readonly unknown[] => [...new Set(meters.map(({ program }) => program.log.lines.at(-1)?.fields.node))]
-  const hasOneOwner = async (): Promise<boolean> => listAnswerers().length === 1 && listAnswerers()[0] !== undefined
-  await eventually('one node to serve all clients', hasOneOwner, START_WITHIN_MS)
+  const getAnswerer = ({ program }: Meter): unknown => program.log.lines.at(-1)?.fields.node
+  const isServed = (meter: Meter): boolean => getAnswerer(meter) !== undefined
+  const listAnswerers = (): readonly unknown[] => [...new Set(meters.filter(isServed).map(getAnswerer))]
+  const hasOneOwner = async (): Promise<boolean> => listAnswerers().length === 1
+  await eventually('one node to serve clients', hasOneOwner, START_WITHIN_MS)
+  await Promise.allSettled([eventually('all clients to be served', async () => meters.every(isServed), patienceMs)])
   await sleep(settleMs)
-  await eventually('one node to serve all clients still', hasOneOwner, START_WITHIN_MS)
+  await eventually('one node to serve the clients still', hasOneOwner, START_WITHIN_MS)
   const owner = lan.node(String(listAnswerers()[0]))
   await Promise.all(meters.map((meter) => meter.lap()))
   terms.harden?.()
   const outages = meters.map(async (meter) => {
+    if (!isServed(meter)) return Number.NaN
     const wait = { within: patienceMs, since: meter.program.log.lines.length }
     const [moved] = await Promise.allSettled([meter.program.log.message('answerer', wait, ({ node }) => node !== owner.name)])
     await sleep(settleMs / 2) // A leaf may lose the new entry again.
