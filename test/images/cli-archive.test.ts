@@ -63,7 +63,7 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
     writeFileSync(join(folder, 'pool.yaml'), POOL)
     await assertServesPage(join(folder, 'clarion'), folder, user)
     const said = user.run(folder, join(folder, 'clarion'), 'doctor', '-o', 'wide', '--cluster', `folder:${folder}`)
-    assert.match(said, /^ok +netlink +links can be listed and watched$/m)
+    assert.match(said, /^ok +netlink +interfaces can be listed and watched$/m)
     assert.match(said, /^(ok +packet-socket|skipped +packet-socket +packet sockets need CAP_NET_RAW)/m)
     const pinged = user.run(
       folder,

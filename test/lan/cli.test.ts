@@ -89,7 +89,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     assert.match(well.output, new RegExp(`ok +route +${ADDRESS} answers ICMP echo by the kernel’s routing\\n`))
     for (const [check, message] of [
       ['packet-socket', 'packet sockets can be opened'],
-      ['netlink', 'links can be listed and watched'],
+      ['netlink', 'interfaces can be listed and watched'],
     ])
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
     assert.deepEqual([well.code, /^Clarion itself looks healthy\..*\n$/m.test(well.output)], [0, true], well.output)

@@ -75,7 +75,7 @@ describe('an address that waits for a deleted Service in a full quota', () => {
     const said = site.sim.folder.events.at(-1)?.message
     expect([site.addressesOf(name), said]).toEqual([
       [],
-      expect.stringMatching(/claim of 192.0.2.1 waits for shop\/\w+, and gives way at/),
+      expect.stringMatching(/claim of 192.0.2.1 waits for shop\/\w+, and is released at/),
     ])
     await site.sim.after(MINUTE)
     expect(site.addressesOf(name)).toHaveLength(former === 'dual' ? 2 : 1)

@@ -13,7 +13,7 @@ const HELP_WIDTH = 80
 const OTHER = 'Other Commands:'
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   'Inspection Commands:': {
-    ui: { summary: 'Open a live page of nodes, pools and Services', example: '--no-open --port 8470' },
+    ui: { summary: 'Open a web UI of nodes, pools and Services', example: '--no-open --port 8470' },
     pools: { summary: 'Show how full the address pools are', example: '-o wide' },
     addresses: {
       summary: 'List used, reserved and free IPs',

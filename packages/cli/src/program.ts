@@ -107,7 +107,7 @@ export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () 
 function addReportCommands({ program, take, say }: Commands): void {
   const reading = (name: string) => acceptServiceNamespace(program.command(name))
   const answering = answerWith(take)
-  addClusterOptions(reading('ui').description('open a live page: who answers for what, what moved, what waits and why'))
+  addClusterOptions(reading('ui').description('open the web UI: who answers for what, what moved, what waits and why'))
     .option('--port <port>', 'port of the page on 127.0.0.1 (default: a free one)', parsed(listenPort))
     .option('--view <view>', 'open these filters and details, as the page’s button Share writes them')
     .option('--no-open', 'print the address, and start no browser')
@@ -301,7 +301,7 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
   addCommonOptions(
     program
       .command('netbox')
-      .description('exclude the addresses that NetBox closes, and record the used ones there')
+      .description('exclude the addresses that are unavailable in NetBox, and record the used ones there')
       .argument('[pool...]', 'only these pools (default: all with the annotation clarion.dev/netbox-tag)')
       .addOption(new Option('--url <url>', 'the address of NetBox').env('NETBOX_URL').makeOptionMandatory())
       .option('--token-file <file>', 'the file with the API token (default: the variable NETBOX_TOKEN has the token)')

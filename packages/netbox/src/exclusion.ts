@@ -39,7 +39,7 @@ export function fitExclusion(
   const excess = Math.max(0, closures.length - MOST_RESERVED_ADDRESSES)
   if (excess > gaps.length)
     throw new CommandRefused(
-      `NetBox closes addresses in more than ${MOST_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
+      `NetBox has unavailable addresses in more than ${MOST_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
     )
   const filled = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
   const joining = new Set(filled.map(({ next }) => next))

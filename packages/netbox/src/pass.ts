@@ -162,7 +162,7 @@ async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, 
     if (growth.length > 0 && !options.dryRun) await cluster.growPool(pool.view, growth)
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
-      result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also closes ${lost} open addresses.`)
+      result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also excludes ${lost} available addresses.`)
     if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refused], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)

@@ -288,7 +288,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   {
     name: 'an upgrade has turned early marking off, and has left its role',
     is: 'healthy',
-    says: /marking +early marking is off.*clarion-marking\.yaml/s,
+    says: /marking +marking pods NotReady is off.*clarion-marking\.yaml/s,
     onLaptop: /Clarion itself looks healthy/, // Its account may not read roles.
     async arrange(site) {
       for (const document of parseAllDocuments(readFileSync(MARKING_ROLES, 'utf8'))) await site.apply(document.toJS())

@@ -270,7 +270,7 @@ export function sentence(no: Refusal): string {
 function describeAwaited(awaited: AwaitedAddress | undefined): string {
   if (awaited === undefined) return ''
   const when = awaited.until === undefined ? 'now' : `at ${dateText(awaited.until)}`
-  return `; the restored claim of ${awaited.ip} waits for ${awaited.for}, and gives way ${when}`
+  return `; the restored claim of ${awaited.ip} waits for ${awaited.for}, and is released ${when}`
 }
 
 function dateText(ms: number): string {

@@ -259,7 +259,7 @@ export const CHECKS = defineChecks({
     check: 'marking',
     find: findBlockedMarking,
     causes: { lost: sameSubject },
-    headline: ['risk', () => 'Early marking is blocked'],
+    headline: ['risk', () => 'Pods cannot be marked NotReady'],
   },
   'marking-role': { check: 'marking', find: findUnusedMarkingRole, headline: null },
   limits: {

@@ -71,7 +71,7 @@ function adviseOnNode({ vantage, node, service }: Trial, failure: Failure): stri
   const name = vantage === 'outside' ? node?.name : 'this node'
   const worksSometimes = [failure, failure.atNodePort ?? failure].some(isErratic)
   if (service.onlyLocalEndpoints && service.healthCheckNodePort !== undefined && !worksSometimes)
-    return `on ${name}, ask the service proxy whether it knows a local pod: curl localhost:${service.healthCheckNodePort}/healthz. ${READ_RESULT}`
+    return `on ${name}, ask the service proxy whether it knows a local pod: curl --max-time 5 localhost:${service.healthCheckNodePort}/healthz. ${READ_RESULT}`
   const pods = `kubectl -n ${service.namespace} get endpointslices -l kubernetes.io/service-name=${service.name} -o yaml`
   return `from ${name}, connect to port ${failure.port.targetPort} of each pod (${pods}). ${READ_RESULT}`
 }

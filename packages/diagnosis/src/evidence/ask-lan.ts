@@ -79,7 +79,7 @@ export async function askArp(
   // A host on another LAN, such as a laptop's Wi-Fi, may have the same IP, and no client would meet it.
   const listAsked = (link: Link) => addresses.filter((ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip)))
   const links = all.filter((link) => link.carrier && listAsked(link).length > 0)
-  if (addresses.length > 0 && links.length === 0) return { failure: 'no link of this machine has a carrier and may announce' }
+  if (addresses.length > 0 && links.length === 0) return { failure: 'no interface of this machine has a carrier and may announce' }
   const answers = links.flatMap((link) => listAsked(link).map((address) => ({ address, link: link.name, macs: new Set<Mac>() })))
   let open = addresses
   for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {
@@ -125,7 +125,7 @@ export async function askEcho(arp: readonly ArpAnswer[], links: readonly Link[])
   if (asked.length === 0) return { asked, answered }
   const sources = new Map(links.map(({ name }) => [name, ownAddress(name)]))
   const from = links.filter(({ name }) => sources.get(name) !== undefined)
-  if (from.length === 0) return { failure: 'no link that may announce has an IPv4 address to ask from' }
+  if (from.length === 0) return { failure: 'no interface that may announce has an IPv4 address to ask from' }
   const id = process.pid & 0xffff
   let sequence = 0
   const told = await askOnLinks(from, {

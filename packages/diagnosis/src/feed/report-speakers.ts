@@ -119,6 +119,6 @@ function describeLimits(testimonies: readonly Testimony[], hasUnasked: boolean):
     ...(earlier.length > 0 ? [`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(earlier)}`] : []),
     ...(only === undefined
       ? []
-      : [`only the speaker of ${only} is asked, so the links and outages of other nodes are not known`]),
+      : [`only the speaker of ${only} is asked, so the interfaces and outages of other nodes are not known`]),
   ]
 }

@@ -23,9 +23,9 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
   const reporters = [...speakers].filter(
     ([node, one]) => node !== dead && sendsHeartbeats(one) && readSwitch(one, 'report-lost-nodes'),
   )
-  if (speakers.size < FEWEST_SPEAKERS) return { why: 'early marking needs three speakers' }
-  if (!speakers.has(dead)) return { why: 'early marking needs a speaker on that node', remedy: `run a speaker on ${dead}` }
-  if (marking.length === 0) return { why: 'early marking is off', remedy: `turn on early marking: ${how.turnOn}` }
+  if (speakers.size < FEWEST_SPEAKERS) return { why: 'marking pods NotReady needs three speakers' }
+  if (!speakers.has(dead)) return { why: 'marking pods NotReady needs a speaker on that node', remedy: `run a speaker on ${dead}` }
+  if (marking.length === 0) return { why: 'marking pods NotReady is off', remedy: `turn on marking pods NotReady: ${how.turnOn}` }
   if (survivor === undefined)
     return { why: 'the only controller runs there too', remedy: 'run two controllers on different nodes' }
   if (reporters.length < FEWEST_SPEAKERS - 1 || !sendsHeartbeats(speakers.get(dead)))
@@ -53,6 +53,6 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
   const kept = pods.find(({ spared }) => spared !== undefined)
   if (pods.length === 0) return { why: 'its endpoints name no pods to mark' }
   if (kept?.spared === 'NamespaceNotListed')
-    return { why: 'early marking leaves its namespace out', remedy: `add ${view.namespace} to ${how.namespaces}` }
-  return kept && { why: `early marking spares ${kept.pod.name}, the last pod of a Service` }
+    return { why: 'marking pods NotReady leaves its namespace out', remedy: `add ${view.namespace} to ${how.namespaces}` }
+  return kept && { why: `marking pods NotReady spares ${kept.pod.name}, the last pod of a Service` }
 }

@@ -66,7 +66,7 @@ export function describeRow({ state, pool, reservation, for: whom, until, closed
   const reserved = `reservation ${reservation}${whom.length > 0 ? ` for ${whom.join(', ')}` : ''}`
   return [
     pool === null && 'no pool has it',
-    reservation !== null && (closedByNetBox === undefined ? reserved : `closed by NetBox: ${closedByNetBox}`),
+    reservation !== null && (closedByNetBox === undefined ? reserved : `unavailable in NetBox: ${closedByNetBox}`),
     state === 'cluster' && 'a node, a pod or a Service uses it otherwise',
     until !== null && `until ${until}`,
   ]

@@ -79,7 +79,7 @@ const REFUSALS: Remedies = {
   AddressExcluded: ({ reservation, closedByNetBox }) =>
     closedByNetBox === undefined
       ? `request another address: AddressReservation ${reservation} excludes this one`
-      : `request another address, or correct NetBox if this one is meant for the Service. It is closed by NetBox: ${closedByNetBox}`,
+      : `request another address, or correct NetBox if this one is meant for the Service. It is unavailable in NetBox: ${closedByNetBox}`,
   ReservationUnknown: ({ reservation }) =>
     `create the AddressReservation ${reservation}, or change the annotation clarion.dev/reservation`,
   ReservationDenied: ({ reservation }) =>

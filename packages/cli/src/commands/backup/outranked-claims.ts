@@ -82,7 +82,7 @@ export function describeOutranking(no: Refusal): { readonly message: string; rea
   }
   if ('closedByNetBox' in no) {
     const remedy = 'make sure that no other machine uses it, correct NetBox, and repeat the command after the next sync'
-    return { message: `NetBox closes the address: ${no.closedByNetBox}`, remedy }
+    return { message: `the address is unavailable in NetBox: ${no.closedByNetBox}`, remedy }
   }
   const reservation = `AddressReservation/${'reservation' in no ? no.reservation : ''}`
   const verb = no.why === 'AddressReserved' ? 'reserved the address for others' : 'excluded the address'

@@ -124,7 +124,7 @@ function describeSuccess(address: Ip, rehearsed: Rehearsed, facts: ClusterFacts)
 function describeFullQuota(address: Ip, { view: { namespace }, index }: Rehearsed): string {
   const full = index.restraints.counts.againstAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (full?.why !== 'QuotaExceeded') return ''
-  return `. Its claim counts in the full quota ${full.quota}, and gives way to another Service of ${namespace} after five minutes`
+  return `. Its claim counts in the full quota ${full.quota}, but blocks other Services of ${namespace} for only five minutes`
 }
 
 function describeCaveat(address: Ip, index: AddressIndex): string {
@@ -135,7 +135,7 @@ function describeCaveat(address: Ip, index: AddressIndex): string {
   if (restraints.isShared(pool) && (closed ?? restraints.whyUnseen(pool, address)) !== undefined)
     return ', once a sync with NetBox shows that no other cluster has it'
   if (reservation?.mode !== 'Exclude') return ''
-  return `, although ${closed === undefined ? `the reservation ${reservation.name} excludes it` : `NetBox closes it: ${closed}`}`
+  return `, although ${closed === undefined ? `the reservation ${reservation.name} excludes it` : `it is unavailable in NetBox: ${closed}`}`
 }
 
 /** The remedy applies if no move helps. */

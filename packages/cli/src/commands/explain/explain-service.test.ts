@@ -135,7 +135,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     const held = { address: '192.0.2.128', owner: 'n2', since: AT, because: 'StandsIn', member: 'n1', standsInFor: 'n1' }
     const candidates = { items: [{ node: 'n1', rank: 1, standing: 'NoSpeaker' }], more: 0 }
     const { text } = await explained(LAN + WITH_ADDRESS, {}, [said('n2', 'n2', { addresses: [held], candidates })])
-    expect(text).toContain('traffic stays on n1: n2 stands in while its speaker restarts')
+    expect(text).toContain('traffic stays on n1: n2 answers ARP for it while its speaker restarts')
     expect(text).toMatch(/n1 +NoSpeaker +wait: its speaker restarts\n/)
   })
 

@@ -103,7 +103,7 @@ function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Pa
   if (from === 'computed') return `  ${node} should announce ${what}\n`
   const said =
     since === null ? `${node} announces ${what}` : `${node} has announced ${what} for ${age(Date.parse(since), Date.parse(at))}`
-  const standIn = standsInFor ? `  traffic stays on ${standsInFor}: ${node} stands in while its speaker restarts\n` : ''
+  const standIn = standsInFor ? `  traffic stays on ${standsInFor}: ${node} answers ARP for it while its speaker restarts\n` : ''
   return `  ${[paint.good(said), describeTakeover(owner) ?? []].flat().join(', ')}\n${standIn}`
 }
 

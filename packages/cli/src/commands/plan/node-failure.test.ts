@@ -224,7 +224,7 @@ describe('the worst loss of a node', () => {
 describe('early marking cannot act, and the policy Local would leave no node to announce', () => {
   const base = { flags: MARKING, advertised: advertisementYaml('lan', onlyOn('n3')) }
   test.each<[Setting, RegExp, RegExp]>([
-    [{ flags: {} }, /is off/, /turn on early marking: apply clarion-marking/],
+    [{ flags: {} }, /is off/, /turn on marking pods NotReady: apply clarion-marking/],
     [{ flags: {}, labels: { 'app.kubernetes.io/instance': 'lb' } }, /is off/, /markPodsOfLostNodes/],
     [{ metallb: ['n2'] }, /do not report/, /--report-lost-nodes/],
     [{ nodes: { n1: '', n3: '' } }, /three speakers/, /PreferSameNode/],
@@ -244,7 +244,7 @@ describe('early marking cannot act, and the policy Local would leave no node to 
 test('the table names the worst node, and its fix stands below', async () => {
   expect((await plan({ pods: ['n1', 'n2', 'n2', 'n2'] })).text.split('\n').slice(0, 4)).toEqual([
     'SERVICE    DEAD NODE   CLIENTS SEE               WHY                                               FIX',
-    'shop/web   n2          75% fail for about 50 s   its dead pods stay in use: early marking is off   1',
+    'shop/web   n2          75% fail for about 50 s   its dead pods stay in use: marking pods NotReady is off   1',
     '',
     'Fix 1: set externalTrafficPolicy: Local in the Service',
   ])

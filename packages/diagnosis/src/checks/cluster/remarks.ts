@@ -69,6 +69,6 @@ function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index
 function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
   return ips.flatMap((ip) => {
     const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
-    return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is closed by NetBox: ${why}`
+    return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is unavailable in NetBox: ${why}`
   })
 }

@@ -164,4 +164,4 @@ export function listUnasked({ connection, states, silent }: Evidence): readonly 
 }
 
 export const describeCarriers = ({ states }: Evidence): readonly Finding[] =>
-  states.length === 0 ? [] : [ok('every link that announces has a carrier')]
+  states.length === 0 ? [] : [ok('every interface that announces has a carrier')]

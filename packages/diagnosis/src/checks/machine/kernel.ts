@@ -68,10 +68,10 @@ export function checkPacketSocket({ packetFault: refused }: Machine): Finding {
 }
 
 export function checkNetlink({ netlinkFault: refused }: Machine): Finding {
-  if (refused === undefined) return ok('links can be listed and watched')
+  if (refused === undefined) return ok('interfaces can be listed and watched')
   if (refused.errno === undefined) return skipped(refused.message)
   const remedy =
-    'allow socket(AF_NETLINK) in the seccomp profile or the sandbox of this container: a speaker finds its links with it'
+    'allow socket(AF_NETLINK) in the seccomp profile or the sandbox of this container: a speaker finds its interfaces with it'
   return problem(refused.message, remedy)
 }
 

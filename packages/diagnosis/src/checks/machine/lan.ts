@@ -44,7 +44,7 @@ function judgeAnswer(
     const one = (isOurs ? [here] : speakers).find((speaker) => macs.every((mac) => linkWith(mac, speaker) !== undefined))
     if (one !== undefined) {
       const names = macs.map((mac) => linkWith(mac, one)).join(' and ')
-      return ok(`${address} is answered by node ${one.node} alone; more than one of its links is on this LAN (${names})`)
+      return ok(`${address} is answered by node ${one.node} alone; more than one of its interfaces is on this LAN (${names})`)
     }
     const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => linkWith(mac, speaker))?.node }))
     const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))

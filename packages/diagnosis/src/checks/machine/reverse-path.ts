@@ -13,8 +13,8 @@ export function reversePathFindings(
   selections: readonly Selection[],
   usesBgp = false,
 ): readonly Finding[] {
-  if (links === undefined) return [skipped('the links cannot be listed')]
-  if (links.counting.length < 2) return [ok('fewer than two links announce, so it has no effect')]
+  if (links === undefined) return [skipped('the interfaces cannot be listed')]
+  if (links.counting.length < 2) return [ok('fewer than two interfaces announce, so it has no effect')]
   const readFilter = (name: string) => Number.parseInt(read(`${CONF}/${name}/rp_filter`) ?? '', 10)
   const all = readFilter('all')
   if (Number.isNaN(all)) return [skipped(`${CONF}/all/rp_filter cannot be read`)]
@@ -25,7 +25,7 @@ export function reversePathFindings(
     if (needed === 'loose' && (withClients.has(link) || usesBgp || selections.length === 0)) return reportStrictFilter(link)
     return needed === 'off' && withClients.has(link) ? reportMissingAddress(link, value) : []
   })
-  return findings.length > 0 ? findings : [ok('it lets the packets of clients pass on all announcing links')]
+  return findings.length > 0 ? findings : [ok('it lets the packets of clients pass on all announcing interfaces')]
 }
 
 /** Clients are on the links that an advertisement names. Without names they are in the subnet of the address, or else anywhere. */
@@ -39,13 +39,13 @@ function findLinksWithClients({ counting, onlyByName }: CountingLinks, { address
 
 const reportStrictFilter = ({ name }: Link): Finding =>
   problem(
-    `${name} drops packets that arrive on another link than the answer leaves by (rp_filter 1)`,
+    `${name} drops packets that arrive on another interface than the answer leaves by (rp_filter 1)`,
     `sysctl ${settingOf('ipv4', name, 'rp_filter=2')}`,
   )
 
 const reportMissingAddress = ({ name }: Link, value: number): Finding =>
   problem(
-    `${name} has no IPv4 address, so it drops the packets of clients whose answer leaves by another link (rp_filter ${value})`,
+    `${name} has no IPv4 address, so it drops the packets of clients whose answer leaves by another interface (rp_filter ${value})`,
     `if ${name} has no clients, leave it out of spec.interfaces of the L2Advertisement. Otherwise give it an address, or run ` +
       `sysctl ${settingOf('ipv4', 'all', 'rp_filter=0')} ${settingOf('ipv4', name, 'rp_filter=0')}`,
   )

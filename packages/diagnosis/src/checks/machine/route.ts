@@ -45,7 +45,7 @@ function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLin
   }
   if (answersOnLink) {
     return problem(
-      `${address} answers ICMP echo on the link, but not by the kernel’s routing`,
+      `${address} answers ICMP echo on the LAN, but not by the kernel’s routing`,
       `see which way the kernel takes: ip route get ${address}`,
     )
   }

@@ -10,7 +10,7 @@ export function findUnusedMarkingRole({ connection, markingRole }: Evidence): re
   if (!isOff || !ifRead(markingRole)?.exists) return []
   return [
     warning(
-      `early marking is off, but its ClusterRole ${MARKING_ROLE} exists. An upgrade with another manifest may have turned it off`,
+      `marking pods NotReady is off, but its ClusterRole ${MARKING_ROLE} exists. An upgrade with another manifest may have turned it off`,
       `apply clarion-marking.yaml to turn it on again, or remove the permission: kubectl delete clusterrolebinding,clusterrole ${MARKING_ROLE}`,
     ),
   ]

@@ -31,7 +31,7 @@ function judgePasses(pool: string, report: NetBoxReport | undefined, namespace: 
   const { lastPass, failure, conflicts = [], conflictCount = 0 } = report ?? {}
   const since = lastPass === undefined ? 'no sync has succeeded yet' : `a successful sync was recorded ${age(lastPass, now)} ago`
   const texts: Readonly<Record<NetBoxStale, string>> = {
-    NoPassYet: `${since}, so Services may get addresses that NetBox closes, or none if the pool has spares`,
+    NoPassYet: `${since}, so Services may get addresses that are unavailable in NetBox, or none if the pool has spares`,
     PassFailed: `${since}, and the last one failed: ${failure}`,
     PassOverdue: `${since}, so the exclusion may be out of date`,
   }

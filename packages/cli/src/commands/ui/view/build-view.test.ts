@@ -132,7 +132,7 @@ test('the checks judge the flags of the last inspection, and a warning keeps the
   const installation = { isKnown: true, programs: [{ role: 'controller', flags: new Map(), env: new Map() } as never] }
   const inspection = { ...NOT_INSPECTED, installation, markingRole: { exists: true } }
   const { verdict, needs } = buildView({ ...(await survey(SERVED, { owners })), inspection }, undefined, NOW)
-  expect([verdict.level, needs[0]?.why]).toEqual(['unknown', expect.stringMatching(/^early marking is off/)])
+  expect([verdict.level, needs[0]?.why]).toEqual(['unknown', expect.stringMatching(/^marking pods NotReady is off/)])
 })
 
 test('the last counts of the pools stay while the configuration has faults', async () => {

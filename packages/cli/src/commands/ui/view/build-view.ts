@@ -132,7 +132,7 @@ function listNodes({ connection, speakers }: Survey, now: number): readonly Node
 }
 
 function describeLinks({ links, standIns }: NodeReport): string {
-  if (standIns.length > 0) return `speaker restarts; stand-in by ${nameNodes(standIns)}`
+  if (standIns.length > 0) return `speaker restarts; proxy ARP by ${nameNodes(standIns)}`
   const used = links.filter(({ carrier }) => carrier).map(({ name }) => name)
   return used.length > MOST_NAMED ? countOf(used.length, 'interface') : used.join(', ')
 }
