@@ -1,5 +1,5 @@
 # `docker build --target image .` gives the small image for clusters. Without a target you get a large one with the compilers, which runs
-# `npm run release`. docs/install.md#build-in-a-container has the commands.
+# `npm run release`. docs/reference/release.md#build-in-a-container has the commands.
 ARG BASE=debian:trixie-20260518-slim
 # The builder emulates another --platform. BUILDPLATFORM would avoid that, but fails with Docker's legacy builder and with buildah 1.28.
 FROM ${BASE} AS build

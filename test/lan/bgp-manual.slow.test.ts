@@ -13,8 +13,8 @@ const ROUTER_REACTS_MS = 3_000
 const NEW_POD_STARTS_MS = 2_000
 const NO_ADVERTISE = { frr: 'no-advertise', bird: '65535:65282' }
 
-function readObjects(name: string): readonly { readonly kind: string }[] {
-  const text = readExample('docs/bgp.md', name).replace('192.0.2.1', ROUTER.ip)
+function readObjects(page: string, name: string): readonly { readonly kind: string }[] {
+  const text = readExample(page, name).replace('192.0.2.1', ROUTER.ip)
   return parseAllDocuments(text).map((document) => document.toJS())
 }
 
@@ -22,7 +22,7 @@ for (const kind of ['bird', 'frr'] as const)
   clusterTest('the examples of the manual', kind, 2, async (cluster, t) => {
     const { lan } = cluster
     const n2 = lan.node('n2')
-    const files = Map.groupBy(readObjects('bgp.yaml'), (object) =>
+    const files = Map.groupBy(readObjects('docs/bgp.md', 'bgp.yaml'), (object) =>
       object.kind === 'BGPAdvertisement' ? 'advertisement' : 'pool',
     )
     for (const [file, objects] of files) cluster.write(file, objects)
@@ -50,7 +50,7 @@ for (const kind of ['bird', 'frr'] as const)
     })
 
     await t.test('the host route and the aggregate arrive, each with its communities', async () => {
-      cluster.write('advertisement', readObjects('aggregate.yaml'))
+      cluster.write('advertisement', readObjects('docs/reference/bgp.md', 'aggregate.yaml'))
       const communitiesOf = (prefix: string) => router.paths(prefix).map(({ communities }) => communities)
       await becomes(() => communitiesOf('203.0.113.0/24'), ['64512:100 64512:1:2'])
       await becomes(() => communitiesOf(WEB_ROUTE), [NO_ADVERTISE[kind]])

@@ -55,7 +55,7 @@ describe('kernels of servers', { timeout: 800_000 }, () => {
   })
 
   test('a router in a VRF gets a route from each node that it reaches', skipWithout('bird'), async (t) => {
-    const advertisement = `---\n${readExample('docs/bgp.md', 'vrf.yaml')}`
+    const advertisement = `---\n${readExample('docs/reference/bgp.md', 'vrf.yaml')}`
       .replace('peerAddress: 198.51.100.1', 'peerAddress: 192.0.2.10')
       .replace('ipAddressPools: [red]', 'ipAddressPools: [lan]')
     const { lan, lifetime } = await openServers(t, { wire: moveIntoVrf, members: addClusterNetwork, advertisement })

@@ -71,8 +71,11 @@ const RELEASED_LINKS = {
     'migrate-other-installations',
     'migrate-with-flux-or-argo-cd',
   ],
+  'docs/layer2.md': ['keep-connections-open', 'when-a-node-dies'],
   'docs/netbox.md': ['resolve-a-conflict'],
+  'docs/performance.md': ['limits'],
   'docs/reference.md': ['configuration-faults'],
+  'docs/troubleshooting.md': ['run-the-next-test'],
 }
 
 test.each(Object.entries(RELEASED_LINKS))('the links of released versions to %s still work', (page, headings) => {

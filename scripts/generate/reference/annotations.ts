@@ -21,7 +21,7 @@ const SET_BY_USERS: readonly Row[] = [
   [
     'clarion.dev/move-on-termination',
     'Service',
-    '`"false"` lets the IP of a `Local` Service [stay with a terminating pod](layer2.md#update-the-pods-of-a-local-service) in layer 2, although another node has a ready one.',
+    '`"false"` lets the IP of a `Local` Service [stay with a terminating pod](reference/layer2.md#terminating-pods) in layer 2, although another node has a ready one.',
   ],
   [
     'clarion.dev/rest-released',
@@ -36,7 +36,7 @@ const SET_BY_USERS: readonly Row[] = [
   [
     'clarion.dev/conflict',
     'IPAddressPool',
-    '`warn`, `yield` or `defend` decides [what happens in an IP conflict](layer2.md#choose-what-happens-in-an-ip-conflict).',
+    '`warn`, `yield` or `defend` decides [what happens in an IP conflict](reference/layer2.md#choose-what-happens-in-an-ip-conflict).',
   ],
   [
     'clarion.dev/netbox-tag',
@@ -46,7 +46,7 @@ const SET_BY_USERS: readonly Row[] = [
   [
     'clarion.dev/netbox-spare',
     'IPAddressPool',
-    'Records up to 100 [spare IPs](reference/netbox.md#share-a-range-between-clusters) of each family in NetBox, and closes all IPs without a record.',
+    'Records up to 100 [spare IPs](reference/netbox.md#share-a-range-between-clusters) of each family in NetBox, and makes all IPs without a record unavailable.',
   ],
   [
     'clarion.dev/take-over',
@@ -56,7 +56,7 @@ const SET_BY_USERS: readonly Row[] = [
   [
     'clarion.dev/default-gateway',
     'BGPPeer',
-    '`ipv4` or `ipv6` makes each node dial [its default gateways](bgp.md#peer-with-the-default-gateway) of that family in the peer’s VRF. Only speakers up to 0.4 then use `peerAddress` or `interface`.',
+    '`ipv4` or `ipv6` makes each node dial [its default gateways](reference/bgp.md#peer-with-the-default-gateway) of that family in the peer’s VRF. Only speakers up to 0.4 then use `peerAddress` or `interface`.',
   ],
   [
     'clarion.dev/graceful-restart-seconds',
@@ -108,7 +108,7 @@ const SET_BY_CLARION: readonly Row[] = [
   [
     'status.clarion.dev/netbox',
     'AddressReservation',
-    'Records the last successful sync of `clarion netbox`, its conflicts, a failure since then, the ranges that it has seen, why NetBox closes each entry, the IPs whose records have a person’s data, and other clusters with the same tag.',
+    'Records the last successful sync of `clarion netbox`, its conflicts, a failure since then, the ranges that it has seen, why each entry is unavailable, the IPs whose records have a person’s data, and other clusters with the same tag.',
   ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],

@@ -245,7 +245,7 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
   GracefulRestartWithoutBFD: [
     'warning',
     ['with graceful restart and no BFD, the router may keep the routes of a rebooting node for the restart time'],
-    'Set `holdTime` to 10s or less, or drain nodes before a reboot. A `bfdProfile` helps with [some routers](bgp.md#detect-failures-with-bfd).',
+    'Set `holdTime` to 10s or less, or drain nodes before a reboot. A `bfdProfile` helps with [some routers](reference/bgp.md#graceful-restart).',
   ],
   RouterIDShared: [
     'warning',

@@ -42,7 +42,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   RequestContradicts: 'The Service requests a reservation, and an IP or pool outside it.',
   QuotaExceeded: 'An AddressQuota allows no more IPs.',
   NetBoxAwaited:
-    'The pool has [spares](reference/netbox.md#share-a-range-between-clusters), and the next sync with NetBox must open an IP for the Service.',
+    'The pool has [spares](reference/netbox.md#share-a-range-between-clusters), and the next sync with NetBox must make an IP available for the Service.',
   RestoreUnderWay:
     'The restored Service cannot have its former IP. It waits 20 s, so that the other Services get theirs first. During `clarion restore --move`, it waits until its former IP is free.',
   PoolChanged: 'The Service requests another pool, and moves there.',

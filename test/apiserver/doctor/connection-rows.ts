@@ -91,7 +91,7 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   },
   {
     name: 'kube-proxy knows its node by another name, so it finds no local pod',
-    says: /connect +default\/shop: .*the node or the pod network.*curl localhost:\d+\/healthz/s,
+    says: /connect +default\/shop: .*the node or the pod network.*curl --max-time 5 localhost:\d+\/healthz/s,
     arrange: (site) => addShopBehind(site, 'drop', { externalTrafficPolicy: 'Local' }),
   },
   {

@@ -1,5 +1,5 @@
 /**
- * A real Prometheus on a host of a LAN, configured like in docs/monitoring.md, with a ServiceAccount's token like a pod. Debian's build
+ * A real Prometheus on a host of a LAN, configured like in docs/reference/prometheus.md, with a ServiceAccount's token like a pod. Debian's build
  * lacks kubernetes_sd_configs: a file has the targets that it would find, with the same labels.
  */
 
@@ -18,7 +18,7 @@ import { openPageFolder } from '../../handbook/folder.ts'
 import { readPage } from '../../handbook/page.ts'
 import { type ApiServerLane, objectOf } from '../support/lane.ts'
 
-const PAGE = join(import.meta.dirname, '..', '..', '..', 'docs', 'monitoring.md')
+const PAGE = join(import.meta.dirname, '..', '..', '..', 'docs', 'reference', 'prometheus.md')
 /** The path of a pod's token. */
 const MOUNTED = '/var/run/secrets/kubernetes.io/serviceaccount'
 const TOKEN_AT = '/api/v1/namespaces/monitoring/serviceaccounts/prometheus/token'

@@ -1,4 +1,4 @@
-/** A real Prometheus scrapes both programs as in docs/monitoring.md, and every query of dashboard and alerts has a result. */
+/** A real Prometheus scrapes both programs as in docs/reference/prometheus.md, and every query of dashboard and alerts has a result. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'

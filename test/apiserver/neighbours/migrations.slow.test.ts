@@ -13,7 +13,7 @@ import { ALL_SERVICES, openStage, POOLS_AT, type Stage } from '../support/stage.
 
 const OPTIONS = { skip: whyNoKubectl() ?? false, timeout: 240_000 }
 const FINALIZER = 'service.kubernetes.io/load-balancer-cleanup'
-const readSection = (heading: string) => readCommands('docs/from-other-load-balancers.md', heading).join('')
+const readSection = (heading: string) => readCommands('docs/reference/other-load-balancers.md', heading).join('')
 
 /** The cluster has Clarion's CRDs, but neither its controller nor a pool. The old configuration is converted. */
 async function openOldCluster(t: TestContext, configuration: PlainObject) {

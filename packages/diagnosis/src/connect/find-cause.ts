@@ -10,7 +10,7 @@ import { type Failure, isAccepted, isErratic, isOpen, type Share, type Trial } f
 
 export const PLACES = { Way: 'the network path to the node', Node: 'the node or the pod network', Pod: 'the pod’s port' } as const
 export const OUTSIDE_SUBNETS = 'the IP is in no subnet of the nodes'
-const READ_RESULT = 'docs/troubleshooting.md#run-the-next-test explains the result'
+const READ_RESULT = 'docs/reference/troubleshooting.md#results-of-the-next-test explains the result'
 
 export interface Cause {
   readonly place: keyof typeof PLACES

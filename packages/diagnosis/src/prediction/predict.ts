@@ -16,7 +16,7 @@ import { isWorse, type NodeFailure, type Outage } from './outage.ts'
 import { chooseEndpoints, type Endpoint, fetchBackends, KUBERNETES } from './read-backends.ts'
 import { describeSite, type Site, stopsControlPlane } from './site.ts'
 
-/** docs/performance.md#a-node-dies has the measurements. */
+/** bench/results/deaths.md has the measurements. */
 const MARKED_SECONDS = 3
 /** etcd and kube-controller-manager may have to elect new leaders first. */
 const MARKED_CONTROL_PLANE_SECONDS = 21

@@ -1,6 +1,6 @@
 # Reservations and quotas
 
-[Pools and teams](../pools.md) has examples.
+There are examples of [a reservation](../pools.md#give-a-team-a-range) and [a quota](pools.md#limit-a-team).
 
 ## AddressReservation
 

@@ -19,7 +19,7 @@ An L2Advertisement announces the IPs of pools by ARP and NDP. [Layer 2](../layer
 
 ## BGPPeer
 
-A BGPPeer is a router to which the speakers connect. [BGP](../bgp.md) has examples for this kind and the next three.
+A BGPPeer is a router to which the speakers connect. [The guide](../bgp.md) and [BGP in detail](bgp.md) have examples for this kind and the next three.
 
 {{BGPPeer}}
 

@@ -21,7 +21,7 @@ const service = z.object({
 })
 type Service = z.output<typeof service>
 
-const KUBE_VIP_STEPS = 'docs/from-other-load-balancers.md#migrate-from-kube-vip'
+const KUBE_VIP_STEPS = 'docs/reference/other-load-balancers.md#migrate-from-kube-vip'
 
 const LEFTOVERS: readonly (readonly [isOn: (metadata: Service['metadata']) => boolean, text: string])[] = [
   [

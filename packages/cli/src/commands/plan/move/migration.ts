@@ -119,7 +119,7 @@ export function readVersion(image: string, label = ''): string | null {
 const isConfiguredByConfigMap = (version: string | null): boolean => /^0\.(\d|1[0-2])\./.test(version ?? '')
 
 function chooseSection(version: string | null, manager: Manager | null, image: string): string {
-  if (isConfiguredByConfigMap(version)) return 'docs/from-other-load-balancers.md#migrate-from-another-load-balancer'
+  if (isConfiguredByConfigMap(version)) return 'docs/reference/other-load-balancers.md#migrate-from-another-load-balancer'
   if (image.includes('bitnami')) return OTHER_INSTALLATIONS
   return manager === null ? 'docs/from-metallb.md' : SECTIONS[manager]
 }
