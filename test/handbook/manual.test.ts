@@ -19,7 +19,10 @@ test('the index of the reference links to each of its pages', () => {
 })
 
 test('no guide has more than 1,500 words', () => {
-  const countWords = (file: string) => read(file).replaceAll(/<!--.*?-->/gs, '').split(/\s+/).length
+  const countWords = (file: string) =>
+    read(file)
+      .replaceAll(/<!--.*?-->/gs, '')
+      .split(/\s+/).length
   expect(pages.filter((file) => countWords(file) > 1_500)).toEqual([])
 })
 

@@ -125,7 +125,9 @@ describe('what is open', () => {
     const prefixes = [{ prefix: '198.18.0.0/22', is_pool: true, tags: [1] }]
     open({ prefixes, 'ip-addresses': everyThird }, ['198.18.0.0/32', '198.18.0.3-198.18.3.255'])
     site.pool('other', ['198.18.0.1-198.18.0.2'], {})
-    expect((await site.pass()).notes).toEqual(['The exclusion of the pool lan is full, so it also excludes 88 available addresses.'])
+    expect((await site.pass()).notes).toEqual([
+      'The exclusion of the pool lan is full, so it also excludes 88 available addresses.',
+    ])
     expect(exclusion()?.spec.addresses).toHaveLength(256)
     expect(await site.create('a', fixed('198.18.0.1'))).toEqual(['198.18.0.1'])
     expect(await site.create('b', fixed('198.18.0.6'))).toEqual([])
@@ -357,7 +359,9 @@ describe('what operators see', () => {
     await site.create('web')
     await site.pass()
     expect([site.addressesOf('web'), records()]).toEqual([['192.0.2.128'], ['192.0.2.128/24 active printer']])
-    expect(findings()[1]).toBe('problem pool lan: shop/web has 192.0.2.128, which is unavailable in NetBox: recorded for printer (office)')
+    expect(findings()[1]).toBe(
+      'problem pool lan: shop/web has 192.0.2.128, which is unavailable in NetBox: recorded for printer (office)',
+    )
   })
 
   test('addresses, the page and explain name the record on one line, and events do not tell tenants about it', async () => {
@@ -372,7 +376,9 @@ describe('what operators see', () => {
     expect(entries.map(describeAddressUse)).toEqual(['excluded, unavailable in NetBox: recorded for camera [31m<b>'])
     const explain = (key: string) => explainService(key, connection(), '')
     expect((await explain('shop/new')).decision.no?.remedy).toContain('unavailable in NetBox: recorded for camera')
-    expect((await explain('shop/old')).notes).toContainEqual(expect.stringContaining('unavailable in NetBox: recorded for printer'))
+    expect((await explain('shop/old')).notes).toContainEqual(
+      expect.stringContaining('unavailable in NetBox: recorded for printer'),
+    )
     expect(JSON.stringify(site.sim.folder.events)).toMatch(/^(?!.*camera).*192\.0\.2\.129 is excluded/)
   })
 })

@@ -224,7 +224,11 @@ function planPool(
   const conflicts = stretchesOf(pool).flatMap((stretch) =>
     (stretch.state === 'used' ? spansWithin(closed, stretch) : []).map(({ first, family, why }): Conflict => {
       const address = ipFromInt(first, family)
-      return { address, reason: 'AddressClosed', message: `${stretch.services[0]} has ${address}, which is unavailable in NetBox: ${why}` }
+      return {
+        address,
+        reason: 'AddressClosed',
+        message: `${stretch.services[0]} has ${address}, which is unavailable in NetBox: ${why}`,
+      }
     }),
   )
   const { name } = pool.view

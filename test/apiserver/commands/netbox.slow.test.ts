@@ -95,7 +95,10 @@ describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, 
     netbox.edit(netbox.recordsOf('192.0.2.128')[0] ?? assert.fail(), { tags: [], description: 'camera' })
     const conflict = await pass()
     assert.equal(conflict.code, 1)
-    assert.match(conflict.printed, /^AddressClosed: default\/web has 192\.0\.2\.128, which is unavailable in NetBox: recorded for camera$/m)
+    assert.match(
+      conflict.printed,
+      /^AddressClosed: default\/web has 192\.0\.2\.128, which is unavailable in NetBox: recorded for camera$/m,
+    )
     assert.match((await asAdmin('explain', '192.0.2.129')).printed, /unavailable in NetBox: recorded for printer/)
     netbox.trouble = 'expired'
     const failure = await pass()

@@ -79,7 +79,8 @@ export async function askArp(
   // A host on another LAN, such as a laptop's Wi-Fi, may have the same IP, and no client would meet it.
   const listAsked = (link: Link) => addresses.filter((ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip)))
   const links = all.filter((link) => link.carrier && listAsked(link).length > 0)
-  if (addresses.length > 0 && links.length === 0) return { failure: 'no interface of this machine has a carrier and may announce' }
+  if (addresses.length > 0 && links.length === 0)
+    return { failure: 'no interface of this machine has a carrier and may announce' }
   const answers = links.flatMap((link) => listAsked(link).map((address) => ({ address, link: link.name, macs: new Set<Mac>() })))
   let open = addresses
   for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {

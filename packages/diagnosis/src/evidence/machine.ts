@@ -90,7 +90,9 @@ export async function probeMachine(
         .map(probeGossipPort),
     ),
     askByRoute(addresses.slice(0, MOST_BY_ROUTE)),
-    links ? askArp(near, links.counting, (ip) => listOwnLinks(here, ip).length > 0) : { failure: 'its interfaces cannot be listed' },
+    links
+      ? askArp(near, links.counting, (ip) => listOwnLinks(here, ip).length > 0)
+      : { failure: 'its interfaces cannot be listed' },
   ])
   const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
   const echoes = isUnread(arp) ? arp : await askEcho(arp, links?.counting ?? [])

@@ -24,7 +24,8 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
     ([node, one]) => node !== dead && sendsHeartbeats(one) && readSwitch(one, 'report-lost-nodes'),
   )
   if (speakers.size < FEWEST_SPEAKERS) return { why: 'marking pods NotReady needs three speakers' }
-  if (!speakers.has(dead)) return { why: 'marking pods NotReady needs a speaker on that node', remedy: `run a speaker on ${dead}` }
+  if (!speakers.has(dead))
+    return { why: 'marking pods NotReady needs a speaker on that node', remedy: `run a speaker on ${dead}` }
   if (marking.length === 0) return { why: 'marking pods NotReady is off', remedy: `turn on marking pods NotReady: ${how.turnOn}` }
   if (survivor === undefined)
     return { why: 'the only controller runs there too', remedy: 'run two controllers on different nodes' }

@@ -170,7 +170,9 @@ function loseSomePods(site: Site, view: ServiceView, dead: string, share: number
   }
   const isControlPlane = site.controlPlanes.includes(dead) || site.etcdMembers.includes(dead)
   const seconds = isControlPlane ? MARKED_CONTROL_PLANE_SECONDS : MARKED_SECONDS
-  const why = isControlPlane ? 'marking pods NotReady may wait for the other control planes' : 'the controller marks its dead pods NotReady'
+  const why = isControlPlane
+    ? 'marking pods NotReady may wait for the other control planes'
+    : 'the controller marks its dead pods NotReady'
   return { outcome: 'ShareFailsUntilMarked', seconds, share, why, remedy: ownFix ?? null }
 }
 
