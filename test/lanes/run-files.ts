@@ -16,7 +16,12 @@ export interface RunOptions extends Surroundings {
 /** These files keep the kernel's lock for links busy, which all namespaces share. They would delay the faults of their neighbours. */
 const ALONE = ['test/lan/link.test.ts']
 
-const NODE_TEST = ['--disable-warning=ExperimentalWarning', '--test', '--test-reporter=./test/lanes/node-reporter.mjs']
+const NODE_TEST = [
+  '--disable-warning=ExperimentalWarning',
+  `--import=${new URL('compile-cache.mjs', import.meta.url)}`,
+  '--test',
+  '--test-reporter=./test/lanes/node-reporter.mjs',
+]
 /** This ends a file that hangs outside of its tests, where their timeouts do not apply. A run of histories gets its minutes too. */
 const LONGEST_FILE_MS = (30 + Number(process.env.HISTORY_MINUTES ?? 0)) * 60_000
 /** A set-up that fails can leave programs running, and then its file never ends. */
