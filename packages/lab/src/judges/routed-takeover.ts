@@ -34,7 +34,8 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
   const meters: Meter[] = []
   for (const { client, address } of flows)
     meters.push(await startMeter(client, { address, port: UDP_PORT, rate: DATAGRAMS_PER_SECOND }, lifetime))
-  const getAnswerer = ({ program }: Meter): unknown => program.log.lines.at(-1)?.fields.node
+  const getAnswerer = ({ program }: Meter): unknown =>
+    program.log.lines.findLast(({ fields }) => fields.node !== undefined)?.fields.node
   const isServed = (meter: Meter): boolean => getAnswerer(meter) !== undefined
   const listAnswerers = (): readonly unknown[] => [...new Set(meters.filter(isServed).map(getAnswerer))]
   const hasOneOwner = async (): Promise<boolean> => listAnswerers().length === 1
