@@ -55,3 +55,17 @@ test.each([
 test('an order that was never written is not cleared, and counts as withdrawn', () => {
   expect(interrupt(START, { move: undefined })).toEqual({ ...ALL_WITHDRAWN, cleared: [at(4), at(2)] })
 })
+
+test('a move to a shared address goes on as soon as one of its Services has begun', () => {
+  const to = new Map((['shop/a', 'shop/b'] as const).map((key) => [key, [at(4)]]))
+  const shared = { ...order(4, 'shop/a', 'shop/b'), move: { at: 0, to, evicts: [], overrides: [] } }
+  expect(planWithdrawal([shared], clusterOf(START), clusterOf({ ...START, a: 4 }, [shared]))).toMatchObject({
+    withdrawn: [],
+    unfinished: ['shop/b'],
+  })
+})
+
+test('a claim that has vanished keeps no other move going', () => {
+  const present = clusterOf({ ...START, b: 9 }, OTHERS)
+  expect(planWithdrawal([OF_A, ...OTHERS], clusterOf(START), present).unfinished).toEqual([])
+})

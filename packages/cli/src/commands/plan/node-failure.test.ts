@@ -21,6 +21,7 @@ const onlyOn = (node: string) => `nodeSelectors: [{matchLabels: {kubernetes.io/h
 const ON_TWO = advertisementYaml('one', onlyOn('n1')) + advertisementYaml('two', onlyOn('n2'))
 const ONE_POD = ', selector: {statefulset.kubernetes.io/pod-name: web-0}'
 const DAEMON_SET = `---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {namespace: shop}, spec: {template: {metadata: {labels: {a: b}}}}}`
+const SHARED = { claims: new Map([['192.0.2.130', { holders: [{ service: 'shop/web' }, { service: 'shop/dns' }] }]]) }
 const N9 = `---\n{apiVersion: v1, kind: Node, metadata: {name: n9}, status: {addresses: [{type: InternalIP, address: 192.0.2.9}]}}`
 
 interface Setting {
@@ -39,6 +40,8 @@ interface Setting {
   metallb?: readonly string[]
   labels?: Record<string, string>
   connection?: Partial<ClusterConnection>
+  /** It replaces facts that Clarion's programs report. */
+  reported?: object
 }
 
 function sliceYaml(name: string, pods: readonly string[], hints?: Setting['hints']): string {
@@ -93,6 +96,7 @@ async function plan(setting: Setting, nodeFailure: string | true = true) {
   const programs = [...Object.keys(nodes).map(program('speaker')), ...controllers.map(program('controller'))]
   const client = { request } as unknown as ClusterConnection['client']
   const cluster = await testCluster(manifests, { client, installation: { programs, isKnown: true }, ...setting.connection })
+  Object.defineProperties(cluster.facts, Object.getOwnPropertyDescriptors(setting.reported ?? {}))
   const answer = await planNodeFailure(cluster, { nodeFailure, strict: true, ignoreExcludeLB: false } as NodeFailureOptions)
   const [row] = (answer.value as { services: NodeFailure[] }).services
   return { ...row, code: answer.code, text: answer.text(PLAIN) }
@@ -121,6 +125,7 @@ describe('the worst loss of a node', () => {
       Infinity,
       /speakers/,
     ],
+    ['Local without gossip', { spec: LOCAL, isClarion: false, flags: { 'ml-labels': '' } }, 'CannotTell', Infinity, /speakers/],
     ['the same node, with a pod on each', { pods: all, hints: sameNode }, 'BackWithinSecond', 1, null],
     ['the defaults', {}, 'ShareFailsUntilNoticed', 50, /^set externalTrafficPolicy: Local/],
     ['early marking', { flags: MARKING }, 'ShareFailsUntilMarked', 3, /Local/],
@@ -150,6 +155,25 @@ describe('the worst loss of a node', () => {
     ],
     ['one eligible node', { advertised: advertisementYaml('lan', onlyOn('n3')) }, 'NoOtherNode', Infinity, /second node/],
     ['a StatefulSet', { pods: ['n2'], edit: [/web-n/, 'web-'] }, 'DownUntilNodeReturns', Infinity, /^run its pods/],
+    ['a longer ordinal', { pods: ['n2'], edit: [/web-n/, 'web-1'] }, 'DownUntilNodeReturns', Infinity, /^run its pods/],
+    ['a random name with digits', { pods: ['n2'], edit: [/web-n/, 'web-4567'] }, 'DownUntilPodReplaced', 350, /^run its pods/],
+    ['one pod and Local', { pods: ['n2'], spec: LOCAL }, 'DownUntilPodReplaced', 350, /^run(?!.*Local)/],
+    ['one pod and a shared IP', { pods: ['n2'], reported: SHARED }, 'DownUntilPodReplaced', 350, /^run(?!.*Local)/],
+    ['a shared IP', { reported: SHARED }, 'ShareFailsUntilNoticed', 50, /^turn on marking/],
+    [
+      'a shared IP and pods everywhere',
+      { pods: all, reported: SHARED },
+      'ShareFailsUntilNoticed',
+      50,
+      /^set trafficDistribution/,
+    ],
+    [
+      'more labels than a DaemonSet',
+      { pods: ['n2'], spec: ', selector: {a: b, c: d}', more: DAEMON_SET },
+      'DownUntilPodReplaced',
+      350,
+      /^run/,
+    ],
     ['one pod by its name', { pods: ['n2'], spec: ONE_POD }, 'DownUntilNodeReturns', Infinity, /^it selects one pod(?!.*Local)/],
     [
       'a DaemonSet',
@@ -203,6 +227,17 @@ describe('the worst loss of a node', () => {
     expect(rows.map(({ share, why }) => (why?.includes('faults') ? why : share))).toEqual(shares)
   })
 
+  test.each([
+    ['n1', 'n2', 'n3'],
+    ['n1', 'n3', 'n2'],
+    ['n2', 'n1', 'n3'],
+  ])('%s reports that it owns the IP, and %s waits for its CNI, so %s takes over', async (owner, waiting, next) => {
+    const announced = new Map([['shop/web', [{ node: owner, interfaces: [] }, { node: next }]]])
+    const setting = { spec: LOCAL, pods: all, reported: { announced, waits: new Map([[waiting, 'WaitsForCNIAgent']]) } }
+    expect((await plan(setting, owner)).why).toBe(`${next} takes the IP`)
+    expect((await plan(setting, next)).outcome).toBe('Unaffected')
+  })
+
   test('a node without a pod of its own sends to all pods, despite the hints', async () => {
     const advertised = advertisementYaml('lan', onlyOn('n3'))
     expect(await plan({ hints: sameNode, advertised }, 'n1')).toMatchObject({ outcome: 'ShareFailsUntilNoticed', share: 0.5 })
@@ -228,6 +263,8 @@ describe('early marking cannot act, and the policy Local would leave no node to 
     [{ flags: {}, labels: { 'app.kubernetes.io/instance': 'lb' } }, /is off/, /markPodsOfLostNodes/],
     [{ metallb: ['n2'] }, /do not report/, /--report-lost-nodes/],
     [{ nodes: { n1: '', n3: '' } }, /three speakers/, /PreferSameNode/],
+    [{ reported: { blockedNodes: ['n1'] } }, /cannot probe/, /port 7946/],
+    [{ edit: [/kind: Pod/g, 'kind: Other'] }, /no pods to mark/, /PreferSameNode/],
     [{ controllers: ['n1'] }, /only controller/, /two controllers/],
     [{ flags: { 'mark-pods-of-lost-nodes': 'true' } }, /do not report/, /--report-lost-nodes/],
     [{ flags: { ...MARKING, 'mark-pods-in': 'blog, mail' } }, /namespace/, /add shop/],
@@ -243,7 +280,7 @@ describe('early marking cannot act, and the policy Local would leave no node to 
 
 test('the table names the worst node, and its fix stands below', async () => {
   expect((await plan({ pods: ['n1', 'n2', 'n2', 'n2'] })).text.split('\n').slice(0, 4)).toEqual([
-    'SERVICE    DEAD NODE   CLIENTS SEE               WHY                                               FIX',
+    'SERVICE    DEAD NODE   CLIENTS SEE               WHY                                                       FIX',
     'shop/web   n2          75% fail for about 50 s   its dead pods stay in use: marking pods NotReady is off   1',
     '',
     'Fix 1: set externalTrafficPolicy: Local in the Service',

@@ -2,8 +2,8 @@ import { countingLinks, type Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { aLink } from '../../../../link/src/testing/links.ts'
-import type { Selection } from '../../evidence/machine.ts'
-import { reversePathFindings } from './reverse-path.ts'
+import type { Machine, Selection } from '../../evidence/machine.ts'
+import { checkForwarding, reversePathFindings } from './reverse-path.ts'
 
 const at = (text: string) => [{ ip: ip(text), prefixLength: 24 }]
 const CARD = aLink({ addresses: at('192.0.2.11') })
@@ -43,3 +43,21 @@ test('a link without an address is fine without a filter, without clients, with 
 })
 
 test('an unreadable setting is skipped', () => expect(report({}, BARE)).toEqual(['skipped']))
+
+test.each<[string, Partial<Machine>, readonly string[]]>([
+  ['only the interface of the clients counts', {}, ['ok']],
+  ['BGP uses all interfaces', { usesBgp: true }, ['ok', 'eth0.7']],
+  ['all count while no IP is known', { selections: [] }, ['ok', 'eth0.7']],
+  ['IPv6 has one setting', { selections: [{ address: ip('2001:db8::80'), interfaces: 'all' }] }, ['IPv6']],
+  ['an unreadable setting is skipped', { read: () => undefined }, ['skipped']],
+  ['a client need not forward', { here: undefined }, []],
+])('only eth0 forwards: %s', (_, changes, expected) => {
+  const machine = {
+    here: {},
+    read: (path: string) => (path === '/proc/sys/net/ipv4/conf/eth0/forwarding' ? '1\n' : '0\n'),
+    links: countingLinks([CARD, BARE]),
+    selections: [{ address: ip('192.0.2.128'), interfaces: 'all' }],
+    ...changes,
+  } as Machine
+  expect(checkForwarding(machine).map(({ name, level }) => name ?? level)).toEqual(expected)
+})

@@ -1,0 +1,41 @@
+import { expect, test } from '@jest/globals'
+import { judgeInstallation } from './verdict.ts'
+
+type Attempt = Parameters<typeof judgeInstallation>[1][number]
+
+const attempt = (service: string, outcome: string, result = 'Reached', ports: readonly object[] = []) =>
+  ({ service, result, ports, verdict: { outcome, message: `About ${service}.` } }) as Attempt
+
+const WORKS = attempt('web', 'Works')
+const UNTRIED = attempt('vpn', 'CannotTell', 'Untried')
+const SILENT = attempt('proxy', 'CannotTell', 'Reached', [{ result: 'accepted' }, { result: 'accepted', reply: 'silent' }])
+const PARTLY = attempt('gateway', 'CannotTell', 'Reached', [{ result: 'accepted' }, { result: 'refused' }])
+const FAILS = attempt('shop', 'Fails', 'Failed')
+
+test.each<[string, string, readonly Attempt[]]>([
+  ['No problem was found.', 'Works', [WORKS]],
+  ['About vpn.', 'CannotTell', [WORKS, UNTRIED]],
+  ['About proxy.', 'CannotTell', [UNTRIED, SILENT]],
+  ['About gateway.', 'CannotTell', [UNTRIED, PARTLY]],
+  ['About shop.', 'Fails', [SILENT, FAILS, WORKS]],
+  ['no connection was tested', 'CannotTell', []],
+])('the worst connection decides: %s', (message, outcome, attempts) => {
+  expect(judgeInstallation([], attempts, ['web']).verdict).toMatchObject({ outcome, message: expect.stringContaining(message) })
+})
+
+test.each([
+  [[], /no announced Service/],
+  [undefined, /This node/],
+])('nothing is proved if the announced Services are %j', (announced, message) => {
+  expect(judgeInstallation([], [], announced).verdict).toMatchObject({
+    outcome: 'CannotTell',
+    message: expect.stringMatching(message),
+  })
+})
+
+test('Services outside the sample, and those without a port to test, are untested', () => {
+  expect(judgeInstallation([], [WORKS, UNTRIED, FAILS], ['web', 'vpn', 'shop', 'mail'])).toMatchObject({
+    announced: 4,
+    verdict: { untested: { services: ['vpn', 'mail'] } },
+  })
+})
