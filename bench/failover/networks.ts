@@ -81,7 +81,7 @@ const NETWORKS: readonly Network[] = [
   {
     name: 'the router takes 30 ARP frames a second',
     nodes: 2,
-    clients: [[`routed, the last of ${MOVED_IPS} or a few more IPs`, '5 s']],
+    clients: [[`routed, the last of ${MOVED_IPS} or more IPs`, '5 s']],
     async measure(trial) {
       const router = addRouter(trial.lan, trial.lifetime)
       const services = listIpv4Services(trial.spreads ? 2 * MOVED_IPS : MOVED_IPS)
@@ -176,6 +176,7 @@ const METHOD = `# Failover behind routers and on EVPN
 
 \`npm run bench -- failover networks\` measures this table. The owner loses power, and its switch port keeps the carrier. Each figure is the longest gap
 among the answers to 100 datagrams a second: the median of the runs, and in brackets the worst. For the router with a limit, it is the time until its table is right.
+There the dead node is the one of two that has more IPs, which can be far more than half if the speakers start unevenly.
 
 The routers are Linux with entries that last four hours, and nftables imitates their filters. The fabric has three leaves of FRR with clients behind each, and the
 slowest client counts. All programs have their default settings, so keepalived has no virtual MAC.
