@@ -1,5 +1,7 @@
 /** `doctor`, `explain` and the page must say the same about a Service. The page only reads, so it knows nothing of connections. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { get } from 'node:http'
 import type { Explanation } from '../../../packages/diagnosis/src/reports/explanation.ts'
 import type { Examination } from '../../../packages/diagnosis/src/verdict.ts'
 import type { View } from '../../../packages/ui/src/view.ts'
@@ -10,10 +12,11 @@ import type { Site } from './site.ts'
 const NOT_ON_PAGE = ['connect', 'arp', 'icmp', 'route', 'webhook']
 
 /** The first event of a stream is the whole view. */
-async function readView(address: string): Promise<View> {
-  const { body } = await fetch(`${address}events`, { signal: AbortSignal.timeout(30_000) })
+async function readView({ address, socketPath }: Site['page']): Promise<View> {
+  const request = get(`${address}events`, { socketPath, agent: false, signal: AbortSignal.timeout(30_000) })
+  const [response] = await once(request, 'response')
   let text = ''
-  for await (const piece of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+  for await (const piece of response.setEncoding('utf8')) {
     text += piece
     const data = /^data: (.*"verdict".*)\n\n/m.exec(text)?.[1]
     if (data !== undefined) return JSON.parse(data)
@@ -27,7 +30,7 @@ export async function assertAgreement(site: Site, { service = 'web', is, allSay 
   const [doctor, explained, page]: [Examination, Explanation, View] = await Promise.all([
     ask('doctor'),
     ask('explain', service, '--connect'),
-    readView(site.pageAddress),
+    readView(site.page),
   ])
   const said = {
     doctor: JSON.stringify(doctor),

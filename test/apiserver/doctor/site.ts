@@ -8,7 +8,7 @@ import { get } from 'node:http'
 import { join } from 'node:path'
 import { HTTP_PORT, NAMESPACE, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { serve } from '@clarion/lab/instruments/instruments'
-import { startUi } from '@clarion/lab/machine/browser'
+import { awaitPageAddress } from '@clarion/lab/machine/browser'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -56,13 +56,10 @@ export async function openSite() {
   const reported = new Map<string, boolean>()
   let undos: (() => Promise<unknown>)[] = []
 
-  const startRelay = (host: Host) =>
-    start({ name: 'relay', host, ...nodeProgram(RELAY, [socketOf(host.name), `${HEALTH_PORT}`]) }, lifetime).log.message(
-      'relaying',
-      {
-        within: 30_000,
-      },
-    )
+  const startRelay = (host: Host, port = HEALTH_PORT) =>
+    start({ name: 'relay', host, ...nodeProgram(RELAY, [socketOf(host.name), `${port}`]) }, lifetime).log.message('relaying', {
+      within: 30_000,
+    })
 
   async function writeStatus(pod: string, ip: string, isReady: boolean, container: PlainObject): Promise<void> {
     const containerStatuses = [{ name: 'main', image: 'clarion', imageID: '', ready: isReady, restartCount: 0, ...container }]
@@ -162,7 +159,7 @@ export async function openSite() {
   const reaching = [...lan.nodes, podNetwork, lan.watcher]
   await Promise.all([
     makeReachable(server.port, reaching, join(server.folder, 'reach'), lifetime),
-    ...[...lan.nodes, podNetwork].map(startRelay),
+    ...[...lan.nodes, podNetwork].map((host) => startRelay(host)),
     ...lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)),
   ])
   const subjects = [{ kind: 'User', name: 'viewer' }]
@@ -173,10 +170,13 @@ export async function openSite() {
   for (const { name, ip } of lan.nodes) await apply(nodeObject(name, ip))
   await apply(inManifest('DaemonSet', 'speaker'))
 
-  const page = await startUi([`--kubeconfig=${server.kubeconfig('admin')}`], lifetime)
+  // The page runs on `lan`, like the commands that must agree with it. Only there can it tell a crashed speaker from a dead node.
+  const ui = nodeProgram(CLARION, ['ui', '--no-open', `--kubeconfig=${server.kubeconfig('admin')}`])
+  const page = new URL(await awaitPageAddress(start({ name: 'clarion ui', host: lan.watcher, ...ui }, lifetime)))
+  await startRelay(lan.watcher, Number(page.port))
 
   return {
-    pageAddress: page.address,
+    page: { address: page.href, socketPath: socketOf(lan.watcher.name) },
     stage,
     lan,
     faults,
