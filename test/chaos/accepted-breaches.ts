@@ -15,16 +15,14 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
   addresses.map((address) => ({ seed, kind: 'NeedlessMove', address, times: 2 }))
 
 const ACCEPTED: readonly AcceptedBreach[] = [
-  // A cut ends between a node's last request and its announcement.
-  movesIn(983, '192.0.2.165'),
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
   movesIn(640, '192.0.2.166'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
-  // The cut of a group of nodes ends while they repeat their announcements. They have a hundred Services.
-  movesIn(258, ...[77, 86, 87, 89, 91, 93, 94, 95, 96].map((last) => `192.0.2.${last}`)),
-  movesIn(258, ...[103, 104, 105, 106, 107, 110, 113, 114, 118, 123].map((last) => `192.0.2.${last}`)),
+  // The cut of a group of nodes ends while they repeat their announcements. It lasts 5 s in 1246, and the others have a hundred Services.
+  movesIn(258, ...[85, 87, 89, 94, 101, 104, 110, 113, 114, 123].map((last) => `192.0.2.${last}`)),
+  movesIn(1246, '192.0.2.155'),
   movesIn(1331, '192.0.2.42'),
 ].flat()
 
