@@ -91,6 +91,36 @@ describe('an address that waits for a deleted Service in a full quota', () => {
     expect(tableOf(site)).toEqual({ new: at(1), web: at(2), mail: '' })
   })
 
+  test('gives way in the order of names, so a dual-stack Service does not cost two others an address', async () => {
+    const { site, saved, wanted, create } = await rebuild('dual2 dual1')
+    await limit(site, 2)
+    await site.restore(saved)
+    await site.sim.after(6 * MINUTE)
+    await create('dual3 dual2')
+    expect(tableOf(site)).toEqual({ dual3: wanted.dual1, dual2: wanted.dual2 })
+  })
+
+  test('gives way only in the family that is needed', async () => {
+    const { site, saved, create } = await rebuild('dual')
+    await limit(site, 1)
+    await site.restore(saved)
+    await site.sim.after(6 * MINUTE)
+    await create('new')
+    expect([tableOf(site), [...site.sim.folder.facts.claims.keys()].sort()]).toEqual([{ new: at(1) }, [at(1), '2001:db8::1']])
+  })
+
+  test('stays if one of its sharers is back', async () => {
+    const { site, saved, create } = await rebuild('http https')
+    await limit(site, 1)
+    await site.restore(saved)
+    await create('http')
+    await site.sim.after(6 * MINUTE)
+    await create('new')
+    expect(site.sim.folder.events.at(-1)?.message).not.toContain('waits for')
+    await create('https')
+    expect(tableOf(site)).toEqual({ http: at(1), new: '', https: at(1) })
+  })
+
   test('stays if the quota would be full without it', async () => {
     const { site, saved, create } = await rebuild('web')
     await site.restore(saved)
@@ -103,6 +133,21 @@ describe('an address that waits for a deleted Service in a full quota', () => {
 })
 
 describe('the table of moves', () => {
+  test('has no move to an address that another Service requests', async () => {
+    const { site, saved, create } = await rebuild('web')
+    await create('new web')
+    await site.create('fixed', annotated('loadBalancerIPs', at(1)))
+    const report = await site.restore(saved, { move: true })
+    expect([isRestored(report), movesIn(site), tableOf(site)]).toEqual([false, [], { new: at(1), web: at(2), fixed: '' }])
+  })
+
+  test('has a move to an address that its own Service requests', async () => {
+    const { site, saved, create } = await rebuild('web')
+    await create('new')
+    await site.create('web', annotated('loadBalancerIPs', at(1)))
+    expect([isRestored(await site.restore(saved, { move: true })), tableOf(site)]).toEqual([true, { new: at(2), web: at(1) }])
+  })
+
   test('names a Service that stays behind on a shared address', async () => {
     const { site, saved, create } = await rebuild('web http')
     await create('http https')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Change } from '@clarion/cluster'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { findGossipSecret, GossipKeys, gossipKey, watchGossipSecret } from './gossip-key.ts'
+import { findGossipSecret, GossipKeys, gossipKey, reportMissingSecret, watchGossipSecret } from './gossip-key.ts'
 
 let folder: string
 let warnings: string[]
@@ -44,6 +44,32 @@ test('one secret gives the keys of all versions of MetalLB', () => {
     '41'.repeat(16),
   ])
   expect(metallbKeys(bytes(''))).toEqual([])
+})
+
+test('an empty secret does not replace the key', () => {
+  const keys = new GossipKeys(() => {})
+  for (const text of ['first', '']) keys.setSecret(bytes(text))
+  expect(keys.newest).toEqual(gossipKey(bytes('first')))
+})
+
+test.each([
+  ['is mounted', '/key', undefined, [true, false, true]],
+  ['existed at the start', '', bytes('old'), [true, false, true]],
+  ['was never there', '', undefined, []],
+])('each loss and return of a Secret that %s', (_, where, atStart, expected) => {
+  const reports: boolean[] = []
+  const listeners: (typeof changed)[] = []
+  const onChange = (listener: typeof changed) => {
+    listeners.push(listener)
+    return () => {}
+  }
+  facts.gossipSecret = atStart
+  reportMissingSecret({ folder: where, cluster: { facts, onChange } }, (isMissing) => reports.push(isMissing))
+  for (const secret of [undefined, undefined, bytes('new'), bytes('newer'), undefined]) {
+    facts.gossipSecret = secret
+    for (const listener of listeners) listener([])
+  }
+  expect(reports).toEqual(expected)
 })
 
 describe('the gossip secret', () => {

@@ -101,6 +101,17 @@ test.each<[string, ...PlainObject[]]>([
   ['a policy for egress', controller(), policy({ policyTypes: ['Egress'] })],
   ['a port that is open by name', controller(), policy({}), opening({ port: 'webhook-server' })],
   ['a port that is open by range', controller(), opening({ port: 9000, endPort: 9443 })],
+  ['a port that is open by number', controller(), opening({ port: 9443 })],
+  [
+    'one open port among others',
+    controller(),
+    policy({ ingress: [{ ports: [{ port: 1 }] }, { ports: [{ port: 2 }, { port: 9443 }] }] }),
+  ],
+  [
+    'webhooks that Helm replaces',
+    speaker({ labels: OF_CHART }),
+    mergePatch(hooks('lb', hook('metallb.io')), { metadata: { annotations: { 'meta.helm.sh/release-name': 'lb' } } }),
+  ],
   ['sources that reach the webhook today', controller(), policy({ ingress: [{ from: [{ ipBlock: {} }] }] })],
   ['a workload that has moved', speaker({ main: { image: 'clarion', args: ['--bgp'] }, pod: { tolerations: [] } })],
 ])('no difference: %s', (_, ...objects) => expect(summarize(compare(...objects))).toBe(''))
@@ -153,6 +164,14 @@ test.each<[string, string, ...PlainObject[]]>([
     '/5/failurePolicy","value":"Ignore"',
     controller(),
     { ...USUAL_HOOKS, webhooks: [{ ...hook('metallb.io'), failurePolicy: 'Ignore' }] },
+  ],
+  ['OtherContainers', 'containers/-","value":{"name":"logs"', speaker({ sidecar: { name: 'logs', image: 'frr.example/logs' } })],
+  ['OtherBinding!', '"pod-lister-clarion"', speaker(), mergePatch(bound('speaker'), { roleRef: { name: 'own' } })],
+  [
+    'OtherBinding',
+    '"namespace":"dmz"',
+    speaker(),
+    { ...bound('speaker'), subjects: [{ kind: 'ServiceAccount', name: 'speaker', namespace: 'dmz' }] },
   ],
   ['OtherBinding', '"name":"monitor"', speaker(), bound('monitor')],
   ['OtherBinding!', '"name":"own"', speaker({ pod: { serviceAccountName: 'own' } }), bound('own')],
@@ -237,6 +256,40 @@ describe('the owner', () => {
       `metallbs.metallb.io/${name}`,
     )
   })
+})
+
+describe('the steps', () => {
+  const commandsBack = (comparison: Comparison) =>
+    listSteps(comparison, { hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
+  const ROLLOUT = ['Deployment/controller', 'DaemonSet/speaker'].map((one) => `kubectl -n metallb-system rollout status ${one}`)
+
+  test('save MetalLB before they replace it, and overwrite no file', () =>
+    expect(commandsOf(compare(speaker(), controller(), USUAL_HOOKS))).toEqual([
+      '(umask 077; set -o noclobber; clarion plan --kustomization -n metallb-system > kustomization.yaml)',
+      '(umask 077; set -o noclobber; clarion plan --snapshot -n metallb-system > metallb-snapshot.yaml)',
+      'kubectl apply set-last-applied --create-annotation -f metallb-snapshot.yaml',
+      'kubectl apply -k .',
+      ...ROLLOUT,
+    ]))
+
+  test('stop the controller before they lead back', () =>
+    expect(commandsBack(compare(speaker(), controller(), USUAL_HOOKS))).toEqual([
+      'kubectl -n metallb-system scale Deployment/controller --replicas=0',
+      'clarion leave --yes -n metallb-system',
+      'kubectl apply -f metallb-snapshot.yaml',
+      ...ROLLOUT,
+    ]))
+
+  test('delete on the way back what the snapshot does not overwrite', () =>
+    expect(commandsBack(compare(controller(), policy({}))).filter((one) => one.includes('delete'))).toEqual([
+      'kubectl delete ValidatingWebhookConfiguration/metallb-webhook-configuration',
+      'kubectl -n metallb-system delete NetworkPolicy/clarion-webhook',
+    ]))
+
+  test('open only the port of the webhook, and only for the controller', () =>
+    expect(commandsOf(compare(controller(), policy({}))).join()).toContain(
+      `"spec":{"podSelector":{"matchLabels":{"app":"metallb","component":"controller"}},"ingress":[{"ports":[{"port":9443}]}]}}' | kubectl apply -f -`,
+    ))
 })
 
 test('every command goes to the cluster that the plan has read', () => {
