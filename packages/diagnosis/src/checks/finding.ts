@@ -19,7 +19,7 @@ export interface Finding {
   /** The subject. `explain` shows the findings about its Service and that Service's addresses, and the page links to the subject. */
   readonly name?: string
   readonly is?: 'service' | 'node' | 'peer' | 'address'
-  /** What was seen of the subject, such as "not announced". Under a cause, `doctor` prints only this. */
+  /** The symptom of the subject, such as "not announced". Under a cause, `doctor` prints only this. */
   readonly state?: string
   readonly since?: string | null
   /** The name of the reason in docs/reference/reasons.md, if it has one. */

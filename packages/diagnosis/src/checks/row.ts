@@ -27,7 +27,7 @@ export interface Row<Kind extends string> {
   readonly causes?: Partial<Record<Kind, Explains>>
   /** The row is skipped after a problem of these, because it would find only their consequences. */
   readonly needs?: readonly Kind[]
-  /** What to say if no row of this name has found a problem so far. */
+  /** The text to show if no row of this name has found a problem so far. */
   readonly otherwise?: Find
   /** Its notes and warnings about these subjects keep the verdict from being "Works". */
   readonly doubt?: (names: string) => string

@@ -17,7 +17,7 @@ const DNS_QUERY = Buffer.concat([Buffer.from('c1a000000001000000000000', 'hex'),
 /** `none` sends no data, and closes this side of the connection. */
 export type Request = 'http' | 'tls' | 'dns' | 'none'
 
-/** What followed the handshake, from worst to best. `unknown`: only Linux shows whether a half-close was acknowledged. */
+/** The outcomes after the handshake, from worst to best. `unknown`: only Linux shows whether a half-close was acknowledged. */
 export const REPLIES = ['silent', 'hung up', 'unknown', 'acknowledged', 'replied'] as const
 export type Reply = (typeof REPLIES)[number]
 

@@ -1,4 +1,4 @@
-/** What this machine shows: the settings of its kernel, and the answers on its own links. */
+/** The evidence of this machine: the settings of its kernel, and the answers on its own links. */
 import { readFileSync } from 'node:fs'
 import type { ClusterFacts } from '@clarion/cluster'
 import { announce, interfacesOn, type SpeakerPodView, type SpeakerState, type TableEntry } from '@clarion/core'

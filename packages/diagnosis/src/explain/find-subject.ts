@@ -50,7 +50,7 @@ export async function findSubject(
   return { key: isNamed ? named : usual, sharers: [] }
 }
 
-/** Of the Services that share an address, the one with the port comes first. */
+/** If several Services share an address, the one with the port comes first. */
 export function listHolders(views: Iterable<ServiceView>, ip: Ip | undefined, port: number | undefined): readonly ServiceView[] {
   const hasPort = ({ ports }: ServiceView) => Number(ports.some((one) => one.endsWith(`/${port}`)))
   return [...views]

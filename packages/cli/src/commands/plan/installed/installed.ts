@@ -64,7 +64,7 @@ export function viewBase(): Installed {
   return viewInstalled(namespace?.metadata.name ?? '', BASE_OBJECTS)
 }
 
-/** Of several workloads, the one with the usual name counts. */
+/** If a role has several workloads, the one with the usual name counts. */
 export function findWorkload({ workloads }: Installed, role: Role): Workload | undefined {
   const ofRole = workloads.filter((one) => one.role === role)
   return ofRole.find(({ object }) => object.metadata.name === role) ?? ofRole[0]
