@@ -6,7 +6,7 @@ import { renderManifest } from './manifests.ts'
 
 export const BASE_OBJECTS = join(ROOT, 'packages/cli/src/commands/plan/installed/base.generated.ts')
 
-/** Of the other kinds, the plan needs only names and labels. */
+/** The plan needs only the names and labels of other kinds. */
 const COMPARED_KINDS = [
   'Deployment',
   'DaemonSet',

@@ -112,7 +112,7 @@ const isInternal = ({ peerASN, myASN, localASN }: BgpPeerView): boolean =>
 
 /**
  * The lowest cost wins: the longest prefix, and then the steps of RFC 4271 §9.1.2. Only internal peers get the local preference, and only
- * external ones the longer path. Of several advertisements the highest number counts, as in the speaker.
+ * external ones the longer path. The highest number among several advertisements counts, as in the speaker.
  */
 function rateRoute({ offers: all }: Routed, peer: BgpPeerView): readonly number[] {
   const sent = all.filter(({ peers }) => peers.includes(peer.name))

@@ -49,7 +49,7 @@ export interface Backends {
   readonly slices: ReadonlyMap<string, readonly BackendSlice[]>
   /** The Services with publishNotReadyAddresses. */
   readonly neverUnready: ReadonlySet<ServiceKey>
-  /** What the selector of a Service is known to select. */
+  /** The kind of workload that each Service's selector selects, if that is known. */
   readonly selected: ReadonlyMap<ServiceKey, 'one pod' | 'DaemonSet' | undefined>
 }
 
