@@ -230,6 +230,17 @@ describe('admission', { timeout: 240_000 }, () => {
     await eventually('the caBundles to come back', async () => (await bundles()).every((text) => text !== ''))
   })
 
+  test('without a controller requests are refused; the next one uses the certificates in the Secret', async () => {
+    assert.equal(await controller.stop(), 'ended with code 0')
+    assert.match((await ask.pool('alone', { addresses: ['10.6.0.0/24'] })).text, /failed calling webhook/)
+    const made = () => controller.log.lines.filter(({ text }) => text.includes('webhook certificate created')).length
+    controller = await webhooks.start()
+    await webhooks.ready(controller)
+    accepted(await ask.pool('alone', { addresses: ['10.6.0.0/24'] }))
+    assert.equal(made(), 0)
+  })
+
+  // From here on the certificates last only seconds, so they could expire during a restart.
   test('certificates and their authority are renewed, and no request fails because of that', async () => {
     await controller.stop()
     await stage.lane.admin('PATCH', SECRET_AT, { data: null }, MERGE)
@@ -246,16 +257,6 @@ describe('admission', { timeout: 240_000 }, () => {
     }
     const crd = await stage.lane.admin('GET', PEER_CRD_AT)
     assert.notEqual(at(crd, 'spec', 'conversion', 'webhook', 'clientConfig', 'caBundle'), undefined)
-  })
-
-  test('without a controller requests are refused; the next one uses the certificates in the Secret', async () => {
-    assert.equal(await controller.stop(), 'ended with code 0')
-    assert.match((await ask.pool('alone', { addresses: ['10.6.0.0/24'] })).text, /failed calling webhook/)
-    const made = () => controller.log.lines.filter(({ text }) => text.includes('webhook certificate created')).length
-    controller = await webhooks.start()
-    await webhooks.ready(controller)
-    accepted(await ask.pool('alone', { addresses: ['10.6.0.0/24'] }))
-    assert.ok(made() <= 1)
   })
 
   test('a missing configuration is named, and stops nothing', async () => {
