@@ -15,9 +15,10 @@ export const RELEASES = {
   '0.6': 'e847c0f',
   '0.7': 'd1fb213',
   '0.8': 'b8ba0c9',
+  '0.9': '90e5e9c',
 }
 /** The release that clusters run before this one. */
-export const RELEASED = RELEASES['0.8']
+export const RELEASED = RELEASES['0.9']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** They have `clarion backup`, but no late restore. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
