@@ -60,7 +60,7 @@ jobs:
       - name: Mutate the changed lines
         continue-on-error: true
         timeout-minutes: 50
-        run: npm run -s test:stryker -- "$BASE" 2>&1 | tee "$RUNNER_TEMP/stryker.txt"
+        run: npm run -s test:stryker -- --all-tests "$BASE" 2>&1 | tee "$RUNNER_TEMP/stryker.txt"
         env:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
       - name: Show the report in the summary

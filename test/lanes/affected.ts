@@ -1,7 +1,7 @@
 /** Which quick unit tests a change can affect. */
 
 import { execFileSync } from 'node:child_process'
-import { join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
 import { packageOf } from './groups.ts'
 import { findQuickUnitTests } from './suites.ts'
@@ -15,7 +15,15 @@ export function findAffectedTests(paths: readonly string[]): readonly string[] {
   return findQuickUnitTests().filter((test) => importing.has(test) || packages.has(packageOf(test)))
 }
 
-function findImportingTests(paths: readonly string[]): ReadonlySet<string> {
+/** Of these tests, those in the innermost folder around the file that has any. */
+export function selectNearestTests(path: string, tests: readonly string[]): readonly string[] {
+  const folder = dirname(path)
+  if (folder === '.') return tests
+  const inside = tests.filter((test) => test.startsWith(`${folder}/`))
+  return inside.length > 0 ? inside : selectNearestTests(folder, tests)
+}
+
+export function findImportingTests(paths: readonly string[]): ReadonlySet<string> {
   const args = ['--listTests', '--findRelatedTests', ...paths]
   const listed = execFileSync(join(ROOT, 'node_modules', '.bin', 'jest'), args, { cwd: ROOT, env: TOOL_ENV, encoding: 'utf8' })
   return new Set(listed.split('\n').map((path) => relative(ROOT, path)))

@@ -1,12 +1,14 @@
 /**
- * `npm run test:stryker -- [COMMIT]`: Stryker mutates the lines of packages/ that differ from the commit, by default HEAD, and runs the quick
- * tests that import them. Only this command installs it, in the user's cache.
+ * `npm run test:stryker -- [--all-tests] [COMMIT]`: Stryker mutates the lines of packages/ that differ from the commit, by default HEAD,
+ * and runs quick tests that import them. Only this command installs it, in the user's cache.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { JEST_FLAGS, ROOT, TOOL_ENV } from '../../scripts/tools.ts'
+import { findImportingTests, selectNearestTests } from '../lanes/affected.ts'
 import { findChangedLines } from '../lanes/changed-files.ts'
 import { findQuickUnitTests, SUITE_ENV } from '../lanes/suites.ts'
 import { describeScore } from './stryker-score.ts'
@@ -16,8 +18,10 @@ const HOME = cacheFolder('stryker', VERSION)
 const MODULES = join(HOME, 'node_modules', '@stryker-mutator')
 const STRYKER = join(HOME, 'node_modules', '.bin', 'stryker')
 
-const [base = 'HEAD'] = process.argv.slice(2)
-const mutate = findChangedLines(base).filter(
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'all-tests': { type: 'boolean' } } })
+const [base = 'HEAD'] = positionals
+const changed = findChangedLines(base)
+const mutate = changed.filter(
   (range) => /^packages\/(?!lab\/).*(?<!\.test|\.d)\.ts(:|$)/.test(range) && !range.includes('/testing/'),
 )
 if (mutate.length === 0) {
@@ -31,9 +35,30 @@ if (!existsSync(STRYKER)) {
   execFileSync('npm', ['install', '--prefix', HOME, '--ignore-scripts', '--legacy-peer-deps', ...packages], { env: TOOL_ENV })
 }
 
+const filesOf = (ranges: readonly string[]): ReadonlySet<string> => new Set(ranges.map((range) => range.replace(/:.*/, '')))
+
+/** Jest loads every test file again for each mutation, and dozens of them import a central table. */
+function chooseTests(): readonly string[] {
+  const quick = new Set(findQuickUnitTests())
+  if (values['all-tests']) return [...quick]
+  const nearest = [...filesOf(mutate)].flatMap((file) =>
+    selectNearestTests(
+      file,
+      [...findImportingTests([file])].filter((test) => quick.has(test)),
+    ),
+  )
+  const chosen = [...filesOf([...changed, ...nearest])].filter((file) => quick.has(file))
+  console.log(`Test files: ${chosen.length}, the changed and the nearest ones. --all-tests takes all that import your change.`)
+  return chosen
+}
+
 const config = join(ROOT, 'node_modules', '.stryker.json')
 const report = join(ROOT, 'node_modules', '.stryker-report.json')
-const testMatch = findQuickUnitTests().map((path) => `<rootDir>/${path}`)
+const testMatch = chooseTests().map((path) => `<rootDir>/${path}`)
+if (testMatch.length === 0) {
+  console.error('No quick test imports your change. Write one beside it.')
+  process.exit(1)
+}
 writeFileSync(
   config,
   JSON.stringify({
