@@ -284,6 +284,8 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
       const report = await leaveCluster(connection, options)
       return { value: report, text: () => renderLeave(report), code: report.failures.length === 0 ? 0 : 1 }
     },
+    // A tool that prunes has deleted the CRDs by now.
+    { mayMiss: ['AddressClaim', 'IPAddressPool', 'L2Advertisement'] },
   )
   addCommonOptions(
     program

@@ -37,6 +37,7 @@ export {
   settingsOf,
   viewContainer,
 } from './cluster/installation.ts'
+export { adviseOnMissingCrd } from './cluster/missing-crd.ts'
 export { readObjects } from './cluster/read-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from './cluster/settings.ts'
 export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'

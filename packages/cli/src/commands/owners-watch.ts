@@ -63,10 +63,13 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
   }
 }
 
-function listClusterNotes({ away, unread, facts }: LiveConnection): readonly string[] {
+function listClusterNotes({ away, unread, facts, installation }: LiveConnection): readonly string[] {
   if (away !== undefined) return [away]
   const kinds = ['Service', 'Pod', 'ServiceL2Status'].flatMap((kind) => unread.get(kind) ?? [])
-  return [...kinds.map(whyUnread), ...facts.faults.map(({ where, message }) => `${where}: ${message}`)]
+  return [
+    ...kinds.map((one) => whyUnread(one, installation)),
+    ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
+  ]
 }
 
 /** Returns a function that lists what has changed since its last call. */

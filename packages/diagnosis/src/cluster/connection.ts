@@ -9,6 +9,7 @@ import { type ApiClient, connectApi, leasePort, NoKubeconfig, readApi } from '@c
 import { CommandRefused, VERSION } from '@clarion/program'
 import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
 import { backsUpServices, type Installation, locateInstallation, mayNameServices, scopeOf } from './installation.ts'
+import { adviseOnMissingCrd } from './missing-crd.ts'
 import type { ClusterOptions, Settings } from './settings.ts'
 
 export interface ClusterConnection extends SpeakerAccess {
@@ -147,7 +148,7 @@ async function connectApiServer(options: ClusterOptions, reading: KindsToRead): 
     const isTolerated = ({ unread: kind, why }: Unread): boolean =>
       (why === 'Missing' && optional.includes(kind)) || (why === 'Forbidden' && mayBeForbidden)
     const missing = unread.find((one) => NEEDED.includes(one.unread) && !isTolerated(one))
-    if (missing !== undefined) throw new CommandRefused(whyUnread(missing))
+    if (missing !== undefined) throw new CommandRefused(whyUnread(missing, installation))
     return {
       name: 'the cluster',
       namespace,
@@ -175,14 +176,14 @@ export function refuseCluster(error: unknown): never {
 }
 
 /** One sentence, with the remedy. */
-export function whyUnread({ unread: kind, why, message }: Unread): string {
+export function whyUnread({ unread: kind, why, message }: Unread, installation?: Installation): string {
   switch (why) {
     case 'Forbidden':
       return `${mayNotList(kind, message)}: the role clarion-view in kustomize/base/rbac-view.yaml allows it (${message}).`
     case 'Unauthorized':
       return `The API server does not know you: ${message}.`
     case 'Missing':
-      return `The API server knows no ${kind}: apply manifests/clarion.yaml, its CRDs are missing.`
+      return `The API server knows no ${kind}: ${adviseOnMissingCrd(kind, installation?.programs)}.`
     case 'Unavailable':
     case 'NotRead':
       return `The API server cannot be reached: ${message}.`

@@ -47,7 +47,7 @@ export async function ownerReports(connection: ClusterConnection, at: string): P
   if (isUnknown && owners.some(({ from }) => from === 'nobody'))
     notes.push(`no pod of a speaker is in ${name}: \`clarion explain\` computes which node would answer`)
   const missing = connection.unread.get('ServiceL2Status')
-  if (missing !== undefined) notes.push(whyUnread(missing))
+  if (missing !== undefined) notes.push(whyUnread(missing, connection.installation))
   notes.push(...facts.faults.map(({ where, message }) => `${where}: ${message}`))
   if (isElsewhere(connection))
     notes.push(`the namespace ${connection.namespace} has no pool and no speaker: name Clarion’s with --namespace`)

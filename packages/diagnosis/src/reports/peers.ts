@@ -29,7 +29,7 @@ export interface PeerSession {
 export function peerReports(connection: ClusterConnection, names: readonly string[], at: string): PeerReports {
   const { facts, unread } = connection
   const unreadStates = unread.get('ConfigurationState')
-  if (unreadStates !== undefined) throw new CommandRefused(whyUnread(unreadStates))
+  if (unreadStates !== undefined) throw new CommandRefused(whyUnread(unreadStates, connection.installation))
   const read = readConfig(judgeable(facts.config, unread), { nodes: facts.nodes })
   const bgp = 'config' in read ? read.config.bgp : undefined
   const sessions = listSessions(connection, bgp)

@@ -61,7 +61,7 @@ export async function restore(
     })
     if (unread[0] === undefined) return read
     throw new CommandRefused(
-      `${whyUnread(unread[0])} The controller goes on with the moves. Repeat the command to see the result.`,
+      `${whyUnread(unread[0], installation)} The controller goes on with the moves. Repeat the command to see the result.`,
     )
   }
   const { dryRun, move, lbClass } = options

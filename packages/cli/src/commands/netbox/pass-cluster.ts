@@ -36,10 +36,11 @@ export async function openPassCluster(client: ApiClient, options: CommonOptions)
   }
   // The CronJob names both, so that its account needs no right to list pods.
   const isLocated = options.given.has('namespace') && options.given.has('lbClass')
-  const { namespace, lbClass } = isLocated ? options : (await locateInstallation(client, options)).settings
+  const found = isLocated ? undefined : await locateInstallation(client, options)
+  const { namespace, lbClass } = found?.settings ?? options
   const system = await ask('read the namespace kube-system', { method: 'GET', path: '/api/v1/namespaces/kube-system' })
   const { facts, unread } = await readApi({ client, kinds: KINDS, namespace, speakerSelector: '' })
-  if (unread[0] !== undefined) throw new CommandRefused(whyUnread(unread[0]))
+  if (unread[0] !== undefined) throw new CommandRefused(whyUnread(unread[0], found?.installation))
 
   const awaitController = async (name: string) => {
     for (let waited = 0; waited < CONTROLLER_WITHIN_MS; waited += LOOK_EVERY_MS) {

@@ -29,7 +29,9 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
     ...whyNotAdvertised(view, connection, decided),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
     ...connection.unknownNames,
-    ...[...unread.values()].filter((one) => !isBgpKind(one.unread) && one.unread !== 'ConfigurationState').map(whyUnread),
+    ...[...unread.values()]
+      .filter((one) => !isBgpKind(one.unread) && one.unread !== 'ConfigurationState')
+      .map((one) => whyUnread(one, connection.installation)),
     whyUnjudged(unread, facts.config) ?? [],
   ]
   return remarks.flat().map((message) => ({ ...note(message), name: view.key, is: 'service', line: message }))

@@ -2,6 +2,7 @@
 
 import type { Unread } from '@clarion/cluster'
 import {
+  adviseOnMissingCrd,
   arrangeByCause,
   CHECKS,
   type Found,
@@ -83,13 +84,22 @@ export function findDoubts(survey: Survey): readonly Trouble[] {
     message: 'you may not get the Lease that names the leading controller',
     remedy: bindRole('clarion-view'),
   }
-  return [...kinds.map(describeUnread), ...(client !== undefined && lease === undefined ? [ofLease] : []), ...findUnasked(survey)]
+  return [
+    ...kinds.map((one) => describeUnread(one, survey)),
+    ...(client !== undefined && lease === undefined ? [ofLease] : []),
+    ...findUnasked(survey),
+  ]
 }
 
-function describeUnread({ unread, why, message }: Unread): Trouble {
+function describeUnread({ unread, why, message }: Unread, { connection }: Survey): Trouble {
   const about = { name: plain(unread), state: 'not read' }
   if (why === 'Forbidden') return { ...about, message: 'you may not list these objects', remedy: bindRole('clarion-view') }
-  if (why === 'Missing') return { ...about, message: 'the API server lacks their CRD', remedy: 'apply manifests/clarion.yaml' }
+  if (why === 'Missing')
+    return {
+      ...about,
+      message: 'the API server lacks their CRD',
+      remedy: adviseOnMissingCrd(unread, connection.installation?.programs),
+    }
   return { ...about, message, remedy: 'wait: the list is requested again' }
 }
 
