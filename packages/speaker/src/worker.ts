@@ -1,8 +1,11 @@
 /** The fast worker on real sockets, real links and the real clock. */
+
 import { isMainThread, parentPort, workerData } from 'node:worker_threads'
 import { heartbeatPorts } from '@clarion/heartbeat/net'
-import { createAlarmClock, openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
+import type { Ip } from '@clarion/inet'
+import { bindPriorityUdp, createAlarmClock, openLinkCounters, openPacketSocket, watchLinks } from '@clarion/link'
 import { systemClock } from '@clarion/program'
+import { udpTcpTransportWith } from 'memberlist-ts'
 import { compileGoPattern } from './go-pattern.ts'
 import { type LastEntries, type PackedMessage, unpackMessage } from './packed-table.ts'
 import type { WorkerOptions } from './protocol.ts'
@@ -20,7 +23,7 @@ const worker = startFastWorker(options, {
   openHeartbeats: heartbeatPorts({ open: openPacketSocket, clock: systemClock }),
   openLinkCounters,
   watchLinks,
-  transport: undefined,
+  transport: udpTcpTransportWith(({ address, port }) => bindPriorityUdp(address as Ip, port)),
   // BGP and BFD have several timers for each peer, which suits Node's timers better.
   loadBgp: async (bgp) => (await import('./worker/bgp/on-sockets.ts')).startBgp({ ...bgp, clock: systemClock }),
   report: (message) => port.postMessage(message),

@@ -19,6 +19,6 @@ export {
   type PacketSocketOptions,
   type ReceivedFrame,
 } from './packet-socket.ts'
-export { HIGHEST_TTL, ipOfSocketAddress, openRoutingSocket, socketAddress } from './routing-socket.ts'
+export { bindPriorityUdp, HIGHEST_TTL, ipOfSocketAddress, openRoutingSocket, socketAddress } from './routing-socket.ts'
 export { netlinkFault, packetSocketFault } from './socket-faults.ts'
 export { type WatchLinks, type WatchLinksOptions, watchLinks } from './watch-links.ts'

@@ -19,3 +19,6 @@ export const PACKET_AUXDATA = 8
 export const SOL_IPV6 = 41
 export const IPV6_JOIN_GROUP = 20
 export const IPV6_LEAVE_GROUP = 21
+export const SO_PRIORITY = 12
+/** The highest priority that needs no capability. */
+export const TC_PRIO_INTERACTIVE = 6

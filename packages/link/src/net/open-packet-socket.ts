@@ -10,12 +10,14 @@ import {
   AF_INET6,
   AF_PACKET,
   PACKET_AUXDATA,
+  SO_PRIORITY,
   SO_RCVBUF,
   SO_TIMESTAMPNS,
   SOCK_DGRAM,
   SOCK_RAW,
   SOL_PACKET,
   SOL_SOCKET,
+  TC_PRIO_INTERACTIVE,
 } from './linux.ts'
 import { Memberships } from './memberships.ts'
 import { loadNative, type NativeSocket } from './native.ts'
@@ -169,6 +171,7 @@ function bound(link: Link, etherType: number, buffer: number): NativeSocket {
     native = new Socket(AF_PACKET, SOCK_RAW, 0)
     native.attachFilter(frameFilter(etherType))
     native.setOption(SOL_SOCKET, SO_RCVBUF, buffer)
+    native.setOption(SOL_SOCKET, SO_PRIORITY, TC_PRIO_INTERACTIVE)
     native.setOption(SOL_SOCKET, SO_TIMESTAMPNS, 1)
     native.setOption(SOL_PACKET, PACKET_AUXDATA, 1)
     native.bind(packetAddress(link.index, etherType))

@@ -1,11 +1,10 @@
-/** IP sockets for the protocols that talk to routers: BGP, BFD and router advertisements. All options here need NET_RAW at most. */
+/** IP sockets that send ahead of bulk traffic: for BGP, BFD, router advertisements and gossip. All options here need NET_RAW at most. */
 import { type Family, familyOf, type Ip, ipBytes, ipFromBytes, putU16 } from '@clarion/inet'
-import { AF_INET6, SOCK_DGRAM, SOCK_RAW, SOL_IPV6, SOL_SOCKET } from './linux.ts'
+import { AF_INET6, SO_PRIORITY, SOCK_DGRAM, SOCK_RAW, SOL_IPV6, SOL_SOCKET, TC_PRIO_INTERACTIVE } from './linux.ts'
 import { loadNative, type NativeSocket } from './native.ts'
 
 const AF_INET = 2
 const SOCK_STREAM = 1
-const SO_PRIORITY = 12
 const SO_BINDTODEVICE = 25
 const SOL_IP = 0
 const IP_TOS = 1
@@ -14,7 +13,6 @@ const IPV6_UNICAST_HOPS = 16
 const IPV6_MULTICAST_HOPS = 18
 const IPV6_TCLASS = 67
 const IPPROTO_ICMPV6 = 58
-const TC_PRIO_INTERACTIVE = 6
 const NETWORK_CONTROL = 0xc0 // RFC 4594 §3.2
 /** A packet that arrives with this TTL has passed no router (RFC 5082). */
 export const HIGHEST_TTL = 255
@@ -39,6 +37,19 @@ export function openRoutingSocket(
     if (device !== undefined) socket.setOption(SOL_SOCKET, SO_BINDTODEVICE, new TextEncoder().encode(`${device}\0`))
     prepare(socket)
     return socket
+  } catch (error) {
+    socket.close()
+    throw error
+  }
+}
+
+/** Returns the descriptor of a bound UDP socket. Only this node's queue prefers its packets, which look as usual on the wire. */
+export function bindPriorityUdp(ip: Ip, port: number): number {
+  const socket = new (loadNative().Socket)(familyOf(ip) === 'ipv4' ? AF_INET : AF_INET6, SOCK_DGRAM, 0)
+  try {
+    socket.setOption(SOL_SOCKET, SO_PRIORITY, TC_PRIO_INTERACTIVE)
+    socket.bind(socketAddress(ip, port))
+    return socket.release()
   } catch (error) {
     socket.close()
     throw error

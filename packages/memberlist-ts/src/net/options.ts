@@ -24,6 +24,8 @@ export interface Hooks {
   pingComplete?(member: Member, roundTripMs: number, payload: Uint8Array | null): void
   /** The member has answered a probe of this node neither directly nor through others. */
   probeFailed?(name: string): void
+  /** An ack or a nack has arrived, however late or indirect, so packets pass in both directions. */
+  answered?(): void
 }
 
 export interface DelegateVersions {

@@ -9,12 +9,23 @@ const PORT_ATTEMPTS = 10 // for a port that is free for both
 const MOST_SOCKETS = 512 // including those that linger after their answer
 
 /** UDP and TCP on one address and port, by Node's sockets. */
-export const udpTcpTransport: TransportFactory = async (bind) => {
+export const udpTcpTransport: TransportFactory = (bind) => openTransport(bind, undefined)
+
+/** Returns the descriptor of a UDP socket that is bound to the address, or throws. The transport closes it. */
+export type OpenUdp = (bind: SocketAddress) => number
+
+/** The same on a UDP socket of the caller's, which can have options that Node does not offer, such as a priority. */
+export const udpTcpTransportWith =
+  (openUdp: OpenUdp): TransportFactory =>
+  (bind) =>
+    openTransport(bind, openUdp)
+
+async function openTransport(bind: SocketAddress, openUdp: OpenUdp | undefined): Promise<Transport> {
   for (let attempt = 1; ; attempt++) {
     const server = await listenTcp(bind)
     const port = portOf(server)
     try {
-      return transportOn(server, await bindUdp({ address: bind.address, port }), { address: bind.address, port })
+      return transportOn(server, await bindUdp({ address: bind.address, port }, openUdp), { address: bind.address, port })
     } catch (error) {
       await new Promise((closed) => server.close(closed))
       if (bind.port !== 0 || attempt === PORT_ATTEMPTS) throw error
@@ -89,15 +100,16 @@ function listenTcp({ address, port }: SocketAddress): Promise<Server> {
   })
 }
 
-function bindUdp({ address, port }: SocketAddress): Promise<UdpSocket> {
+function bindUdp({ address, port }: SocketAddress, openUdp: OpenUdp | undefined): Promise<UdpSocket> {
   return new Promise((resolve, reject) => {
+    const place = openUdp === undefined ? { address, port } : { fd: openUdp({ address, port }) }
     // All targets are addresses, so there is nothing to look up, and no wait for the next turn of the loop.
     const udp = createSocket({
       type: isIPv6(address) ? 'udp6' : 'udp4',
       lookup: (host, _options, callback) => callback(null, host, isIPv6(host) ? 6 : 4),
     })
     udp.once('error', reject)
-    udp.bind({ address, port, exclusive: true }, () => {
+    udp.bind({ ...place, exclusive: true }, () => {
       udp.off('error', reject)
       growReceiveBuffer(udp)
       resolve(udp)

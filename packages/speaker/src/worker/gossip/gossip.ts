@@ -20,6 +20,8 @@ const EXCHANGES_AT_ONCE = 32
 const EXCHANGE_TRIES = 10
 const EXCHANGE_AGAIN_MS = 500
 const EXCHANGE_MS = 1_000
+/** An exchange takes two round trips. Behind a full queue they take seconds, and a late answer still shows contact. */
+const CONTACT_MS = 4_000
 const CONFLICT_MS = 10_000
 const CONFLICT_FORGOTTEN_MS = 60_000
 const MOST_CONFLICTS = 100
@@ -88,9 +90,9 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
 
   const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve))
 
-  const exchange = async (address: string): Promise<boolean> => {
+  const exchange = async (address: string, withinMs = EXCHANGE_MS): Promise<boolean> => {
     const limit = new AbortController()
-    const cancel = clock.after(EXCHANGE_MS, () => limit.abort())
+    const cancel = clock.after(withinMs, () => limit.abort())
     const met = await list?.join([address], limit.signal).then(
       () => true,
       () => false,
@@ -100,7 +102,8 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
   }
 
   const others = (): readonly Member[] => (isStopped ? [] : (list?.members() ?? [])).filter(({ name }) => name !== node)
-  const contact = new Contact({ clock, probeIntervalMs: config.probeInterval, others, dial: exchange })
+  const dial = (address: string) => exchange(address, CONTACT_MS)
+  const contact = new Contact({ clock, probeIntervalMs: config.probeInterval, others, dial })
 
   const exchangeWithMembers = async () => {
     const left = others().map(({ address }) => address)
@@ -183,7 +186,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
             secretKeys: secretKey === undefined ? [] : [secretKey],
             config,
             clock,
-            hooks: { isFormerSelf, probeFailed: () => contact.noteFailedProbe(), pingComplete: () => contact.endDoubt() },
+            hooks: { isFormerSelf, probeFailed: () => contact.noteFailedProbe(), answered: () => contact.endDoubt() },
           })
           if (isStopped) {
             await opened.shutdown()
