@@ -154,6 +154,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    nodeUnhealthy:
+      enabled: true
+      labels:
+        severity: warning
     nodeLostRepeatedly:
       enabled: true
       labels:
@@ -299,6 +303,8 @@ speaker:
   standInDuringUpdates: true
   # Only in Clarion. Move a node's IPs when it is cordoned. With `false`, they stay until its speaker stops.
   moveOnCordon: true
+  # Only in Clarion. Move IPs away from a node whose kube-proxy or IP forwarding fails. With `false`, the fault is only reported.
+  moveWhenUnhealthy: true
   # Only in Clarion. The seconds within which each IP is announced again, for devices that forget it. 0 turns this off.
   announceEvery: 180
   # MetalLB's name for `announceEvery`. It counts if it is not 0, and `announceEvery` has its default.

@@ -154,6 +154,15 @@ export const CASES: readonly AlertCase[] = [
     summary: 'n2 is lost again and again',
   },
   {
+    alert: 'ClarionNodeUnhealthy',
+    series: `clarion_node_unhealthy${at('node="n2",reason="ForwardingOff",effect="RanksLast"')}`,
+    while: 1,
+    after: 0,
+    labels: { ...all, node: 'n2', reason: 'ForwardingOff' },
+    severity: 'warning',
+    summary: 'n2 is unhealthy: ForwardingOff',
+  },
+  {
     alert: 'ClarionNoLeader',
     series: `clarion_leader${at()}`,
     while: 0,

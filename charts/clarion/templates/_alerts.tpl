@@ -155,6 +155,19 @@
     description: Its heartbeats were lost three times or more in ten minutes. Check its cable and whether the machine stalls. The failover profile steady tolerates longer stalls.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionnodelostrepeatedly
 {{- end }}
+{{- if .Values.prometheus.prometheusRule.nodeUnhealthy.enabled }}
+- alert: ClarionNodeUnhealthy
+  expr: max by (namespace, job, node, reason) (clarion_node_unhealthy{reason!~"WaitsFor.*"}) == 1
+  for: 1m
+  {{- with .Values.prometheus.prometheusRule.nodeUnhealthy.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  annotations:
+    summary: "{{ "{{" }} $labels.node }} is unhealthy: {{ "{{" }} $labels.reason }}"
+    description: The node fails a health check of its speaker, so its IPs may have moved. The events of the Node name the fix.
+    runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionnodeunhealthy
+{{- end }}
 {{- if .Values.prometheus.prometheusRule.noLeader.enabled }}
 - alert: ClarionNoLeader
   expr: sum by (namespace, job) (clarion_leader) == 0 or max by (namespace, job) (clarion_gossip_members) unless on (namespace) clarion_leader

@@ -110,6 +110,10 @@ prometheus:
       enabled: true
       labels:
         severity: warning
+    nodeUnhealthy:
+      enabled: true
+      labels:
+        severity: warning
     nodeLostRepeatedly:
       enabled: true
       labels:
@@ -208,6 +212,7 @@ speaker:
   failoverReturnAfter: 90
   standInDuringUpdates: true
   moveOnCordon: true
+  moveWhenUnhealthy: true
   announceEvery: 180
   gratuitousARPInterval: 0
   extraArgs: []
@@ -383,6 +388,9 @@ prometheus:
     nodeLostRepeatedly:
       enabled:
       labels:
+    nodeUnhealthy:
+      enabled:
+      labels:
     noLeader:
       enabled:
       labels:
@@ -508,6 +516,7 @@ speaker:
   failoverReturnAfter:
   standInDuringUpdates:
   moveOnCordon:
+  moveWhenUnhealthy:
   announceEvery:
   gratuitousARPInterval:
   excludeInterfaces:

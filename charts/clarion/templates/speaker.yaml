@@ -88,6 +88,9 @@ spec:
             {{- if not $speaker.standInDuringUpdates }}
             - --stand-in-during-updates=false
             {{- end }}
+            {{- if not $speaker.moveWhenUnhealthy }}
+            - --move-when-unhealthy=false
+            {{- end }}
             {{- if not $speaker.moveOnCordon }}
             - --move-on-cordon=false
             {{- end }}

@@ -125,6 +125,14 @@ spec:
             summary: '{{ $labels.member }} is lost again and again'
             description: 'Its heartbeats were lost three times or more in ten minutes. Check its cable and whether the machine stalls. The failover profile steady tolerates longer stalls.'
             runbook_url: docs/monitoring.md#clarionnodelostrepeatedly
+        - alert: ClarionNodeUnhealthy
+          expr: max by (namespace, job, node, reason) (clarion_node_unhealthy{reason!~"WaitsFor.*"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: '{{ $labels.node }} is unhealthy: {{ $labels.reason }}'
+            description: 'The node fails a health check of its speaker, so its IPs may have moved. The events of the Node name the fix.'
+            runbook_url: docs/monitoring.md#clarionnodeunhealthy
         - alert: ClarionNoLeader
           expr: sum by (namespace, job) (clarion_leader) == 0 or max by (namespace, job) (clarion_gossip_members) unless on (namespace) clarion_leader
           for: 2m

@@ -10,6 +10,7 @@ import type {
   EffectRefusal,
   EndpointView,
   Labels,
+  NodeHealth,
   NodeView,
   Outcome,
   QuotaView,
@@ -43,6 +44,8 @@ export interface ClusterFacts {
   readonly sessions?: Sessions | undefined
   /** The waits that speakers report, by node. They are read, and their changes are told, together with the sessions. */
   readonly waits?: ReadonlyMap<string, SpeakerWait> | undefined
+  /** The verdicts of speakers on their own nodes, which are read like the waits. A healthy node has none. */
+  readonly health?: ReadonlyMap<string, NodeHealth> | undefined
   /** The server's reason for each Service whose writes the cluster refuses, as the controller reports it. */
   readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
   /** The living nodes that a controller with early marking cannot reach, as it reports them. */

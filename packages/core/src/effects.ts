@@ -2,10 +2,12 @@
  * All writes to the cluster, as values. A decision is a list of effects per Service; they are done in order, and the first refused one ends
  * them (the Service is planned again then).
  */
+
 import type { Ip } from '@clarion/inet'
 import type { ConditionType } from './conditions.ts'
 import type { ConfigObjects } from './config/objects.ts'
 import type { ConditionView, Holder, PortText, Rest, ServiceKey, ServiceView, Sharing, SpeakerWait } from './facts.ts'
+import type { NodeHealth } from './node-health.ts'
 import type { SessionReport } from './route/reach.ts'
 
 export type Effect = ClaimEffect | ServiceEffect | OperatorEffect
@@ -208,6 +210,7 @@ export type OperatorEffect =
   | WriteQuotaStatus
   | WriteConfigurationState
   | RecordOperatorEvent
+  | RecordNodeEvent
   | MakeGossipSecret
   | KeepConfig
   | ListDormantPeers
@@ -314,6 +317,7 @@ export interface WriteConfigurationState {
   /** The BGP sessions of a speaker. Each becomes a condition. */
   readonly sessions?: readonly SessionReport[] | undefined
   readonly wait?: SpeakerWait | undefined
+  readonly health?: NodeHealth | undefined
   /** The nodes that a speaker reports as lost. */
   readonly lostNodes?: readonly string[] | undefined
   /** A speaker sees no gossip Secret. The controller may not read the Secret, so only this tells it. */
@@ -346,6 +350,12 @@ export interface KeepConfig {
 export interface ListDormantPeers {
   readonly do: 'list-dormant-peers'
   readonly peers: readonly string[]
+}
+
+/** An event on the speaker's own Node. */
+export interface RecordNodeEvent extends Pick<RecordOperatorEvent, 'type' | 'reason' | 'message'> {
+  readonly do: 'record-node-event'
+  readonly node: string
 }
 
 /** An event that concerns no single Service, on the controller's ConfigurationState; the sentence is for the operator. */

@@ -164,6 +164,7 @@ export type {
   NamedCondition,
   Outcome,
   RecordEvent,
+  RecordNodeEvent,
   RecordOperatorEvent,
   RemoveCondition,
   RestClaim,
@@ -207,6 +208,15 @@ export { choosePods, type MarkingScope, type PodChoice } from './mark/choose-pod
 export type { BackendSlice, MarkingFacts, PodRef } from './mark/facts.ts'
 export { LOSS_VERDICTS, type Loss, Losses, type LossVerdict, type ProbeAnswer, type ProbeTry } from './mark/losses.ts'
 export { findLostNodes, type LostReport, NO_LOST_REPORT } from './mark/report-lost.ts'
+export {
+  type BootWait,
+  describeHealth,
+  HEALTH_EFFECTS,
+  HEALTH_REASONS,
+  type HealthReason,
+  isBootWait,
+  type NodeHealth,
+} from './node-health.ts'
 export { Pool, type PoolCounters, poolCounters } from './pools/pool.ts'
 export { whyNotForNamespace } from './pools/service-allocation.ts'
 export {

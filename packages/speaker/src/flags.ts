@@ -137,6 +137,13 @@ export const SPEAKER_FLAGS = {
     parse: boolean,
     about: 'report nodes whose heartbeats have stopped, for a controller with --mark-pods-of-lost-nodes',
   } as Flag<boolean>,
+  'move-when-unhealthy': {
+    env: 'CLARION_MOVE_WHEN_UNHEALTHY',
+    default: true,
+    parse: boolean,
+    about:
+      'give up IPs and lower BGP routes while kube-proxy or forwarding fails here and works on another node; false only reports it',
+  } as Flag<boolean>,
   'wait-for-proxy': {
     env: 'CLARION_WAIT_FOR_PROXY',
     default: true,

@@ -154,6 +154,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
         failoverReturnAfter: { anyOf: [seconds(1), oneOf('never')] },
         standInDuringUpdates: flag,
         moveOnCordon: flag,
+        moveWhenUnhealthy: flag,
         announceEvery: seconds(0),
         gratuitousARPInterval: orNull(seconds(0)),
         excludeInterfaces: fields({ enabled: flag }),

@@ -63,7 +63,10 @@ const MOVES: Readonly<Record<Because, string>> = {
   MemberLost: 'The former owner stopped responding.',
   MemberLeft: 'The former owner’s speaker shut down.',
   MemberJoined: 'A speaker joined whose node ranks higher.',
-  HolderUnfit: 'The former owner is cordoned, has lost its pod network or its route to the clients, or is no longer eligible.',
+  HolderUnhealthy:
+    'The former owner keeps failing a health check that the new owner passes. The events of its Node name the check.',
+  HolderUnfit:
+    'The former owner is cordoned or isolated, has lost its pod network or its route to the clients, or is no longer eligible.',
   PodsTerminating: 'All pods of a `Local` Service on the former owner are terminating, and the new owner has a ready one.',
   BetterCandidate: 'The IP failed back to a node that ranks higher.',
   Vacant: 'No node announced the IP.',

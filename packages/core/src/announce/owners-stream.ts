@@ -1,9 +1,3 @@
-/**
- * `/owners` of a speaker: an answer without end, one JSON object per line. The first lines say everything, later ones only what has changed.
- * It names the addresses of the speaker's own node and the moves to it, and with `?all` those of every node on its links.
- *
- * Speakers before 0.3.0 answer 404. As in speaker-state.ts, fields and values are only added. Times are RFC 3339.
- */
 import type { AddressState, LinkState, SpeakerState, STATE_VERSION } from './speaker-state.ts'
 
 /** A line comes at least so often, so that a client notices a dead speaker. */
@@ -34,6 +28,7 @@ export interface SpeakerSummary {
   readonly lost: readonly { readonly node: string; readonly since: string }[]
   /** As in `/state`. */
   readonly losses?: SpeakerState['losses']
+  readonly health?: SpeakerState['health']
   /** Its history of moves begins at this time. Null: it keeps none. */
   readonly movesSince: string | null
 }

@@ -4,6 +4,7 @@
  *
  * The client may be of another version. Within v1 fields and values are only added: ignore unknown ones.
  */
+import type { NodeHealth } from '../node-health.ts'
 import type { Standing } from './explain.ts'
 import type { UnansweredWords } from './unanswered.ts'
 import type { NodeLosses } from './unsteady.ts'
@@ -37,6 +38,8 @@ export interface SpeakerState extends Said {
   readonly members: Some<string> | null
   /** Addresses of speakers that still use a former gossip key: they know no other. Missing before 0.2.0. */
   readonly onFormerKey?: readonly string[] | undefined
+  /** The verdict on its node. It is missing while the node is healthy, and before 0.10.0. */
+  readonly health?: NodeHealth | undefined
   /** Other nodes whose heartbeats this speaker hears. Missing before 0.2.0, and where it sends none. */
   readonly heartbeatsFrom?: Some<string> | undefined
   /** HeartbeatsNotHeard: living members with a card in the subnet of an interface, unheard there. Missing before 0.3.0. */

@@ -2,6 +2,7 @@
  * Why no node answers for a Service: one reason, one sentence and one remedy for each case. The speaker's log, the condition
  * clarion.dev/Announced and the command line use them.
  */
+import { HEALTH_WORDS } from '../node-health.ts'
 import type { Announcement, Interfaces, NotAnnounced } from './announce.ts'
 import type { OutOfTheRunning } from './candidates.ts'
 import { elect } from './elect.ts'
@@ -70,14 +71,8 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
     'it comes before the owner',
     'nothing: it takes the address when the owner has heard it for 90 s. If it does not: clarion doctor',
   ],
-  WaitsForProxy: [
-    'the node has just booted, and its service proxy is not ready',
-    'nothing: the speaker waits for the service proxy for at most 30 s',
-  ],
-  WaitsForCNIAgent: [
-    'the node has had Cilium’s taint since its boot, so it gets traffic only if no other node can',
-    'check Cilium’s agent on the node, and its operator; without Cilium, remove the taint node.cilium.io/agent-not-ready',
-  ],
+  WaitsForProxy: HEALTH_WORDS.WaitsForProxy,
+  WaitsForCNIAgent: HEALTH_WORDS.WaitsForCNIAgent,
   NoSpeaker: [
     'its speaker is not in the gossip cluster',
     'check the node’s power and cable, then that its speaker runs, and read the speaker’s log',

@@ -68,6 +68,8 @@ export function performInFolder(effect: Effect, on: FolderWriter): Promise<Outco
     case 'record-event':
     case 'record-operator-event':
       return on.events.record(effect)
+    case 'record-node-event':
+      return Promise.resolve(DONE) // The speaker's log has the same news.
     case 'make-gossip-secret':
       return Promise.resolve(refuse('Forbidden', 'a cluster that is a folder brings its own Secret'))
     case 'list-dormant-peers':

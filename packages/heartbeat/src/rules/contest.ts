@@ -32,13 +32,17 @@ export interface Speaker {
   readonly isolated: boolean
   /** Gossip connects it with another node. */
   readonly gossips?: boolean | undefined
+  /** health.ts explains these two. */
+  readonly passes?: number | undefined
+  readonly sick?: boolean | undefined
   /** This is a fact of its link. */
   readonly lacksIpv6?: boolean | undefined
+  /** The highest resourceVersion that its watches have reached. A speaker with older facts takes no address back. */
   readonly revision: bigint
 }
 
 export const isSameState = (a: Speaker, b: Speaker): boolean =>
-  a.ready === b.ready && a.leaving === b.leaving && a.isolated === b.isolated && a.lacksIpv6 === b.lacksIpv6
+  a.ready === b.ready && a.leaving === b.leaving && a.isolated === b.isolated && a.sick === b.sick && a.lacksIpv6 === b.lacksIpv6
 
 /** One link, from the view of the rules. */
 export interface LinkView {
@@ -60,6 +64,7 @@ export type TakeCause =
   | 'HolderLost'
   | 'HolderLeaving'
   | 'HolderUnfit' // cordoned, unavailable, without a route, or no candidate any more
+  | 'HolderUnhealthy' // it keeps failing a health check that this node passes
   | 'PodsTerminating'
   | 'WorseLink' // isolated, without IPv6, or a worse card of this node
   | 'BetterCandidate' // first in the order, and steady for long enough

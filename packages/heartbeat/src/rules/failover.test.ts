@@ -241,7 +241,7 @@ test.each([true, false])('a speaker that gossip leaves alone is isolated, unless
   rules.heartbeat(LINK, { ...beat(now, [HELD]), gossips: true, leaving }, MAC, now, now)
   rules.gossip({ isAlive: (node) => node === 'a', isAlone: () => true }, now)
   rules.tick(now)
-  expect([rules.isIsolated, rules.isWorseThanOthers(now)]).toEqual([!leaving, !leaving])
+  expect(rules.judgeHealth(false, now)).toEqual(leaving ? undefined : { reason: 'Isolated', effect: 'RanksLast' })
 })
 
 test('while many heartbeats are read, a speaker sends its own in time', () => {

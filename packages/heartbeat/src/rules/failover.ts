@@ -5,12 +5,14 @@
  *     perform(failover.heartbeat(link, beat, mac, at, now))      another speaker is heard, and may hold an address of ours
  *     perform(failover.tick(now))                                 a member is lost: we take what it held
  */
+
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { ByGossip, Common, FailoverLink, GossipMembers } from './common.ts'
 import { type AddressCandidates, type ElectionOptions, isSameState, type Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { Failbacks } from './failbacks.ts'
+import { type Check, Health, type HealthVerdict } from './health.ts'
 import { chooseIntervals, type LinkLoad, type SlowLink } from './intervals.ts'
 import { hasWayBeside, isIsolated, listStaying, type Surroundings } from './isolation.ts'
 import { Probes } from './lan/probes.ts'
@@ -21,7 +23,7 @@ import { LONG_AGO } from './timing.ts'
 /** With so many heard nodes, the replaced ones are forgotten. */
 const MOST_HEARD = 1_000
 
-export interface FailoverOptions extends ElectionOptions {
+export interface FailoverOptions extends Omit<ElectionOptions, 'lacksCniAgent'> {
   readonly node: NodeId
   /** `intervalMs` is that of the profile. */
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot' | 'intervalMs'>
@@ -29,6 +31,8 @@ export interface FailoverOptions extends ElectionOptions {
   readonly electsByHeartbeat: boolean
   /** Verdicts must be fast even while no address is announced. */
   readonly reportsLostNodes?: boolean | undefined
+  /** False: a failed health check is only reported. */
+  readonly movesWhenUnhealthy?: boolean | undefined
 }
 
 export type EntryChange =
@@ -49,6 +53,7 @@ export class Failover {
   readonly #byGossip = new Map<Ip, ByGossip>()
   readonly #common: { -readonly [K in keyof Common]: Common[K] }
   readonly #intervalMs: number
+  readonly #health: Health
   #members: GossipMembers = { isAlive: () => false }
   /** Nodes whose heartbeats were heard, while gossip does not tell which speakers send them. */
   readonly #heard = new Set<NodeId>()
@@ -59,12 +64,25 @@ export class Failover {
   readonly #touched = new Set<Ip>()
   #effects: HeartbeatEffect[] = []
 
-  constructor({ node, heartbeat, electsByHeartbeat, reportsLostNodes = false, ...options }: FailoverOptions) {
+  constructor({
+    node,
+    heartbeat,
+    electsByHeartbeat,
+    reportsLostNodes = false,
+    movesWhenUnhealthy = true,
+    ...options
+  }: FailoverOptions) {
     this.#intervalMs = heartbeat.intervalMs
+    this.#health = new Health(movesWhenUnhealthy)
     this.#common = {
       self: { node, ready: false, leaving: false, isolated: false, revision: 0n },
       heartbeat,
-      options: { ...options, hasWayBeside: (other) => hasWayBeside(this.#around, other) },
+      options: {
+        ...options,
+        hasWayBeside: (other) => hasWayBeside(this.#around, other),
+        awaitsProxy: (address) => this.#health.bootWait === 'WaitsForProxy' || options.awaitsProxy?.(address) === true,
+        lacksCniAgent: () => this.#health.bootWait === 'WaitsForCNIAgent',
+      },
       table: this.#table,
       byGossip: this.#byGossip,
       electsByHeartbeat,
@@ -97,6 +115,15 @@ export class Failover {
     this.#become(news)
     return this.#done()
   }
+
+  bootWait(wait: Health['bootWait']): readonly HeartbeatEffect[] {
+    const isNews = wait !== this.#health.bootWait
+    this.#health.bootWait = wait
+    return this.touch(isNews ? this.#table.keys() : [])
+  }
+
+  /** The next tick tells the others. */
+  failedChecks = (failed: readonly Check[], now: number): void => this.#health.setFailed(failed, now)
 
   table(changes: readonly EntryChange[], now: number): readonly HeartbeatEffect[] {
     for (const change of changes) {
@@ -152,6 +179,7 @@ export class Failover {
       this.#followGossipInAll(now)
     }
     this.#links.get(link)?.heartbeat(beat, from, at, now)
+    if (beat.kind === 'beat' && beat.node !== this.#common.self.node) this.#health.compareWith(beat, now)
     if (this.#members.sendsHeartbeats === undefined && !this.#heard.has(beat.node)) this.#addHeard(beat.node, now)
     return this.#done()
   }
@@ -192,9 +220,11 @@ export class Failover {
     this.#pace()
     this.#become({
       isolated: isIsolated(this.#around, now),
+      passes: this.#health.passes,
+      sick: this.#health.isSick(now) || undefined,
       gossips: this.#members.isAloneWith?.(this.#common.self.node) === false,
     })
-    if (this.isIsolated) this.#common.failbacks.isolatedAt = now
+    if (this.#common.self.isolated || this.#health.isWorse(now)) this.#common.failbacks.unhealthyAt = now
     for (const link of this.#links.values()) link.tick(now)
     this.standIns.tick(now)
     return this.#done()
@@ -241,13 +271,13 @@ export class Failover {
   /** Whether another node was ever heard on the link. */
   isShared = (link: number): boolean => (this.#links.get(link)?.members.heardAt ?? LONG_AGO) !== LONG_AGO
 
-  get isIsolated(): boolean {
-    return this.#common.self.isolated
+  /** `isWayDown`: the link of the gossip address has no carrier, which also counts for a device without heartbeats. */
+  judgeHealth(isWayDown: boolean, now: number): HealthVerdict | undefined {
+    if (!isWayDown && !this.#common.self.isolated) return this.#health.judge(undefined, now)
+    // Two nodes that lose each other are both isolated, and neither is the worse way to the pods.
+    const isWorse = isWayDown || listStaying(this.#around, now).some(({ beat }) => !beat.isolated)
+    return this.#health.judge(isWorse ? 'RanksLast' : 'NoBetterNode', now)
   }
-
-  /** Two nodes that lose each other are both isolated, and neither is the worse way to the pods. */
-  isWorseThanOthers = (now: number): boolean =>
-    this.isIsolated && listStaying(this.#around, now).some(({ beat }) => !beat.isolated)
 
   /** MACs of speakers that may answer for the address: their heartbeats name it, or their list of addresses is not complete here. */
   mayAnswer(address: Ip): ReadonlySet<Mac> {
@@ -337,6 +367,7 @@ export class Failover {
     this.#common.self = next
     for (const link of isSameState(self, next) ? [] : this.#links.values()) link.beatNow()
     for (const link of next.ready !== self.ready ? this.#links.values() : []) link.touchAll()
+    for (const link of next.revision > self.revision ? this.#links.values() : []) link.touchNew()
   }
 
   get #wayLink(): LinkRules | undefined {

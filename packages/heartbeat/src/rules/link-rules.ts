@@ -204,6 +204,9 @@ export class LinkRules implements LinkView {
     for (const address of addresses) this.#agenda.due.add(address)
   }
 
+  /** Only older facts may have kept this speaker from correcting a new address. */
+  touchNew = (): void => this.touchSoon(this.#waits.listNew())
+
   /** This speaker has become ready, or the link has its carrier. What MetalLB's rule gives it now may have a holder that it has not heard of. */
   touchAll(): void {
     this.#isJustBack = true

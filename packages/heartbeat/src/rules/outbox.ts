@@ -122,9 +122,20 @@ export class Outbox {
   /** Another member's own state, passed on. */
   #about(of: LinkMember, now: number): Partial<Heartbeat> {
     const { node, linkIndex, frameAt } = of
-    const { ready, leaving, isolated, lacksIpv6, revision } = of.beat
+    const { ready, leaving, isolated, passes, sick, lacksIpv6, revision } = of.beat
     const report = { node, linkIndex, ageMs: now - frameAt, arrives: true, heard: true, suspect: false }
-    return { ready, leaving, isolated, lacksIpv6, revision, reports: [report], address: undefined, restart: undefined }
+    return {
+      ready,
+      leaving,
+      isolated,
+      passes,
+      sick,
+      lacksIpv6,
+      revision,
+      reports: [report],
+      address: undefined,
+      restart: undefined,
+    }
   }
 
   #header(kind: HeartbeatKind, { size, digest }: HoldSet): Heartbeat {

@@ -6,6 +6,7 @@
 import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { Contest, Step, TakeCause } from './contest.ts'
+import { isHealthier } from './health.ts'
 import type { LinkMember } from './member.ts'
 import {
   betterCandidatesMs,
@@ -75,12 +76,17 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   if (absent !== undefined) return undefined // No client uses the stand-in's node, and the stand-in itself judges the absent one.
   const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
   if (options.awaitsProxy?.(entry.address) || (servesWorse && entry.candidates.includes(node))) return undefined
+  if (beat.sick && !beat.isolated && isWanted(contest, node)) return relieves(contest, holder) ? 'HolderUnhealthy' : undefined
   if (isUnwanted(contest, holder)) return entry.terminating?.includes(node) ? 'PodsTerminating' : 'HolderUnfit'
   if (hasWorseLink(contest, holder)) return 'WorseLink'
   const staysForNow = entry.unavailable?.includes(node)
   const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
   return !staysForNow && isBest && me.revision >= beat.revision ? 'BetterCandidate' : undefined
 }
+
+/** A node with the same fault may only become sick a moment later, so a better rank is not enough. */
+const relieves = ({ me, entry }: Contest, { beat }: LinkMember): boolean =>
+  isHealthier(me, beat) && handicapOf(entry, me) < handicapOf(entry, beat) && !entry.terminating?.includes(me.node)
 
 /**
  * Whether the operator's objects take the address from its holder, which takes effect at once. The holder must come to the same result, or

@@ -85,6 +85,17 @@ export const GOSSIP_MEETS_WITHIN_MS = 5_000
 /** The link has worked for this long, and no better hold was heard, so our holds are not in doubt any more. */
 export const CONFIRMED_AFTER_INTERVALS = 15
 
+// Health
+
+/** Forwarding is read every 2 s. So after a fault of all nodes, each has noticed it before the first one is sick. */
+export const FORWARDING_PATIENCE_MS = 6_000
+/** A restart of kube-proxy or of an API server takes less, and the kernel's rules serve meanwhile. */
+export const PROXY_PATIENCE_MS = 30_000
+/** A failure without a better node is reported this much later, so that the comparison with the others has its result first. */
+export const LATE_REPORT_MS = 3_000
+/** A better node counts for this long after its last heartbeat, so that a pause of its speaker does not start the patience again. */
+export const BETTER_NODE_COUNTS_MS = 5_000
+
 // The kernel of an absent speaker
 
 /** The kernel gets a probe this long after its last sign of life. */

@@ -77,6 +77,9 @@ export class Waits {
   /** The node that held the address when the carrier went, for as long as the address waits for it. */
   formerHolderOf = (address: Ip): NodeId | undefined => this.#formerHolders.get(address)
 
+  /** The addresses that may still be corrected. */
+  listNew = (): Iterable<Ip> => this.#newUntil.keys()
+
   // Events
 
   /** Another speaker has just taken an address that had no holder. It may only have learnt of it earlier, and no client has a connection yet. */
@@ -136,12 +139,12 @@ export class Waits {
 
   #mayFailBack({ entry: { address }, options }: Contest, { other }: Step, now: number): boolean {
     if (now < (this.#newUntil.get(address) ?? LONG_AGO)) return true
-    const { candidateSince, isolatedAt } = this.#failbacks
+    const { candidateSince, unhealthyAt } = this.#failbacks
     const steadySince = Math.max(
       other?.heardSince ?? now,
       this.#link.reception.carrierSince,
       candidateSince.get(address) ?? now,
-      isolatedAt,
+      unhealthyAt,
     )
     return now - steadySince >= options.returnAfterMs && this.#failbacks.takeTurn(now)
   }

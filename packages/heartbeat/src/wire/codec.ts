@@ -42,6 +42,7 @@ const ISOLATED = 4
 const HAS_NONCE = 8
 const LACKS_IPV6 = 16
 const GOSSIPS = 32
+const SICK = 64
 
 const ARRIVES = 0x8000
 const HEARD = 0x4000
@@ -78,6 +79,7 @@ export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authe
     (heartbeat.isolated ? ISOLATED : 0) |
     (heartbeat.lacksIpv6 ? LACKS_IPV6 : 0) |
     (heartbeat.gossips ? GOSSIPS : 0) |
+    (heartbeat.sick ? SICK : 0) |
     (heartbeat.nonce === undefined ? 0 : HAS_NONCE)
   b[3] = signing.length
   putU16(b, 6, heartbeat.intervalMs)
@@ -171,6 +173,7 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     ...parts,
     ...((flags & LACKS_IPV6) !== 0 && { lacksIpv6: true }),
     ...((flags & GOSSIPS) !== 0 && { gossips: true }),
+    ...((flags & SICK) !== 0 && { sick: true }),
   }
 }
 

@@ -12,6 +12,9 @@ export type BootId = string
  */
 export type HeartbeatKind = 'beat' | 'ask' | 'echo' | 'list'
 
+/** The health checks of a node, each by the name of its failure. */
+export const CHECK_BITS = { ForwardingOff: 1, ProxyUnhealthy: 2, ClusterViewStale: 4 } as const
+
 /** The state of a speaker and of the sending link. The sender is a link of a node, not the node. */
 export interface Heartbeat {
   readonly kind: HeartbeatKind
@@ -22,6 +25,10 @@ export interface Heartbeat {
   readonly isolated: boolean
   /** Gossip connects it with another node. Speakers before 0.5 do not say so. */
   readonly gossips?: boolean | undefined
+  /** The CHECK_BITS of the checks that its node passes. Speakers before 0.10 make none. */
+  readonly passes?: number | undefined
+  /** It keeps failing a check that another node passes. Speakers before 0.10 ignore that, so they take nothing from it. */
+  readonly sick?: boolean | undefined
   /** The sending link has no IPv6 address at all, so its kernel drops IPv6 packets. */
   readonly lacksIpv6?: boolean | undefined
   /** From the UID of Service default/kubernetes, 16 hexadecimal digits. */

@@ -1,3 +1,3 @@
 export * from './codec.ts'
-export type * from './heartbeat.ts'
+export * from './heartbeat.ts'
 export { MOST_IN_PART, MOST_REQUESTED } from './parts.ts'

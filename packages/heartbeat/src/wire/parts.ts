@@ -7,6 +7,7 @@
  *     4, restart:                            | the node's own address, 4 or 16 |
  *     5, stand-ins:                          | absent node, 8 | a bit for each hold of this frame, the first one highest, 5 | …
  *     6, address:                            | the node's own address, 4 or 16 |
+ *     7, health:                             | a bit for each check that passes, 1 |
  */
 import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, putU16, u8, u16 } from '@clarion/inet'
 import type { Heartbeat, Hold, IgnoredAnnouncement, NodeId } from './heartbeat.ts'
@@ -19,6 +20,7 @@ const REQUESTED = 3
 const RESTART = 4
 const STAND_INS = 5
 const ADDRESS = 6
+const HEALTH = 7
 const NODE_ID = 8
 const STAND_IN = NODE_ID + 5
 const IS_IPV6 = 0x80
@@ -32,10 +34,18 @@ export const MOST_REQUESTED = 8
 /** The same for nodes that the sender stands in for. */
 export const MOST_ABSENT = 8
 
-type Parts = Pick<Heartbeat, 'ignored' | 'left' | 'requested' | 'restart' | 'address' | 'holds'>
+type Parts = Pick<Heartbeat, 'ignored' | 'left' | 'requested' | 'restart' | 'address' | 'passes' | 'holds'>
 
 /** Empty without optional parts: the heartbeat is then the same as that of older speakers. */
-export function encodeParts({ ignored = [], left = [], requested = [], restart, address: own, holds }: Parts): Uint8Array {
+export function encodeParts({
+  ignored = [],
+  left = [],
+  requested = [],
+  restart,
+  address: own,
+  passes,
+  holds,
+}: Parts): Uint8Array {
   const others = left.map((one) => ({ ...one, times: 0 }))
   const addresses = requested.slice(0, MOST_REQUESTED).flatMap((address) => {
     const bytes = ipBytes(address)
@@ -48,6 +58,7 @@ export function encodeParts({ ignored = [], left = [], requested = [], restart, 
     ...encodePart(RESTART, restart === undefined ? [] : [...ipBytes(restart)]),
     ...encodePart(STAND_INS, standInsOf(holds)),
     ...encodePart(ADDRESS, own === undefined ? [] : [...ipBytes(own)]),
+    ...encodePart(HEALTH, passes === undefined ? [] : [passes]),
   ])
 }
 
@@ -102,6 +113,7 @@ function decodePart(part: number, body: Uint8Array, holds: readonly Hold[]): { [
   if (part === REQUESTED) return { requested: addressesIn(body) }
   if (part === RESTART) return { restart: ipFromBytes(body) }
   if (part === ADDRESS) return { address: ipFromBytes(body) }
+  if (part === HEALTH) return { passes: u8(body, 0) }
   if (part === STAND_INS) return { holds: withStandIns(body, holds) }
   return {}
 }

@@ -1,4 +1,4 @@
-import type { PodRef, RecordEvent, RecordOperatorEvent } from '@clarion/core'
+import type { PodRef, RecordEvent, RecordNodeEvent, RecordOperatorEvent } from '@clarion/core'
 import type { PlainObject } from '../plain.ts'
 import { keyParts, seconds } from '../plain.ts'
 import type { CoreV1Event, Written } from './core-types.ts'
@@ -13,7 +13,7 @@ interface RecordPodEvent extends Pick<RecordEvent, 'type' | 'reason' | 'message'
   readonly pod: PodRef
 }
 
-export type AnyEvent = RecordEvent | RecordOperatorEvent | RecordPodEvent
+export type AnyEvent = RecordEvent | RecordNodeEvent | RecordOperatorEvent | RecordPodEvent
 
 /** The object that an event is about. */
 export interface EventAbout {
@@ -24,10 +24,13 @@ export interface EventAbout {
   readonly uid?: string
 }
 
-/** A Service, a pod, or the controller's ConfigurationState in its `namespace` for an event about no single Service. */
+/** A Service, a pod, a Node, or the controller's ConfigurationState in its `namespace` for an event about no single Service. */
 export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   if (event.do === 'record-event') return { apiVersion: 'v1', kind: 'Service', ...keyParts(event.service), uid: event.uid }
   if (event.do === 'record-pod-event') return { apiVersion: 'v1', kind: 'Pod', ...event.pod }
+  // The kubelet also writes the name as the uid, and `kubectl describe node` looks for that.
+  if (event.do === 'record-node-event')
+    return { apiVersion: 'v1', kind: 'Node', namespace: 'default', name: event.node, uid: event.node }
   return { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState', namespace, name: 'controller' }
 }
 
@@ -49,7 +52,7 @@ export function eventObject(
     apiVersion: 'v1',
     kind: 'Event',
     metadata: { name, namespace: about.namespace },
-    involvedObject: { ...about },
+    involvedObject: { ...about, ...(about.kind === 'Node' && { namespace: '' }) },
     type: event.type,
     reason: event.reason,
     message,

@@ -1,5 +1,10 @@
 import {
   bgpWords,
+  describeHealth,
+  HEALTH_EFFECTS,
+  HEALTH_REASONS,
+  isBootWait,
+  type NodeHealth,
   type ServiceKey,
   type SessionReport,
   SPEAKER_WAITS,
@@ -55,6 +60,7 @@ export function configurationStateObject(
     warnings,
     sessions = [],
     wait,
+    health,
     lostNodes = [],
     lacksGossipSecret = false,
     unanswered = new Map(),
@@ -89,6 +95,7 @@ export function configurationStateObject(
           one.since === undefined ? dated(sessionCondition(one, since)) : sessionCondition(one, one.since),
         ),
         ...(wait === undefined ? [] : [dated(waitingCondition(wait, since))]),
+        ...(health === undefined || isBootWait(health.reason) ? [] : [dated(unhealthyCondition(health, since))]),
         ...(lacksGossipSecret ? [dated(secretMissingCondition(since))] : []),
         ...(lostNodes.length > 0 ? [dated(nodesCondition(NODES_LOST, 'NotHeard', lostNodes, since))] : []),
         ...(blockedNodes.length > 0 ? [dated(nodesCondition(NODES_BLOCKED, 'PortBlocked', blockedNodes, since))] : []),
@@ -151,6 +158,7 @@ export interface SpeakerReport {
   readonly unanswered: ReadonlyMap<ServiceKey, string>
   readonly lacksGossipSecret: boolean
   readonly wait: SpeakerWait | undefined
+  readonly health: NodeHealth | undefined
 }
 
 /** Returns undefined for the controller's object. */
@@ -161,7 +169,8 @@ export function viewSpeakerReport({ metadata, status }: ConfigurationStateObject
   const unanswered = readServicesCondition(UNANSWERED, status.conditions)
   const lacksGossipSecret = status.conditions.some(({ type }) => type === SECRET_MISSING)
   const wait = SPEAKER_WAITS.find((one) => status.conditions.some(({ type, reason }) => type === WAITING && reason === one))
-  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret, wait }
+  const health = readHealth(status.conditions, wait)
+  return { node, sessions: sessions.length > 0 ? sessions : undefined, unanswered, lacksGossipSecret, wait, health }
 }
 
 /** The controller reports this in its ConfigurationState, beside the verdict. */
@@ -243,6 +252,23 @@ const WAITING = 'clarion.dev/Waiting'
 /** The condition exists only while it is True. */
 function waitingCondition(wait: SpeakerWait, since: number): PlainObject {
   return { type: WAITING, status: 'True', reason: wait, message: bgpWords(wait).message, lastTransitionTime: seconds(since) }
+}
+
+const UNHEALTHY = 'clarion.dev/NodeUnhealthy'
+
+/** The condition exists only while it is True. The CRD has no field for the effect, so the message begins with it. */
+function unhealthyCondition(health: NodeHealth, since: number): PlainObject {
+  const message = `${health.effect}: ${describeHealth(health).message}`
+  return { type: UNHEALTHY, status: 'True', reason: health.reason, message, lastTransitionTime: seconds(since) }
+}
+
+/** The waits after a boot stand in the condition Waiting, where release 0.9 writes and reads them too. */
+function readHealth(conditions: readonly z.output<typeof condition>[], wait: SpeakerWait | undefined): NodeHealth | undefined {
+  const written = conditions.find(({ type }) => type === UNHEALTHY)
+  const reason = HEALTH_REASONS.find((one) => one === written?.reason)
+  const effect = HEALTH_EFFECTS.find((one) => written?.message.startsWith(`${one}:`))
+  if (reason !== undefined && effect !== undefined) return { reason, effect }
+  return isBootWait(wait) ? { reason: wait, effect: 'RanksLast' } : undefined
 }
 
 const NODES_LOST = 'clarion.dev/NodesLost'

@@ -15,6 +15,7 @@ import type {
   IPAddressPoolSpec,
   L2AdvertisementSpec,
   Labels,
+  NodeHealth,
   NodeView,
   QuotaView,
   ReservationView,
@@ -71,6 +72,7 @@ export class ApiFacts implements ClusterFacts {
   readonly passwords = new Map<string, PasswordRead>()
   readonly nodesWithoutGossipSecret = new Set<string>()
   readonly waits = new Map<string, SpeakerWait>()
+  readonly health = new Map<string, NodeHealth>()
   sessions: Sessions | undefined
   refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   blockedNodes: readonly string[] | undefined
@@ -288,8 +290,9 @@ export class ApiFacts implements ClusterFacts {
     for (const key of this.#announcers.setUnanswered(node, view?.unanswered)) this.#options.changed({ kind: 'announced', key })
     if (view?.lacksGossipSecret) this.nodesWithoutGossipSecret.add(node)
     else this.nodesWithoutGossipSecret.delete(node)
-    if (isDeepStrictEqual(view?.sessions, before?.sessions) && view?.wait === before?.wait) return
+    if (isDeepStrictEqual([view?.sessions, view?.wait, view?.health], [before?.sessions, before?.wait, before?.health])) return
     set(this.waits, node, view?.wait)
+    set(this.health, node, view?.health)
     set(this.#sessions, node, view?.sessions)
     this.#options.changed({ kind: 'sessions' })
   }

@@ -51,6 +51,7 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
     case 'remove-condition':
       return writeCondition(effect, on)
     case 'record-event':
+    case 'record-node-event':
     case 'record-operator-event':
       return on.events.record(effect)
     case 'make-gossip-secret':

@@ -49,6 +49,7 @@ export interface SpeakerOptions {
   readonly log: Log
   readonly keep?: MainThreadOptions['keep']
   readonly proxyChecks?: MainThreadOptions['proxyChecks']
+  readonly nodeChecks?: MainThreadOptions['nodeChecks']
   /** The API server is away: the speaker begins with these facts, until the cluster is synced. */
   readonly kept?: KeptFacts | undefined
 }
@@ -95,6 +96,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     observed,
     keep,
     proxyChecks: options.proxyChecks,
+    nodeChecks: options.nodeChecks,
     send: (message) => worker.handle(message),
   })
   const gossip = gossips ? ({ bindAddress: ip, bindPort: flags['ml-bindport'], config: lanConfig() } as const) : undefined

@@ -43,7 +43,7 @@ export interface AnnouncerHost {
   /** The announcer's part of the kept facts has changed. */
   keepSoon(): void
   /** It has seen a change before the announcers do. */
-  readonly proxy: Pick<ProxyReadiness, 'isReady' | 'lacksCniAgent' | 'bootWait' | 'waitsFor' | 'onChange'>
+  readonly proxy: Pick<ProxyReadiness, 'isReady' | 'bootWait' | 'waitsFor' | 'onChange'>
 }
 
 export interface Announcer<Kept, Message = FromWorker> {

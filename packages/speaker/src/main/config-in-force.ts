@@ -12,7 +12,6 @@ import {
   readConfig,
   type ServiceKey,
   type SessionReport,
-  type SpeakerWait,
   stateSentence,
   type WriteConfigurationState,
 } from '@clarion/core'
@@ -49,7 +48,7 @@ export interface ConfigInForce {
   reportSessions(sessions: readonly SessionReport[]): Promise<void>
   reportSecretFaults(sentences: readonly string[]): void
   reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
-  reportWait(wait: SpeakerWait | undefined): void
+  reportNode(part: Pick<WriteConfigurationState, 'wait' | 'health'>): void
   reportLostNodes(nodes: readonly string[]): void
   reportGossipSecret(isMissing: boolean): void
 }
@@ -125,9 +124,10 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
       if (errors !== undefined) void writeState({})
     },
     reportUnanswered: (unanswered) => writeState({ unanswered }),
-    reportWait(wait) {
-      if (wait === state.wait) return
-      state = { ...state, wait }
+    reportNode(part) {
+      const next = { ...state, ...part }
+      if (next.wait === state.wait && next.health === state.health) return
+      state = next
       if (errors !== undefined) void writeState({})
     },
     reportLostNodes: (lostNodes) => void writeState({ lostNodes }),

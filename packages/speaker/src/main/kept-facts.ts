@@ -130,3 +130,22 @@ function fromJson(text: string): unknown {
     return undefined
   }
 }
+
+/**
+ * Runs one save at a time, and then only the newest facts that have waited. On a hung disk each save would occupy one of Node's four file
+ * threads, and the renewal of the API token needs one too. `save` gets the time at which the facts were true, and must not reject.
+ */
+export function saveInTurn(save: (facts: KeptFacts, at: number) => Promise<void>): (facts: KeptFacts) => void {
+  let waiting: Parameters<typeof save> | undefined
+  let isSaving = false
+  const saveWaiting = (): void => {
+    const next = waiting
+    waiting = undefined
+    isSaving = next !== undefined
+    if (next !== undefined) void save(...next).then(saveWaiting)
+  }
+  return (facts) => {
+    waiting = [facts, Date.now()]
+    if (!isSaving) saveWaiting()
+  }
+}

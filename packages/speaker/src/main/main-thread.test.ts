@@ -66,7 +66,7 @@ function stage(proxyChecks?: ProxyChecks) {
       const short = message.aliases.filter(({ length }) => length < 32)
       keys.push([...[message.secretKey, ...short].map(name), ...message.revoked.map((key) => `no ${name(key)}`)].join(', '))
     }
-    if (message.type === 'kube-proxy') sent.push(`proxy ${message.isReady} [${[...message.waitsFor]}]`)
+    if (message.type === 'kube-proxy') sent.push(`proxy ${message.bootWait === undefined} [${[...message.waitsFor]}]`)
     if (message.type !== 'table') return
     const deltas = message.deltas.map((delta) => (delta.do === 'set' ? delta.entry.address : `no ${delta.address}`))
     sent.push([...deltas, `revision ${message.revision}`].join(', '))

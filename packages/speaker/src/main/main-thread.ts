@@ -14,6 +14,8 @@ import { type AnnouncerHost, changedServices, touches } from './announcer.ts'
 import { BgpAnnouncer } from './bgp/bgp-announcer.ts'
 import { createConfigInForce } from './config-in-force.ts'
 import { gossipKey } from './gossip-key.ts'
+import { type NodeChecks, watchNode } from './health/checks.ts'
+import { HealthReport } from './health/report.ts'
 import type { KeptFacts } from './kept-facts.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import { createL2Announcer, type L2Options } from './l2/l2-announcer.ts'
@@ -22,6 +24,8 @@ import { type ProxyChecks, ProxyReadiness } from './proxy/readiness.ts'
 
 export interface MainThreadOptions extends L2Options {
   readonly proxyChecks?: ProxyChecks | undefined
+  /** Without them the node's health is not checked. */
+  readonly nodeChecks?: NodeChecks | undefined
   /** false: the speaker ignores all BGP objects. */
   readonly bgp?: boolean | undefined
   readonly reportsLostNodes?: boolean | undefined
@@ -96,8 +100,10 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   }
 
   const proxy = new ProxyReadiness({ node, facts: cluster.facts, checks: options.proxyChecks, clock, log })
-  const reportWait = (): void => config.reportWait(proxy.bootWait() ?? bgp?.wait)
+  const reportWait = (): void => config.reportNode({ wait: proxy.bootWait() ?? bgp?.wait })
   proxy.onChange(reportWait)
+  const stopChecks = options.nodeChecks && watchNode(options.nodeChecks, options)
+  const healthReport = new HealthReport({ ...options, perform, writeState: (health) => config.reportNode({ health }) })
   const host: AnnouncerHost = {
     config: config.now,
     isBgpRefused: config.isBgpRefused,
@@ -140,6 +146,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
       if (message.type === 'sessions') bgp?.receive(message)
       else l2.receive(message)
       if (isSynced && (message.type === 'verdict' || message.type === 'counters')) reportLostNodes?.(message)
+      if (message.type === 'health') healthReport.take(message.health)
       if (message.type === 'left') left.resolve()
     },
     begin(kept, secret) {
@@ -178,6 +185,8 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     async end() {
       keeper.stop()
       proxy.stop()
+      stopChecks?.()
+      healthReport.stop()
       cancelKeep()
       await Promise.all(announcers.map((announcer) => announcer.end()))
     },

@@ -1,5 +1,5 @@
 /** The speaker's metrics under MetalLB's names, and Clarion's own. */
-import type { NodeLosses, ServiceKey } from '@clarion/core'
+import type { NodeHealth, NodeLosses, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { type CommonMetrics, commonMetrics, seriesOf } from '@clarion/program'
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client'
@@ -38,6 +38,7 @@ export interface SpeakerMetrics extends CommonMetrics {
   losses(now: () => readonly NodeLosses[]): void
   /** An address came to this node, or went: the reason, and how long it had no holder, if it lost one. */
   moved(because: string, silentMs: number | undefined): void
+  nodeHealth(health: NodeHealth | undefined): void
   take(counters: Counters): void
 }
 
@@ -150,6 +151,12 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1],
     registers,
   })
+  const unhealthy = new Gauge({
+    name: 'clarion_node_unhealthy',
+    help: 'It is 1 while the speaker judges its node unhealthy, with the reason and its effect. A healthy node has no series.',
+    labelNames: ['node', 'reason', 'effect'],
+    registers,
+  })
   const dropped: SpeakerMetrics['dropped'] = (byReason) => {
     for (const [reason, count] of byReason) drops.inc({ reason }, count)
   }
@@ -170,6 +177,10 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     },
     announced(now) {
       announced = now
+    },
+    nodeHealth(health) {
+      unhealthy.reset()
+      if (health !== undefined) unhealthy.set({ node, ...health }, 1)
     },
     members: (count) => members.set(count),
     membersExpected: (now) => seriesOf(expected, () => [{ labels: {}, value: now() }]),

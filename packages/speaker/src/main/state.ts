@@ -72,6 +72,7 @@ export function createState({
           losses: observed.losses(),
           slowInterfaces: observed.slowInterfaces().slice(0, MOST_LINKS),
         }),
+        health: observed.health(),
         onFormerKey: observed.onFormerKey().slice(0, MOST_NODES),
         ...(sessions !== undefined && { sessions: some(sessions(), MOST_LINKS) }),
         routerNotAnswering: some(observed.ignoredRequests(), MOST_ADDRESSES, ({ link, ...request }) => ({

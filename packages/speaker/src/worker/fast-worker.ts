@@ -38,12 +38,13 @@ export function startFastWorker(options: WorkerOptions, ground: Ground): FastWor
   const { clock, random, signal } = ground
   const limit = createLimit(REPORTS_AT_ONCE, REPORTS_PER_SECOND)
   const report: Ground['report'] = (message) => {
+    if (message.type === 'health') bgp.setLowered(message.health?.effect === 'RanksLast')
     const kind = message.type === 'fault' ? message.fault : message.type === 'log' ? message.msg : undefined
     if (kind === undefined || limit(kind, clock.now()) !== undefined) ground.report(message)
   }
   const onLocalAddress = (local: Ip): void => layer2.selectLinkToRouter(local)
   const bgp = new LazyBgp(ground.loadBgp, { node: options.node, clock, random, report, onLocalAddress })
-  const layer2 = new Layer2Announcer(options, { ...ground, report, onIsolated: (is) => bgp.setIsolated(is) })
+  const layer2 = new Layer2Announcer(options, { ...ground, report })
   const announcers = [layer2, bgp]
   let leaving: Promise<void> | undefined
 

@@ -237,16 +237,16 @@ test('the wait for the pod network is reported while it lasts', async () => {
 })
 
 describe("with Cilium's taint", () => {
-  test('a booted node lowers its routes and says so, also beside a ready node, which may have no session', async () => {
+  test('a booted node has routes, which the worker lowers, and says so, also beside a ready node, which may have no session', async () => {
     const stage = bgpStage({}, { proxyChecks: booted(true) })
     stage.setNode('n1', { cniAgentNotReady: true })
     stage.setNode('n2')
     for (const node of ['n1', 'n2']) stage.addSpeaker(node)
     stage.main.serve(KEY)
-    expect([await stage.sent(), await stage.sent(600_000)]).toEqual([[`${ROUTE} lowered`, 'peers tor'], []])
+    expect([await stage.sent(), await stage.sent(600_000)]).toEqual([[ROUTE, 'peers tor'], []])
     expect(reportOf(stage)?.wait).toBe('WaitsForCNIAgent')
     stage.setNode('n1', {})
-    expect([await stage.sent(), reportOf(stage)?.wait]).toEqual([[ROUTE], undefined])
+    expect([await stage.sent(), reportOf(stage)?.wait]).toEqual([[], undefined])
   })
 
   test('a running node keeps its routes', async () => {
@@ -391,7 +391,7 @@ test('new routes wait for the service proxy: after a boot, and for the first loc
 test('a proxy that never answers does not use up the time of a graceful restart', async () => {
   const peers = [peerObject('tor', { peerAddress: '10.0.0.1', enableGracefulRestart: true })]
   const stage = await serving({ peers }, { proxyChecks: booted(false) })
-  expect([stage.first, await stage.sent(30_000)]).toEqual([[`${ROUTE} lowered`, 'peers tor'], [ROUTE]])
+  expect([stage.first, await stage.sent(30_000)]).toEqual([[ROUTE, 'peers tor'], []])
 })
 
 test("the ConfigurationState has MetalLB's verdict and sentence for a missing profile and an unusable Secret", async () => {

@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Change } from '@clarion/cluster'
 import {
-  applyWait,
   asksToTakeOver,
   type BgpConfig,
   type Configuration,
@@ -231,10 +230,9 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const facts = { services, endpoints, nodes, config, lbClass, ignoreExcludeLB }
     const hasPeers = config.bgp?.peers.length !== 0
     const waiting = this.#host.proxy.waitsFor()
-    const node = applyWait(self, this.#host.proxy.bootWait())
     for (const key of keys) {
       const mayBegin = hasPeers && !waiting.has(key)
-      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, node)
+      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, self)
     }
   }
 

@@ -39,6 +39,8 @@ export interface L2Announcer extends Announcer<Omit<KeptFacts, 'bgp'>> {
 }
 
 const REVISION_MS = 5_000
+/** The best candidate corrects a new address within 3 s, but only with a revision that is not behind the holder's. */
+const REVISIONS_AFTER_CHANGE = { everyMs: 500, forMs: 2_000 }
 /** SIGTERM can come before the news that our pod is terminating, and only that news permits a stand-in. */
 const AWAIT_POD_MS = 300
 
@@ -107,10 +109,18 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   }, clock)
   /** Time alone makes facts newer: the server's bookmarks show it. */
   let cancelRevision = () => {}
+  let hurriesUntil = Number.NEGATIVE_INFINITY
+  const hurryRevision = (): void => {
+    const isHurrying = clock.now() < hurriesUntil
+    hurriesUntil = clock.now() + REVISIONS_AFTER_CHANGE.forMs
+    if (isHurrying) return
+    cancelRevision()
+    cancelRevision = clock.after(REVISIONS_AFTER_CHANGE.everyMs, watchRevision)
+  }
   const watchRevision = () => {
     if (cluster.revision === undefined) return
     if (cluster.revision() !== revision) table.add([])
-    cancelRevision = clock.after(REVISION_MS, watchRevision)
+    cancelRevision = clock.after(clock.now() < hurriesUntil ? REVISIONS_AFTER_CHANGE.everyMs : REVISION_MS, watchRevision)
   }
 
   metrics.losses(observed.losses)
@@ -123,10 +133,10 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   /** The one that the worker knows. */
   let clusterUid: string | undefined
 
-  let sentProxy = { isReady: true, waitsFor: new Set<Ip>(), lacksCniAgent: false }
+  let sentProxy: object = { bootWait: undefined, waitsFor: new Set() }
   const sendProxy = () => {
     const waitsFor = new Set([...host.proxy.waitsFor()].flatMap((key) => facts.services.get(key)?.ips ?? []))
-    const now = { isReady: host.proxy.isReady(), waitsFor, lacksCniAgent: host.proxy.lacksCniAgent() }
+    const now = { bootWait: host.proxy.bootWait(), waitsFor }
     if (!isDeepStrictEqual(now, sentProxy)) send({ type: 'kube-proxy', ...now })
     sentProxy = now
   }
@@ -186,6 +196,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       const pass = decider.pass(facts, changes, isConfigNew)
       if (pass.deltas.length > 0) {
         table.add(pass.deltas)
+        if (state.serves) hurryRevision()
         host.keepSoon()
       }
       reporter.decided(pass.decided.map(({ now }) => now))

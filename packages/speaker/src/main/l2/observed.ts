@@ -1,5 +1,5 @@
 /** The present state, from the reports of the worker: for requests to the speaker. */
-import type { NodeLosses, SlowInterface } from '@clarion/core'
+import type { NodeHealth, NodeLosses, SlowInterface } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { IgnoredRequest } from '@clarion/l2'
 import type { FromWorker, OwnerChange, UnheardMember } from '../../protocol.ts'
@@ -25,6 +25,7 @@ export interface Observed {
   ignoredRequests(): readonly IgnoredRequest[]
   losses(): readonly NodeLosses[]
   links(): Links
+  health(): NodeHealth | undefined
   /** How each address came to its owner. */
   owners(): Iterable<Owned>
   /** The last report about an address. */
@@ -50,6 +51,7 @@ export function createObserved(wallNow: () => number): Observed {
   const conflicts = new Map<Ip, Conflict>()
   let members: readonly string[] | undefined
   let links: Links = { counting: [], ignored: [] }
+  let health: NodeHealth | undefined
   let onFormerKey: readonly string[] = []
   let heardNodes: readonly string[] | undefined
   let unheard: readonly UnheardMember[] = []
@@ -76,6 +78,7 @@ export function createObserved(wallNow: () => number): Observed {
     take(message) {
       if (message.type === 'owners') for (const change of message.changes) note(change)
       else if (message.type === 'links') links = message
+      else if (message.type === 'health') health = message.health
       else if (message.type === 'counters')
         ({ heardNodes, unheard = [], slowInterfaces = [], ignoredRequests = [] } = message.counters)
       else if (message.type === 'verdict' && message.isFailure) losses.note(message.node, message.link)
@@ -98,6 +101,7 @@ export function createObserved(wallNow: () => number): Observed {
     ignoredRequests: () => ignoredRequests,
     losses: () => losses.list(),
     links: () => links,
+    health: () => health,
     owners: () => owners.values(),
     owner: (address) => owners.get(address) ?? lost.get(address),
     lastMove(address) {

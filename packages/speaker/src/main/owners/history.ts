@@ -11,6 +11,7 @@ const NAMES_HOLDER: ReadonlySet<Because> = new Set([
   'MemberLost',
   'MemberLeft',
   'HolderUnfit',
+  'HolderUnhealthy',
   'PodsTerminating',
   'BetterCandidate',
 ])

@@ -132,6 +132,7 @@ export class OwnersPage {
       links: describeLinks(observed).items,
       members: members === undefined ? null : [...new Set([...members, ...(observed.heardNodes() ?? [])])],
       lost: Array.from(this.#history.lost(), ([name, since]) => ({ node: name, since: stamp(since) })),
+      health: observed.health(),
       losses: observed.losses(),
       movesSince: stamp(this.#history.since()),
     }

@@ -26,7 +26,7 @@ function stage(uptimeMs: number, readyAtMs: number) {
       clock.advance(ms)
       facts.nodes.set('n1', node('n1', isTainted ? { cniAgentNotReady: true } : {}))
       proxy.update([])
-      return proxy.lacksCniAgent()
+      return proxy.bootWait() === 'WaitsForCNIAgent'
     },
     serve(name: string, ...servingNodes: string[]): ServiceKey {
       const view = { ...servedService(name, ip('192.0.2.40')), healthCheckNodePort: 30_000 }

@@ -7,7 +7,7 @@
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import type { ServiceKey, SpeakerWait } from '@clarion/core'
+import type { BootWait, ServiceKey } from '@clarion/core'
 import { type Clock, type Log, lastingLog } from '@clarion/program'
 
 /** The health checks of the proxy. They never reject. */
@@ -56,6 +56,7 @@ export class ProxyReadiness {
   #cancelBootWait: (() => void) | undefined
   /** A taint that appears after this time belongs to an update of Cilium. */
   #bootEndsAt = -Infinity
+  /** The agent of the CNI has not been ready since the boot, so the node forwards nothing. It changes only in `update`. */
   #lacksCniAgent = false
 
   constructor(options: ProxyReadinessOptions) {
@@ -69,13 +70,8 @@ export class ProxyReadiness {
     return this.#cancelBootWait === undefined
   }
 
-  /** The agent of the CNI has not been ready since the boot, so the node forwards nothing. It changes only in `update`. */
-  lacksCniAgent(): boolean {
-    return this.#lacksCniAgent
-  }
-
   /** The wait after the boot, in the word that reports use. */
-  bootWait(): SpeakerWait | undefined {
+  bootWait(): BootWait | undefined {
     if (this.#lacksCniAgent) return 'WaitsForCNIAgent'
     return this.isReady() ? undefined : 'WaitsForProxy'
   }

@@ -84,9 +84,9 @@ test('the pieces of one change share an UPDATE', async () => {
 
 test('an isolated node lowers its routes', async () => {
   const { announcer, medAfter } = await startAnnouncer()
-  announcer.setIsolated(true)
+  announcer.setLowered(true)
   expect(await medAfter(5)).toBe(LOWERED_MED)
-  announcer.setIsolated(false)
+  announcer.setLowered(false)
   expect(await medAfter(5)).toBe(0)
 })
 
@@ -97,7 +97,7 @@ test.each([
   const { announcer, medAfter, neighbor, clock, bfdFailures } = await startAnnouncer({ gracefulRestart })
   if (hasSuccessor) announcer.handle({ announcer: 'bgp', type: 'restarting' })
   const left = announcer.leave()
-  announcer.setIsolated(false)
+  announcer.setLowered(false)
   expect([await medAfter(990), await medAfter(20), neighbor.received.at(-1)?.type]).toEqual([LOWERED_MED, undefined, 'update'])
   await Promise.all([clock.pass(1_000), left])
   expect(neighbor.received.at(-1)).toMatchObject({ code: 6, subcode: 2 })

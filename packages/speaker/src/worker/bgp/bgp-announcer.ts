@@ -97,9 +97,9 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#updatePeers()
   }
 
-  /** An isolated node reaches no pod of another node, so routers shall prefer the others. */
-  setIsolated(isIsolated: boolean): void {
-    if (this.#phase === 'serving') this.#setMode(isIsolated ? 'lowered' : 'normal')
+  /** Routers shall prefer other nodes while the verdict on its health ranks this one last. */
+  setLowered(isLowered: boolean): void {
+    if (this.#phase === 'serving') this.#setMode(isLowered ? 'lowered' : 'normal')
   }
 
   async leave(): Promise<void> {

@@ -13,7 +13,7 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
   /** Callbacks of one promise run in order, so no message overtakes another. */
   #announcer: Promise<BgpAnnouncer | undefined> | undefined
   #links: ReadonlyMap<number, Link> | undefined
-  #isIsolated = false
+  #isLowered = false
 
   constructor(load: LoadBgp, options: BgpOptions) {
     this.#load = load
@@ -30,9 +30,9 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
     void this.#call((announcer) => announcer.setLinks(links))
   }
 
-  setIsolated(isIsolated: boolean): void {
-    this.#isIsolated = isIsolated
-    void this.#call((announcer) => announcer.setIsolated(isIsolated))
+  setLowered(isLowered: boolean): void {
+    this.#isLowered = isLowered
+    void this.#call((announcer) => announcer.setLowered(isLowered))
   }
 
   leave(): Promise<void> {
@@ -47,7 +47,7 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
     const { now, after } = this.#options.clock
     const clock: Clock = { now, after: (ms, run) => after(ms, () => this.#guard(run)) }
     this.#announcer = this.#load({ ...this.#options, clock }).catch((error) => this.#reportFailure(error))
-    this.setIsolated(this.#isIsolated)
+    this.setLowered(this.#isLowered)
     if (this.#links !== undefined) this.setLinks(this.#links)
   }
 

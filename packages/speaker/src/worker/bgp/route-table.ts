@@ -10,7 +10,7 @@ interface Variants {
 const MOST_SHARED_SETS = 1_000
 
 export class RouteTable {
-  /** An isolated or leaving node lowers or withdraws all its routes. */
+  /** An unhealthy or leaving node lowers or withdraws all its routes. */
   mode: 'normal' | 'lowered' | 'withdrawn' = 'normal'
   readonly #routes = new Map<string, Variants>()
   readonly #shared = new Map<string, Variants>()

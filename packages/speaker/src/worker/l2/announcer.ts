@@ -20,8 +20,6 @@ export interface Layer2Ground extends HeartbeatSockets {
   /** undefined: UDP and TCP. */
   readonly transport: TransportFactory | undefined
   readonly report: (message: FromWorker) => void
-  /** This node has lost its way to the pods of other nodes, or has it again. */
-  readonly onIsolated?: ((isIsolated: boolean) => void) | undefined
 }
 
 export class Layer2Announcer implements Announcer<Layer2Message> {
@@ -38,7 +36,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
   #isReopening = false
 
   constructor({ node, exclude, gossip, heartbeats, refreshMs }: WorkerOptions, ground: Layer2Ground) {
-    const { clock, random, report, transport, onIsolated } = ground
+    const { clock, random, report, transport } = ground
     const onDrop = this.#tally.drop
     this.#exclude = exclude
     this.#ground = ground
@@ -61,7 +59,7 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
     this.#setMeta([])
     this.#responder = this.#openResponder(refreshMs)
     const sockets = { responder: this.#responder, gossip: this.#gossip, heartbeats: this.#heartbeats }
-    this.#fast = new FastPath({ node, clock, random, report, onIsolated, onNamed: this.#countNamedLinks, ...sockets })
+    this.#fast = new FastPath({ node, clock, random, report, onNamed: this.#countNamedLinks, ...sockets })
     clock.after(0, this.#reportCounters)
   }
 

@@ -6,8 +6,10 @@ import { createHash } from 'node:crypto'
 import { listWanted, NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
 import {
   type AddressCandidates,
+  type Check,
   type EntryChange,
   Failover,
+  type HealthVerdict,
   type HeartbeatEffect,
   Lan,
   type NodeId,
@@ -17,7 +19,7 @@ import type { Ip, Mac } from '@clarion/inet'
 import type { Foreign } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
 import { isDistantCordon } from '../../cordons.ts'
-import type { Because, FromWorker } from '../../protocol.ts'
+import type { Because, FromWorker, ToWorker } from '../../protocol.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import { type Cause, causeOf, HEARD } from './causes.ts'
 import type { FrameListener, Heartbeats } from './heartbeats.ts'
@@ -38,12 +40,6 @@ const PREFERENCES_IGNORED: FromWorker = {
   },
 }
 
-interface ProxyReadiness {
-  readonly isReady: boolean
-  readonly waitsFor: ReadonlySet<Ip>
-  readonly lacksCniAgent: boolean
-}
-
 export interface ElectionParts extends LanEffectParts {
   readonly clock: Clock
   readonly random: () => number
@@ -58,7 +54,6 @@ export interface ElectionParts extends LanEffectParts {
   readonly onStep: (address: Ip, cause: Cause) => void
   /** The address may have other holders, another entry or another silence. It follows all `onStep` of one event. */
   readonly onChange: (address: Ip, cause: Cause | undefined) => void
-  readonly onIsolated?: ((isIsolated: boolean) => void) | undefined
 }
 
 export class Election {
@@ -69,19 +64,20 @@ export class Election {
   readonly #table = new Map<Ip, TableEntry>()
   /** Most addresses share this set of links. */
   readonly #allLinks = { has: (index: number): boolean => this.#parts.links.permits('all', index) }
-  #proxy: ProxyReadiness = { isReady: true, waitsFor: new Set(), lacksCniAgent: false }
+  /** The node's kube-proxy is not ready for these addresses. */
+  #awaitedByProxy: ReadonlySet<Ip> = new Set()
   #followsPreferences: boolean
   #prefersReady: boolean
   #cancelTick = (): void => {}
   #tickAt = Number.POSITIVE_INFINITY
   /** Since when this node has the condition NetworkUnavailable. */
   #unavailableSince: number | undefined
-  #wasIsolated = false
+  #health: HealthVerdict | undefined
   #isClosed = false
 
   constructor(parts: ElectionParts) {
     const { node, heartbeats, links, speakers, lifecycle, random } = parts
-    const { intervalMs = 100, returnAfterMs = 0, standsIn, staysOnCordon, reportsLostNodes } = heartbeats?.timing ?? {}
+    const { intervalMs = 100, returnAfterMs = 0, standsIn, ...switches } = heartbeats?.timing ?? {}
     const boot = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
     this.#parts = parts
     this.#followsPreferences = speakers.allKnowPreferences
@@ -95,12 +91,10 @@ export class Election {
       rankLink: links.rank,
       routeTo: links.routeTo,
       staysUnavailable: () => this.#now() >= (this.#unavailableSince ?? Infinity) + NETWORK_RESTART_MS,
-      awaitsProxy: (address) => !this.#proxy.isReady || this.#proxy.waitsFor.has(address),
-      lacksCniAgent: () => this.#proxy.lacksCniAgent,
+      awaitsProxy: (address) => this.#awaitedByProxy.has(address),
       standsIn,
       isRestarting: () => standsIn === true && speakers.pods.isReplaced(),
-      staysOnCordon,
-      reportsLostNodes,
+      ...switches,
       needsCheck: (link, address, mayHaveMissed) => this.#lan.needsCheck(address, link, mayHaveMissed, this.#now()),
       silenceOn: (link, address) => this.silences.in(link).get(address),
     })
@@ -133,7 +127,7 @@ export class Election {
     const { links } = this.#parts
     this.#apply(this.#rules.links(links.describeForElection(), links.way?.index, this.#now()), { because: 'LinksBack' })
     if (isReassigned) this.#apply(this.#rules.touch(this.#table.keys()), { because: 'LinksBack' })
-    this.#reportIsolation()
+    this.#reportHealth()
   }
 
   /** MetalLB's rule needs the living members, and takes nothing before they were met. */
@@ -203,12 +197,14 @@ export class Election {
     this.#apply(this.#rules.speaker(news), HEARD)
   }
 
-  setProxy(proxy: ProxyReadiness): void {
-    const affectsAll = (proxy.isReady && !this.#proxy.isReady) || proxy.lacksCniAgent !== this.#proxy.lacksCniAgent
-    const affected = affectsAll ? this.#table.keys() : [...this.#proxy.waitsFor].filter((address) => !proxy.waitsFor.has(address))
-    this.#proxy = proxy
-    this.#apply(this.#rules.touch(affected), HEARD)
+  setProxy({ bootWait, waitsFor }: Extract<ToWorker, { type: 'kube-proxy' }>): void {
+    const ready = [...this.#awaitedByProxy].filter((address) => !waitsFor.has(address))
+    this.#awaitedByProxy = waitsFor
+    this.#apply([...this.#rules.bootWait(bootWait), ...this.#rules.touch(ready)], HEARD)
+    this.#reportHealth()
   }
+
+  setFailedChecks = (failed: readonly Check[]): void => this.#rules.failedChecks(failed, this.#now())
 
   // Frames
 
@@ -311,14 +307,13 @@ export class Election {
     this.#perform(this.#rules.tick(this.#now()), HEARD)
     this.#lan.tick(this.#now())
     this.#apply([], HEARD)
-    this.#reportIsolation()
+    this.#reportHealth()
   }
 
-  /** Without an L2Advertisement only the way has heartbeats, so the rules stop ticking when it loses its carrier. */
-  #reportIsolation(): void {
-    const isIsolated = this.#rules.isWorseThanOthers(this.#now()) || this.#parts.links.way?.carrier === false
-    if (isIsolated !== this.#wasIsolated) this.#parts.onIsolated?.(isIsolated)
-    this.#wasIsolated = isIsolated
+  #reportHealth(): void {
+    const [before, health] = [this.#health, this.#rules.judgeHealth(this.#parts.links.way?.carrier === false, this.#now())]
+    this.#health = health
+    if (health?.reason !== before?.reason || health?.effect !== before?.effect) this.#parts.report({ type: 'health', health })
   }
 
   #now = (): number => this.#parts.clock.now()

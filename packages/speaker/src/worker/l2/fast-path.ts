@@ -34,7 +34,6 @@ export interface FastPathOptions {
   /** undefined: no heartbeats; MetalLB's rule decides everything. */
   readonly heartbeats: Heartbeats | undefined
   readonly report: (message: FromWorker) => void
-  readonly onIsolated?: ((isIsolated: boolean) => void) | undefined
   /** Advertisements name further interfaces. The argument has all names so far. */
   readonly onNamed?: ((names: ReadonlySet<string>) => void) | undefined
 }
@@ -88,6 +87,7 @@ export class FastPath {
     else if (message.type === 'key') this.#lifecycle.rejoin.soon()
     else if (message.type === 'peers') this.#speakers.listed = message
     else if (message.type === 'kube-proxy') this.#election.setProxy(message)
+    else if (message.type === 'checks') this.#election.setFailedChecks(message.failed)
     else if (message.type === 'pods') {
       this.#speakers.setPods(message.nodes)
       this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // others may take over before this speaker gets SIGTERM

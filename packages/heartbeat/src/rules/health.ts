@@ -1,0 +1,104 @@
+/**
+ * The one verdict on this node's health. A check that fails everywhere is no reason to move anything, and many clusters have no port 10256
+ * at all. So a failed check counts only beside a better node: one that passes it, and also every check that this node passes.
+ *
+ *     passes ── a better node is heard ──▶ worse ── the check's patience ──▶ sick: it ranks last, and a better node takes its addresses
+ *
+ * A speaker that makes no checks is neither better nor worse than any other.
+ */
+import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
+import { BETTER_NODE_COUNTS_MS, FORWARDING_PATIENCE_MS, LATE_REPORT_MS, PROXY_PATIENCE_MS } from './timing.ts'
+
+/** Each check has the name of its failure. */
+export type Check = keyof typeof CHECK_BITS
+type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
+
+export interface HealthVerdict {
+  readonly reason: Check | BootWait | 'Isolated'
+  readonly effect: 'RanksLast' | 'NoBetterNode' | 'ReportOnly'
+}
+
+/**
+ * A stale view moves nothing. Kubernetes soon calls the pods of such a node unready, so the others would drop the address of a Service whose
+ * only pod runs there. This node would take it again, and one fault would move it four times.
+ */
+const CHECKS: readonly { readonly check: Check; readonly patienceMs: number; readonly moves: boolean }[] = [
+  { check: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, moves: true },
+  { check: 'ProxyUnhealthy', patienceMs: PROXY_PATIENCE_MS, moves: true },
+  { check: 'ClusterViewStale', patienceMs: PROXY_PATIENCE_MS, moves: false },
+]
+const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) => bits | CHECK_BITS[check], 0)
+const MOVING_BITS = sumBits(CHECKS.filter(({ moves }) => moves))
+
+type Checked = Pick<Heartbeat, 'passes'>
+
+/** Whether the first speaker passes all checks that the second one passes, and a further one that is worth a move. */
+export const isHealthier = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
+  better !== undefined && worse !== undefined && (better & worse) === worse && (better & ~worse & MOVING_BITS) !== 0
+
+interface Failure {
+  readonly since: number
+  /** Better nodes that pass this check were heard during this time. */
+  worse: { readonly since: number; readonly until: number } | undefined
+}
+
+export class Health {
+  bootWait: BootWait | undefined
+  /** The bits of the checks that pass now. It is undefined until the first result. */
+  passes: number | undefined
+  readonly #mayMove: boolean
+  readonly #failures = new Map<Check, Failure>()
+  /** A failure of these checks is news, also if all nodes have it. */
+  #expected: number = CHECK_BITS.ClusterViewStale
+
+  constructor(mayMove: boolean) {
+    this.#mayMove = mayMove
+  }
+
+  setFailed(failed: readonly Check[], now: number): void {
+    this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
+    this.#expected |= this.passes
+    for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
+    for (const check of failed) if (!this.#failures.has(check)) this.#failures.set(check, { since: now, worse: undefined })
+  }
+
+  /** Compares this node with the sender of a heartbeat. */
+  compareWith(other: Checked, now: number): void {
+    if (!isHealthier(other, this)) return
+    for (const [check, failure] of this.#failures) {
+      if (((other.passes ?? 0) & CHECK_BITS[check]) === 0) continue
+      failure.worse = { since: presentWorse(failure, now)?.since ?? now, until: now }
+    }
+  }
+
+  /** Such a node takes no address back, because it may have to give it up again in a moment. */
+  isWorse = (now: number): boolean => this.#mayMove && this.#failures.values().some((failure) => presentWorse(failure, now))
+
+  isSick = (now: number): boolean => this.#judgeChecks(now).some(ranksLast)
+
+  /** Returns the first reason that makes the node rank last, or else the first of any. `isolation` is the effect of that reason, if it applies. */
+  judge(isolation: HealthVerdict['effect'] | undefined, now: number): HealthVerdict | undefined {
+    const verdicts = this.#judgeChecks(now)
+    if (this.bootWait !== undefined) verdicts.unshift({ reason: this.bootWait, effect: 'RanksLast' })
+    if (isolation !== undefined) verdicts.unshift({ reason: 'Isolated', effect: isolation })
+    return verdicts.find(ranksLast) ?? verdicts[0]
+  }
+
+  #judgeChecks(now: number): HealthVerdict[] {
+    const verdicts: HealthVerdict[] = []
+    for (const { check: reason, patienceMs, moves } of CHECKS) {
+      const failure = this.#failures.get(reason)
+      if (failure === undefined) continue
+      const worse = moves ? presentWorse(failure, now) : undefined
+      const isNews = (this.#expected & CHECK_BITS[reason]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
+      if (worse !== undefined && worse.until - worse.since >= patienceMs)
+        verdicts.push({ reason, effect: this.#mayMove ? 'RanksLast' : 'ReportOnly' })
+      else if (isNews) verdicts.push({ reason, effect: moves ? 'NoBetterNode' : 'ReportOnly' })
+    }
+    return verdicts
+  }
+}
+
+const ranksLast = ({ effect }: HealthVerdict): boolean => effect === 'RanksLast'
+const presentWorse = ({ worse }: Failure, now: number): Failure['worse'] =>
+  worse !== undefined && now - worse.until < BETTER_NODE_COUNTS_MS ? worse : undefined

@@ -1,0 +1,70 @@
+/** Tells the operator when a verdict on this node's health begins and ends: in the log, on the Node, in a metric and in the ConfigurationState. */
+import { isDeepStrictEqual } from 'node:util'
+import { describeHealth, type Effect, isBootWait, type NodeHealth } from '@clarion/core'
+import type { Clock, Log } from '@clarion/program'
+import type { SpeakerMetrics } from '../metrics.ts'
+
+/** An isolation that ends sooner has moved no address with the default profile. */
+const GATHER_MS = 300
+/** A link that flaps must not flood the log and the API server. */
+const BETWEEN_REPORTS_MS = 2_000
+
+export interface HealthReportOptions {
+  readonly node: string
+  readonly clock: Clock
+  readonly log: Log
+  readonly metrics: Pick<SpeakerMetrics, 'nodeHealth'>
+  readonly perform: (effect: Effect) => Promise<void>
+  readonly writeState: (health: NodeHealth | undefined) => void
+}
+
+export class HealthReport {
+  readonly #options: HealthReportOptions
+  #present: NodeHealth | undefined
+  #reported: NodeHealth | undefined
+  #restsUntil = Number.NEGATIVE_INFINITY
+  #cancel: (() => void) | undefined
+
+  constructor(options: HealthReportOptions) {
+    this.#options = options
+  }
+
+  take(health: NodeHealth | undefined): void {
+    const { clock } = this.#options
+    this.#present = health
+    this.#cancel ??= clock.after(Math.max(GATHER_MS, this.#restsUntil - clock.now()), () => this.#report())
+  }
+
+  stop(): void {
+    this.#cancel?.()
+  }
+
+  #report(): void {
+    const { clock, metrics, writeState } = this.#options
+    const [before, health] = [this.#reported, this.#present]
+    this.#cancel = undefined
+    if (isDeepStrictEqual(before, health)) return
+    this.#reported = health
+    this.#restsUntil = clock.now() + BETWEEN_REPORTS_MS
+    metrics.nodeHealth(health)
+    writeState(health)
+    if (health !== undefined) this.#reportBeginning(health, before)
+    else if (before !== undefined) this.#reportEnd(before)
+  }
+
+  /** proxy/readiness.ts logs the waits after a boot. */
+  #reportBeginning(health: NodeHealth, before: NodeHealth | undefined): void {
+    const { node, log, perform } = this.#options
+    const { message, remedy } = describeHealth(health)
+    const type = isBootWait(health.reason) ? 'Normal' : 'Warning'
+    if (type === 'Warning') log.warn('node unhealthy', { ...health, before: before?.reason, error: message, remedy })
+    void perform({ do: 'record-node-event', node, type, reason: health.reason, message: `${message}. Fix: ${remedy}` })
+  }
+
+  #reportEnd({ reason }: NodeHealth): void {
+    const { node, log, perform } = this.#options
+    if (!isBootWait(reason)) log.info('node healthy again', { reason })
+    const message = `${reason} has ended, so the node counts as healthy for load balancing`
+    void perform({ do: 'record-node-event', node, type: 'Normal', reason: 'NodeHealthy', message })
+  }
+}
