@@ -70,6 +70,10 @@ const CHANGES = [
   'tunnel-down NODE', // No gossip passes. A simulated device also loses its carrier.
   'uplink-cut NODE NETWORK', // The carrier stays, and no frame passes.
   'deaf NODE', // The node sends on the LAN, and receives nothing there.
+  'stalled NODE', // The simulated node receives on the LAN, and its frames wait in its queue until the end.
+  'long-queue NODE', // The simulated node's gossip leaves a second late, as through a tunnel behind a full queue.
+  'forwarding-off NODE', // The simulated node forwards nothing.
+  'proxy-down NODE', // The simulated node's health port does not answer.
   'deaf-client c[12]', // The client receives nothing, as on Wi-Fi for a moment. Only written histories have this line.
   'without-ip NODE', // The node drops all IP packets, and its kernel still answers ARP and NDP.
   'silent-gateway', // The router is dead, or ignores probes.

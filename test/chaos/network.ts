@@ -99,7 +99,7 @@ export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'o
   const isConnected = (card: Card) => hasCarrier(facts, card) && !facts.has('uplink-cut', card.machine, network)
   if (to.network !== network || !isConnected(from) || !isConnected(to)) return false
   const [a, b] = [from.machine, to.machine]
-  if (network === 'lan' && (facts.has('deaf', b) || facts.has('deaf-client', b))) return false
+  if (network === 'lan' && (facts.has('stalled', a) || facts.has('deaf', b) || facts.has('deaf-client', b))) return false
   if (facts.has('silent-gateway') && [a, b].includes('router')) return false
   const isSplitOff = (machine: string, side?: string) => (isNode(machine) ? isAmong(machine, side) : machine.endsWith('2'))
   if (facts.all('split', network).some(([side]) => isSplitOff(a, side) !== isSplitOff(b, side))) return false

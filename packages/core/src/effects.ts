@@ -231,10 +231,10 @@ export interface DeleteL2Status {
   readonly node: string
 }
 
-/** Deletes the statuses that another node has left for these Services, as far as this node still answers for them. */
+/** Deletes the statuses that these nodes have left for these Services, as far as this node still answers for them. */
 export interface DeleteFormerL2Statuses {
   readonly do: 'delete-former-l2-statuses'
-  readonly node: string
+  readonly nodes: readonly string[]
   readonly services: readonly ServiceKey[]
 }
 

@@ -43,8 +43,16 @@ export function openHost(
   const [ipv4 = '', ipv6 = ''] = ips
   let occupied: readonly string[] = []
   const has = (address: string) => ips.includes(address) || occupied.includes(address)
+  /** A switch floods frames for unknown MACs, and a NIC filters those and the speakers' group. */
+  const isForUs = (to: string): boolean => to === mac || to === 'ff:ff:ff:ff:ff:ff' || to.startsWith('33:33:')
   const listen = (etherType: number, read: (bytes: Uint8Array) => void): PacketSocket =>
-    open(link, { etherType, mostAgeMs: 60_000, onFrame: ({ bytes }) => read(bytes), onDrop() {}, onClosed() {} })
+    open(link, {
+      etherType,
+      mostAgeMs: 60_000,
+      onFrame: ({ bytes }) => isForUs(macAt(bytes, 0)) && read(bytes),
+      onDrop() {},
+      onClosed() {},
+    })
 
   const arp = listen(ETHERTYPE_ARP, (bytes) => {
     const frame = decodeArpFrame(bytes)

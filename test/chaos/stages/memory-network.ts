@@ -37,6 +37,7 @@ import { filterOfRouter } from './router-filter.ts'
 
 const [ROUTER_MAC, FAR_CLIENT_MAC] = [hostCard('router').mac, hostCard('c2').mac]
 const GOSSIP_LATENCY_MS = 1
+const LONG_QUEUE_MS = 1_000
 const SWITCH_FRAME_EVERY_MS = 2_000
 /** No packet socket reads this frame, but the link counts it. */
 const IP_PACKET = new Uint8Array(60)
@@ -53,16 +54,25 @@ export class MemoryNetwork {
   readonly #cachingSwitch = new CachingSwitch()
   /** The switch shows a broadcast once for each receiver. */
   readonly #handled = new WeakMap<Uint8Array, Handling>()
+  /** The deliveries that wait in each stalled card, by its MAC. */
+  readonly #queues = new Map<string, (() => void)[]>()
+  #facts: Facts
   #isLossy = false
   #lossyMacs: readonly string[] = []
 
   constructor(setting: Facts, clock: Clock, random: () => number) {
     this.#random = random
     this.#setting = setting
+    this.#facts = setting
     this.#clock = clock
     const [routerTakes, suppresses] = [filterOfRouter(setting, clock), setting.has('arp-suppression')]
-    const forwards = (from: Link, to: Link, frame: Uint8Array) => {
+    const forwards = (from: Link, to: Link, frame: Uint8Array): boolean => {
       this.arp.count(from.mac, frame, clock.now())
+      const queue = this.#queues.get(from.mac)
+      queue?.push(() => crosses(from, to, frame) && this.#cards.get(to.mac)?.port.arrive(frame))
+      return queue === undefined && crosses(from, to, frame)
+    }
+    const crosses = (from: Link, to: Link, frame: Uint8Array): boolean => {
       if (suppresses && this.#isSuppressed(from, to, frame)) return false
       if (!this.#passes(from.mac, to.mac, trafficOf(frame)) || this.#loses(from.mac, to.mac)) return false
       return to.mac !== ROUTER_MAC || routerTakes(frame)
@@ -96,6 +106,7 @@ export class MemoryNetwork {
   }
 
   become(facts: Facts): void {
+    this.#facts = facts
     this.#isLossy = facts.has('loss')
     this.#lossyMacs = lossyCards(facts).map(({ mac }) => mac)
     const cards = allCards(facts)
@@ -111,6 +122,7 @@ export class MemoryNetwork {
       })
     }
     for (const { card, port } of this.cards) {
+      this.#setStalled(card.mac, card.network === 'lan' && facts.has('stalled', card.machine))
       const carrier = hasCarrier(facts, card)
       if (carrier !== port.link.carrier) port.change({ carrier })
       if (facts.has('bgp-gateway') && gatewaysOf(facts, card).includes(GATEWAY.ipv4)) this.#routeByDefault(facts, card, port)
@@ -126,18 +138,30 @@ export class MemoryNetwork {
     const setting = this.#setting
     const cards = new Map(setting.nodes.map((node) => [gossipAddress(setting, node), gossipCard(setting, node)]))
     const network = memoryNetwork({ clock: this.#clock, random: this.#random })
-    network.lan.carry = (kind, source, destination, arrive, isHandshake) =>
-      this.#clock.after(GOSSIP_LATENCY_MS, () => {
-        const [from, to] = [cards.get(source.address), cards.get(destination.address)]
-        if (from === undefined || to === undefined || !this.#passes(from.mac, to.mac, 'gossip')) return
+    network.lan.carry = (kind, source, destination, arrive, isHandshake) => {
+      const [from, to] = [cards.get(source.address), cards.get(destination.address)]
+      if (from === undefined || to === undefined) return
+      const cross = (): void => {
+        if (!this.#passes(from.mac, to.mac, 'gossip')) return
         if (kind === 'packet' && this.#loses(from.mac, to.mac)) return
         this.#cards.get(to.mac)?.port.arrive(IP_PACKET)
         if (setting.has('tunnel')) this.#devices.get(to.machine)?.at(-1)?.arrive(IP_PACKET)
         if (kind === 'stream' && !this.#passes(to.mac, from.mac, 'gossip')) return
         if (isHandshake) arrive()
         else deliver(to.machine, arrive)
-      })
+      }
+      const queue = this.#queues.get(from.mac)
+      if (queue !== undefined) queue.push(cross)
+      else this.#clock.after(this.#facts.has('long-queue', from.machine) ? LONG_QUEUE_MS : GOSSIP_LATENCY_MS, cross)
+    }
     return memoryTransport(network)
+  }
+
+  #setStalled(mac: string, isStalled: boolean): void {
+    const queue = this.#queues.get(mac) ?? []
+    if (isStalled) return void this.#queues.set(mac, queue)
+    this.#queues.delete(mac)
+    for (const deliver of queue) this.#clock.after(0, deliver)
   }
 
   #routeByDefault(facts: Facts, { machine }: Card, port: MemoryPort): void {

@@ -56,6 +56,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false): Promise
       revision++
       routers.become({ facts, speakers })
       for (const [name, { state, view }] of speakers) {
+        nodes.get(name)?.setMachine(facts)
         if (state === 'stopped') nodes.get(name)?.show(view)
         nodes.get(name)?.halt(state)
       }
@@ -115,12 +116,19 @@ class MemoryNode {
   readonly #folder: SimFolder
   #files: ReadonlyMap<string, string> = new Map()
   #revision = 0n
+  #faults = { isForwardingOff: false, isProxyDown: false }
   #kept: KeptFacts | undefined
   #process: Process | undefined
 
   constructor(machine: Machine) {
     this.#machine = machine
     this.#folder = simFolder(machine.clock)
+  }
+
+  /** These facts are true also while the speaker's view of the cluster is old. */
+  setMachine(facts: Facts): void {
+    const { name } = this.#machine
+    this.#faults = { isForwardingOff: facts.has('forwarding-off', name), isProxyDown: facts.has('proxy-down', name) }
   }
 
   deliver(arrive: () => void): void {
@@ -213,6 +221,11 @@ class MemoryNode {
         trace?.(name, `${level} ${msg} ${JSON.stringify(fields)}`)
       }),
       proxyChecks: checksOfProxy(view.has('cilium-taint', name) ? 0 : Infinity),
+      nodeChecks: {
+        family: 'ipv4',
+        forwards: () => !this.#faults.isForwardingOff,
+        isProxyHealthy: async () => !this.#faults.isProxyDown,
+      },
       kept,
       keep: (facts) => {
         this.#kept = facts

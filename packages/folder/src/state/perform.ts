@@ -117,7 +117,7 @@ export function performInFolder(effect: Effect, on: FolderWriter): Promise<Outco
 function mayDo(effect: Effect, writer: string): boolean {
   if (effect.do === 'record-event') return true
   if (effect.do === 'write-configuration-state') return effect.name === writer
-  if (effect.do === 'delete-former-l2-statuses') return writer !== 'controller' // Its node is the former owner.
+  if (effect.do === 'delete-former-l2-statuses') return writer !== 'controller'
   if ('node' in effect) return writer === `speaker-${effect.node}`
   return writer === 'controller'
 }

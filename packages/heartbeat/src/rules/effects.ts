@@ -30,9 +30,17 @@ export type HeartbeatEffect =
   /** Read the link's counter of received frames, which shows whether anything arrives. */
   | { readonly do: 'count-frames'; readonly link: number }
   | { readonly do: 'probe-gateway'; readonly link: number }
-  | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac }
-  /** This kernel is alive, so it can show which form of probe the switch passes. Its answer decides nothing here. */
-  | { readonly do: 'test-kernel-probe'; readonly link: number; readonly ip: Ip; readonly mac: Mac }
+  /** `isAnonymous`: the sender is 0.0.0.0. */
+  | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac; readonly isAnonymous: boolean }
+  /** switch-cache.ts explains these two. A greeting has this node's own address, and a test that of a living member. */
+  | { readonly do: 'greet'; readonly link: number; readonly ip: Ip }
+  | {
+      readonly do: 'test-switch'
+      readonly test: 'decoy' | 'anonymous'
+      readonly link: number
+      readonly ip: Ip
+      readonly mac: Mac
+    }
   /** The link has a new state, or the member of `node` a new verdict. */
   | { readonly do: 'state'; readonly link: number; readonly node: NodeId | undefined; readonly state: string }
   | {

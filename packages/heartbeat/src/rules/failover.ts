@@ -18,6 +18,7 @@ import { hasWayBeside, isIsolated, listStaying, type Surroundings } from './isol
 import { Probes } from './lan/probes.ts'
 import { LinkRules } from './link-rules.ts'
 import { StandIns } from './stand-ins.ts'
+import type { SwitchKind, SwitchTest } from './switch-cache.ts'
 import { LONG_AGO } from './timing.ts'
 
 /** With so many heard nodes, the replaced ones are forgotten. */
@@ -194,6 +195,9 @@ export class Failover {
     this.#links.get(link)?.reception.arrived(at, now)
   }
 
+  /** A client asks. Returns how long its answer must wait. */
+  delayAnswer = (link: number, address: Ip, now: number): number => this.#links.get(link)?.delayAnswer(address, now) ?? 0
+
   /** A client has got an answer. */
   answered(link: number, address: Ip, now: number): void {
     this.#links.get(link)?.answered(address, now)
@@ -206,6 +210,10 @@ export class Failover {
   /** `source` is the Ethernet source of the answer. */
   kernelAnswered(link: number, ip: Ip, source: Mac, at: number, now = at): void {
     this.#links.get(link)?.hearKernel(ip, source, at, now)
+  }
+
+  switchTested(link: number, test: SwitchTest, mac: Mac, now: number): void {
+    this.#links.get(link)?.switchCache.hear(test, mac, now)
   }
 
   /** A MAC that is none of this node announces the address. */
@@ -289,6 +297,14 @@ export class Failover {
 
   /** Whether this speaker would have heard of a better holder on the link, so that it may repeat its announcements. */
   mayRepeat = (link: number, now: number): boolean => this.#links.get(link)?.reception.mayRepeat(now) === true
+
+  switchOn = (link: number, now: number): SwitchKind => this.#links.get(link)?.switchCache.kindAt(now) ?? 'Unknown'
+
+  /** The links on which clients are known to reach this node. On all others its takeovers may have been blind. */
+  sureLinks = (now: number): readonly number[] =>
+    [...this.#links.values()]
+      .filter(({ index, reception }) => reception.isSure(index === this.#way, now))
+      .map(({ index }) => index)
 
   requestedOn = (link: number): LinkRules['requested'] | undefined => this.#links.get(link)?.requested
 

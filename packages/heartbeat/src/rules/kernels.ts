@@ -17,12 +17,9 @@ import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type Li
 import type { Members } from './members.ts'
 import {
   AWAIT_KERNEL_REPORT_INTERVALS,
-  LONG_AGO,
   PROBE_KERNEL_AFTER_INTERVALS,
   PROBE_KERNEL_AGAIN_INTERVALS,
-  PROBE_WINDOW_MS,
   SAME_ANSWER_MS,
-  TEST_KERNEL_PROBE_EVERY_MS,
   unhurried,
 } from './timing.ts'
 
@@ -35,7 +32,8 @@ const SHARED_PROBES = 8
 interface ProbingLink {
   readonly index: number
   readonly members: Members
-  readonly reception: OwnLink & { readonly listeningUntil: number }
+  readonly reception: OwnLink
+  readonly switchCache: { readonly needsAnonymousProbes: boolean }
 }
 
 export class Kernels {
@@ -45,7 +43,6 @@ export class Kernels {
   readonly #link: ProbingLink
   readonly #hasStandIn: (member: LinkMember) => boolean
   #hasNewAnswer = false
-  #testAt = LONG_AGO
 
   constructor(common: Common, link: ProbingLink, hasStandIn: (member: LinkMember) => boolean) {
     this.#common = common
@@ -89,26 +86,10 @@ export class Kernels {
     }
     this.wakeAt = Number.POSITIVE_INFINITY
     if (!this.#common.needsProbes('verdict')) return isNews // The verdicts then come at the end of the grace.
-    if (watched.length === 0 && now >= this.#testAt) this.#testProbe(now)
     const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
     const most = Math.min(MOST_UNANSWERED, Math.max(LEAST_UNANSWERED, share))
     for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, most, now)
     return isNews
-  }
-
-  /** Each speaker takes the node before itself in the order of their ids, so that no port has to answer many. */
-  #testProbe(now: number): void {
-    const { self, probes, emit } = this.#common
-    const { index: link, members, reception } = this.#link
-    const isJustBack = now < reception.listeningUntil + PROBE_WINDOW_MS // The port has answered the probes of others until now.
-    if (isJustBack || now < probes.roomAt('routine', link)) return
-    for (const member of members.all()) {
-      const { node, mac, kernel } = member
-      if (kernel.address === undefined || node === self.node || isOverdue(member, now) || this.#countBefore(node, now) > 0)
-        continue
-      this.#testAt = now + TEST_KERNEL_PROBE_EVERY_MS
-      return void emit({ do: 'test-kernel-probe', link, ip: kernel.address, mac })
-    }
   }
 
   #isWatched(member: LinkMember, now: number): boolean {
@@ -158,7 +139,7 @@ export class Kernels {
     if (kernel.address !== undefined && now >= dueAt() && probes.take('kernel', link, now)) {
       kernel.probedAt = now
       kernel.unanswered++
-      emit({ do: 'probe-kernel', link, ip: kernel.address, mac })
+      emit({ do: 'probe-kernel', link, ip: kernel.address, mac, isAnonymous: this.#link.switchCache.needsAnonymousProbes })
     }
     const nextProbeAt = Math.max(dueAt(), probes.roomAt('kernel', link))
     this.wakeAt = Math.min(this.wakeAt, nextProbeAt, goneAt(member) > now ? goneAt(member) : Number.POSITIVE_INFINITY)

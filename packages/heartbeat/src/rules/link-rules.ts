@@ -23,7 +23,7 @@ import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import { Kernels } from './kernels.ts'
-import { hasDeadKernel, type LinkMember } from './member.ts'
+import { hasDeadKernel, isInDoubt, type LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
 import { type LinkState, Reception } from './reception.ts'
@@ -31,6 +31,7 @@ import { Requested } from './requested.ts'
 import { declines, mayStandIn, settle, winnerOf } from './settle.ts'
 import type { StandInEnd, StandIns } from './stand-ins.ts'
 import { type HoldEvent, standingOf } from './standing.ts'
+import { SwitchCache } from './switch-cache.ts'
 import {
   AFTER_CUT_CHECK_MS,
   EARLY_ANNOUNCEMENT_MS,
@@ -51,6 +52,7 @@ export class LinkRules implements LinkView {
   readonly members: Members
   readonly announcements: Announcements
   readonly reception: Reception
+  readonly switchCache: SwitchCache
   facts: FailoverLink
   interval: Interval
   readonly #common: Common
@@ -80,6 +82,7 @@ export class LinkRules implements LinkView {
     this.members = new Members({ node: common.self.node, linkIndex: index })
     this.announcements = new Announcements(common, this)
     this.reception = new Reception(common, this)
+    this.switchCache = new SwitchCache(common, this)
     this.#waits = new Waits(this, common.failbacks)
     this.#standIns = standIns
     this.#outbox = new Outbox(common, this)
@@ -89,7 +92,8 @@ export class LinkRules implements LinkView {
 
   heardOf = (node: NodeId): readonly LinkMember[] => this.members.of(node).filter(this.lives)
   holdersOf = (address: Ip): Iterable<LinkMember> => this.#holders.of(address)
-  lives = ({ verdict, relayedUntil }: LinkMember): boolean => verdict === 'Heard' || relayedUntil > this.#now
+  lives = ({ verdict, relayedUntil }: LinkMember): boolean =>
+    verdict === 'Heard' || verdict === 'MissesUs' || relayedUntil > this.#now
   mayStandInFor = (member: LinkMember): boolean => this.#standIns.mayBegin(this.index, member)
   standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
@@ -144,6 +148,7 @@ export class LinkRules implements LinkView {
     const before = this.members.of(beat.node).find(({ linkIndex }) => linkIndex === beat.linkIndex)?.beat
     const heard = this.members.heard(beat, from, at)
     if (heard === undefined) return
+    if (beat.boot !== before?.boot) this.switchCache.noteNewMember()
     if (beat.kind === 'ask') this.#outbox.isAsked = true
     else if (beat.kind === 'list') this.#reader.readPiece(heard.member, beat, at)
     else if (beat.kind === 'beat') this.#reader.readBeat(heard.member, beat, at, now)
@@ -174,6 +179,18 @@ export class LinkRules implements LinkView {
     this.#standIns.hearClaim(this.index, address, by)
     if (this.#common.self.leaving && this.holds.has(address)) this.#stop(address, 'SuccessorHeard', undefined)
     else if (this.#common.byGossip.has(address)) this.touch(address)
+  }
+
+  /**
+   * Returns how long the answer to a request must wait. The request may be the first frame after a cut, in which this node took the address
+   * blindly. The real holder is then heard within an interval.
+   */
+  delayAnswer(address: Ip, now: number): number {
+    const hold = this.holds.get(address)
+    if (hold === undefined || standingOf(hold.term) !== 'Unused' || hold.standsInFor !== undefined) return 0
+    if (![...this.#holders.of(address)].some(isInDoubt)) return 0
+    this.reception.arrived(now, now)
+    return Math.max(0, this.reception.listeningUntil - now)
   }
 
   /** A request that has waited through a pause shows no use. */
@@ -238,6 +255,7 @@ export class LinkRules implements LinkView {
     for (const address of this.#agenda.takeTurn(elapsedMs)) this.#settle(address, isOpen)
     this.announcements.tick(now)
     reception.tick(!this.#agenda.isEmpty, now)
+    if (isOpen && reception.side.isCalm && this.#common.needsProbes('verdict')) this.switchCache.tick(now)
     this.#enter(reception.stateAt(now))
     this.#outbox.tick(now)
   }
@@ -413,7 +431,8 @@ export class LinkRules implements LinkView {
   /** A member that only a witness has reported gets no verdict. */
   #changed({ member, verdict: seen, silentMs }: MemberChange): void {
     const { node, beat } = member
-    if (member.verdict === 'InGrace' || member.verdict === 'Lost' || seen !== undefined) this.#touchHoldsOf(member)
+    if (member.verdict === 'InGrace' || member.verdict === 'MissesUs' || member.verdict === 'Lost' || seen !== undefined)
+      this.#touchHoldsOf(member)
     this.#common.emit({ do: 'state', link: this.index, node, state: member.verdict })
     if (seen === undefined) return
     const verdict = seen === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : seen // The silence was on this side.

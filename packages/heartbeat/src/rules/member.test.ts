@@ -27,7 +27,12 @@ describe('a silent member', () => {
   const silent = member('b', NOW - 360)
   const withKernel = (kernel: Partial<LinkMember['kernel']>, of = silent) => ({ ...of, kernel: { ...of.kernel, ...kernel } })
   const judge = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
-    judgeMember(of, witnesses, { arrivedAt, listeningSince, side: { isOutnumbered: false, isApart: false } }, now)
+    judgeMember(
+      of,
+      witnesses,
+      { arrivedAt, muteAt: -Infinity, listeningSince, side: { isOutnumbered: false, isApart: false } },
+      now,
+    )
   const denies = member('c', NOW - 20, report('b', false))
 
   test.each([
@@ -43,7 +48,7 @@ describe('a silent member', () => {
   ] as const)('is %s if %s', (verdict, _, witnesses) => expect(judge(witnesses)).toBe(verdict))
 
   test('is lost for an outnumbered speaker after 1.7 s and a last request', () => {
-    const link = { arrivedAt: NOW, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
+    const link = { arrivedAt: NOW, muteAt: -Infinity, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
     const after = (ms: number, askedAt: number) => judgeMember({ ...silent, askedAt }, [], link, NOW + ms)
     expect([after(1_300, NOW), after(1_400, NOW), after(1_400, NOW + 1_395)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
   })

@@ -6,12 +6,14 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
 import { HeardHolds } from './holds.ts'
+import { standingOf } from './standing.ts'
 import {
   ARRIVAL_PROVES_AFTER_INTERVALS,
   doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
   LONG_AGO,
+  LONGEST_MUTE_MS,
   OVERDUE_AFTER_INTERVALS,
   outnumberedMs,
   REQUEST_EVERY_INTERVALS,
@@ -43,6 +45,7 @@ export interface Kernel {
 /** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
   | 'Heard'
+  | 'MissesUs'
   | 'Unjudged'
   | 'Vouched'
   | 'InGrace'
@@ -135,6 +138,8 @@ export interface OwnLink {
   /** This speaker may have missed everything before this time. */
   readonly listeningSince: number
   readonly side: OwnSide
+  /** The last time at which frames arrived, while ours seemed to reach nobody. */
+  readonly muteAt: number
 }
 
 /** A member's deadlines count from its last heartbeat, or from the end of this speaker's first interruption after it. */
@@ -146,6 +151,7 @@ export const hasGrace = (member: LinkMember, now: number): boolean =>
 
 /** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
 export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
+  if (missesUs(member, link, now)) return 'MissesUs'
   const verdict = weighEvidence(member, witnesses, link, now)
   const { isOutnumbered, isApart } = link.side
   const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
@@ -155,6 +161,22 @@ export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[]
   if (now < deadline) return 'AwaitsGateway'
   return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
 }
+
+/**
+ * This node hears the member, while nobody hears or answers this node. Its own NIC has probably stopped sending, and an announcement would
+ * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it soon doubts its own holds.
+ */
+function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
+  const { beat, holds, intervalMs } = member
+  const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After the stall, the member needs a moment to report us again.
+  if (!wasMute || !arrives(member, now) || now >= aliveAt(member) + LONGEST_MUTE_MS) return false
+  const isConfirmed = (address: Ip): boolean => standingOf(holds.get(address)?.term ?? 0) === 'Confirmed'
+  return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
+}
+
+/** The member was lost only because a deadline had passed, and no sure verdict has followed. */
+export const isInDoubt = ({ verdict, isPresumedLost, lostSince }: LinkMember): boolean =>
+  verdict === 'Lost' ? isPresumedLost : lostSince !== undefined
 
 function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs

@@ -10,11 +10,12 @@
 import type { Announcements } from './announcements.ts'
 import type { Common, FailoverLink } from './common.ts'
 import { Gateway } from './gateway.ts'
-import { isOverdue, type LinkMember, type OwnLink } from './member.ts'
+import { arrives, isHeard, isOverdue, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
 import { Side } from './side.ts'
 import {
   AWAIT_BETTER_HOLDS_MS,
+  CHECK_GATEWAY_EVERY_MS,
   CHECK_GATEWAY_TURN_MS,
   CONFIRMED_AFTER_INTERVALS,
   doubtMs,
@@ -46,6 +47,7 @@ interface ReceivingLink {
 export class Reception implements OwnLink {
   arrivedAt = LONG_AGO
   carrierSince = LONG_AGO
+  muteAt = LONG_AGO
   readonly side: Side
   readonly #gateway: Gateway
   readonly #common: Common
@@ -123,6 +125,17 @@ export class Reception implements OwnLink {
     return this.isCutOff(now) || (this.side.isOutnumbered && this.stateAt(now).reach !== 'Confirmed')
   }
 
+  /**
+   * Clients are known to reach this link. Without another node or the gateway, arriving frames show that only if one node at most is missing.
+   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isWay`.
+   */
+  isSure(isWay: boolean, now: number): boolean {
+    const { members } = this.#link
+    const { hearing, reach } = this.stateAt(now)
+    if (hearing !== 'Open' || reach !== 'Confirmed') return false
+    return !this.isIsland(now) || ([...members.byOtherNode()].length <= 1 && (isWay || members.heardAt !== LONG_AGO))
+  }
+
   // Events
 
   /** After a long loss the whole switch may be just back, so nothing that was heard before counts. */
@@ -171,6 +184,21 @@ export class Reception implements OwnLink {
   countNodes(now: number): void {
     const { members, facts, intervalMs } = this.#link
     this.side.update(members.byOtherNode(), facts.hasGateway === true, intervalMs, now)
+    if (this.#isMute(now)) this.muteAt = now
+  }
+
+  /** All nodes that we receive leave us out, and no probe has had an answer since. One node may be deaf, so it takes two, or a gateway. */
+  #isMute(now: number): boolean {
+    const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAt)
+    const missing: LinkMember[] = []
+    for (const member of this.#link.members.all()) {
+      if (member.node === this.#common.self.node || !arrives(member, now)) continue
+      if (member.leftOutSince === undefined || answeredAt > member.leftOutSince) return false
+      missing.push(member)
+    }
+    const hadGateway = now - this.#gateway.answeredAt < 2 * CHECK_GATEWAY_EVERY_MS
+    const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // Otherwise the takeover from a deaf holder would wait.
+    return haveProbesHadTime && (hadGateway || missing.some(({ node }) => node !== missing[0]?.node))
   }
 
   /** `isAwaited`: a decision about an address waits for news of the link. */

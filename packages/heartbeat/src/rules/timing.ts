@@ -54,6 +54,8 @@ const LONGEST_DOUBT_MS = 3_000
  * requests, so a link that loses nine of ten frames gets an answer in time. With a longer wait an outage could exceed gossip's by over 2 s.
  */
 export const outnumberedMs = (intervalMs: number): number => Math.min(17 * unhurried(intervalMs), LONGEST_DOUBT_MS)
+/** A speaker that nobody hears believes the members that it receives for this long. Drivers reset a stalled NIC after 5 to 20 s. */
+export const LONGEST_MUTE_MS = 30_000
 /** A member that is back after a longer silence was not paused; its cable was out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000
@@ -106,8 +108,6 @@ export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
 /** Answers to two speakers that are this close together count as simultaneous. */
 export const SAME_ANSWER_MS = 30
-/** A living kernel is offered this often for a test of the probes. The link needs one answer, and gives up after a few tests. */
-export const TEST_KERNEL_PROBE_EVERY_MS = 60_000
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
 /** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */
@@ -118,6 +118,16 @@ export const UNDECLARED_STAND_IN_MS = 5_000
 export const STAND_IN_MS = 60_000
 /** A client keeps an answer that it has accepted for longer than this. */
 export const REPEATED_WITHIN_MS = 10_000
+
+// The switch
+
+/** A new member is greeted this soon after the last round of tests. The pause then grows. */
+export const FIRST_SWITCH_TEST_PAUSE_MS = 500
+export const SWITCH_TESTS_EVERY_MS = 60_000
+/** Every speaker reads each greeting, so all of them together send at most ten a second. */
+export const SWITCH_TEST_MS_PER_MEMBER = 100
+/** The frames of one round are this far apart, so that no answer is taken for that of the next test. */
+export const BETWEEN_SWITCH_TESTS_MS = 200
 
 // Holds
 

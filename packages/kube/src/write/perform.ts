@@ -64,6 +64,7 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
     case 'delete-l2-status': {
       const { l2Statuses } = on
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
+      l2Statuses.former.noteAnswering(effect.service, effect.do === 'write-l2-status')
       return writeReport(`ServiceL2Status ${effect.service}`, on, (writeAgain) =>
         on.latest.pace(() =>
           effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
@@ -73,8 +74,8 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
     case 'delete-former-l2-statuses': {
       const { l2Statuses, latest } = on
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
-      l2Statuses.noteFormerOwner(effect.node, effect.services)
-      return latest.run(`ServiceL2Status of node ${effect.node}`, () => l2Statuses.removeOfFormerOwner(effect.node, latest))
+      l2Statuses.former.note(effect)
+      return latest.run('ServiceL2Status of former owners', () => l2Statuses.former.remove(latest))
     }
     case 'write-bgp-status':
     case 'delete-bgp-status': {

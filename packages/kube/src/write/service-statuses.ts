@@ -14,7 +14,7 @@ import {
 } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
 import { outcomeOf, refusalOf } from '../client/failure.ts'
-import type { Latest } from './order.ts'
+import { FormerStatuses } from './former-statuses.ts'
 import type { Owner } from './owner.ts'
 import type { Restorer } from './restorer.ts'
 
@@ -61,23 +61,18 @@ function annotationsOf(object: unknown): PlainObject {
   return isPlainObject(annotations) ? annotations : {}
 }
 
-/** An object gets its status in a second write, so a node that died in between has left only the labels. */
-const serviceOf = (object: unknown): ServiceKey =>
-  ['namespace', 'name'].map((part) => textAt(object, 'metadata', 'labels', `metallb.io/service-${part}`)).join('/')
-
 /**
  * The status objects of one kind for this node. A status describes a running program, so those of a former process of this speaker are
  * removed before the first one is written, and those of a former owner after a takeover.
  */
 export class ServiceStatuses<Write extends AboutService> {
+  readonly former: FormerStatuses
   readonly #kind: StatusKind<Write>
   readonly #options: StatusesOptions
   readonly #path: string
   readonly #written = new Map<ServiceKey, Written>()
   /** Repeats the newest write of a Service. */
   readonly #writeAgain = new Map<ServiceKey, () => void>()
-  /** The Services for which each other node may have left a status. */
-  readonly #leftBy = new Map<string, ReadonlySet<ServiceKey>>()
   /** One removal for all writes: a second one would remove new statuses too. */
   #begun: Promise<Outcome> | undefined
 
@@ -85,6 +80,11 @@ export class ServiceStatuses<Write extends AboutService> {
     this.#kind = kind
     this.#options = options
     this.#path = pathOf(kind.kind, options.namespace)
+    this.former = new FormerStatuses({
+      ...options,
+      list: (labelSelector) => this.#list({ labelSelector }),
+      remove: (name) => this.#remove(name),
+    })
   }
 
   /** Removes the statuses of a former process, unless that is done. */
@@ -97,7 +97,7 @@ export class ServiceStatuses<Write extends AboutService> {
   }
 
   async #removeFormer(): Promise<Outcome> {
-    const items = await this.#list(this.#options.node)
+    const items = await this.#list(selectNode(this.#options.node, this.#options.hash))
     if ('done' in items) return items
     for (const item of items) {
       const name = textAt(item, 'metadata', 'name')
@@ -107,35 +107,11 @@ export class ServiceStatuses<Write extends AboutService> {
     return DONE
   }
 
-  async #list(node: string): Promise<readonly unknown[] | Outcome> {
-    const { client, hash } = this.#options
-    const answer = await client.request({ method: 'GET', path: withQuery(this.#path, selectNode(node, hash)) })
+  async #list(query: Readonly<Record<string, string>>): Promise<readonly unknown[] | Outcome> {
+    const answer = await this.#options.client.request({ method: 'GET', path: withQuery(this.#path, query) })
     if (!answer.ok) return outcomeOf(answer)
     const items = at(answer.body, 'items')
     return Array.isArray(items) ? items : []
-  }
-
-  noteFormerOwner(node: string, services: readonly ServiceKey[]): void {
-    this.#leftBy.set(node, new Set([...(this.#leftBy.get(node) ?? []), ...services]))
-  }
-
-  /**
-   * Removes the noted statuses of that node. They queue behind our own writes, and each goes only if this node still answers by then: a
-   * node that was cut off reaches the server again just when it gives its addresses back.
-   */
-  async removeOfFormerOwner(node: string, latest: Pick<Latest, 'pace'>): Promise<Outcome> {
-    const services = this.#leftBy.get(node)
-    const items = await this.#list(node)
-    if ('done' in items) return items
-    const removeIfOurs = async (item: unknown): Promise<Outcome> => {
-      const name = textAt(item, 'metadata', 'name')
-      return name !== undefined && this.#writeAgain.has(serviceOf(item)) ? this.#remove(name) : DONE
-    }
-    const left = items.filter((item) => services?.has(serviceOf(item)))
-    const outcomes = await Promise.all(left.map((item) => latest.pace(() => removeIfOurs(item))))
-    const failure = outcomes.find(({ done }) => !done)
-    if (failure === undefined && this.#leftBy.get(node) === services) this.#leftBy.delete(node)
-    return failure ?? DONE
   }
 
   /** Updates the object in place: other tools follow it. Calls `writeAgain` when somebody else has deleted or overwritten it. */

@@ -11,6 +11,7 @@ import { decodeNdpFrame, encodeNdpFrame, solicitedNodeGroup } from '../wire/ndp.
 import { createLinkProbe } from './link-probe.ts'
 
 const GATEWAY = ip('192.0.2.1')
+const GROUP = mac('03:43:4c:41:00:01')
 const eth0 = aLink({
   index: 2,
   mac: mac('02:00:00:00:00:11'),
@@ -37,6 +38,7 @@ function lan(link = eth0) {
       onFrame({ bytes }) {
         const frame = decodeArpFrame(bytes)
         if (isDrop(frame) || frame.arp.op !== ARP_REQUEST || !router.is || router.mac !== at) return
+        if (![at, 'ff:ff:ff:ff:ff:ff'].includes(frame.destination)) return
         const { senderMac, senderIp, targetIp } = frame.arp
         asked.push(`${senderIp} asks ${frame.destination} for ${targetIp}`)
         const arp = { op: ARP_REPLY, senderMac: at, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
@@ -54,6 +56,8 @@ function lan(link = eth0) {
     onGateway: (index, at) => told.push(`gateway of ${index} @${at}`),
     onArrival: (index, at) => told.push(`frame on ${index} since ${at}`),
     onNode: (index, ip, source, at) => told.push(`${ip} from ${source} on ${index} @${at}`),
+    group: GROUP,
+    onSwitchTest: (index, test, mac) => told.push(`${test} of ${mac} on ${index}`),
     onFault: (name, why) => told.push(`${name}: ${why}`),
   })
   probe.setLinks([link])
@@ -151,19 +155,48 @@ test('a gateway with only IPv6 gets solicitations: to its group, then to itself'
 })
 
 test.each([
-  [true, '0.0.0.0'],
-  [false, '192.0.2.11'],
-])('a living node has answered a request from 0.0.0.0: %s, so a silent one is asked from %s', (passes, sender) => {
+  [true, '192.0.2.12', '0.0.0.0'],
+  [false, '192.0.2.12', '192.0.2.11'],
+  [false, '203.0.113.12', '198.51.100.11'],
+])('anonymous: %s; node %s is asked from %s', (isAnonymous, address, sender) => {
   const { clock, told, asked, router: node, probe } = lan()
-  node.is = passes
-  for (let test = 0; test < 5; test++) {
-    probe.testAskNode(2, ip('192.0.2.12'), node.mac)
-    clock.advance(60_000)
-  }
-  expect([asked.splice(0).length, told]).toEqual([passes ? 1 : 0, []])
-  node.is = true
-  probe.testAskNode(2, ip('192.0.2.12'), node.mac)
-  probe.askNode(2, ip('192.0.2.12'), node.mac)
+  probe.askNode(2, ip(address), node.mac, isAnonymous)
   clock.advance(1)
-  expect([asked, told]).toEqual([[`${sender} asks ${node.mac} for 192.0.2.12`], [`192.0.2.12 from ${node.mac} on 2 @300000`]])
+  expect([asked, told]).toEqual([[`${sender} asks ${node.mac} for ${address}`], [`${address} from ${node.mac} on 2 @0`]])
+})
+
+test('a link without an address asks neither a node nor the gateway, because it would have to use 0.0.0.0', () => {
+  const { clock, asked, router: node, probe } = lan({ ...eth0, addresses: [] })
+  probe.askNode(2, ip('192.0.2.12'), node.mac)
+  probe.askGateway(2)
+  probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
+  clock.advance(1)
+  expect(asked).toEqual([])
+})
+
+test('a decoy reaches no node, and the test from 0.0.0.0 does, each time', () => {
+  const { clock, told, asked, router: node, probe } = lan()
+  for (const test of ['decoy', 'anonymous', 'anonymous'] as const) {
+    probe.testSwitch(2, test, ip('192.0.2.12'), node.mac)
+    clock.advance(200)
+  }
+  expect(asked).toEqual(Array(2).fill(`0.0.0.0 asks ${node.mac} for 192.0.2.12`))
+  expect(told).toEqual(Array(2).fill(`anonymous of ${node.mac} on 2`))
+})
+
+test.each([
+  ['decoy', 'the node', 'a switch', 50, 1],
+  ['decoy', 'the node', 'a switch', 150, 0],
+  ['decoy', 'a switch', 'a switch', 50, 0],
+  ['anonymous', 'the node', 'the node', 500, 1],
+  ['anonymous', 'the node', 'a switch', 500, 0],
+] as const)('%s: two answers that name %s and come from %s after %d ms count %d times', (test, named, source, afterMs, times) => {
+  const { clock, told, plug, probe } = lan()
+  const macs = { 'the node': mac('02:00:00:00:00:12'), 'a switch': mac('02:00:00:00:00:99') }
+  const arp = { op: ARP_REPLY, senderMac: macs[named], senderIp: ip('192.0.2.12'), targetMac: eth0.mac, targetIp: ip('0.0.0.0') }
+  probe.testSwitch(2, test, ip('192.0.2.12'), macs['the node'])
+  clock.advance(afterMs)
+  for (const _ of [1, 2]) plug.arrive(encodeArpFrame({ destination: eth0.mac, arp }, macs[source]))
+  clock.advance(1)
+  expect(told).toHaveLength(times)
 })

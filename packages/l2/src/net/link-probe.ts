@@ -4,21 +4,19 @@
  *     probe.askGateway(eth0.index)    → onGateway(2, 5017.3)   the next hop of the default route has answered
  *     probe.countFrames(eth0.index)   → onArrival(2, 5000)     some frame has arrived since the count before
  *
- * It also asks the kernels of nodes whose speaker is silent. An EVPN leaf with Linux 6.1 answers such a request itself, also for a dead
- * node, unless its sender is 0.0.0.0. Filters against spoofing may drop just that form, so a link uses it once a living node has answered it.
+ * It also asks the kernels of nodes whose speaker is silent. switch-tests.ts has the frames that show which form of that request the link needs.
  */
+
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { type Answer, canAsk, type Neighbour, openNeighbour } from './neighbour.ts'
+import { type SwitchTestOptions, SwitchTests } from './switch-tests.ts'
 
 /** After a gateway has answered, only that one gets requests. After so many without an answer, all get them, to find its new place. */
 const UNANSWERED = 2
 /** The socket for a node is closed so long after the last request. */
 const IDLE_MS = 5_000
-/** A filter may log each request from 0.0.0.0, so the tests end. */
-const MOST_TESTS = 5
-const TEST_LASTS_MS = 1_000
 
 export interface LinkProbeOptions {
   readonly open: OpenPacketSocket
@@ -30,6 +28,8 @@ export interface LinkProbeOptions {
   readonly onArrival: (linkIndex: number, at: number) => void
   /** `source`: the Ethernet source of the answer. */
   readonly onNode: (linkIndex: number, ip: Ip, source: Mac, at: number) => void
+  readonly group: SwitchTestOptions['group']
+  readonly onSwitchTest: (linkIndex: number, ...passed: Parameters<SwitchTestOptions['onPassed']>) => void
   readonly onFault: (link: string, why: string) => void
 }
 
@@ -39,25 +39,27 @@ export interface LinkProbe {
   /** It costs some ten microseconds. */
   countFrames(linkIndex: number): void
   askGateway(linkIndex: number): void
-  /** Finds out with a living node whether requests from 0.0.0.0 pass, unless that is known. */
-  testAskNode(linkIndex: number, ip: Ip, mac: Mac): void
-  askNode(linkIndex: number, ip: Ip, mac: Mac): void
+  greet(linkIndex: number, own: Ip): void
+  testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
+  /** `isAnonymous`: the request has 0.0.0.0 as its sender. */
+  askNode(linkIndex: number, ip: Ip, mac: Mac, isAnonymous?: boolean): void
   close(): void
 }
 
 interface Probed {
   link: Link
   /** undefined: the link has no gateway. */
-  readonly gateway: Neighbour | undefined
+  gateway: Neighbour | undefined
   readonly nodes: Map<Ip, { readonly neighbour: Neighbour; readonly cancelIdle: () => void }>
   gatewayMac: Mac | undefined
   unanswered: number
   received: number | undefined
   lookedAt: number
-  readonly anonymous: { passes: boolean; tests: number; endTest: () => void }
+  readonly tests: SwitchTests
 }
 
-export function createLinkProbe({ open, counters, clock, onGateway, onArrival, onNode, onFault }: LinkProbeOptions): LinkProbe {
+export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
+  const { open, counters, clock, onGateway, onArrival, onNode, onSwitchTest, onFault } = options
   const probed = new Map<number, Probed>()
 
   const fail = (link: Link, why: unknown): void => {
@@ -81,16 +83,22 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
   const start = (link: Link) => {
     try {
       const gateway = gatewayOf(link)
-      probed.set(link.index, {
+      const asked: Probed = {
         link,
-        gateway: gateway && listen(link, gateway, ({ mac }, at) => hearGateway(link.index, mac, at)),
+        gateway: undefined,
         nodes: new Map(),
         gatewayMac: undefined,
         unanswered: 0,
         received: counters.received(link.index),
         lookedAt: clock.now(),
-        anonymous: { passes: false, tests: 0, endTest() {} },
-      })
+        tests: new SwitchTests(link, {
+          ...options,
+          onPassed: (...passed) => onSwitchTest(link.index, ...passed),
+          onClosed: (why) => fail(link, why),
+        }),
+      }
+      probed.set(link.index, asked)
+      asked.gateway = gateway && listen(link, gateway, ({ mac }, at) => hearGateway(link.index, mac, at))
     } catch (error) {
       fail(link, error)
     }
@@ -100,24 +108,8 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
     if (asked === undefined) return
     probed.delete(index)
     asked.gateway?.close()
-    asked.anonymous.endTest()
+    asked.tests.close()
     for (const ip of asked.nodes.keys()) closeNode(asked, ip)
-  }
-
-  const testAnonymous = ({ link, anonymous }: Probed, ip: Ip, mac: Mac): void => {
-    anonymous.endTest()
-    anonymous.tests++
-    const hear = ({ source }: Answer): void => {
-      anonymous.passes ||= source === mac
-    }
-    const neighbour = listen(link, ip, hear, true)
-    const cancel = clock.after(TEST_LASTS_MS, () => anonymous.endTest())
-    anonymous.endTest = () => {
-      anonymous.endTest = () => {}
-      cancel()
-      neighbour.close()
-    }
-    neighbour.ask(link, mac)
   }
 
   return {
@@ -146,22 +138,26 @@ export function createLinkProbe({ open, counters, clock, onGateway, onArrival, o
       const asked = probed.get(index)
       asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
     },
-    testAskNode(index, ip, mac) {
+    greet(index, own) {
       const asked = probed.get(index)
-      if (asked === undefined || asked.anonymous.passes || asked.anonymous.tests >= MOST_TESTS || familyOf(ip) !== 'ipv4') return
+      asked?.tests.greet(asked.link, own)
+    },
+    testSwitch(index, test, ip, mac) {
+      const asked = probed.get(index)
+      if (asked === undefined) return
       try {
-        testAnonymous(asked, ip, mac)
+        asked.tests.request(test, asked.link, ip, mac)
       } catch (error) {
         fail(asked.link, error)
       }
     },
-    askNode(index, ip, mac) {
+    askNode(index, ip, mac, isAnonymous) {
       const asked = probed.get(index)
       if (asked === undefined || !canAsk(asked.link, ip)) return
-      const { link, nodes, anonymous } = asked
+      const { link, nodes } = asked
       try {
         const neighbour =
-          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), anonymous.passes)
+          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), isAnonymous)
         nodes.get(ip)?.cancelIdle()
         nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
         neighbour.ask(link, mac)
@@ -183,4 +179,4 @@ function closeNode({ nodes }: Probed, ip: Ip): void {
 
 /** The first one that the link can ask. */
 const gatewayOf = (link: Link): Ip | undefined =>
-  link.gateways.find((ip) => familyOf(ip) === 'ipv4') ?? link.gateways.find((ip) => canAsk(link, ip))
+  link.gateways.find((ip) => familyOf(ip) === 'ipv4' && canAsk(link, ip)) ?? link.gateways.find((ip) => canAsk(link, ip))

@@ -33,8 +33,12 @@ export interface NeighbourOptions {
   readonly onClosed: (why: string) => void
 }
 
-/** Without an own IPv6 address a request would be a duplicate check of the neighbour's. */
-export const canAsk = ({ addresses }: Link, ip: Ip): boolean => familyOf(ip) === 'ipv4' || ownAddress(addresses, ip) !== undefined
+/** Like the kernel, it takes any address of the link if none is in the neighbour's subnet. */
+const sourceFor = ({ addresses }: Link, ip: Ip): Ip | undefined =>
+  ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip
+
+/** A request without an own address would be a duplicate check of the neighbour's, and could make it give that address up. */
+export const canAsk = (link: Link, ip: Ip): boolean => sourceFor(link, ip) !== undefined
 
 export function openNeighbour(
   link: Link,
@@ -57,8 +61,8 @@ export function openNeighbour(
   return { ask: (from, to) => void socket.send(requestOf(from, ip, to, isAnonymous)), close: () => socket.close() }
 }
 
-function requestOf({ mac, addresses }: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
-  const source = ownAddress(addresses, ip) ?? NO_IP // routers answer these in the network that they share
+function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
+  const [{ mac }, source = NO_IP] = [link, sourceFor(link, ip)]
   if (familyOf(ip) === 'ipv6')
     return encodeNdpFrame({
       ...ndpProbe(ip, mac),

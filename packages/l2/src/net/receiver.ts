@@ -1,5 +1,7 @@
 /** Reads ARP and NDP frames for the responder. A request is answered between two calls of the socket, in one turn. */
+
 import { drop, type Ip, isDrop, type Mac } from '@clarion/inet'
+import type { Clock } from '@clarion/link'
 import type { FrameDrop } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { type AnswerDrop, answerArp } from '../rules/answer-arp.ts'
@@ -27,9 +29,14 @@ export type ResponderDrop =
 /** How long the responder waits for answers to its probes, before it announces a new address. */
 export const CONFLICT_MS = 200
 
+/** Further requests are answered without a delay. */
+const MOST_DELAYED = 1_000
+
 export interface ReceiverCallbacks {
   /** Reads frames that may show another answering node: before each answer, because a late one must not contradict it. */
   readonly beforeAnswer?: () => void
+  /** Returns how long the answer for the address must wait. */
+  readonly delayAnswer?: (address: Ip, link: string) => number
   readonly onDrop: (why: ResponderDrop, count: number) => void
   readonly onAnswered: (address: Ip, link: string, asker: Mac) => void
   /** A request for the address has a signature (rules/question.ts), or other bytes in its place. */
@@ -42,6 +49,7 @@ export interface ReceiverCallbacks {
 
 /** The receiver reads these parts of the responder. */
 interface ResponderState {
+  readonly clock: Clock
   readonly table: ReadonlyMap<Ip, Links>
   readonly standInOf: (address: Ip, link: string) => Mac | undefined
   /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
@@ -62,6 +70,22 @@ interface Receiver {
 export function createReceiver(options: ReceiverCallbacks, state: ResponderState): Receiver {
   const { onDrop, onAnswered, onForeign } = options
   const { table, standInOf, claimed, acknowledge } = state
+
+  let delayed = 0
+
+  /** `reply` decides at its own time, because the address may be gone after a delay. */
+  const replyWhenDue = (socket: LinkSocket, address: Ip, reply: (on: LinkSocket) => void): void => {
+    if (!table.has(address)) return void reply(socket)
+    options.beforeAnswer?.()
+    const ms = delayed < MOST_DELAYED ? (options.delayAnswer?.(address, socket.link.name) ?? 0) : 0
+    if (ms === 0) return void reply(socket)
+    delayed++
+    state.clock.after(ms, () => {
+      delayed--
+      options.beforeAnswer?.()
+      reply({ ...socket, answer: (encode) => socket.send(encode()) }) // `answer` belongs to the frame that the socket is delivering.
+    })
+  }
 
   /** A stand-in keeps its own Ethernet source, so switches learn nothing wrong. */
   const sendArp = (socket: LinkSocket, answer: ArpFrame): boolean => {
@@ -92,14 +116,15 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.cards().has(targetMac))
     if (isReplyToUs && acknowledge(link.name, senderIp, targetIp)) return
     const claim = claimed({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
-    if (table.has(query.arp.targetIp)) options.beforeAnswer?.()
-    const answer = link.carrier ? answerArp(query, link, table, state.cards()) : drop('arp-link-without-carrier')
     const signature = signatureOf(query.arp)
     const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
-    if (isDrop(answer)) onDrop(answer.drop, 1)
-    else if (isOverdueProbe) onDrop('frame-too-old', 1)
-    else if (sendArp(socket, answer)) onAnswered(targetIp, link.name, senderMac)
-    else onDrop('arp-answer-not-sent', 1)
+    replyWhenDue(socket, targetIp, (on) => {
+      const answer = on.link.carrier ? answerArp(query, on.link, table, state.cards()) : drop('arp-link-without-carrier')
+      if (isDrop(answer)) onDrop(answer.drop, 1)
+      else if (isOverdueProbe) onDrop('frame-too-old', 1)
+      else if (sendArp(on, answer)) onAnswered(targetIp, link.name, senderMac)
+      else onDrop('arp-answer-not-sent', 1)
+    })
     if (signature !== undefined) options.onSigned?.(targetIp, senderMac, signature)
     if (claim !== undefined) onForeign(claim)
   }
@@ -114,11 +139,12 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     const { target } = query
     if (query.kind === 'advertisement' && query.solicited && acknowledge(link.name, target, query.destination)) return
     const claim = query.kind === 'advertisement' ? claimed(claimOf(query, link), link.name) : undefined
-    if (table.has(target)) options.beforeAnswer?.()
-    const answer = link.carrier ? answerNdp(query, link, table, !state.isQuiet()) : drop('ndp-link-without-carrier')
-    if (isDrop(answer)) onDrop(answer.drop, 1)
-    else if (sendNdp(socket, answer)) onAnswered(target, link.name, query.sourceMac)
-    else onDrop('ndp-answer-not-sent', 1)
+    replyWhenDue(socket, target, (on) => {
+      const answer = on.link.carrier ? answerNdp(query, on.link, table, !state.isQuiet()) : drop('ndp-link-without-carrier')
+      if (isDrop(answer)) onDrop(answer.drop, 1)
+      else if (sendNdp(on, answer)) onAnswered(target, link.name, query.sourceMac)
+      else onDrop('ndp-answer-not-sent', 1)
+    })
     if (query.kind === 'solicitation' && query.nonce !== undefined) options.onSigned?.(target, query.sourceMac, query.nonce)
     if (claim !== undefined) onForeign(claim)
   }

@@ -42,6 +42,8 @@ export interface RouterFacts {
   routerOf(link: string, address: Ip): Ip | undefined
   /** The router gets a request from this address only if it has fewer entries because of this node. */
   mostEntries(link: string, address: Ip): number
+  /** No leaf keeps announcements back between the nodes of the link. */
+  readonly isPlain?: ((link: string) => boolean) | undefined
 }
 
 const AT_ONCE = Number.NEGATIVE_INFINITY
@@ -326,7 +328,9 @@ class LinkBeacons {
     beacon.roundStart = now
     beacon.isNews = false
     beacon.waitsIn = undefined
-    const schedules = beacon.router === undefined ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
+    // Nodes behind one leaf cannot tell that IPv4 clients behind another one need updates. In IPv6 only the nodes' own leaves learn from them.
+    const isPlain = beacon.router === undefined || (familyOf(address) === 'ipv6' && this.#routers.isPlain?.(this.#link) === true)
+    const schedules = isPlain ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
     return schedules[familyOf(address)][isNews ? 0 : round] ?? []
   }
 

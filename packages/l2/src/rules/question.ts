@@ -48,6 +48,14 @@ export function quietQuestionTo(to: Mac, link: Pick<Link, 'mac' | 'addresses'>, 
   return frame
 }
 
+/** A client's request for an address that a host may defend. Only a link without an address in that subnet must send it from 0.0.0.0. */
+export function questionToHost(to: Mac | 'all', link: Pick<Link, 'mac' | 'addresses'>, address: Ip, signature?: Mac): Uint8Array {
+  const source = familyOf(address) === 'ipv4' ? ownAddress(link.addresses, address) : undefined
+  const frame = source === undefined ? quietQuestionOf(link, address, signature) : requestFrom(source, link.mac, address)
+  if (to !== 'all') putMac(frame, 0, to)
+  return frame
+}
+
 export const signatureOf = ({ senderIp, targetMac }: Arp): Mac | undefined =>
   senderIp === NO_IP && targetMac !== NO_MAC ? targetMac : undefined
 

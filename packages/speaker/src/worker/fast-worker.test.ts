@@ -100,7 +100,7 @@ test('a link whose sockets the kernel refused gets them when it can, without ano
   await pass(2_000)
   expect(worker.answering()).toEqual(new Map([[VIP, [ETH0.name]]]))
   expect(silent).toStrictEqual(['SocketClosed', undefined])
-  expect(world.opened).toBe(3) // for ARP, neighbour discovery and heartbeats
+  expect(world.opened).toBe(4) // for ARP, neighbour discovery, heartbeats and greetings
 })
 
 test.each([undefined, 100])(

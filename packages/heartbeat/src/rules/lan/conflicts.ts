@@ -3,7 +3,7 @@
  * address that no speaker has answered for is checked before it is announced, all others afterwards. The pool decides what follows
  * (annotation clarion.dev/conflict). Without that annotation the node's own gateway keeps its address, because the whole LAN depends on it.
  *
- *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again, while another machine answers
+ *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again by unicast, while another machine answers
  *       └───── had before ──▶ announced ── 5 s ──▶ probed
  */
 import type { Ip, Mac } from '@clarion/inet'
@@ -69,6 +69,26 @@ export class ConflictCheck {
   policyAgainstHost(address: Ip): ConflictPolicy | undefined {
     const conflict = this.#conflicts.get(address)
     return conflict?.node === undefined ? conflict?.policy : undefined
+  }
+
+  /** Says where the probes go for addresses that another machine may have. A search for rivals must still reach them while this node answers. */
+  aim({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
+    const ofHosts = new Map<Ip, Mac | 'all'>()
+    for (const address of addresses) {
+      const isForHost = scope === 'all' || this.#parts.silences.in('all').has(address)
+      if (isForHost) ofHosts.set(address, this.#findHost(address, now) ?? 'all')
+      else if (this.#conflicts.has(address) || this.#parts.links.isGateway(address)) ofHosts.set(address, 'all')
+    }
+    return ofHosts
+  }
+
+  /** Returns the machine that has answered our last probe, or that of the last holder. */
+  #findHost(address: Ip, now: number): Mac | undefined {
+    const { election, left, speakers } = this.#parts
+    const conflict = this.#conflicts.get(address)
+    if (conflict !== undefined) return conflict.isMissed ? undefined : conflict.mac
+    const reported = election.holdsOn(address).flatMap((link) => left.machineOf(address, link, now) ?? [])
+    return reported.find((mac) => speakers.nodeOf(mac) === undefined)
   }
 
   checkClaim(address: Ip, claimant: Answerer, isAnswer: boolean, now: number): void {

@@ -162,7 +162,8 @@ export class Lan {
     if (now >= this.#sampleAt) this.#sample(now)
     for (const { verification } of this.#links.values()) verification.tick(now)
     repeats.tick(now)
-    for (const probe of probes.takeDue(now)) {
+    for (const due of probes.takeDue(now)) {
+      const probe = { ...due, ofHosts: this.#conflicts.aim(due, now) }
       if (probe.scope === 'all') this.#conflicts.noteSent(probe)
       emit({ do: 'probe', probe })
     }

@@ -10,10 +10,11 @@
  *     a follow-up for the router or other leaves               11 frames after a failure, otherwise 8
  *     a routine probe                                          9 frames
  *     a repetition of an announcement                          8 frames
+ *     a test of the switch                                     6 frames
  *
  * Two announcements a second pass in spite of probes. After a takeover that has exceeded the limit anyway, nothing waits for this budget.
  */
-import type { Ip } from '@clarion/inet'
+import type { Ip, Mac } from '@clarion/inet'
 import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
 
 /** The index of a link, or all links. */
@@ -36,7 +37,7 @@ type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
-const MOST_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8 } as const
+const MOST_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
 const MOST_BEFORE_LATE_ANNOUNCEMENT = 13
 /** The frames of more addresses exceed the limit anyway. */
 const FEW = 15
@@ -45,6 +46,11 @@ export interface Probe {
   readonly purpose: Purpose
   readonly scope: Scope
   readonly addresses: readonly Ip[]
+  /**
+   * A machine may have these addresses as its own, and may give one up after two probes to all from 0.0.0.0. So the speaker asks for them as
+   * a client does: at this MAC, or at all.
+   */
+  readonly ofHosts?: ReadonlyMap<Ip, Mac | 'all'>
 }
 
 interface Lane {
@@ -57,7 +63,7 @@ interface Lane {
 
 interface Sent {
   readonly scope: Scope
-  readonly kind: 'kernel' | 'gateway' | 'routine' | 'urgent' | 'announcement'
+  readonly kind: 'kernel' | 'gateway' | 'test' | 'routine' | 'urgent' | 'announcement'
   readonly at: number
 }
 
@@ -82,7 +88,7 @@ export class Probes {
   }
 
   /** Counts a probe of a single machine, which its caller sends. False: the budget has no room before `roomAt`. */
-  take(kind: 'kernel' | 'gateway', link: number, now: number): boolean {
+  take(kind: 'kernel' | 'gateway' | 'test', link: number, now: number): boolean {
     if (this.roomAt(kind, link) > now) return false
     this.#count({ scope: link, kind, at: now })
     return true
@@ -97,7 +103,7 @@ export class Probes {
     const isForVerdict = kind === 'kernel' || kind === 'gateway'
     const frames = isForVerdict ? this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent') : this.#sent
     const at = findRoom(frames, scope, MOST_IN_WINDOW[kind])
-    if (isForVerdict || kind === 'routine') return at
+    if (isForVerdict || kind === 'routine' || kind === 'test') return at
     const lateAt = this.#lastSentAt('announcement', scope) + LATE_ANNOUNCEMENT_MS
     return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MOST_BEFORE_LATE_ANNOUNCEMENT)))
   }

@@ -63,13 +63,14 @@ export class TakeoverCheck {
   /** Each address has one checking speaker: any of those that are heard here, except for its holder. */
   tick(now: number): void {
     if (now < this.wakeAt) return
-    const { election, probes } = this.#parts
+    const { election, probes, left } = this.#parts
     const nodes = [...new Set([this.#self, ...election.heardOn(this.#link).map(({ node }) => node)])].sort()
     for (const [address, takeover] of this.#waiting.entries().take(AT_ONCE)) {
       if (takeover.at > now) return
       this.#waiting.delete(address)
       const others = nodes.filter((node) => node !== takeover.holder)
       if (others[sumOf(address) % others.length] !== this.#self) continue
+      if (left.machineOf(address, this.#link, now) !== undefined) continue // Its holder announces nothing.
       this.#probed.set(address, takeover)
       probes.want('verification', this.#link, address, now)
     }

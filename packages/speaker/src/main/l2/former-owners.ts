@@ -1,14 +1,17 @@
 /**
  * A dead node cannot delete its ServiceL2Status, so the new owner does that. Only a takeover or the loss of a member causes a deletion. A
  * node that lives behind a partition restores its status, and then both stay, because both nodes answer.
+ *
+ * A node that is cut off takes all addresses blindly, while their owners go on serving. So the clean-up for an address waits until the election
+ * is sure of its link, and is forgotten if the address has gone back by then.
  */
 import type { Effect, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
-import type { OwnerChange } from '../../protocol.ts'
+import type { Counters, OwnerChange } from '../../protocol.ts'
 
 /** By then this node has written its own statuses, and a living former owner has deleted its. */
-const GATHER_MS = 1_000
+const GATHER_MS = 500
 
 export interface FormerOwnersOptions {
   readonly clock: Clock
@@ -16,14 +19,16 @@ export interface FormerOwnersOptions {
   readonly servicesAt: (address: Ip) => Iterable<ServiceKey>
   /** The nodes that have a speaker's pod, and give no sign of life. One of them may have died before this speaker started. */
   readonly absentNodes: () => readonly string[]
+  readonly interfaces: (address: Ip) => readonly string[]
+  /** Gossip reaches none of two or more other speakers. Without heartbeats, only that shows a cut. */
+  readonly isAlone: () => boolean
   readonly perform: (effect: Effect) => Promise<void>
 }
 
 export class FormerOwners {
   readonly #options: FormerOwnersOptions
   /** The addresses to clean up after, each with the nodes that are known to have had it. */
-  #due = new Map<Ip, readonly string[]>()
-  #cancel: (() => void) | undefined
+  readonly #due = new Map<Ip, { readonly nodes: ReadonlySet<string>; readonly at: number }>()
 
   constructor(options: FormerOwnersOptions) {
     this.#options = options
@@ -40,23 +45,29 @@ export class FormerOwners {
   }
 
   note(address: Ip, nodes: readonly string[]): void {
-    this.#due.set(address, [...(this.#due.get(address) ?? []), ...nodes])
-    this.#cancel ??= this.#options.clock.after(GATHER_MS, () => this.#deleteStatuses())
+    const { nodes: known = [], at = this.#options.clock.now() + GATHER_MS } = this.#due.get(address) ?? {}
+    this.#due.set(address, { nodes: new Set([...known, ...nodes]), at })
   }
 
   stop(): void {
-    this.#cancel?.()
+    this.#due.clear()
   }
 
-  #deleteStatuses(): void {
-    const { servicesAt, absentNodes, perform } = this.#options
-    const [due, absent] = [[...this.#due], new Set(absentNodes())]
-    this.#due = new Map()
-    this.#cancel = undefined
-    for (const node of new Set([...absent, ...due.flatMap(([, nodes]) => nodes)])) {
-      const its = due.filter(([, nodes]) => absent.has(node) || nodes.includes(node))
-      const services = [...new Set(its.flatMap(([address]) => [...servicesAt(address)]))]
-      if (services.length > 0) void perform({ do: 'delete-former-l2-statuses', node, services })
+  /** The worker sends these facts every second. All due addresses share one effect, however many nodes are absent. */
+  deleteDue({ heardNodes = [], sureInterfaces }: Pick<Counters, 'heardNodes' | 'sureInterfaces'>): void {
+    const { clock, servicesAt, interfaces, isAlone, absentNodes, perform } = this.#options
+    const isSure = (address: Ip): boolean =>
+      sureInterfaces === undefined ? !isAlone() : interfaces(address).some((name) => sureInterfaces.includes(name))
+    const [services, former] = [new Set<ServiceKey>(), new Set<string>()]
+    for (const [address, { nodes, at }] of this.#due) {
+      const answered = [...servicesAt(address)]
+      if (answered.length > 0 && (clock.now() < at || !isSure(address))) continue
+      this.#due.delete(address)
+      for (const service of answered) services.add(service)
+      for (const node of answered.length > 0 ? nodes : []) former.add(node)
     }
+    if (services.size === 0) return
+    const nodes = [...new Set([...former, ...absentNodes()])].filter((node) => !heardNodes.includes(node))
+    if (nodes.length > 0) void perform({ do: 'delete-former-l2-statuses', nodes, services: [...services] })
   }
 }

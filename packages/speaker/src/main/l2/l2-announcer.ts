@@ -65,6 +65,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     lastMove: observed.lastMove,
     unanswered: (service) => unanswered.text(service) ?? conflicts.remark(service),
     reportUnanswered: host.reportUnanswered,
+    isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,
     absentNodes() {
       if (ownAddresses === undefined) return [] // Without gossip, a silent node may be on another LAN.
       const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])

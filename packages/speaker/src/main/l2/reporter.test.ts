@@ -4,7 +4,7 @@ import type { Log } from '@clarion/program'
 import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
-import type { OwnerChange } from '../../protocol.ts'
+import type { Counters, OwnerChange } from '../../protocol.ts'
 import type { AnsweredFor, SpeakerMetrics } from '../metrics.ts'
 import { clusterFacts, ETH0, quietLog, servedService } from '../testing/sample-facts.ts'
 import type { AnnouncementDecision } from './decider.ts'
@@ -26,7 +26,7 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     if (effect.do === 'record-event') done.push(`${effect.reason} ${effect.service}`)
     else if (effect.do === 'write-l2-status') done.push(`says ${effect.service} on ${effect.interfaces.join()}`)
     else if (effect.do === 'delete-l2-status') done.push(`takes back ${effect.service}`)
-    else if (effect.do === 'delete-former-l2-statuses') done.push(`deletes ${effect.services} of ${effect.node}`)
+    else if (effect.do === 'delete-former-l2-statuses') done.push(`deletes ${effect.services} of ${effect.nodes}`)
   }
   const absent: string[] = []
   const announced: SpeakerMetrics['announced'] = (now) => {
@@ -36,7 +36,7 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     node: 'a',
     clock,
     log,
-    metrics: { announced, moved() {} } as Partial<SpeakerMetrics> as SpeakerMetrics,
+    metrics: { announced, moved() {}, take() {} } as Partial<SpeakerMetrics> as SpeakerMetrics,
     facts: clusterFacts({ services: new Map(SERVICES.map((view) => [view.key, view])) }),
     decisions: () => decisions,
     interfaces: links.interfaces,
@@ -44,6 +44,7 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     unanswered: (service) => reasons.get(service),
     reportUnanswered: async (now) => void done.push(`reasons ${[...now].join(' ')}`),
     absentNodes: () => absent,
+    isAlone: () => false,
     perform,
   })
   const owner = (service: ServiceKey, now: string | undefined, before?: string, address = VIP): OwnerChange => ({
@@ -213,6 +214,7 @@ describe('the statuses of other nodes', () => {
     return (...changes: readonly Partial<OwnerChange>[]) => {
       subject.owners(changes.map((change) => ({ ...subject.owner('x/a', 'a'), ...change })))
       clock.advance(60_000)
+      subject.other({ type: 'counters', counters: { drops: new Map() } as Partial<Counters> as Counters })
       return subject.done().filter((line) => line.startsWith('deletes'))
     }
   }

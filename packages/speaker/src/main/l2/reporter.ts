@@ -11,7 +11,7 @@ import type { AnnouncementDecision } from './decider.ts'
 import { FormerOwners, type FormerOwnersOptions } from './former-owners.ts'
 import { createWorkerLog } from './worker-log.ts'
 
-export interface ReporterOptions extends Pick<FormerOwnersOptions, 'absentNodes'> {
+export interface ReporterOptions extends Pick<FormerOwnersOptions, 'absentNodes' | 'isAlone'> {
   readonly node: string
   readonly clock: Clock
   readonly log: Log
@@ -53,6 +53,7 @@ export function createReporter({
   unanswered,
   reportUnanswered,
   absentNodes,
+  isAlone,
   perform,
 }: ReporterOptions): Reporter {
   const lasting = lastingLog(log, clock)
@@ -60,7 +61,7 @@ export function createReporter({
   const here = new AnnouncedHere(node)
   const standingIn = new Set<Ip>()
   const servicesAt = (address: Ip) => (here.holds(address) && !standingIn.has(address) ? here.letting(address) : [])
-  const formerOwners = new FormerOwners({ clock, servicesAt, absentNodes, perform })
+  const formerOwners = new FormerOwners({ clock, servicesAt, interfaces, absentNodes, isAlone, perform })
   /** Services whose status waits for the links on which they are answered. */
   const unsaid = new Set<ServiceKey>()
   const statuses = new Map<ServiceKey, string>()
@@ -244,6 +245,7 @@ export function createReporter({
       await Promise.all([...deletions, hasReasons && reportUnanswered(new Map())])
     },
     other(message) {
+      if (message.type === 'counters') formerOwners.deleteDue(message.counters)
       if (message.type === 'member' && message.change === 'lost')
         for (const address of [...here.all.values()].flat()) formerOwners.note(address, [])
       if (message.type === 'announcement-ignored') ignored(message)

@@ -113,6 +113,8 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
       beforeAnswer: () => this.#heartbeats?.drain(),
       refreshMs: refreshMs === 0 ? undefined : refreshMs,
       mayRepeat: (link) => this.#fast.mayRepeat(link),
+      isPlain: (link) => this.#fast.isPlain(link),
+      delayAnswer: (address, link) => this.#fast.delayAnswer(address, link),
       mostRouterEntries: (link, address) => this.#fast.mostRouterEntries(link, address),
       port: {
         roomAt: (link, frame) => this.#fast.port.roomAt(link, frame),

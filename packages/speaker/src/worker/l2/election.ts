@@ -223,6 +223,7 @@ export class Election {
       else this.#rules.arrived(link, at, this.#now())
       this.#scheduleTick()
     },
+    onSwitchTest: (link, test, mac) => this.#rules.switchTested(link, test, mac, this.#now()),
     onKernel: (link, ip, source, at) => {
       this.#rules.kernelAnswered(link, ip, source, at, this.#now())
       this.#scheduleTick()
@@ -239,6 +240,7 @@ export class Election {
     this.#apply([], HEARD)
   }
 
+  delayAnswer = (link: number, address: Ip): number => this.#rules.delayAnswer(link, address, this.#now())
   hearRequest = (link: number, address: Ip): void => this.#rules.answered(link, address, this.#now())
 
   hearStandInRequest(link: number, address: Ip, client: Mac): void {
@@ -273,6 +275,8 @@ export class Election {
   /** The machine to which another holder leaves the address. */
   leftTo = (link: number, address: Ip): Mac | undefined => this.#lan.left.machineOf(address, link, this.#now())
   isShared = (link: number): boolean => this.#rules.isShared(link)
+  isPlain = (link: number): boolean => this.#rules.switchOn(link, this.#now()) === 'Plain'
+  sureInterfaces = (): readonly string[] => this.#rules.sureLinks(this.#now()).map(this.#parts.links.nameOf)
   heardNodes = (): readonly string[] => Array.from(this.#rules.heardNodes(), this.#ids.nameOf).sort()
   betterCandidates = (address: Ip): readonly string[] => this.#rules.betterCandidates(address).map(this.#ids.nameOf)
 

@@ -171,6 +171,10 @@ export class FastPath {
 
   mayRepeat = (name: string): boolean => this.#election.mayRepeat(this.#links.named(name)?.index)
 
+  isPlain = (name: string): boolean => this.#election.isPlain(this.#links.named(name)?.index ?? 0)
+
+  delayAnswer = (address: Ip, name: string): number => this.#election.delayAnswer(this.#links.named(name)?.index ?? 0, address)
+
   mostRouterEntries(name: string, address: Ip): number {
     const cluster = { addresses: this.#election.table.size, speakers: this.#speakers.count }
     return shareRouterEntries(cluster, this.#election.requestedOn(this.#links.named(name)?.index ?? 0)?.has(address) === true)
@@ -182,11 +186,17 @@ export class FastPath {
     count: (name, now) => this.#election.probes.countAnnouncement(this.#links.named(name)?.index ?? 0, now),
   }
 
-  readCounters(): Pick<Counters, 'heardNodes' | 'unheard' | 'slowInterfaces' | 'corrections'> {
+  readCounters(): Pick<Counters, 'heardNodes' | 'sureInterfaces' | 'unheard' | 'slowInterfaces' | 'corrections'> {
     const corrections = this.#answers.readCorrections()
     if (this.#options.heartbeats === undefined) return { corrections }
     const [heardNodes, slowInterfaces] = [this.#election.heardNodes(), this.#election.slowInterfaces()]
-    return { corrections, heardNodes, slowInterfaces, unheard: this.#unheard.read() }
+    return {
+      corrections,
+      heardNodes,
+      slowInterfaces,
+      sureInterfaces: this.#election.sureInterfaces(),
+      unheard: this.#unheard.read(),
+    }
   }
 
   /** Answers for each address until its successor is heard, and takes no new ones. */

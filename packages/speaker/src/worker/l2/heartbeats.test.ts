@@ -32,7 +32,14 @@ function stage(...early: readonly number[]) {
     report() {},
   })
   for (const byte of early) heartbeats.addKey(key(byte))
-  heartbeats.start(undefined, key(1), { onHeartbeat() {}, onUnproven() {}, onRead() {}, onArrival() {}, onKernel() {} })
+  heartbeats.start(undefined, key(1), {
+    onHeartbeat() {},
+    onUnproven() {},
+    onRead() {},
+    onArrival() {},
+    onKernel() {},
+    onSwitchTest() {},
+  })
   heartbeats.setLinks([ETH0])
   const beat = (holdCount: number, kind: Heartbeat['kind'] = 'beat') => {
     heartbeats.perform({ do: 'send', link: ETH0.index, heartbeat: { kind, holdCount } as Heartbeat, to: undefined })

@@ -1,6 +1,7 @@
 /** The heartbeats of this node on its links, and whether other frames arrive there. */
+
 import { createHash, type KeyObject } from 'node:crypto'
-import { type Heartbeat, type HeartbeatEffect, MOST_REQUESTED } from '@clarion/heartbeat'
+import { HEARTBEAT_GROUP, type Heartbeat, type HeartbeatEffect, MOST_REQUESTED, type SwitchTest } from '@clarion/heartbeat'
 import { type HeartbeatPort, heartbeatKey, type OpenHeartbeatPort } from '@clarion/heartbeat/net'
 import type { Ip, Mac } from '@clarion/inet'
 import { createLinkProbe, type LinkProbe } from '@clarion/l2'
@@ -18,7 +19,7 @@ const MOST_WAITING = 1_000
 
 export type SendingEffect = Extract<
   HeartbeatEffect,
-  { readonly do: 'send' | 'count-frames' | 'probe-gateway' | 'probe-kernel' | 'test-kernel-probe' }
+  { readonly do: 'send' | 'count-frames' | 'probe-gateway' | 'probe-kernel' | 'greet' | 'test-switch' }
 >
 
 export interface HeartbeatSockets {
@@ -47,6 +48,7 @@ export interface FrameListener {
   onArrival(link: number, at: number, isGateway: boolean): void
   /** The kernel of a node has answered a probe. */
   onKernel(link: number, ip: Ip, source: Mac, at: number): void
+  onSwitchTest(link: number, test: SwitchTest, mac: Mac): void
 }
 
 interface OnLink {
@@ -89,6 +91,8 @@ export class Heartbeats {
       onGateway: (link, at) => listener.onArrival(link, at, true),
       onArrival: (link, at) => listener.onArrival(link, at, false),
       onNode: listener.onKernel,
+      group: HEARTBEAT_GROUP,
+      onSwitchTest: listener.onSwitchTest,
       onFault: (link, why) => onFault('LinkFault', link, why),
     })
     if (key === undefined)
@@ -124,8 +128,9 @@ export class Heartbeats {
     if (effect.do === 'send') this.#send(effect)
     else if (effect.do === 'count-frames') this.#probe?.countFrames(effect.link)
     else if (effect.do === 'probe-gateway') this.#probe?.askGateway(effect.link)
-    else if (effect.do === 'test-kernel-probe') this.#probe?.testAskNode(effect.link, effect.ip, effect.mac)
-    else this.#probe?.askNode(effect.link, effect.ip, effect.mac)
+    else if (effect.do === 'greet') this.#probe?.greet(effect.link, effect.ip)
+    else if (effect.do === 'test-switch') this.#probe?.testSwitch(effect.link, effect.test, effect.ip, effect.mac)
+    else this.#probe?.askNode(effect.link, effect.ip, effect.mac, effect.isAnonymous)
   }
 
   #send(effect: Extract<SendingEffect, { readonly do: 'send' }>): void {

@@ -14,14 +14,14 @@ export interface LanEffectParts {
 }
 
 /** Only probes in the form of a client's request reach switches that answer for others. The other form misleads no client. */
-export async function sendProbe({ purpose, scope, addresses }: Probe, parts: LanEffectParts): Promise<ProbeAnswers> {
+export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, parts: LanEffectParts): Promise<ProbeAnswers> {
   const { node, links, responder, signatures } = parts
   const name = scope === 'all' ? undefined : links.nameOf(scope)
   const own = scope === 'all' ? undefined : links.at(scope)?.mac
   const isAsClient = name !== undefined && (purpose === 'speakers' || purpose === 'verification')
   const answers = await (isAsClient
     ? responder.whoHas(addresses, name)
-    : responder.conflicts(addresses, name, own && signatures.sign(node, own)))
+    : responder.conflicts(addresses, name, own && signatures.sign(node, own), ofHosts))
   const indexOf = (link: string): number => links.named(link)?.index ?? 0
   return new Map(
     Array.from(answers, ([address, macs]) => [address, new Map(Array.from(macs, ([mac, link]) => [mac, indexOf(link)]))]),

@@ -1,0 +1,71 @@
+/** The frames that show whether a link's switch answers from a cache. The rules of @clarion/heartbeat decide when they are sent, and what follows. */
+import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
+import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
+import { announcement } from '../rules/index.ts'
+import { decodeArpFrame, encodeArpFrame } from '../wire/index.ts'
+import { type Answer, canAsk, openNeighbour } from './neighbour.ts'
+
+/** A kernel ignores a request to this MAC, which is reserved for documentation (RFC 9542 §2.1.4). */
+const UNUSED_MAC = '00:00:5e:00:53:ff' as Mac
+const ANSWERS_WITHIN_MS = { decoy: 100, anonymous: 1_000 } as const
+
+export interface SwitchTestOptions {
+  readonly open: OpenPacketSocket
+  readonly clock: Clock
+  /** Greetings go to this group, which another socket of the link has joined. Other hosts need not see them. */
+  readonly group: Mac
+  /** `mac` is that of the node that has greeted, or that was asked for. */
+  readonly onPassed: (test: 'greeting' | 'decoy' | 'anonymous', mac: Mac) => void
+  readonly onClosed: (why: string) => void
+}
+
+export class SwitchTests {
+  readonly #options: SwitchTestOptions
+  readonly #greetings: PacketSocket
+  #endRequest = (): void => {}
+
+  constructor(link: Link, options: SwitchTestOptions) {
+    const { open, group, onPassed, onClosed } = options
+    this.#options = options
+    this.#greetings = open(link, {
+      etherType: ETHERTYPE_ARP,
+      onFrame({ bytes }) {
+        const frame = decodeArpFrame(bytes)
+        if (!isDrop(frame) && frame.destination === group) onPassed('greeting', frame.arp.senderMac)
+      },
+      onDrop() {}, // The responder's socket counts the same frames.
+      onClosed,
+    })
+    this.#greetings.match({ offsets: [0], width: 4, set: [macBytes(group).subarray(0, 4)] })
+  }
+
+  greet({ mac }: Link, own: Ip): void {
+    this.#greetings.send(encodeArpFrame({ ...announcement('request', own, mac), destination: this.#options.group }))
+  }
+
+  request(test: 'decoy' | 'anonymous', link: Link, ip: Ip, mac: Mac): void {
+    const { open, clock, onPassed, onClosed } = this.#options
+    this.#endRequest()
+    if (familyOf(ip) !== 'ipv4' || !canAsk(link, ip)) return
+    const isAnonymous = test === 'anonymous'
+    let hasPassed = false
+    const onAnswer = (answer: Answer): void => {
+      if (hasPassed || (isAnonymous ? answer.source : answer.mac) !== mac) return
+      hasPassed = true
+      onPassed(test, mac)
+    }
+    const neighbour = openNeighbour(link, ip, { open, isAnonymous, onAnswer, onClosed })
+    const cancel = clock.after(ANSWERS_WITHIN_MS[test], () => this.#endRequest())
+    this.#endRequest = () => {
+      this.#endRequest = () => {}
+      cancel()
+      neighbour.close()
+    }
+    neighbour.ask(link, isAnonymous ? mac : UNUSED_MAC)
+  }
+
+  close(): void {
+    this.#endRequest()
+    this.#greetings.close()
+  }
+}
