@@ -42,6 +42,7 @@ const SETTING = [
   'no-stand-in',
   'no-return',
   'stay-on-cordon',
+  'stay-when-unhealthy',
   'marking', // Speakers report lost nodes, and a controller on each node marks their pods.
 ]
 

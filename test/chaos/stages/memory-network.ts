@@ -44,6 +44,8 @@ const IP_PACKET = new Uint8Array(60)
 
 export class MemoryNetwork {
   readonly arp = new ArpCounter()
+  /** It gets a frame once for each port that the switch might send it to. */
+  onFrame: ((frame: Uint8Array) => void) | undefined
   readonly #clock: Clock
   readonly #cards = new Map<string, { readonly card: Card; readonly port: MemoryPort }>()
   readonly #devices = new Map<string, readonly MemoryPort[]>()
@@ -68,6 +70,7 @@ export class MemoryNetwork {
     const [routerTakes, suppresses] = [filterOfRouter(setting, clock), setting.has('arp-suppression')]
     const forwards = (from: Link, to: Link, frame: Uint8Array): boolean => {
       this.arp.count(from.mac, frame, clock.now())
+      this.onFrame?.(frame)
       const queue = this.#queues.get(from.mac)
       queue?.push(() => crosses(from, to, frame) && this.#cards.get(to.mac)?.port.arrive(frame))
       return queue === undefined && crosses(from, to, frame)

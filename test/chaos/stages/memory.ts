@@ -1,5 +1,7 @@
 /** Plays histories on a virtual clock, with the main thread and the worker of each speaker. The same history always has the same result. */
+
 import type { Transport } from '@clarion/bgp'
+import type { Effect } from '@clarion/core'
 import { dice } from '@clarion/lab/sim/dice'
 import { type SimFolder, simFolder } from '@clarion/lab/sim/folder'
 import { type Leash, leash } from '@clarion/lab/sim/leash'
@@ -26,18 +28,34 @@ const ANSWERS_WITHIN_MS = 20
 const STARTS_WITHIN_MS = 40
 const MOST_LATE_MS = 40
 
-export async function openMemoryStage(setting: Facts, isTraced = false): Promise<Stage> {
+/** A test can watch what the machines send, and what the speakers write. */
+export interface Taps {
+  readonly onFrame?: MemoryNetwork['onFrame']
+  readonly onEffect?: ((node: string, effect: Effect) => void) | undefined
+}
+
+export async function openMemoryStage(setting: Facts, isTraced = false, { onFrame, onEffect }: Taps = {}): Promise<Stage> {
   const clock = virtualClock()
   const random = dice(Number(setting.all('seed')[0] ?? 1))
   const trace: Trace | undefined = isTraced ? (source, text) => printTrace(clock.now(), source, text) : undefined
   const network = new MemoryNetwork(setting, clock, random)
+  network.onFrame = onFrame
   const routers = new MemoryRouters(setting, clock)
   const nodes = new Map<string, MemoryNode>()
   const transport = network.openGossip((node, arrive) => nodes.get(node)?.deliver(arrive))
   for (const name of setting.nodes)
     nodes.set(
       name,
-      new MemoryNode({ name, ports: network.portsOf(name), clock, random, transport, router: routers.transportOf(name), trace }),
+      new MemoryNode({
+        name,
+        ports: network.portsOf(name),
+        clock,
+        random,
+        transport,
+        router: routers.transportOf(name),
+        trace,
+        onEffect,
+      }),
     )
   const claims = new Map(CLIENTS.map((client): [string, HeardClaim[]] => [client, []]))
   const hosts = new Map<string, Host>()
@@ -92,7 +110,7 @@ function learnerOf(setting: Facts, receiver: string, { isAnswer }: Claim): strin
 /** Like Cilium's health port, they pass before the node forwards. */
 const checksOfProxy = (uptimeMs: number) => ({ uptimeMs, isSynced: async () => true, hasLocalEndpoint: async () => true })
 
-interface Machine {
+interface Machine extends Pick<Taps, 'onEffect'> {
   readonly name: string
   readonly ports: readonly MemoryPort[]
   readonly clock: VirtualClock
@@ -200,17 +218,22 @@ class MemoryNode {
   }
 
   #start(start: StartSpeaker, view: Facts, kept: KeptFacts | undefined): Process {
-    const { name, ports, random, transport, router, trace } = this.#machine
+    const { name, ports, random, transport, router, trace, onEffect } = this.#machine
     for (const path of this.#statusPaths()) this.#folder.removeState(path) // A real cluster does this when a speaker opens it.
     const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MOST_LATE_MS * random() ** 2 : undefined)
     const synced = Promise.withResolvers<void>()
     const log: Reports['log'][number][] = []
+    const folder = this.#folder.open(`speaker-${name}`, clock)
+    const perform: typeof folder.perform = (effect) => {
+      onEffect?.(name, effect)
+      return folder.perform(effect)
+    }
     const speaker = start({
       node: name,
       ip: ipOf(gossipAddress(view, name)),
       gossips: true,
       args: speakerArgs(view, name),
-      cluster: { ...this.#folder.open(`speaker-${name}`, clock), synced: synced.promise, revision: () => this.#revision },
+      cluster: { ...folder, perform, synced: synced.promise, revision: () => this.#revision },
       host: memoryHost(ports),
       transport,
       router,

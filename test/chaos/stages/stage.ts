@@ -62,6 +62,7 @@ export const GRACE_MS = 5_000
 
 const OPTIONS = {
   'no-stand-in': '--stand-in-during-updates=false',
+  'stay-when-unhealthy': '--move-when-unhealthy=false',
   'stay-on-cordon': '--move-on-cordon=false',
   'no-return': '--failover-return-after=never',
   marking: '--report-lost-nodes',

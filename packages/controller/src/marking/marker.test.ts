@@ -249,3 +249,9 @@ test.each<[string, readonly string[], Partial<typeof DEATH>]>([
   await play(10_000, { answers: {} })
   expect(seen.blocked).toEqual([])
 })
+
+test('a single report does not hide that the node has been unreachable for long', async () => {
+  const { play, seen } = await begin()
+  await play(60_000, { reports: { n1: ['n3'] }, answers: { n3: 'silent' } })
+  expect([await play(5_000, DEATH), seen.reasons.at(-1)]).toEqual([[], 'UnreachableBefore'])
+})

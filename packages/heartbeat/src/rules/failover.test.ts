@@ -412,3 +412,22 @@ test.each([
   hearB(rules, now + 100, 300, own)
   expect(rules.holdsOn(VIP)).toEqual(held)
 })
+
+test('the best candidate corrects a new address as soon as its revision has caught up', () => {
+  let { rules, now } = holder()
+  const address = '192.0.2.41' as Ip
+  const hear = (ms: number, holds: Heartbeat['holds']) => {
+    for (const end = now + ms; now < end; now += 50) {
+      rules.heartbeat(LINK, { ...beat(now, holds), revision: 8n }, MAC, now, now)
+      rules.tick(now)
+    }
+    return rules.holdsOn(address)
+  }
+  const held = [{ ...HELD, address, term: 2 }]
+  hear(1_000, [])
+  hear(200, held)
+  rules.table([{ do: 'set', entry: { ...entryOf(address), candidates: ['a', 'b'] } }], now)
+  expect(hear(500, held)).toEqual([])
+  rules.speaker({ revision: 8n })
+  expect(hear(50, held)).toEqual([LINK])
+})

@@ -132,6 +132,12 @@ const codec = (authentication: Authentication) => ({
   decode: (bytes: Uint8Array) => decodeHeartbeat(bytes, CLUSTER, authentication),
 })
 describe('one key', () => codecSuite(codec(one), [beat, ignoring, requesting, restarting, addressed]))
+test.each([0, 5])('a sick speaker sets bit 6 of the flags, and part 7 has the checks %i', (passes) => {
+  const value = { ...addressed.value, sick: true, passes }
+  const bytes = codec(one).encode(value)
+  expect([bytes[2], [...bytes.slice(-20, -16)], codec(one).decode(bytes)]).toEqual([0x51, [7, 0, 1, passes], value])
+})
+
 test('a speaker that gossips sets bit 5 of the flags', () => {
   const bytes = codec(one).encode({ ...addressed.value, gossips: true })
   expect([bytes[2], codec(one).decode(bytes)]).toEqual([0x31, { ...addressed.value, gossips: true }])

@@ -197,3 +197,24 @@ test('an IPv6 address beyond the bound gets no router solicitation either', asyn
   await clock.pass(10_000)
   expect(forms()).toBe('request request request request request')
 })
+
+test('a router that lacks the IPv6 prefix of the pool is not reported, until it answers the node in that prefix', async () => {
+  const { responder, clock, router } = behindRouter()
+  router.takes = (_, from) => from === 'fe80::11'
+  responder.announce(IPV6, 'all')
+  await clock.pass(30_000)
+  expect(responder.ignoredRequests()).toEqual([])
+  router.takes = (form) => form === 'probe'
+  await clock.pass(10_000)
+  expect(responder.ignoredRequests()).toMatchObject([{ address: IPV6 }])
+})
+
+test.each([
+  [IPV4, 3],
+  [IPV6, 0],
+])('on a plain link %s gets %i updates, and its request to the router', async (address, updates) => {
+  const { responder, clock, timesOf } = behindRouter({ isPlain: () => true })
+  responder.announce(address, 'all')
+  await clock.pass(10_000)
+  expect([timesOf('update').length, timesOf('router').length]).toEqual([updates, 1])
+})

@@ -12,7 +12,7 @@ const ANSWERS_WITHIN_MS = { decoy: 100, anonymous: 1_000 } as const
 export interface SwitchTestOptions {
   readonly open: OpenPacketSocket
   readonly clock: Clock
-  /** Greetings go to this group, which another socket of the link has joined. Other hosts need not see them. */
+  /** Greetings go to this group, because other hosts need not see them. */
   readonly group: Mac
   /** `mac` is that of the node that has greeted, or that was asked for. */
   readonly onPassed: (test: 'greeting' | 'decoy' | 'anonymous', mac: Mac) => void
@@ -36,6 +36,7 @@ export class SwitchTests {
       onDrop() {}, // The responder's socket counts the same frames.
       onClosed,
     })
+    this.#greetings.join(group)
     this.#greetings.match({ offsets: [0], width: 4, set: [macBytes(group).subarray(0, 4)] })
   }
 

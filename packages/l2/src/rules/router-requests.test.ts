@@ -58,3 +58,16 @@ test('an entry counts for a minute after its last announcement, also if the addr
   expect([requests.acknowledge(first, 200_000), requests.acknowledge(second, 200_000)]).toEqual([false, true])
   expect(requests.isIdle(200_000)).toBe(true)
 })
+
+test('a request that has expired is not repeated along with a new one', () => {
+  const requests = new RouterRequests(ip('192.0.2.1'))
+  for (const [address, now] of [
+    [ip('192.0.2.40'), 0],
+    [ip('192.0.2.41'), 60_000],
+  ] as const) {
+    requests.begin(address, 10, now)
+    requests.noteRequest(address, true, now)
+  }
+  requests.hearProbeAnswer(60_500)
+  expect(requests.next()?.address).toBe('192.0.2.41')
+})

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
-import { type KeptFacts, readFacts, writeFacts } from './kept-facts.ts'
+import { type KeptFacts, readFacts, saveInTurn, writeFacts } from './kept-facts.ts'
 
 const NOW = 1_800_000_000_000
 const HOUR = 3_600_000
@@ -22,6 +22,7 @@ const FACTS: KeptFacts = {
     },
   ],
   clusterUid: 'uid',
+  hasMetalLB: true,
   peers: ['192.0.2.12'],
 }
 
@@ -55,4 +56,20 @@ test('a file that is damaged anywhere is refused', async () => {
   }
   writeFileSync(path, text.replace('"version":1', '"version":2'))
   expect(await readFacts(folder, 'a', NOW)).toEqual({ refused: 'FactsOfOtherVersion' })
+})
+
+test('a save that hangs keeps all others waiting, and only the newest one follows', async () => {
+  const saved: unknown[] = []
+  let finish = () => {}
+  const keep = saveInTurn(({ clusterUid }) => {
+    saved.push(clusterUid)
+    return new Promise((resolve) => {
+      finish = resolve
+    })
+  })
+  for (const clusterUid of 'abc') keep({ ...FACTS, clusterUid })
+  expect(saved).toEqual(['a'])
+  for (const _ of 'ac') await Promise.resolve(finish())
+  keep({ ...FACTS, clusterUid: 'd' })
+  expect(saved).toEqual(['a', 'c', 'd'])
 })

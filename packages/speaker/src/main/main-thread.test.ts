@@ -27,8 +27,8 @@ function stage(proxyChecks?: ProxyChecks) {
     clusterUid: 'uid',
   }
   let onChange = (_: readonly Change[]) => {}
-  const addLocalService = () => {
-    const local = { ...servedService('local', GONE), onlyLocalEndpoints: true, healthCheckNodePort: 30_000 }
+  const addLocalService = (address = GONE) => {
+    const local = { ...servedService('local', address), onlyLocalEndpoints: true, healthCheckNodePort: 30_000 }
     const { key } = local
     facts.services = new Map(facts.services).set(key, local)
     facts.endpoints = new Map(facts.endpoints).set(key, [
@@ -111,6 +111,21 @@ test('the worker gets the age of its table, also when only time has passed', asy
   now.revision = 9n
   await clock.advance(5_000)
   expect(sent()).toEqual(['revision 9'])
+})
+
+test('for two seconds after each change of the table, the worker gets the revision twice a second', () => {
+  const { clock, now, main, sent, addLocalService } = stage()
+  main.serve(undefined)
+  for (const address of [GONE, ip('192.0.2.42')]) {
+    addLocalService(address)
+    sent()
+    const counts = Array.from({ length: 6 }, () => {
+      now.revision++
+      clock.advance(500)
+      return sent().length
+    })
+    expect(counts).toEqual([1, 1, 1, 1, 0, 0])
+  }
 })
 
 test('facts are kept soon after a change, and each hour', async () => {

@@ -276,3 +276,57 @@ describe('the address of the default gateway', () => {
     expect(on.watch(20_000)).toEqual(['BeingChecked', 'Answers'])
   })
 })
+
+describe('a host that may give its address up', () => {
+  const aims = (on: LanStage, ...purposes: readonly string[]) =>
+    on.sent.filter(({ purpose }) => purposes.includes(purpose)).map(({ ofHosts }) => ofHosts?.get(VIP))
+
+  test('is watched by unicast, and looked for at all MACs once it is missed', () => {
+    const on = stage('yield')
+    on.add([VIP])
+    on.take(VIP)
+    on.pass(6_000)
+    on.answerersOfAll = []
+    on.pass(60_000)
+    expect(aims(on, 'new', 'conflict', 'claimed')).toEqual(['all', PRINTER, PRINTER, 'all'])
+  })
+
+  test.each([
+    [PRINTER, PRINTER],
+    [NODE_C, 'all'],
+  ])('is known to the successor: a last holder that left it to %s makes it ask %s', (mac, aim) => {
+    const on = stage('yield')
+    on.add([VIP], OLD)
+    on.lan.hearHeartbeat(LINK, { ...BEAT, left: [{ address: VIP, mac }] }, on.now)
+    on.take(VIP, { mayBeNew: false })
+    on.pass(100)
+    expect(aims(on, 'new', 'rival')).toEqual([aim, aim])
+  })
+
+  test.each([
+    ['yield', [PRINTER], PRINTER],
+    ['warn', [PRINTER], 'all'],
+    ['warn', [], undefined],
+  ] as const)('with %s and %j, the search for a rival asks %s', (policy, hosts, aim) => {
+    const on = Object.assign(stage(policy, [...hosts]), { candidates: ['a', 'd'] })
+    on.add([VIP])
+    on.take(VIP)
+    on.pass(1_000)
+    on.pods.set('192.0.2.14', 'd')
+    on.pass(3_000)
+    expect(new Set(aims(on, 'sample'))).toEqual(new Set([aim]))
+  })
+
+  test.each([
+    [[], 3],
+    [[{ address: VIP, mac: PRINTER }], 0],
+  ])('a takeover that leaves %j to it is verified %i times', (left, times) => {
+    const on = stage('yield')
+    on.heard.delete('b')
+    on.add([VIP], OLD)
+    for (const holder of ['b', 'c']) on.hearHolder(VIP, holder)
+    on.lan.hearHeartbeat(LINK, { ...BEAT, left }, on.now)
+    on.pass(10_000)
+    expect(aims(on, 'verification')).toHaveLength(times)
+  })
+})

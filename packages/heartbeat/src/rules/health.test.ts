@@ -1,0 +1,90 @@
+import { expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { type Check, Health, isHealthier } from './health.ts'
+
+const [FORWARDING, PROXY, VIEW] = ['ForwardingOff', 'ProxyUnhealthy', 'ClusterViewStale'] as const
+
+function failing(...failed: readonly Check[]) {
+  const health = new Health(true)
+  health.setFailed(failed, 0)
+  return health
+}
+
+/** Returns a function that hears another node for some time, and returns the verdict. */
+function watch(health: Health) {
+  let now = 0
+  return (ms: number, failed: readonly Check[], other: { passes?: number | undefined }) => {
+    for (const end = now + ms; now < end; now += 100) {
+      health.setFailed(failed, now)
+      health.compareWith(other, now)
+    }
+    return Object.values(health.judge(undefined, now) ?? {}).join(' ')
+  }
+}
+
+test('no two nodes are each healthier than the other, and none is healthier than one without checks', () => {
+  const anyNode = fc.record({ passes: fc.option(fc.nat(255), { nil: undefined }) })
+  fc.assert(
+    fc.property(
+      anyNode,
+      anyNode,
+      (a, b) => !(isHealthier(a, b) && isHealthier(b, a)) && !isHealthier(a, {}) && !isHealthier({}, a),
+    ),
+  )
+})
+
+test.each([
+  [[FORWARDING], [], 'ForwardingOff RanksLast'],
+  [[FORWARDING, PROXY], [PROXY], 'ForwardingOff RanksLast'],
+  [[FORWARDING, PROXY], [FORWARDING], 'ProxyUnhealthy RanksLast'],
+  [[PROXY, VIEW], [], 'ProxyUnhealthy RanksLast'],
+  [[PROXY], [FORWARDING], 'ProxyUnhealthy NoBetterNode'],
+  [[PROXY], [VIEW], 'ProxyUnhealthy NoBetterNode'],
+  [[PROXY], [PROXY], 'ProxyUnhealthy NoBetterNode'],
+  [[VIEW], [], 'ClusterViewStale ReportOnly'],
+  [[], [PROXY], ''],
+] as const)('a node that fails %j beside one that fails %j: %s', (ours, theirs, verdict) => {
+  const health = failing()
+  expect(watch(health)(40_000, ours, failing(...theirs))).toBe(verdict)
+  expect([health.isSick(40_000), health.isWorse(40_000)]).toEqual(Array(2).fill(verdict.endsWith('RanksLast')))
+})
+
+test('a check that has never passed here counts only beside a node that passes it', () => {
+  const play = watch(failing(PROXY))
+  const verdicts = [failing(PROXY), {}, failing()].map((other) => play(40_000, [PROXY], other))
+  expect(verdicts).toEqual(['', '', 'ProxyUnhealthy RanksLast'])
+})
+
+test('a speaker that has never read the cluster reports that', () =>
+  expect(watch(failing(VIEW))(40_000, [VIEW], {})).toBe('ClusterViewStale ReportOnly'))
+
+test('one passed check ends the verdict, and the next failure gets the whole patience', () => {
+  const play = watch(failing())
+  for (const _ of [1, 2]) {
+    const verdicts = [play(30_000, [PROXY], failing()), play(100, [PROXY], failing()), play(100, [], failing())]
+    expect(verdicts).toEqual(['', 'ProxyUnhealthy RanksLast', ''])
+  }
+})
+
+test('a pause of the better node changes nothing, and after its own failure the patience begins again', () => {
+  const play = watch(failing())
+  const effectAfter = (ms: number, other: object) => play(ms, [FORWARDING], other).split(' ')[1]
+  const effects = [effectAfter(7_000, failing()), effectAfter(4_000, {}), effectAfter(1_000, {}), effectAfter(6_000, failing())]
+  expect([...effects, effectAfter(100, failing())]).toEqual([
+    'RanksLast',
+    'RanksLast',
+    'NoBetterNode',
+    'NoBetterNode',
+    'RanksLast',
+  ])
+})
+
+test('a node that only reports keeps its failback', () => {
+  const health = new Health(false)
+  expect([watch(health)(7_000, [FORWARDING], failing()), health.isWorse(7_000)]).toEqual(['ForwardingOff ReportOnly', false])
+})
+
+test('a reason that ranks the node last hides one that does not', () => {
+  const health = Object.assign(failing(), { bootWait: 'WaitsForProxy' as const })
+  expect([health.judge('NoBetterNode', 0)?.reason, health.judge('RanksLast', 0)?.reason]).toEqual(['WaitsForProxy', 'Isolated'])
+})

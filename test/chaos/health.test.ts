@@ -1,0 +1,135 @@
+/** Whole speakers on nodes that are slow, stalled or sick: an IP stays on a busy node, and leaves a broken one. */
+import { describe, expect, test } from '@jest/globals'
+import { settleOwners } from './follow-owners.ts'
+import { macOf } from './network.ts'
+
+const [GATEWAY, VIP] = ['gateway ipv4', '192.0.2.131']
+
+async function begin(count: number, ...setting: readonly string[]) {
+  const events: string[] = []
+  const states = new Map<string, unknown>()
+  const cluster = await settleOwners(count, setting, {
+    onEffect(node, effect) {
+      if (effect.do === 'record-node-event') events.push(`${effect.node} ${effect.type} ${effect.reason}`)
+      if (effect.do === 'write-configuration-state') states.set(node, effect.health)
+    },
+  })
+  const [first = '', second = '', third = ''] = cluster.nodes
+  const lowered = () => {
+    const paths = cluster.stage.readPaths('router', `${VIP}/32`) as readonly { nextHop: string; pathLength: number }[]
+    return paths.filter(({ pathLength }) => pathLength > 1).map(({ nextHop }) => `n${nextHop.at(-1)}`)
+  }
+  return { ...cluster, first, second, third, states, lowered, events: () => events.splice(0).sort() }
+}
+
+describe('a sick owner', () => {
+  test('loses its IP once, gets it back by the failback, and loses it again at the next fault', async () => {
+    const { play, stage, first, second, events, states, lowered } = await begin(2, 'bgp')
+    const fault = `forwarding-off ${first}`
+    expect(await play(5_500, fault)).toEqual([])
+    expect(await play(3_500)).toEqual([second])
+    expect([events(), lowered()]).toEqual([[`${first} Warning ForwardingOff`], [first]])
+    expect(states.get(first)).toEqual({ reason: 'ForwardingOff', effect: 'RanksLast' })
+    expect((await stage.readReports(second, []))?.log).toContainEqual(expect.objectContaining({ because: 'HolderUnhealthy' }))
+    expect(await play(88_000, `end ${fault}`)).toEqual([second])
+    expect([events(), lowered(), states.get(first)]).toEqual([[`${first} Normal NodeHealthy`], [], undefined])
+    expect(await play(12_000)).toEqual([first])
+    expect([await play(9_000, fault), events()]).toEqual([[second], [`${first} Warning ForwardingOff`]])
+  })
+
+  test('skips a node that has the same fault a little later, and takes the IP when the healthy one dies', async () => {
+    const { play, first, second, third } = await begin(3)
+    await play(4_000, `forwarding-off ${first}`)
+    expect(await play(12_000, `forwarding-off ${second}`)).toEqual([third])
+    expect(await play(600, `power-off ${third}`)).toEqual([first])
+  })
+
+  test('keeps its IP through a restart of its proxy, and loses it within 40 s of its death', async () => {
+    const { play, first, second } = await begin(2)
+    expect([await play(29_000, `proxy-down ${first}`), await play(7_000)]).toEqual([[], [second]])
+  })
+
+  test.each([
+    ['NoBetterNode', [], ['n1', 'n2']],
+    ['ReportOnly', ['stay-when-unhealthy'], ['n1']],
+  ])('keeps its IP and its routes with the effect %s', async (effect, setting, sick) => {
+    const { play, first, states, lowered } = await begin(2, 'bgp', ...setting)
+    expect([await play(12_000, ...sick.map((node) => `forwarding-off ${node}`)), lowered()]).toEqual([[], []])
+    expect(states.get(first)).toEqual({ reason: 'ForwardingOff', effect })
+  })
+})
+
+test('a wait after a boot lowers the routes, and is no warning', async () => {
+  const { play, events, lowered } = await begin(2, 'bgp', 'cilium-taint n1')
+  expect([events(), lowered()]).toEqual([['n1 Normal WaitsForCNIAgent'], ['n1']])
+  await play(1_000, 'end cilium-taint n1')
+  expect([events(), lowered()]).toEqual([['n1 Normal NodeHealthy'], []])
+})
+
+test('an isolation is reported at its beginning and its end', async () => {
+  const { play, first, second, events } = await begin(3, 'two-networks')
+  expect([await play(3_000, `uplink-cut ${first} cluster`), events()]).toEqual([[second], [`${first} Warning Isolated`]])
+  await play(3_000, `end uplink-cut ${first} cluster`)
+  expect(events()).toEqual([`${first} Normal NodeHealthy`])
+})
+
+test('an owner whose gossip waits in a long queue keeps its IP', async () => {
+  const { play, first, events } = await begin(3)
+  const others = (await play(20_000, `long-queue ${first}`)).filter((node) => node !== first)
+  expect([others, events()]).toEqual([[], []])
+})
+
+describe('a NIC that stops sending', () => {
+  test.each([
+    [2, GATEWAY],
+    [3, 'chatter'],
+  ])('on a standby among %i with %s misleads no client, however often', async (count, setting) => {
+    const { play, first, second } = await begin(count, setting)
+    for (const ms of [800, 8_000]) {
+      const named = [...(await play(ms, `stalled ${second}`)), ...(await play(2_000, `end stalled ${second}`))]
+      expect(new Set(named)).toEqual(new Set([first]))
+    }
+  })
+
+  test('on the owner moves the IP once', async () => {
+    const { play, first, second } = await begin(2, GATEWAY)
+    expect([await play(3_000, `stalled ${first}`), await play(3_000, `end stalled ${first}`)]).toEqual([[second], [second]])
+  })
+
+  test('is assumed for 30 s at most', async () => {
+    const { play, stage, second } = await begin(2, GATEWAY)
+    const answersAfter = async (ms: number) => play(ms, `stalled ${second}`).then(() => stage.readAnswering?.(second).has(VIP))
+    expect([await answersAfter(29_000), await answersAfter(3_000)]).toEqual([false, true])
+  })
+
+  test.each([
+    [800, []],
+    [4_000, ['silent-gateway']],
+  ])('is not assumed beside a deaf owner, whose IP moves within %i ms with %j', async (ms, faults) => {
+    const { play, first, second } = await begin(2, GATEWAY)
+    expect(await play(ms, `deaf ${first}`, ...faults)).toContain(second)
+  })
+})
+
+describe('a node that has taken an IP blindly', () => {
+  test('does not answer the request that ends its cut', async () => {
+    const { play, stage, first, second } = await begin(2, GATEWAY)
+    for (const ms of [3_030, 4_070]) {
+      await play(ms, `uplink-cut ${second} lan`)
+      expect(stage.readAnswering?.(second).has(VIP)).toBe(true)
+      await play(0, `end uplink-cut ${second} lan`)
+      await stage.ask([VIP])
+      expect(await play(3_000)).toEqual([first])
+    }
+  })
+
+  test('answers it after listening if it is the last survivor, and the next one at once', async () => {
+    const { play, stage, first, second } = await begin(2)
+    await play(8_000, `power-off ${first}`)
+    for (const ms of [350, 0]) {
+      await stage.ask([VIP])
+      await stage.pass(ms)
+      expect(stage.takeClaims('c1').filter(({ isAnswer }) => isAnswer)).toMatchObject([{ mac: macOf(second, 0) }])
+    }
+  })
+})
