@@ -1,12 +1,14 @@
 /** The fake NetBox on a real socket, with a certificate of its own. */
+import 'reflect-metadata' // @peculiar/x509 needs it.
+import { KeyObject, subtle } from 'node:crypto'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import type { RequestListener } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { run } from '@clarion/lab/machine/run'
+import { BasicConstraintsExtension, SubjectAlternativeNameExtension, X509CertificateGenerator } from '@peculiar/x509'
 import { type FakeNetBox, textOf } from './fake.ts'
 
 export interface Served {
@@ -31,12 +33,26 @@ export const listenerOf =
     response.writeHead(answer.status, answer.headers).end(textOf(answer))
   }
 
-/** The key and the certificate are written to `folder`. */
+async function makeCertificate(ip: string): Promise<{ readonly cert: string; readonly key: string }> {
+  const signingAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
+  const keys = await subtle.generateKey(signingAlgorithm, true, ['sign', 'verify'])
+  const extensions = [new BasicConstraintsExtension(true), new SubjectAlternativeNameExtension([{ type: 'ip', value: ip }])]
+  const certificate = await X509CertificateGenerator.createSelfSigned({
+    name: 'CN=netbox',
+    keys,
+    signingAlgorithm,
+    extensions,
+  })
+  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString()
+  return { cert: `${certificate.toString('pem')}\n`, key }
+}
+
+/** The certificate is written to `folder`. */
 export async function serveHttps(listener: RequestListener, folder: string, ip = '127.0.0.1'): Promise<Served> {
-  const [keyFile, caFile] = [join(folder, 'netbox.key'), join(folder, 'netbox.crt')]
-  const words = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=netbox -addext subjectAltName=IP:${ip}`
-  run('openssl', [...words.split(' '), '-keyout', keyFile, '-out', caFile])
-  const server = createServer({ key: readFileSync(keyFile), cert: readFileSync(caFile) }, listener).listen(0, ip)
+  const pair = await makeCertificate(ip)
+  const caFile = join(folder, 'netbox.crt')
+  writeFileSync(caFile, pair.cert)
+  const server = createServer(pair, listener).listen(0, ip)
   await once(server, 'listening')
   return {
     url: `https://${ip}:${(server.address() as AddressInfo).port}`,

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdir, mkdtemp, rename, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { stampOf } from './files.ts'
 import { Tree } from './tree.ts'
 
@@ -50,7 +50,8 @@ describe('a tree of files', () => {
   })
 
   test('checks a file again while it is too young for a reliable stamp', async () => {
-    const now = Date.now() / 1000
+    const now = 2_000
+    using _clock = jest.spyOn(Date, 'now').mockReturnValue(now * 1_000)
     await write('a.yaml', 'old')
     await settle('a.yaml', now)
     await tree.lookAtAll()

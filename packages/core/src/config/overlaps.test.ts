@@ -77,8 +77,8 @@ describe('overlaps', () => {
     const cidrs = Array.from({ length: 100_000 }, (_, i) => cidrOf('ipv4', BigInt(i * 2), 32))
     const one = { place: { object: 'a', field: 'addresses' }, index: 0, written: 'many', cidrs }
     const other = { ...one, index: 1, written: 'one', cidrs: [cidrOf('ipv4', 100_000n, 32)] }
-    const started = performance.now()
+    const started = process.threadCpuUsage()
     expect(findOverlaps([one, other]).map(({ entry }) => entry)).toEqual(['one'])
-    expect(performance.now() - started).toBeLessThan(5_000) // every pair would be ten thousand million comparisons
+    expect(process.threadCpuUsage(started).user / 1_000).toBeLessThan(5_000) // every pair would be ten thousand million comparisons
   })
 })

@@ -73,9 +73,10 @@ test('a new node in a pool: its address is not free any more, and assigned addre
 test('an edit of one pool among many costs a fraction of what all of them cost', () => {
   const { index, views } = indexOf(200, 100)
   const time = (run: () => void) => {
-    const began = performance.now()
+    const began = process.threadCpuUsage()
     run()
-    return performance.now() - began
+    const { user, system } = process.threadCpuUsage(began)
+    return user + system
   }
   const edits = [1, 2, 3, 4, 5].map((i) => time(() => index.usePools(configOf(views.with(i, pool(name(i), [`10.0.${i}.0/25`]))))))
   const all = time(() => indexOf(200, 100))

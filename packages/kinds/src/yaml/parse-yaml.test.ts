@@ -179,9 +179,10 @@ describe('a text of YAML', () => {
   test('twenty thousand keys in one map take hardly longer than the parser alone', () => {
     const text = Array.from({ length: 20_000 }, (_, i) => `k${i}: 1\n`).join('')
     const timed = (run: () => unknown) => {
-      const begun = performance.now()
+      const begun = process.threadCpuUsage()
       run()
-      return performance.now() - begun
+      const { user, system } = process.threadCpuUsage(begun)
+      return user + system
     }
     const bare = timed(() => parseAllDocuments(text, { uniqueKeys: false }))
     expect(timed(() => parseYaml(text))).toBeLessThan(5 * bare) // the parser's own check for repeated keys: 13 times
