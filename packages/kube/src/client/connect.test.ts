@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,6 +11,17 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'clarion-connect-'))
 })
 afterEach(() => rmSync(folder, { recursive: true }))
+
+test('the kubeconfig in USERPROFILE counts until HOME has one', async () => {
+  const env = { USERPROFILE: join(folder, 'profile'), HOME: join(folder, 'home') }
+  for (const [name, home] of Object.entries(env)) {
+    const clusters = [{ name, cluster: { server: 'https://127.0.0.1:1' } }]
+    const contexts = [{ name, context: { cluster: name } }]
+    mkdirSync(join(home, '.kube'), { recursive: true })
+    writeFileSync(join(home, '.kube', 'config'), JSON.stringify({ clusters, contexts, 'current-context': name }))
+    expect(await findConnection({ env, now: () => 0 })).toMatchObject({ context: name })
+  }
+})
 
 test('a person without a kubeconfig learns of the one that K3s wrote; a pod does not look for it', async () => {
   const theirs = join(folder, 'k3s.yaml')

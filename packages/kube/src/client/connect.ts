@@ -51,8 +51,9 @@ export async function findConnection(options: ConnectionOptions): Promise<Connec
   const { kubeconfig, env, now, interactive, ofDistributions = OF_DISTRIBUTIONS } = options
   if (kubeconfig !== undefined) return fromFiles([kubeconfig], options)
   if (env.KUBECONFIG) return fromFiles(env.KUBECONFIG.split(delimiter).filter(Boolean), options)
-  const home = env.HOME || env.USERPROFILE // Windows has only the latter.
-  const own = home ? join(home, '.kube', 'config') : undefined
+  // On Windows, HOME is missing or can be another folder than the profile.
+  const places = [env.HOME, env.USERPROFILE].flatMap((home) => (home ? join(home, '.kube', 'config') : []))
+  const own = places.find(existsSync) ?? places[0]
   if (interactive && own !== undefined && existsSync(own)) return fromFiles([own], options)
   const pod = await inCluster(env, now)
   if (pod !== undefined) return pod

@@ -32,7 +32,8 @@ function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBa
   if (whyNoSteps !== null) return `There are no steps, because ${whyNoSteps}.\n`
   const isHarmful = faults.length + bgpFaults.length > 0 || changes.some(({ problem }) => problem !== null)
   const caution = isHarmful ? 'First fix the configuration and the Services above. The steps do not.\n\n' : ''
-  return `${caution}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`
+  const shell = process.platform === 'win32' ? 'These commands need a POSIX shell: run this plan and its steps in WSL.\n\n' : ''
+  return `${caution}${shell}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`
 }
 
 const renderSteps = (steps: readonly Step[]): string =>

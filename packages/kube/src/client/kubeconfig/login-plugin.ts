@@ -8,6 +8,9 @@ import type { KubeconfigCluster, LoginPlugin } from './read-kubeconfig.ts'
 
 const LOGIN_WITHIN = 30_000 // ms, unless a person must answer
 
+/** Node starts a batch file only through a shell, which would reinterpret the arguments. */
+const FOR_BATCH_FILES = 'a .cmd or .bat file needs "command: cmd" in the kubeconfig, with /c and its name as the first args'
+
 export interface PreparedPlugin {
   /** `exec` for client-node. */
   readonly exec: object
@@ -23,9 +26,13 @@ export async function preparePlugin(
   cluster: KubeconfigCluster,
   env: NodeJS.ProcessEnv,
   hasTerminal: boolean,
+  platform: NodeJS.Platform = process.platform,
 ): Promise<PreparedPlugin> {
   const { apiVersion, command, args, interactiveMode, installHint } = plugin
   const named = `the login plugin ${command}`
+  const isWindows = platform === 'win32'
+  if (isWindows && /\.(cmd|bat)$/i.test(command)) throw new Error(`${named} cannot be started: ${FOR_BATCH_FILES}`)
+  const isMissing = isWindows ? `is not installed as an .exe (${FOR_BATCH_FILES})` : 'is not installed'
   const interactive = hasTerminal && interactiveMode !== 'Never'
   if (interactiveMode === 'Always' && !interactive) throw new Error(`${named} needs a terminal`)
   const spec = { interactive, ...(plugin.provideClusterInfo ? { cluster: await clusterInfo(cluster) } : {}) }
@@ -50,7 +57,7 @@ export async function preparePlugin(
       const isStarted = child?.pid !== undefined
       if (code === 'ABORT_ERR') return new Error(`${named} did not end within ${LOGIN_WITHIN / 1_000} s`)
       if (child === undefined || (isStarted && code !== undefined)) return error // of a certificate's file, for example
-      if (code === 'ENOENT') return new Error(`${named} is not installed${installHint ? `: ${installHint}` : ''}`)
+      if (code === 'ENOENT') return new Error(`${named} ${isMissing}${installHint ? `: ${installHint}` : ''}`)
       if (!isStarted) return new Error(`${named} cannot be started: ${code}`)
       if (child.exitCode !== 0) return new Error(`${named} ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`)
       return new Error(`${named} wrote no ExecCredential`)
