@@ -11,6 +11,6 @@ if (other === undefined) {
   process.exitCode = await runCommand(process.argv.slice(2), process.env, process.stdout, process.stderr)
   endAfterAnswer(process.stdout, process.stderr, () => process.exit())
 } else {
-  process.argv.splice(2, 1)
+  process.argv.splice(1, 2, other) // The demo starts itself again with these words.
   await import(other)
 }

@@ -26,10 +26,10 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
   }
   if (args.ui !== undefined)
     return findSharedHome() === undefined ? await startWithPage(args.ui, build) : await perform(args, async () => {})
-  const why = args.simulated ? 'as you asked' : whyNoNamespaces()
+  const why = args.simulated ? 'You asked for it with --simulated.' : whyNoNamespaces()
   const whyNoBgp = args.bgp ? (why ?? whyNoRouter('bird')) : undefined
   if (whyNoBgp !== undefined) {
-    complain(`--bgp needs network namespaces and BIRD: ${whyNoBgp}`)
+    complain(`--bgp needs network namespaces and BIRD. ${whyNoBgp}`)
     return 1
   }
   if (why !== undefined) return await perform(args, build, why)
@@ -40,7 +40,7 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
 async function startWithPage(uiArgs: readonly string[], build: () => Promise<void>): Promise<number> {
   const why = whyNoNamespaces()
   if (why !== undefined) {
-    complain(`--ui needs network namespaces: ${why}`)
+    complain(`--ui needs network namespaces. ${why}`)
     return 1
   }
   await build()
@@ -48,11 +48,11 @@ async function startWithPage(uiArgs: readonly string[], build: () => Promise<voi
 }
 
 function whyNoNamespaces(): string | undefined {
-  if (process.platform !== 'linux') return 'only Linux has network namespaces'
+  if (process.platform !== 'linux') return 'Only Linux has network namespaces.'
   const missing = ensure(LAB_NEEDS, complain)
   if (missing !== undefined) return missing
   const privileges = findPrivileges()
-  return privileges.kind === 'none' ? privileges.why : undefined
+  return privileges.kind === 'none' ? `Use sudo, or --privileged for a container, because ${privileges.why}.` : undefined
 }
 
 /** Plays on a LAN of namespaces, or in memory if that is not possible. */
@@ -70,7 +70,7 @@ async function perform(
   })
   const lifetime = openLifetime((signal) => story.aside(`\n${signal}: removing everything that the demo has made.`))
   try {
-    if (whySimulated !== undefined) story.aside(`Simulated, ${whySimulated}: the same rules in one process, no network.`)
+    if (whySimulated !== undefined) story.aside(`Simulated: the same rules in one process, no network. ${whySimulated}`)
     else await build()
     if (bgp) {
       const cluster = new BgpCluster(nodes, lifetime)
