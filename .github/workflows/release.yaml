@@ -62,7 +62,7 @@ jobs:
             --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
           skopeo inspect --raw "docker://${IMAGE:-$packages}:${GITHUB_REF_NAME#v}" > index.json
           echo "digest=$(skopeo manifest-digest index.json)" >> "$GITHUB_OUTPUT"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           path: release
@@ -78,7 +78,7 @@ jobs:
       # GitHub refuses attestations on Enterprise Server, and in private repositories without Enterprise Cloud.
       ATTEST: ${{ vars.ATTEST || (github.server_url == 'https://github.com' && !github.event.repository.private) }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - name: Give the files different names, because a release on GitHub has no folders
@@ -97,6 +97,29 @@ jobs:
         with:
           subject-name: clarion # A verifier looks it up by its digest.
           subject-digest: ${{ needs.build.outputs.digest }}
-      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes SHA256SUMS ./*/*
+      - name: Write the commands for the release's notes
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          files=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME
+          docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
+          packages=ghcr.io/$(echo "$GITHUB_REPOSITORY" | tr '[:upper:]' '[:lower:]')
+          cat > notes.md <<END
+          ## Install
+
+          If the cluster runs MetalLB, [migrate]($docs/from-metallb.md) instead. If it runs Clarion, [upgrade]($docs/upgrade.md).
+          Otherwise check the [requirements]($docs/install.md#requirements), and install with kubectl:
+
+              kubectl apply -f $files/clarion.yaml
+
+          Or with Helm:
+
+              helm install clarion oci://$packages/charts/clarion --version $version --namespace metallb-system --create-namespace --wait
+
+          Then [create a pool]($docs/pools.md#create-a-pool). This installs the command line; on macOS, write darwin-arm64 for linux-amd64:
+
+              mkdir -p ~/.local/clarion && curl -fsSL $files/clarion-$version-linux-amd64.tar.gz | tar -xzf - -C ~/.local/clarion --strip-components=1
+              export PATH="\$HOME/.local/clarion/bin:\$PATH"
+          END
+      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes-file notes.md --generate-notes SHA256SUMS ./*/*
         env:
           GH_TOKEN: ${{ github.token }}

@@ -11,13 +11,14 @@ runs:
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version-file: test/apiserver/kubernetes/go.mod
+        go-version: 1.26.x # MetalLB and flannel can need a later patch than our go.mod names.
+        check-latest: true
         cache: false
-    - uses: mamba-org/setup-micromamba@v2 # The tests take kubectl and helm from conda-forge.
+    - uses: mamba-org/setup-micromamba@v3 # The tests take kubectl and helm from conda-forge.
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: ~/.cache/clarion
         key: clarion-${{ inputs.cache }}-${{ hashFiles('test/apiserver/kubernetes/go.*', 'test/apiserver/kubernetes/binaries.ts', 'packages/lab/src/cluster/release.ts') }}

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { librariesOf, pathsIn } from '../../../scripts/image/libraries.ts'
+import { librariesOf, ownerIn, pathsIn } from '../../../scripts/image/libraries.ts'
 
 describe('libraries', () => {
   test('are read from ldd’s output, with the loader and without the vdso', () => {
@@ -8,6 +8,11 @@ describe('libraries', () => {
 \t/lib64/ld-linux-x86-64.so.2 (0x00007ff6fc0a3000)
 `
     expect(pathsIn(said)).toEqual(['/lib/x86_64-linux-gnu/libdl.so.2', '/lib64/ld-linux-x86-64.so.2'])
+  })
+
+  test('belong to a package, and not to a diversion', () => {
+    const diversion = 'diversion by libc6 from: /lib64/ld.so\ndiversion by libc6 to: /lib64/ld.so.usr-is-merged\n'
+    expect([diversion, `${diversion}libstdc++6:amd64: /lib64/ld.so`].map(ownerIn)).toEqual([undefined, 'libstdc++6'])
   })
 
   test('that are missing end the build', () => {
