@@ -1,4 +1,11 @@
 import { availableParallelism } from 'node:os'
+import vm from 'node:vm'
+
+// Without the flags of scripts/tools.ts, as after `npx jest`, Jest would advise to set up Babel.
+if (vm.SourceTextModule === undefined) {
+  console.error('Jest needs the Node and the flags of this checkout: run `npm test -- FILE`.')
+  process.exit(2)
+}
 
 export default {
   testEnvironment: '<rootDir>/test/lanes/jest-environment.mjs',

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
 import { bundledPackages } from './bundled-packages.ts'
 import { rawSocketAddon, rawSocketBeside, rawSocketFolders } from './raw-socket.ts'
+import { requireWritable } from './refuse.mjs'
 import { ROOT } from './tools.ts'
 
 export const DIST = join(ROOT, 'dist')
@@ -95,7 +96,6 @@ const DEMO = {
 
 /** Also writes a list of the bundled packages there: packages.json. */
 export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<void> {
-  mkdirSync(folder, { recursive: true })
   const page = await bundlePage()
   const outputs = {
     ...page.outputs,
@@ -166,6 +166,7 @@ function copyAddon(from: string, folder: string, name: string): void {
 /** The old file is never overwritten: a program that starts would read half a bundle, and one that has mapped an addon would crash. */
 function replaceFile(path: string, contents: string | Uint8Array, mode = 0o666): void {
   const fresh = `${path}.${process.pid}`
+  requireWritable(dirname(path))
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(fresh, contents, { mode })
   renameSync(fresh, path)

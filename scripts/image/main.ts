@@ -8,8 +8,11 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { bundle, DIST } from '../build.ts'
+import { refuse } from '../refuse.mjs'
 import { buildImage, IMAGE_REFERENCE } from './build-image.ts'
 import { load } from './load.ts'
+
+process.on('uncaughtException', ({ message }) => refuse(`image: ${message}`))
 
 const {
   archive,

@@ -14,6 +14,7 @@ import type { BundledPackage } from '../bundled-packages.ts'
 import { type Architecture, architectureOf } from '../image/architecture.ts'
 import { fetchNode } from '../image/node-package.ts'
 import { type Parts, partsFor } from '../image/parts.ts'
+import { refuse } from '../refuse.mjs'
 import { ROOT } from '../tools.ts'
 
 /** The names are those of Go, which krew uses too. */
@@ -102,6 +103,7 @@ export function renderKrewManifest(archives: readonly (readonly [CliSystem, Buff
 }
 
 if (import.meta.main) {
+  process.on('uncaughtException', ({ message }) => refuse(`cli-archive: ${message}`))
   const { os, arch, archive } = parseArgs({
     options: {
       os: { type: 'string', default: 'linux' },

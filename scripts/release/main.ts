@@ -13,6 +13,7 @@ import { describeMissingCompiler, hasCompiler, installCross } from '../image/cro
 import { warnOfNewerNode } from '../image/node-package.ts'
 import { joinImages, layOutChart } from '../image/oci.ts'
 import { pushLayout, requireSkopeo } from '../image/push.ts'
+import { requireWritable } from '../refuse.mjs'
 import { ROOT } from '../tools.ts'
 import { CHART_NAMES, type PackedChart, packChart, packNpmPackage } from './archives.ts'
 import { CLI_SYSTEMS, cliArchive, cliArchiveName, renderKrewManifest } from './cli-archive.ts'
@@ -25,6 +26,7 @@ async function makeRelease(options: ReleaseOptions): Promise<void> {
   const { image, architectures, leftOut, push, chartsAt, to } = options
   const folder = resolve(to ?? join(ROOT, 'release'))
   if (to !== undefined && existsSync(folder) && readdirSync(folder).length > 0) throw new Error(`${folder} is not empty`)
+  if (to === undefined) requireWritable(folder)
   if (push || chartsAt !== undefined) requireSkopeo()
   for (const architecture of architectures) installCross(architecture)
   const names = architectures.map(({ name }) => name).join(' and ')

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { dirname, join, relative } from 'node:path'
-import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
+import { JEST_ENV, ROOT, TOOL_ENV } from '../../scripts/tools.ts'
 import { packageOf } from './groups.ts'
 import { findQuickUnitTests } from './suites.ts'
 
@@ -25,6 +25,7 @@ export function selectNearestTests(path: string, tests: readonly string[]): read
 
 export function findImportingTests(paths: readonly string[]): ReadonlySet<string> {
   const args = ['--listTests', '--findRelatedTests', ...paths]
-  const listed = execFileSync(join(ROOT, 'node_modules', '.bin', 'jest'), args, { cwd: ROOT, env: TOOL_ENV, encoding: 'utf8' })
+  const env = { ...TOOL_ENV, ...JEST_ENV }
+  const listed = execFileSync(join(ROOT, 'node_modules', '.bin', 'jest'), args, { cwd: ROOT, env, encoding: 'utf8' })
   return new Set(listed.split('\n').map((path) => relative(ROOT, path)))
 }

@@ -7,11 +7,13 @@ import { expect, test } from '@jest/globals'
 const ROOT = join(import.meta.dirname, '..', '..')
 const NODE_20 = `data:text/javascript,Object.defineProperty(process,'versions',{value:{...process.versions,node:'20.0.0'}})`
 
-test('on an older Node, `clarion` ends as the program does: with its code, or as a shell reports a signal', () => {
+test('`clarion` asks for a build, and on an older Node it ends with the program’s code, or as a shell reports a signal', () => {
   const folder = mkdtempSync(join(tmpdir(), 'clarion-npm-'))
   try {
     cpSync(join(ROOT, 'bin'), join(folder, 'bin'), { recursive: true })
     symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+    const unbuilt = spawnSync(process.execPath, [join(folder, 'bin', 'clarion.mjs')], { encoding: 'utf8' })
+    expect([unbuilt.status, unbuilt.stderr]).toEqual([2, expect.stringMatching(/^.*`npm run build`.*\n$/)])
     mkdirSync(join(folder, 'dist'))
     const codeOf = (program: string) => {
       writeFileSync(join(folder, 'dist', 'clarion.mjs'), program)

@@ -1,0 +1,2 @@
+export function refuse(sentence: string): never
+export function requireWritable(folder: string): void
