@@ -53,7 +53,7 @@ test('the quick start', { skip, timeout: 900_000 }, async (t) => {
     await shell('kubectl apply -f release/manifests/clarion.yaml')
     await rolledOut(kubectl)
 
-    const [installCommandLine] = readCommands('docs/command-line.md', 'Install the command line')
+    const [, installCommandLine] = readCommands('docs/command-line.md', 'Install the command line')
     assert.match(await shell(`${installCommandLine}clarion explain hello`), /192\.0\.2\.240/)
     const events = (await kubectl(`-n ${NAMESPACE} get events -o wide`)).split('\n')
     const pulls = events.filter((line) => line.includes(`Successfully pulled image "${registry.address}/clarion:${VERSION}"`))
