@@ -1,4 +1,4 @@
-/** `gh release create`, with the refusals of GitHub's documentation. It copies the assets into the folder ASSETS. */
+/** `gh release create`, with the refusals of GitHub's documentation. It copies the assets into the folder ASSETS, and the notes to NOTES. */
 import assert from 'node:assert/strict'
 import { constants, copyFileSync, mkdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -7,10 +7,15 @@ import { parseArgs } from 'node:util'
 const MOST_ASSETS = 1_000
 const MOST_BYTES = 2 ** 31 - 1
 
-const { ASSETS = '', CONTENTS_PERMISSION, GH_TOKEN, GITHUB_REF_NAME, GITHUB_REPOSITORY } = process.env
+const { ASSETS = '', NOTES = '', CONTENTS_PERMISSION, GH_TOKEN, GITHUB_REF_NAME, GITHUB_REPOSITORY } = process.env
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { repo: { type: 'string' }, 'verify-tag': { type: 'boolean' }, 'generate-notes': { type: 'boolean' } },
+  options: {
+    repo: { type: 'string' },
+    'notes-file': { type: 'string' },
+    'verify-tag': { type: 'boolean' },
+    'generate-notes': { type: 'boolean' },
+  },
 })
 const files = positionals.slice(3)
 assert.deepEqual(positionals.slice(0, 3), ['release', 'create', GITHUB_REF_NAME])
@@ -18,6 +23,7 @@ assert.equal(values.repo, GITHUB_REPOSITORY, 'outside a clone, gh needs --repo')
 assert.ok(GH_TOKEN && CONTENTS_PERMISSION === 'write', 'gh needs a token with contents: write')
 assert.ok(files.length <= MOST_ASSETS)
 mkdirSync(ASSETS) // A tag has only one release.
+if (values['notes-file'] !== undefined) copyFileSync(values['notes-file'], NOTES)
 for (const file of files) {
   const { size } = statSync(file)
   assert.ok(size > 0 && size <= MOST_BYTES, `${file} has ${size} bytes`)

@@ -1,23 +1,18 @@
 /** A user without privileges and without a cross compiler gets from a fresh clone to a pushed image. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
-import { run } from '@clarion/lab/machine/run'
 import { VERSION } from '@clarion/program'
 import { architectureOf } from '../../scripts/image/architecture.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { startRegistry, whyNoRegistry } from './registry.ts'
-import { unprivileged } from './unprivileged.ts'
-
-/** The README lists these. The assembler and the linker come with the compiler. */
-const LISTED = ['git', 'node', 'npm', 'npx', 'skopeo', 'cc', 'as', 'ld']
-const ON_EVERY_LINUX = ['sh', 'dirname', 'readlink', 'sed', 'uname', 'mv', 'rm', 'tar', 'gzip', 'ldd']
+import { IN_README, unprivileged } from './unprivileged.ts'
 
 test('a fresh clone pushes with the listed programs alone', { skip: whyNoRegistry() ?? false, timeout: 900_000 }, async (t) => {
-  const [user, lifetime] = [unprivileged(), openLifetime()]
+  const [user, lifetime] = [unprivileged([...IN_README, 'git', 'skopeo']), openLifetime()]
   lifetime.onEnd(user.end)
   t.after(() => lifetime.end())
   const { address, certificate } = await startRegistry({}, lifetime)
@@ -25,10 +20,8 @@ test('a fresh clone pushes with the listed programs alone', { skip: whyNoRegistr
   const clone = join(user.home, 'clarion')
   execFileSync('git', ['clone', '-q', '--no-local', '--depth=1', ROOT, clone])
   user.own(user.home)
-  const bin = user.emptyFolder('bin')
-  for (const name of [...LISTED, ...ON_EVERY_LINUX]) symlinkSync(run('which', [name]).trim(), join(bin, name))
 
-  const printed = user.run(clone, 'sh', '-c', `PATH=${bin} npm run release -- --image ${address}/clarion --push 2>&1`)
+  const printed = user.run(clone, 'sh', '-c', `npm run release -- --image ${address}/clarion --push 2>&1`)
 
   const { name } = architectureOf(process.arch)
   const image = `${address}/clarion:${VERSION}`

@@ -7,11 +7,12 @@ import { after, before, describe, test } from 'node:test'
 import { clusterManifests, SPEAKER_LABELS, WEB } from '@clarion/lab/cluster/manifests'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { start } from '@clarion/lab/machine/processes'
+import { ensure, LAB_NEEDS } from '@clarion/lab/machine/requirements'
 import { VERSION } from '@clarion/program'
 import { ROOT } from '../../scripts/tools.ts'
-import { assertServesPage } from './page.ts'
+import { assertPlaysDemo, assertServesPage } from './page.ts'
 import { releaseFolder } from './release.ts'
-import { type Unprivileged, unprivileged } from './unprivileged.ts'
+import { IN_README, type Unprivileged, unprivileged } from './unprivileged.ts'
 
 const WITHIN = 30_000 // ms
 const NODE = { name: 'n1', ip: '192.0.2.11' }
@@ -20,7 +21,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
   let user: Unprivileged
   let lifetime: Lifetime
   before(() => {
-    user = unprivileged()
+    user = unprivileged([...IN_README, 'git', 'ip', 'nft'])
     lifetime = openLifetime()
   })
   after(() => {
@@ -44,7 +45,7 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
     if (source === 'git' && process.env.CLARION_LONG === undefined) continue // It builds everything again.
     test(`from ${source}: the command line, its page, the demo, a controller and a speaker on a folder`, async (t) => {
       const folder = user.emptyFolder(source.replace(' ', '-'))
-      user.run(folder, 'npm', 'install', '--no-audit', '--no-fund', make())
+      user.run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...(source === 'git' ? ['--allow-git=all'] : []), make())
       assert.equal(user.run(folder, 'npx', 'clarion', '--version').trim(), VERSION)
       const acts = user.run(folder, 'npx', 'clarion', 'demo', '--simulated', '--json').trim().split('\n')
       assert.ok(acts.length > 3)
@@ -59,7 +60,8 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
       const common = ['--cluster', `folder:${manifests}`, '--port', '0', '--health-probe-port', '0']
       const controller = start({ name: 'controller', ...user.start, command, args: ['controller', ...common] }, lifetime)
       const { fields } = await controller.log.message('ip allocated', { within: WITHIN }, ({ service }) => service === WEB)
-      if (user.startOnLan === undefined) t.diagnostic('this kernel gives no namespaces to users: the speaker did not run')
+      if (user.startOnLan === undefined)
+        t.diagnostic('this kernel gives no namespaces to users: the speaker and the real demo did not run')
       else {
         const own = ['--node-name', NODE.name, '--ml-bindaddr', NODE.ip, '--ml-labels', SPEAKER_LABELS]
         const args = ['speaker', ...common, ...own]
@@ -67,6 +69,8 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
         const announced = await speaker.log.message('announcing', { within: WITHIN }, ({ service }) => service === WEB)
         assert.deepEqual([announced.fields.ip], fields.ips)
         assert.equal(await speaker.stop(), 'ended with code 0')
+        assert.equal(ensure(LAB_NEEDS, console.error), undefined)
+        await assertPlaysDemo(command, user)
       }
       assert.equal(await controller.stop(), 'ended with code 0')
     })

@@ -1,10 +1,11 @@
 /** A user without privileges, with a home of its own: no environment of this repository reaches it. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import type { Start } from '@clarion/lab/machine/processes'
+import { TOOL_ENV } from '../../scripts/tools.ts'
 
 const NOBODY = 65534
 const isRoot = process.getuid?.() === 0
@@ -33,14 +34,30 @@ export interface Unprivileged {
   end(): void
 }
 
-export function unprivileged(): Unprivileged {
+/** The assembler and the linker come with the compiler. */
+export const IN_README = ['node', 'npm', 'npx', 'cc', 'c++', 'as', 'ld']
+const ON_EVERY_LINUX = 'sh cat chrt dirname env gzip ldd mkdir mount mv readlink rm sed setpriv tar true uname unshare'.split(' ')
+
+/** Returns a folder with links to those of the programs that this machine has. */
+function linkPrograms(names: readonly string[], folder: string): string {
+  mkdirSync(folder)
+  const places = TOOL_ENV.PATH?.split(delimiter) ?? []
+  for (const name of names) {
+    const path = places.map((place) => join(place, name)).find(existsSync)
+    if (path !== undefined) symlinkSync(path, join(folder, name))
+  }
+  return folder
+}
+
+/** With `programs`, its PATH has only these and those of every Linux. */
+export function unprivileged(programs?: readonly string[]): Unprivileged {
   const home = mkdtempSync(join(tmpdir(), 'clarion-user-'))
   const own = (path: string) => {
     if (isRoot) execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, path])
   }
   own(home)
   const user = isRoot ? { uid: NOBODY, gid: NOBODY } : {}
-  const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`
+  const PATH = programs === undefined ? TOOL_ENV.PATH : linkPrograms([...programs, ...ON_EVERY_LINUX], join(home, 'programs'))
   /** The sources of packages and the trusted authorities: settings of this machine, not of its user. */
   const network = Object.entries(process.env).filter(([name]) => /^(https?_proxy|no_proxy|.*CERT.*|.*_CA_.*)$/i.test(name))
   const registry = execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim()
