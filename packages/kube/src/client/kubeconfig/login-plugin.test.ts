@@ -9,7 +9,13 @@ async function findFault(command: string, platform: NodeJS.Platform): Promise<st
     interactiveMode: 'IfAvailable',
     provideClusterInfo: false,
   } as const
-  const plugin = await preparePlugin(exec, { server: 'https://127.0.0.1:1' }, {}, true, platform)
+  const plugin = await preparePlugin(
+    exec,
+    { server: 'https://127.0.0.1:1', 'insecure-skip-tls-verify': false },
+    {},
+    true,
+    platform,
+  )
   const [error] = await once(plugin.start(command, []), 'error')
   return String(plugin.fault(error))
 }
