@@ -85,15 +85,17 @@ interface Commands {
   readonly take: Take
   readonly say: Print
   readonly warn: Print
+  /** On a terminal it replaces the line that it has printed before. */
+  readonly showProgress: Print
 }
 
 /** `say` prints text that is no answer, and `warn` reports progress on standard error. */
-export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () => {}): Command {
+export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () => {}, showProgress: Print = () => {}): Command {
   const program = new Command('clarion')
     .description('Inspects and troubleshoots the Clarion load balancer. Only restore, leave and netbox change the cluster.')
     .version(VERSION, '--version')
 
-  const commands: Commands = { program, take, say, warn }
+  const commands: Commands = { program, take, say, warn, showProgress }
   addReportCommands(commands)
   addCheckCommands(commands)
   addUpkeepCommands(commands)
@@ -186,7 +188,7 @@ function addReportCommands({ program, take, say }: Commands): void {
 }
 
 /** Adds the commands that look for problems. */
-function addCheckCommands({ program, take, warn }: Commands): void {
+function addCheckCommands({ program, showProgress, take, warn }: Commands): void {
   addCommonOptions(acceptServiceNamespace(program.command('doctor')).alias('status'))
     .description('check the cluster and this machine, and connect to Services; -o wide shows all findings')
     .argument('[address...]', 'addresses to test by ARP (IPv4), ping and connections (default: those of the cluster)')
@@ -197,7 +199,7 @@ function addCheckCommands({ program, take, warn }: Commands): void {
       parsed(duration),
     )
     .action(async (addresses: readonly string[], options: DoctorOptions) => {
-      const examination = await runDoctor(addresses, options, warn)
+      const examination = await runDoctor(addresses, options, warn, showProgress)
       const code = examination.findings.some(isProblem) ? 1 : 0
       take({ value: examination, text: (paint) => renderFindings(examination, options.output === 'wide', paint), code }, options)
     })

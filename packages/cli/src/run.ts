@@ -6,8 +6,11 @@ import { type Answer, printed } from './output/answer.ts'
 import { paintFor } from './output/paint.ts'
 import { makeProgram } from './program.ts'
 
+const CLEAR_LINE = '\r\u001b[K'
+
 interface Out {
   readonly isTTY?: boolean
+  readonly columns?: number
   write(text: string): unknown
 }
 
@@ -18,10 +21,11 @@ export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv
   const program = makeProgram(
     (answer: Answer, { output }) => {
       code = answer.code
-      out.write(printed(answer, output, paintFor(stdout.isTTY === true, env)))
+      out.write(printed(answer, output, paintFor(stdout.isTTY === true, env, stdout.columns)))
     },
     (text) => out.write(text),
     (text) => complaints.write(text),
+    (line) => stderr.isTTY && env.TERM !== 'dumb' && stderr.write(CLEAR_LINE + forTerminal(line, false)),
   )
   forAll(program, (command) =>
     command.exitOverride().configureOutput({ writeOut: (text) => out.write(text), writeErr: (text) => complaints.write(text) }),

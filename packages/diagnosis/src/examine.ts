@@ -1,16 +1,17 @@
-/** The scope of `doctor`: the whole installation, this machine, and a sample of Services. */
+/** The scope of `doctor`: the whole installation, this machine, and the announced Services. */
 
 import type { Ip } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
 import { isProblem } from './checks/finding.ts'
 import { runChecks } from './checks/run-checks.ts'
 import { type ClusterConnection, findForbidden, whyUnread } from './cluster/connection.ts'
+import { isUnread } from './cluster/reading.ts'
 import { readStates } from './cluster/speaker-answers.ts'
-import { gatherEvidence, probeServices, probeWebhook } from './evidence/evidence.ts'
+import { gatherEvidence, type ProbeOptions, probeServices, probeWebhook } from './evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from './evidence/machine.ts'
 import { type Examination, judgeInstallation, listAttempts } from './verdict.ts'
 
-export interface ExamineOptions {
+export interface ExamineOptions extends Pick<ProbeOptions, 'memory' | 'onProgress'> {
   readonly named: readonly Ip[]
   /** Some servers count connections, so a run that will be repeated anyway connects only if the cluster is healthy. */
   readonly connects: 'always' | 'if healthy' | 'never'
@@ -18,7 +19,7 @@ export interface ExamineOptions {
 
 export async function examineInstallation(
   connection: ClusterConnection,
-  { named, connects }: ExamineOptions,
+  { named, connects, ...options }: ExamineOptions,
 ): Promise<Examination> {
   const [answers, local] = await Promise.all([connection.ask('/state').then(readStates), askLocalSpeaker(connection)])
   const [here] = local.states
@@ -34,10 +35,10 @@ export async function examineInstallation(
     probing,
     probeWebhook(evidence.connection),
     mayConnect
-      ? probeServices(evidence, named)
+      ? probeServices(evidence, named, { ...options, isLast: connects === 'always' })
       : { failure: connects === 'never' ? 'you gave --no-connect' : 'the cluster has a problem' },
   ])
   const found = runChecks({ ...evidence, machine, webhook, sample })
   const announced = evidence.services.announced.map(({ key }) => key)
-  return judgeInstallation(found, listAttempts({ sample }, found), announced)
+  return judgeInstallation(found, listAttempts({ sample }, found), announced, isUnread(sample) ? 0 : sample.others.length)
 }

@@ -42,6 +42,7 @@ export { readObjects } from './cluster/read-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from './cluster/settings.ts'
 export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'
 export { type Attempt, isErratic } from './connect/trial.ts'
+export { TrialMemory } from './connect/trial-memory.ts'
 export { MOST_PORTS } from './connect/try-services.ts'
 export { type Inspection, inspectCluster, joinEvidence } from './evidence/evidence.ts'
 export {

@@ -39,3 +39,8 @@ test('Services outside the sample, and those without a port to test, are unteste
     verdict: { untested: { services: ['vpn', 'mail'] } },
   })
 })
+
+test('a Service beyond the limit leaves a doubt, unlike one that the user has not named', () => {
+  const judge = (beyondLimit: number) => judgeInstallation([], [WORKS], ['web', 'mail'], beyondLimit).verdict.outcome
+  expect([judge(1), judge(0)]).toEqual(['CannotTell', 'Works'])
+})

@@ -10,14 +10,14 @@ import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
 import { judgeTrial } from './connect/judge-trial.ts'
 import { type Attempt, isAccepted, lacksReply, type Verdict } from './connect/trial.ts'
-import type { Evidence } from './evidence/evidence.ts'
+import { type Evidence, MOST_TRIED } from './evidence/evidence.ts'
 import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 
 const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
 const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', message })
 
-/** Judges a Service without a connection. `cause` is a problem from which it suffers, such as one of the controller. */
-export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: string): Verdict {
+/** Judges a Service without a connection. `problem` is one from which it suffers, and `cause` one that can leave it without IP or owner. */
+export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
   if (addresses.length === 0)
     return fails(`${service} has no external IP: ${decision.no?.message ?? cause ?? 'the controller has not assigned one yet'}.`)
@@ -27,7 +27,7 @@ export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: 
   const untested = (state: string) => cannotTell(`${service} ${state}; to test a connection, run clarion explain with --connect.`)
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
   const isSeen = announcement.from !== 'computed' && announcement.no === null
-  const but = cause === undefined ? '' : `, but ${cause}`
+  const but = problem === undefined ? '' : `, but ${problem}`
   if (nodes !== '' && isSeen) return untested(`is announced at ${ips} by ${nodes}${but}`)
   if (bgp?.no === null) return untested(`is announced at ${ips} by BGP${but}`)
   const reason = cause ?? (usesLayer2(explanation) ? announcement.no : bgp?.no)?.message
@@ -69,15 +69,16 @@ export interface Examination {
   readonly down: readonly string[]
   /** The number of announced Services. */
   readonly announced: number
-  /** One for each sampled Service. */
+  /** One for each Service, up to the limit. */
   readonly connections: readonly Attempt[]
 }
 
-/** `announced` is undefined if only this machine was checked. */
+/** `announced` is undefined if only this machine was checked. `beyondLimit` counts the Services that were too many. */
 export function judgeInstallation(
   found: readonly Found[],
   connections: readonly Attempt[],
   announced?: readonly string[],
+  beyondLimit = 0,
 ): Examination {
   const findings = writeLines(found)
   const down = found.flatMap((one) => (isProblem(one) && CHECKS[one.kind].isDown ? (one.name ?? []) : []))
@@ -86,19 +87,23 @@ export function judgeInstallation(
     checks: [...new Set(findings.flatMap(({ level, check }) => (level === 'skipped' ? check : [])))],
     services: announced?.filter((key) => !tried.has(key)) ?? [],
   }
-  const problems = findings.filter(isProblem).length
+  const problems = found.filter((one) => isProblem(one) && one.causes.length === 0).length
   const ofDown = down.length === 0 ? '' : `${countOf(down.length, 'Service is', 'Services are')} down: ${nameSome(down)}. `
   const verdict =
     problems > 0
       ? fails(`${ofDown}${countOf(problems, 'problem was', 'problems were')} found.`)
-      : addDoubts(judgeConnections(connections, announced), found)
+      : addDoubts(judgeConnections(connections, announced, beyondLimit), found)
   return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
 }
 
 const HEALTHY = 'Clarion itself looks healthy'
 
 /** It says "No problem was found" only if no connection left a doubt. */
-function judgeConnections(connections: readonly Attempt[], announced: readonly string[] | undefined): Verdict {
+function judgeConnections(
+  connections: readonly Attempt[],
+  announced: readonly string[] | undefined,
+  beyondLimit: number,
+): Verdict {
   if (announced === undefined)
     return cannotTell('This node looks healthy, but that proves nothing about the cluster or its clients.')
   const doubtful = connections.filter(({ verdict }) => verdict.outcome !== 'Works')
@@ -109,6 +114,7 @@ function judgeConnections(connections: readonly Attempt[], announced: readonly s
   if (worst !== undefined) return { ...worst.verdict, message: `${HEALTHY}. ${worst.verdict.message}` }
   if (announced.length === 0) return cannotTell('Clarion looks healthy. There is no announced Service to test.')
   if (connections.length === 0) return cannotTell(`${HEALTHY}, but no connection was tested.`)
+  if (beyondLimit > 0) return cannotTell(`${HEALTHY}, but doctor tests at most ${MOST_TRIED} Services.`)
   const unproven = [...new Set(connections.flatMap(({ verdict }) => verdict.unproven ?? []))]
   return { outcome: 'Works', message: 'No problem was found.', unproven }
 }

@@ -1,10 +1,13 @@
 /** Services that are announced, and that a machine cannot reach. Rules of nftables on the nodes play kube-proxy and the firewalls. */
 
+import { electionOrder } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
 import { HTTP_PORT } from '@clarion/lab/cluster/manifests'
 import { run } from '@clarion/lab/machine/run'
+import { rank } from '../../../packages/diagnosis/src/cluster/decide.ts'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { addShop, advertisement, endpoints, type Heal, pool, type Row, service } from './row.ts'
-import type { Site } from './site.ts'
+import { NODES, type Site } from './site.ts'
 
 const IP = '192.0.2.131'
 const NODE_PORT = 30_080
@@ -12,8 +15,8 @@ const NODE_PORT = 30_080
 const MUTE_PORT = 8081
 const BOTH_WAYS = [`ip daddr ${IP} tcp dport ${HTTP_PORT}`, `tcp dport ${NODE_PORT}`]
 
-function setRules({ lan }: Site, rules: readonly string[], type = 'nat'): Heal {
-  const load = (script: string) => lan.nodes.map(({ ns }) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script))
+function setRules({ lan }: Site, rules: readonly string[], type = 'nat', nodes = lan.nodes): Heal {
+  const load = (script: string) => nodes.map(({ ns }) => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], script))
   const mute = `chain out {\n type filter hook output priority raw\n tcp sport ${MUTE_PORT} drop\n }`
   load(`table ip proxy {\n ${mute}\n chain in {\n type ${type} hook prerouting priority dstnat\n ${rules.join('\n')}\n }\n}\n`)
   return () => load('delete table ip proxy\n')
@@ -78,6 +81,37 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
     name: 'the firewall of the nodes drops what they should forward',
     says: /connect +default\/shop: .*times out\. Look at the node or the pod network.*from n\d, connect to port 80 of each pod/s,
     arrange: (site) => addShopBehind(site, 'drop'),
+  },
+  {
+    name: 'only the owner drops what it should forward, and the first aid helps',
+    says: /node port 30080 fails on (n\d), and works on n\d and n\d.*first aid, run: kubectl cordon \1\..*connections break/s,
+    async arrange(site) {
+      await addShop(site, shopTo(HTTP_PORT))
+      const owner = site.lan.node(electionOrder(IP as Ip, NODES, rank)[0] ?? '')
+      const others = site.lan.nodes.filter((node) => node !== owner)
+      const heals = [
+        setRules(
+          site,
+          BOTH_WAYS.map((way) => `ct state new ${way} drop`),
+          'nat',
+          [owner],
+        ),
+        setRules(site, [`tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`], 'nat', others),
+      ]
+      const cordon = (unschedulable: boolean) => site.apply(site.nodeObject(owner.name, owner.ip, { unschedulable }))
+      site.afterRow(() => Promise.all([cordon(false), ...heals.map((heal) => heal())]))
+      return () => cordon(true)
+    },
+  },
+  {
+    name: 'the IP is the broadcast address of the LAN',
+    says: /the IP is the broadcast address of 192\.0\.2\.0\/24.*avoidBuggyIPs/s,
+    async arrange(site) {
+      await site.apply(pool('last', { addresses: ['192.0.2.255/32'], autoAssign: false }))
+      await site.apply(advertisement('last', { ipAddressPools: ['last'] }))
+      await addShop(site, { loadBalancerIP: '192.0.2.255' })
+      return () => site.apply(service('shop', { loadBalancerIP: IP }))
+    },
   },
   {
     name: 'the firewall of the nodes lets clients reach only the kubelet',

@@ -164,7 +164,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     name: 'the node with the only pod of a Local Service has lost power',
     is: 'down',
     service: 'shop',
-    says: /pods +default\/(shop|web): pods on a lost node: n3 is lost.*bring the node back/s,
+    says: /speakers +n3: lost: .*check the node/s,
     allSay: /Kubernetes reports the node as not ready/,
     async arrange(site) {
       const setReady = (status: string) =>
@@ -179,9 +179,9 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   {
     name: 'a node with pods and the controller has just lost power, and Kubernetes has not noticed',
     is: 'at risk',
-    says: /pods +default\/web: pods on a lost node: n1 is lost.*about 50 s.*plan --node-failure/s,
+    says: /speakers +n1: lost/,
     onLaptop: 'connect',
-    allSay: /n1 is lost, and connections to the pods there fail/,
+    allSay: /n1 is lost, and connections to the pods there fail.*about 50 s.*plan --node-failure/,
     async arrange(site) {
       const n1 = site.lan.node('n1')
       site.faults.pullCable(n1)

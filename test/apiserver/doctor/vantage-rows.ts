@@ -142,6 +142,22 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     },
   },
   {
+    name: 'a router answers ARP for the whole LAN',
+    says: /note +arp .*counts as proxy ARP/,
+    async arrange({ stranger }) {
+      const set = (value: number) =>
+        run('ip', [
+          'netns',
+          'exec',
+          stranger.ns,
+          'sysctl',
+          ...['forwarding', 'proxy_arp_pvlan'].map((name) => `net.ipv4.conf.eth0.${name}=${value}`),
+        ])
+      set(1)
+      return () => set(0)
+    },
+  },
+  {
     name: 'only BGP announces a Service',
     service: 'shop',
     says: /all reported sessions are up.*No problem was found\. Announced Services: 2 reachable/s,
@@ -163,7 +179,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
   },
   {
     name: 'there are 300 Services',
-    says: /No problem was found\. Announced Services: 16 reachable, 284 not tested/,
+    says: /No problem was found\. Announced Services: 300 reachable/,
     async arrange(site) {
       const range = '198.18.0.0/23'
       await addExtraPool(site, range)

@@ -6,11 +6,13 @@ export interface Paint {
   readonly bad: (text: string) => string
   readonly dim: (text: string) => string
   readonly strong: (text: string) => string
+  /** The width of the terminal. A pipe has none, so that grep finds whole lines. */
+  readonly columns?: number | undefined
 }
 
-export function paintFor(isTerminal: boolean, env: NodeJS.ProcessEnv): Paint {
+export function paintFor(isTerminal: boolean, env: NodeJS.ProcessEnv, columns?: number): Paint {
   const { green: good, red: bad, dim, bold: strong } = createColors(isTerminal && !env.NO_COLOR && env.TERM !== 'dumb')
-  return { good, bad, dim, strong }
+  return { good, bad, dim, strong, columns: columns || undefined }
 }
 
 const same = (text: string) => text

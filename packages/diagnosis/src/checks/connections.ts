@@ -2,9 +2,9 @@
 
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
-import { OUTSIDE_SUBNETS } from '../connect/find-cause.ts'
-import { describeResults, judgeTrial } from '../connect/judge-trial.ts'
-import { type Attempt, isAccepted, isErratic } from '../connect/trial.ts'
+import { OUTSIDE_SUBNETS, whyUnusable } from '../connect/find-cause.ts'
+import { judgeTrial } from '../connect/judge-trial.ts'
+import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
 import { type Evidence, MOST_TRIED } from '../evidence/evidence.ts'
 import { type Finding, type Level, skipped } from './finding.ts'
 
@@ -12,18 +12,32 @@ export function checkConnections({ sample }: Evidence): readonly Finding[] {
   if (isUnread(sample)) return [skipped(sample.failure)]
   const findings = sample.trials.map((trial): Finding => {
     const attempt = judgeTrial(trial)
-    const { service: name, message, remedy, place, caveat, ports } = attempt
-    const likeness = [place === 'Pod' ? name : place, caveat, ports.some(isErratic), message.includes(OUTSIDE_SUBNETS)].join()
-    const state = 'untried' in trial ? 'not tested' : describeResults(trial)
+    const { service: name, message, remedy } = attempt
+    const likeness = isTried(trial) ? (trial.doubt ?? describeLikeness(trial, attempt)) : message
+    const state = describeState(attempt)
     return { level: levelOf(attempt), name, is: 'service', state, message, remedy, line: `${name}: ${message}`, likeness }
   })
-  const rest = `doctor tries at most ${MOST_TRIED} Services, and has left out ${nameSome(sample.others)}. To try one, name its address`
+  const rest = `doctor tries at most ${MOST_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
   return sample.others.length === 0 ? findings : [...findings, skipped(rest)]
+}
+
+function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attempt): string {
+  const { failure } = trial
+  const ofFailure = failure && [failure.lacksPort, failure.comparison?.failing, whyUnusable(trial, failure)]
+  const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))
+  return [place, caveat, ports.some(isErratic), message.includes(OUTSIDE_SUBNETS), ofFailure, ...dnsCodes].join()
+}
+
+/** It names no IP and no port, so that the consequences of one cause share a line. */
+function describeState({ result, ports }: Attempt): string {
+  if (result !== 'Reached') return result === 'Failed' ? 'connections fail' : 'not tested'
+  return ports.every(isAccepted) && !ports.some(lacksReply) ? 'the connections from here worked' : 'some connections fail'
 }
 
 /** A server that hangs up may do so on purpose, and has shown that packets pass both ways. So that is only a note. */
 function levelOf({ result, ports, caveat }: Attempt): Level {
   if (result === 'Untried') return 'skipped'
-  if (ports.every((port) => isAccepted(port) && port.reply !== 'silent')) return caveat === null ? 'ok' : 'note'
+  if (ports.every((port) => isAccepted(port) && port.reply !== 'silent' && !hasWrongReply(port)))
+    return caveat === null ? 'ok' : 'note'
   return caveat === null ? 'problem' : 'warning'
 }

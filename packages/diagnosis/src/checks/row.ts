@@ -33,6 +33,8 @@ export interface Row<Kind extends string> {
   readonly doubt?: (names: string) => string
   /** The subjects of its problems are Services that serve no client. */
   readonly isDown?: true
+  /** Its problems can leave a Service without an IP or an owner, so `explain` may name them as the reason. */
+  readonly stopsServices?: true
   /** `explain` has a section that says this in full, so it prints no note. */
   readonly hasSection?: true
   /** It needs only this machine, so it also runs with the account of a speaker. */

@@ -79,26 +79,28 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
 
 export function writeLines(found: readonly Found[]): readonly FindingLine[] {
   return arrangeByCause(found).flatMap((group) => {
-    const lines = joinAlike(group)
-    const cut = new Set(lines.filter(isProblem).slice(MOST_LINES_OF_A_KIND))
-    const [first] = cut
-    const rest = skipped(`${cut.size} more problems are not listed: clarion explain shows those of one Service`)
-    return first === undefined ? lines : [...lines.filter((line) => !cut.has(line)), { check: first.check, ...rest }]
+    const all = groupAlike(group)
+    const cut = all.filter((alike) => alike.some((one) => isProblem(one) && one.causes.length === 0)).slice(MOST_LINES_OF_A_KIND)
+    const unlisted = new Set(cut.flat())
+    const lines = joinAlike(group.filter((one) => !unlisted.has(one)))
+    const [first] = unlisted
+    const rest = skipped(`${unlisted.size} more problems are not listed: clarion explain shows those of one Service`)
+    return first === undefined ? lines : [...lines, { check: CHECKS[first.kind].check, ...rest }]
   })
+}
+
+function groupAlike(found: readonly Found[]): readonly (readonly Found[])[] {
+  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>
+    causes.length > 0 ? `${kind} hence ${state ?? message}` : `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
+  return [...Map.groupBy(found, likenessOf).values()]
 }
 
 /** Findings with the same words become one line, which names their subjects. */
 export function joinAlike(found: readonly Found[]): readonly FindingLine[] {
-  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>
-    `${kind} ${level} ${causes.length > 0 ? (state ?? message) : (likeness ?? line ?? [state, message, remedy])}`
-  return [...Map.groupBy(found, likenessOf).values()].flatMap((alike) =>
-    alike.slice(0, 1).map((first) =>
-      writeLine(
-        first,
-        alike.flatMap(({ name }) => name ?? []),
-      ),
-    ),
-  )
+  return groupAlike(found).flatMap((alike) => {
+    const names = [...new Set(alike.flatMap(({ name }) => name ?? []))]
+    return alike.slice(0, 1).map((first) => writeLine(first, names))
+  })
 }
 
 function writeLine(
@@ -107,10 +109,12 @@ function writeLine(
 ): FindingLine {
   const { check } = CHECKS[kind]
   const seen = state && `${nameSome(names)}: ${state}`
+  const named = line === undefined && names.length > 0 ? `${nameSome(names)}: ${message}` : message
   // Scripts know these levels: a connection under a cause has always been a note, and any other consequence a skipped check.
-  if (cause) return { check, ...(kind === 'connect' ? note : skipped)(seen ?? message), cause: CHECKS[cause.kind].check }
+  if (cause) return { check, ...(kind === 'connect' ? note : skipped)(seen ?? named), cause: CHECKS[cause.kind].check }
   if (line === undefined && seen)
     return { check, level, message: `${seen}${why === undefined ? '' : ` (${why})`}: ${message}`, remedy }
+  if (line === undefined) return { check, level, message: named, remedy }
   const likewise = names.length > 1 ? `. Likewise: ${nameSome(names.slice(1))}` : ''
-  return { check, level, message: (line ?? message) + likewise, remedy }
+  return { check, level, message: line + likewise, remedy }
 }

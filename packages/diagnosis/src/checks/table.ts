@@ -72,43 +72,53 @@ const hasDeadController: Explains = (_, { controllers, deadNodes, connection }) 
 
 export const CHECKS = defineChecks({
   account: { check: 'cluster', find: describeAccount, isLocal: true, headline: null },
+  lost: {
+    check: 'speakers',
+    find: findNodeFaults('lost'),
+    stopsServices: true,
+    headline: ['fault', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
+  },
   'lost-pods': {
     check: 'pods',
     find: findLostPods,
     headline: ['risk', counted('Service has pods on a lost node', 'Services have pods on a lost node')],
   },
-  'no-leader': { check: 'controller', find: findNoLeader, headline: ['risk', () => 'No controller leads'] },
+  'no-leader': { check: 'controller', find: findNoLeader, stopsServices: true, headline: ['risk', () => 'No controller leads'] },
   controller: {
     check: 'controller',
     find: findControllerFaults,
+    stopsServices: true,
     otherwise: describeLeader,
     headline: ['risk', () => 'The controller cannot do its work'],
   },
   'gossip-key': {
     check: 'speakers',
     find: findNodeFaults('gossip-key'),
+    stopsServices: true,
     headline: ['fault', counted('speaker lacks the gossip key', 'speakers lack the gossip key')],
   },
   speaker: {
     check: 'speakers',
     find: findNodeFaults('speaker'),
-    headline: ['fault', counted('speaker does not work', 'speakers do not work')],
-  },
-  lost: {
-    check: 'speakers',
-    find: findNodeFaults('lost'),
+    stopsServices: true,
     otherwise: describeSpeakers,
-    headline: ['fault', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
+    headline: ['fault', counted('speaker does not work', 'speakers do not work')],
   },
   'speaker-waits': { check: 'speakers', find: findWaitingSpeakers, causes: { lost: sameSubject }, headline: null },
   unasked: { check: 'speakers', find: listUnasked, headline: null },
   link: {
     check: 'carrier',
     find: findNodeFaults('link'),
+    stopsServices: true,
     otherwise: describeCarriers,
     headline: ['fault', counted('node has a fault', 'nodes have faults')],
   },
-  'other-allocator': { check: 'neighbours', find: findOtherAllocator, headline: ['fault', () => 'Cilium assigns IPs too'] },
+  'other-allocator': {
+    check: 'neighbours',
+    find: findOtherAllocator,
+    stopsServices: true,
+    headline: ['fault', () => 'Cilium assigns IPs too'],
+  },
   neighbours: {
     check: 'neighbours',
     find: checkNeighbours,
@@ -118,6 +128,7 @@ export const CHECKS = defineChecks({
   gossip: {
     check: 'ring',
     find: findGossipOutsiders,
+    stopsServices: true,
     needs: ['gossip-key'],
     otherwise: describeGossip,
     headline: ['fault', counted('speaker is outside gossip', 'speakers are outside gossip')],
@@ -233,6 +244,7 @@ export const CHECKS = defineChecks({
   conflict: {
     check: 'owners',
     find: findConflicts,
+    stopsServices: true,
     otherwise: describeOwners,
     headline: ['outage', counted('address is used by another machine', 'addresses are used by other machines')],
   },

@@ -57,12 +57,22 @@ export function listOwnAddresses(): readonly OwnAddress[] {
 }
 
 /** Sends one datagram, and repeats it after each second. A closed port refuses by ICMP. */
-export function sendDatagram(host: Ip, port: number, bytes: Uint8Array, withinMs: number): Promise<DialResult> {
+export function sendDatagram(
+  host: Ip,
+  port: number,
+  bytes: Uint8Array,
+  withinMs: number,
+  onReply?: (reply: Buffer) => void,
+): Promise<DialResult> {
   const socket = createSocket(familyOf(host) === 'ipv6' ? 'udp6' : 'udp4')
   const timers: NodeJS.Timeout[] = []
   return new Promise<DialResult>((resolve) => {
     timers.push(setTimeout(() => setImmediate(resolve, 'timed out'), withinMs))
-    socket.on('error', (error) => resolve(describeError(error))).on('message', () => resolve('accepted'))
+    socket.on('error', (error) => resolve(describeError(error)))
+    socket.once('message', (reply) => {
+      onReply?.(reply)
+      resolve('accepted')
+    })
     // A callback of connect would be called without a route too.
     socket.on('connect', () => {
       socket.send(bytes)

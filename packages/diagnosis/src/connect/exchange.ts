@@ -7,23 +7,14 @@ import { familyOf, type Ip } from '@clarion/inet'
 import { VERSION } from '@clarion/program'
 import { DIAL_WITHIN_MS, type DialResult, dial, sendDatagram } from '../cluster/dial.ts'
 import type { ServicePort } from '../cluster/service-objects.ts'
+import { DNS_QUERY, type Heard, type Reply, type Request, readDnsReply, readTcpReply, TELLING_BYTES } from './read-reply.ts'
 
 const REPLY_WITHIN_MS = 3_500
 /** The request fills a packet of the usual MTU, so that it gets lost where full packets do. */
 const PADDING_BYTES = 1_500
-/** A query for the A record of `localhost` without recursion (RFC 1035 §4.1). A server needs no other server to answer or refuse it. */
-const DNS_QUERY = Buffer.concat([Buffer.from('c1a000000001000000000000', 'hex'), Buffer.from('\x09localhost\0\0\x01\0\x01')])
 
-/** `none` sends no data, and closes this side of the connection. */
-export type Request = 'http' | 'tls' | 'dns' | 'none'
-
-/** The outcomes after the handshake, from worst to best. `unknown`: only Linux shows whether a half-close was acknowledged. */
-export const REPLIES = ['silent', 'hung up', 'unknown', 'acknowledged', 'replied'] as const
-export type Reply = (typeof REPLIES)[number]
-
-export interface Exchanged {
+export interface Exchanged extends Partial<Heard> {
   readonly result: DialResult
-  readonly reply?: Reply | undefined
 }
 
 const BY_NAME: readonly (readonly [RegExp, Request])[] = [
@@ -40,22 +31,26 @@ export function chooseRequest({ protocol, appProtocol, name, port }: Omit<Servic
   return protocol === 'TCP' || (protocol === 'UDP' && request === 'dns') ? request : undefined
 }
 
-/** `number` is the port itself or its node port. Any reply counts, so none is parsed. */
+/** `number` is the port itself or its node port. */
 export async function exchange(host: Ip, number: number, port: ServicePort, withinMs = REPLY_WITHIN_MS): Promise<Exchanged> {
+  let heard: Heard | undefined
   if (port.protocol === 'UDP') {
-    const result = await sendDatagram(host, number, DNS_QUERY, withinMs)
-    return result === 'accepted' ? { result, reply: 'replied' } : { result }
+    const result = await sendDatagram(host, number, DNS_QUERY, withinMs, (reply) => {
+      heard = readDnsReply(reply)
+    })
+    return { result, ...heard }
   }
-  const bytes = await encodeRequest(chooseRequest(port), host)
-  let reply: Reply | undefined
+  const request = chooseRequest(port) ?? 'none'
+  const bytes = await encodeRequest(request, host)
   const result = await dial(host, number, DIAL_WITHIN_MS, async (socket) => {
-    const heard = await awaitReply(socket, bytes, withinMs)
-    reply = bytes === undefined ? await judgeHalfClose(heard, socket) : heard
+    const reply = await awaitReply(socket, bytes, withinMs)
+    if (typeof reply !== 'string') heard = readTcpReply(request, reply)
+    else heard = { reply: bytes === undefined ? await judgeHalfClose(reply, socket) : reply }
   })
-  return { result, reply }
+  return { result, ...heard }
 }
 
-async function encodeRequest(request: Request | undefined, host: Ip): Promise<Uint8Array | undefined> {
+async function encodeRequest(request: Request, host: Ip): Promise<Uint8Array | undefined> {
   if (request === 'tls') return makeClientHello()
   if (request === 'dns') return Buffer.concat([Buffer.of(0, DNS_QUERY.length), DNS_QUERY])
   if (request !== 'http') return undefined
@@ -74,11 +69,16 @@ function makeClientHello(): Promise<Uint8Array> {
   return promise.finally(() => client.destroy())
 }
 
-async function awaitReply(socket: Socket, bytes: Uint8Array | undefined, withinMs: number): Promise<Reply> {
+async function awaitReply(socket: Socket, bytes: Uint8Array | undefined, withinMs: number): Promise<Buffer | Reply> {
   if (socket.destroyed) return 'hung up'
   return new Promise((resolve) => {
-    socket.on('data', () => resolve('replied')).on('close', () => resolve('hung up'))
-    socket.setTimeout(withinMs, () => setImmediate(resolve, 'silent'))
+    let received = Buffer.alloc(0)
+    const end = (otherwise: Reply) => resolve(received.length > 0 ? received : otherwise)
+    socket.on('data', (piece: Buffer) => {
+      received = Buffer.concat([received, piece])
+      if (bytes === undefined || received.length >= TELLING_BYTES) resolve(received)
+    })
+    socket.on('close', () => end('hung up')).setTimeout(withinMs, () => setImmediate(end, 'silent'))
     if (bytes === undefined) socket.end()
     else socket.write(bytes)
   })

@@ -5,11 +5,13 @@
  *
  * The node port leads to the same pods, but by the node's own address. If all connections to it work, only the way of the external IP is left.
  */
-import { cidrContains, familyOf, type Ip } from '@clarion/inet'
+import { BITS, cidrContains, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
+import { nameNodes } from '../words/name-nodes.ts'
 import { type Failure, isAccepted, isErratic, isOpen, type Share, type Trial } from './trial.ts'
 
 export const PLACES = { Way: 'the network path to the node', Node: 'the node or the pod network', Pod: 'the pod’s port' } as const
 export const OUTSIDE_SUBNETS = 'the IP is in no subnet of the nodes'
+const AVOID_IP = 'take the IP out of its pool, so that the Service gets another. avoidBuggyIPs: true does that for .0 and .255'
 const READ_RESULT = 'docs/reference/troubleshooting.md#results-of-the-next-test explains the result'
 
 export interface Cause {
@@ -23,19 +25,27 @@ export const findNeighbour = (own: Trial['own'], ip: Ip | undefined): Ip | undef
   ip && own.find(({ subnet }) => cidrContains(subnet, ip))?.ip
 
 export function findCause(trial: Trial, failure: Failure): Cause {
-  const { port, result } = failure
+  const { port, result, comparison } = failure
   const atNodePort = failure.atNodePort?.result
   const describe = `kubectl -n ${trial.service.namespace} describe service ${trial.service.name}`
   if (failure.lacksPort && atNodePort !== 'accepted') {
     const remedy = `set targetPort to the name or number of a container port. In an EndpointSlice of your own, name the port as the Service does: ${describe}`
     return { place: 'Pod', because: `no endpoint has its port (targetPort ${port.targetPort})`, remedy }
   }
+  const unusable = whyUnusable(trial, failure)
+  if (unusable !== undefined) return { place: 'Way', because: unusable, remedy: AVOID_IP }
   const isOutside = trial.vantage === 'outside'
   const isSilent = result !== 'refused' && !trial.ports.some(isOpen)
   // Even a node needs some route to the IP before its proxy sees the connection.
   const needsRoute = isOutside || result === 'unreachable'
   if (needsRoute && isSilent && isOutsideSubnets(trial))
     return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial) }
+  if (comparison !== undefined) {
+    const { failing, serving, firstAid } = comparison
+    const test = adviseOnNode(trial, failure)
+    const because = `node port ${port.nodePort} fails on ${nameNodes(failing)}, and works on ${nameNodes(serving)}`
+    return { place: 'Node', because, remedy: firstAid === undefined ? test : `${firstAid}. To find the cause: ${test}` }
+  }
   const because = describeNodePort(trial, failure)
   if (isOutside && atNodePort === 'accepted') return { place: 'Way', because, remedy: adviseOnWay(trial, failure) }
   if (result !== 'refused' || atNodePort === 'accepted') return { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
@@ -44,6 +54,19 @@ export function findCause(trial: Trial, failure: Failure): Cause {
     because,
     remedy: `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${describe}`,
   }
+}
+
+/** No host can have the first address of a subnet, or the last in IPv4, unless the subnet has only two (RFC 3021, RFC 4291 §2.6.1). */
+export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Failure): string | undefined {
+  const lan = own.find(({ subnet }) => cidrContains(subnet, address) && subnet.length < BITS[subnet.family] - 1)
+  if (lan === undefined || ports.some(isOpen)) return undefined
+  const { family, first, length } = lan.subnet
+  const [offset, name] = [ipToInt(address) - first, `${ipFromInt(first, family)}/${length}`]
+  if (family === 'ipv4' && offset === 2n ** BigInt(BITS.ipv4 - length) - 1n) return `the IP is the broadcast address of ${name}`
+  // Some systems do reach the first address, so a node port that fails too says more.
+  return offset === 0n && (atNodePort === undefined || isAccepted(atNodePort))
+    ? `the IP is the network address of ${name}`
+    : undefined
 }
 
 /** Without the speaker's word, a machine on the nodes' LAN knows their subnet. In IPVS mode a node has the IP itself, as a /32. */
@@ -64,11 +87,13 @@ function adviseOnWay(trial: Trial, failure: Failure): string {
   if (isRouted) return `see which way the routers send the packets: traceroute ${address}`
   const probe = familyOf(address) === 'ipv4' ? `arping -c 3 ${address}` : `ndisc6 -m ${address} INTERFACE`
   if (isOpen(failure) || failure.result === 'refused') return `on the nodes’ LAN, check that only ${node?.name} answers: ${probe}`
-  return `connect again while ${node?.name} runs: tcpdump -eni any host ${address}. ${READ_RESULT}`
+  const capture = `connect again while ${node?.name} runs: tcpdump -eni any host ${address}. ${READ_RESULT}`
+  const mayBeUnusable = /\.(0|255)$/.test(address) && findNeighbour(trial.own, address) === undefined
+  return mayBeUnusable ? `if it is the first or last IP of the nodes’ subnet, ${AVOID_IP}. Otherwise ${capture}` : capture
 }
 
 function adviseOnNode({ vantage, node, service }: Trial, failure: Failure): string {
-  const name = vantage === 'outside' ? node?.name : 'this node'
+  const name = vantage === 'outside' ? (failure.comparison?.failing[0] ?? node?.name) : 'this node'
   const worksSometimes = [failure, failure.atNodePort ?? failure].some(isErratic)
   if (service.onlyLocalEndpoints && service.healthCheckNodePort !== undefined && !worksSometimes)
     return `on ${name}, ask the service proxy whether it knows a local pod: curl --max-time 5 localhost:${service.healthCheckNodePort}/healthz. ${READ_RESULT}`

@@ -47,6 +47,24 @@ const sumUp = (trial: Trial) => judgeInstallation([], [judgeTrial(REACHED), judg
 test.each<[string, Partial<Trial & Failure>, RegExp]>([
   ['a routed client that reaches the node', AWAY, /^Node: from n1, connect to port 8080 of each pod/],
   ['a laptop at home, where a device refuses', { ...REFUSED, reachesNode: false }, /^CannotTell.*does not reach the node/],
+  ['the broadcast address', { address: ip('192.0.2.255'), ...policy(true) }, /^Way: take the IP out.*avoidBuggyIPs/],
+  ['the network address', { address: ip('192.0.2.0'), atNodePort: all('accepted') }, /^Way: take the IP out/],
+  ['the network address, and pods that refuse', { address: ip('192.0.2.0'), ...REFUSED }, /^Pod/],
+  [
+    '.255 inside a larger subnet',
+    { address: ip('192.0.2.255'), own: [{ ip: ip('192.0.2.9'), subnet: cidr('192.0.2.0/23') }], atNodePort: all('accepted') },
+    /^Way: connect again/,
+  ],
+  [
+    '.255 from another subnet',
+    { ...AWAY, address: ip('192.0.2.255'), atNodePort: all('accepted') },
+    /^Way: if it is the first or last/,
+  ],
+  [
+    'a node that refuses while another serves',
+    { ...REFUSED, comparison: { failing: ['n2'], serving: ['n1'], firstAid: 'cordon n2' } },
+    /^Node: cordon n2.*from n2/,
+  ],
   ['a refusal', REFUSED, /^Pod/],
   ['a refusal on a node without gossip', { ...REFUSED, vantage: 'node', reachesNode: false }, /^Pod/],
   ['a node without a proxy', { atNodePort: all('refused') }, /^Node/],
@@ -85,7 +103,7 @@ test.each<[string, Partial<Trial & Failure>, RegExp]>([
 
 test.each<[string, Partial<Trial>, RegExp]>([
   ['from a client', {}, /^Works/],
-  ['with too many ports', { untriedPorts: 4 }, /^Works.*the lowest 1 of 5/],
+  ['with too many ports', { untriedPorts: 4 }, /^Works.*1 of 5 ports/],
   ['from a pod', { vantage: 'pod' }, /^CannotTell.*proves nothing about clients$/],
   ['from a node, with the pool off the LAN', { vantage: 'node', ...OTHER_SUBNET, inSubnet: false }, /^CannotTell.*no subnet/],
   ['without a way to the node', { reachesNode: false }, /^CannotTell.*another device/],

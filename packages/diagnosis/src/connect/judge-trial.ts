@@ -1,8 +1,8 @@
 /** Turns what was seen into a verdict. A failure stays a failure, and a caveat only says why clients may fare differently. */
 import { cidrContains, familyOf } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
-import { REPLIES } from './exchange.ts'
-import { describeShare, findCause, findNeighbour, isOutsideSubnets, OUTSIDE_SUBNETS, PLACES } from './find-cause.ts'
+import { describeShare, findCause, findNeighbour, isOutsideSubnets, OUTSIDE_SUBNETS, PLACES, whyUnusable } from './find-cause.ts'
+import { REPLIES } from './read-reply.ts'
 import {
   type Attempt,
   type Failure,
@@ -20,6 +20,16 @@ const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network 
 const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
 const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
 const SILENCES: Readonly<Record<string, { readonly seen: string; readonly caveat: string; readonly remedy: string }>> = {
+  'plain HTTP': {
+    seen: 'the server answers TLS with plain HTTP',
+    caveat: 'Clarion does not terminate TLS, so HTTPS clients fail',
+    remedy: 'set targetPort to the pod’s TLS port. If the port is meant for plain HTTP, give it appProtocol: http',
+  },
+  'wrong protocol': {
+    seen: 'the reply is in another protocol than the request',
+    caveat: 'the targetPort may be wrong, or the port’s name or number suggests the wrong protocol',
+    remedy: 'correct the targetPort, or name the protocol in appProtocol (docs/reference/diagnosis.md#requests)',
+  },
   silent: {
     seen: 'nothing comes back',
     caveat:
@@ -48,25 +58,32 @@ function leaveUntried(service: string, caveat: string): Attempt {
 
 export function judgeTrial(trial: Trial | Untried, known?: KnownFault): Attempt {
   if ('untried' in trial) return leaveUntried(trial.service.key, trial.untried)
-  const { service, ports, failure } = trial
-  const judged = known
-    ? judgeKnown(trial, known)
-    : addSilence(trial, failure ? judgeFailure(trial, failure) : judgeSuccess(trial))
+  const { service, ports } = trial
+  const judged = known ? judgeKnown(trial, known) : judgeSeen(trial)
   return { service: service.key, result: ports.some(isOpen) ? 'Reached' : 'Failed', ports, ...judged }
 }
 
 type Judged = Omit<Attempt, 'service' | 'result' | 'ports'>
 
+function judgeSeen(trial: Trial): Judged {
+  const { service, failure, doubt: caveat } = trial
+  if (caveat === undefined) return addSilence(trial, failure ? judgeFailure(trial, failure) : judgeSuccess(trial))
+  const message = `${describeResults(trial)}, but ${caveat}`
+  const remedy = `wait a minute, and test it alone: clarion explain ${service.key} --connect`
+  return { verdict: { outcome: 'CannotTell', message: `${service.key}: ${message}.` }, caveat, place: null, message, remedy }
+}
+
 function describeSymptom(share: Share): string {
   const { reply = '', replyCount = 0, tried } = share
   const silence = isAccepted(share) ? SILENCES[reply] : undefined
   if (silence) return `opens, but ${silence.seen}${tried > 1 ? ` (${replyCount} of ${tried} connections)` : ''}`
-  return `${isErratic(share) ? 'sometimes ' : ''}${SYMPTOMS[share.result]}${describeShare(share)}`
+  const code = share.dnsCode === undefined ? '' : ` with the DNS code ${share.dnsCode}`
+  return `${isErratic(share) ? 'sometimes ' : ''}${SYMPTOMS[share.result]}${code}${describeShare(share)}`
 }
 
-export function describeResults({ address, ports, untriedPorts }: Trial): string {
+function describeResults({ address, ports, untriedPorts }: Trial): string {
   const results = Array.from(Map.groupBy(ports, describeSymptom), ([symptom, alike]) => `${namePorts(alike)} ${symptom}`)
-  const bound = untriedPorts === 0 ? '' : ` (only the lowest ${ports.length} of ${ports.length + untriedPorts} ports were tried)`
+  const bound = untriedPorts === 0 ? '' : ` (${ports.length} of ${ports.length + untriedPorts} ports tried)`
   return `the connection to ${address} ${results.join(', and to ')}${bound}`
 }
 
@@ -85,7 +102,7 @@ function addSilence(trial: Trial, judged: Judged): Judged {
   const silence = SILENCES[worst ?? '']
   if (silence === undefined) return judged
   const { caveat, remedy } = silence
-  if (trial.failure !== undefined) return { ...judged, message: `${judged.message}. Where no reply came, ${caveat}` }
+  if (trial.failure !== undefined) return { ...judged, message: `${judged.message}. Where no proper reply came, ${caveat}` }
   const message = `${describeResults(trial)}: ${caveat}${judged.caveat === null ? '' : `. Besides, ${judged.caveat}`}`
   const verdict = {
     outcome: 'CannotTell',
@@ -134,7 +151,7 @@ function judgeFailure(trial: Trial, failure: Failure): Judged {
     return { verdict, ...blindness, place: null, message: `${seen}, but ${blindness.caveat}` }
   }
   const { place, because, remedy } = findCause(trial, failure)
-  const filter = isCertain ? null : findFilter(trial, failure)
+  const filter = isCertain || whyUnusable(trial, failure) ? null : findFilter(trial, failure)
   const caveat = filter ?? (isPartial ? 'clients may need only its other ports' : null)
   const look = `at ${PLACES[place]}: ${because}`
   if (caveat === null) {

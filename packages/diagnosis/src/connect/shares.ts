@@ -1,6 +1,7 @@
 /** The service proxy draws a pod for each connection, so one connection says little about a Service with pods on several nodes. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Exchanged, REPLIES } from './exchange.ts'
+import type { Exchanged } from './exchange.ts'
+import { REPLIES } from './read-reply.ts'
 import type { Share } from './trial.ts'
 import { isAccepted } from './trial.ts'
 
@@ -20,8 +21,11 @@ export function countNeededDials(pods: readonly number[]): number {
 }
 
 /** Begins the work on each item a moment after that on the one before. */
-export const stagger = <T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> =>
-  Promise.all(items.map((item, i) => delay(i * BETWEEN_DIALS_MS, item).then(work)))
+export const stagger = <T, R>(
+  items: readonly T[],
+  work: (item: T, index: number) => Promise<R>,
+  betweenMs = BETWEEN_DIALS_MS,
+): Promise<R[]> => Promise.all(items.map((item, i) => delay(i * betweenMs).then(() => work(item, i))))
 
 /** `times` includes the connections of `before`. If they end like a rate limit, a few more tell that from bad luck. */
 export async function dialOften(
@@ -33,11 +37,13 @@ export async function dialOften(
   const all = [...before, ...(await repeat(Math.min(times, MOST_DIALS) - before.length))]
   if (countCutOff(all) > 0) all.push(...(await repeat(FAILURES_OF_A_LIMIT - countCutOff(all))))
   const reply = REPLIES.find((worst) => all.some((one) => one.reply === worst))
+  const dnsCode = [...new Set(all.flatMap((one) => one.dnsCode ?? []))].join(', ')
   return {
     result: all.find((one) => !isAccepted(one))?.result ?? 'accepted',
     tried: all.length,
     accepted: all.filter(isAccepted).length,
     ...(reply && { reply, replyCount: all.filter((one) => one.reply === reply).length }),
+    ...(dnsCode && { dnsCode }),
     isLimited: countCutOff(all) > 0,
   }
 }

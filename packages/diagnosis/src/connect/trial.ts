@@ -3,7 +3,7 @@ import type { ServiceView } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { DialResult, OwnAddress } from '../cluster/dial.ts'
 import type { Policy, ServicePort } from '../cluster/service-objects.ts'
-import type { Reply } from './exchange.ts'
+import type { Reply } from './read-reply.ts'
 import type { NodeAddress, Vantage } from './vantage.ts'
 
 export interface Trial {
@@ -23,6 +23,8 @@ export interface Trial {
   /** The owner's speaker says whether its node has the address's subnet. */
   readonly inSubnet: boolean | undefined
   readonly failure: Failure | undefined
+  /** Why a failure among many connections may not be the fault of this Service. */
+  readonly doubt?: string
 }
 
 export interface Untried {
@@ -46,6 +48,8 @@ export interface Share {
   /** The worst that followed a handshake, and the number of connections that ended so. */
   readonly reply?: Reply | undefined
   readonly replyCount?: number
+  /** The codes of the DNS replies, such as REFUSED. */
+  readonly dnsCode?: string
   /** The first connections were accepted, and all later ones failed. */
   readonly isLimited?: boolean
 }
@@ -59,9 +63,18 @@ export interface PortResult extends Share {
 export interface Failure extends Share {
   readonly port: ServicePort
   readonly atNodePort: Share | undefined
+  readonly comparison?: NodeComparison | undefined
   readonly lacksPort: boolean
   readonly sourceRanges: readonly Cidr[]
   readonly policy: Policy | undefined
+}
+
+/** The node port fails on a node that gets the Service's traffic, and works on another. */
+export interface NodeComparison {
+  readonly failing: readonly string[]
+  readonly serving: readonly string[]
+  /** How to move the traffic, and at what price. It is undefined unless the traffic would go to nodes that serve. */
+  readonly firstAid: string | undefined
 }
 
 /** Whether clients reach a Service, as far as this machine has seen. `-o json` prints it. */
@@ -90,4 +103,7 @@ export const isAccepted = ({ result }: Pick<Share, 'result'>): boolean => result
 export const isOpen = ({ accepted }: Share): boolean => accepted > 0
 export const isErratic = (share: Share): boolean => isOpen(share) && !isAccepted(share)
 
-export const lacksReply = ({ reply }: Share): boolean => reply === 'silent' || reply === 'hung up' || reply === 'unknown'
+export const hasWrongReply = ({ reply }: Share): boolean => reply === 'plain HTTP' || reply === 'wrong protocol'
+export const lacksReply = ({ reply }: Share): boolean => reply !== undefined && reply !== 'replied' && reply !== 'acknowledged'
+
+export const isTried = (trial: Trial | Untried): trial is Trial => !('untried' in trial)

@@ -15,6 +15,8 @@ const ENDS: Readonly<Record<string, Exchanged>> = {
   '+': { result: 'accepted', reply: 'replied' },
   s: { result: 'accepted', reply: 'silent' },
   h: { result: 'accepted', reply: 'hung up' },
+  p: { result: 'accepted', reply: 'plain HTTP' },
+  r: { result: 'accepted', reply: 'replied', dnsCode: 'REFUSED' },
   '-': { result: 'timed out' },
 }
 
@@ -57,6 +59,8 @@ test.each<[string, string, Parameters<typeof examine>[1], RegExp]>([
   ['a broken pod', '+-+', {}, /^8 Fails problem: .*7 of 8/],
   ['none works', '-', {}, /^8 Fails problem: .*times out/],
   ['DNS', '+', { port: { port: 53, protocol: 'UDP' } }, /^8 Works ok: .*53\/UDP works/],
+  ['DNS that refuses', 'r', { port: { port: 53 } }, /^8 Works ok: .*works with the DNS code REFUSED/],
+  ['plain HTTP', 'p', { port: { port: 443 } }, /^8 CannotTell warning: .*does not terminate TLS/],
   ['silent DNS', '-', { port: { port: 53, protocol: 'UDP' } }, /^8 CannotTell warning: .*only certain clients/],
   ['other UDP', '+', { port: { protocol: 'UDP' } }, /^0 CannotTell skipped: .*"services":\["shop\/web"\]/],
 ])('%s', async (_, ends, setting, expected) => expect(await examine(ends, setting)).toMatch(expected))

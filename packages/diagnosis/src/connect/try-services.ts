@@ -1,6 +1,6 @@
 /** Connects to the ports of some Services, as a client would. It also tries the node, to learn what the results prove. */
 import type { ServiceKey, ServiceView, SpeakerState } from '@clarion/core'
-import { familyOf } from '@clarion/inet'
+import { familyOf, type Ip } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { listOwnAddresses } from '../cluster/dial.ts'
@@ -14,21 +14,30 @@ import {
   type ServiceSpec,
 } from '../cluster/service-objects.ts'
 import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
+import type { Site } from '../prediction/site.ts'
 import type { OwnerReport } from '../reports/owners.ts'
+import { compareNodes } from './compare-nodes.ts'
 import { chooseRequest, type Exchanged, exchange } from './exchange.ts'
 import { countNeededDials, dialOften, stagger } from './shares.ts'
+import { type Depth, type OnProgress, SAMPLE_SIZE, sweepServices } from './sweep.ts'
 import { type Failure, isAccepted, isErratic, type Share, type Trial, type Untried } from './trial.ts'
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
 export const MOST_PORTS = 16
 /** Servers of SSH, mail and MySQL often ban a client that connects several times without logging in. */
 const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306]
+/** If only one port is tried, it is the one whose reply proves the most. */
+const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
+const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
 
 interface Knowledge {
   readonly states: readonly SpeakerState[]
   readonly owners: readonly OwnerReport[]
   /** Only this port is tried. */
   readonly port?: number | undefined
+  /** Without it, the nodes are not compared. */
+  readonly site?: Site | undefined
+  readonly onProgress?: OnProgress | undefined
 }
 
 type TriedPort = Share & { readonly port: ServicePort }
@@ -37,7 +46,7 @@ type TriedPort = Share & { readonly port: ServicePort }
 export async function tryServices(
   views: readonly ServiceView[],
   { client, facts }: ClusterConnection,
-  { states, owners, port: only }: Knowledge,
+  { states, owners, port: only, site, onProgress }: Knowledge,
   network = { exchange, reachNode },
 ): Promise<readonly (Trial | Untried)[]> {
   if (client === undefined) return views.map((service) => ({ service, untried: 'a folder has no proxy' }))
@@ -55,21 +64,27 @@ export async function tryServices(
     view: ServiceView,
     spec: ServiceSpec,
     failed: TriedPort,
-    dials: number,
-    node?: NodeAddress,
+    { address, node, dials, depth }: { address: Ip; node: NodeAddress | undefined; dials: number; depth: Depth },
   ): Promise<Failure> {
     const { port, isLimited } = failed
-    const nodePort = isLimited ? undefined : port.nodePort
-    const [atNodePort, lacksPort, policy] = await Promise.all([
-      // A node port that misses a broken pod would put the blame on the network, so it gets twice the connections.
-      node && nodePort ? dialOften(() => network.exchange(node.ip, nodePort, port), isGuarded(port) ? 1 : 2 * dials) : undefined,
+    const nodePort = isLimited || depth === 'one connection' ? undefined : port.nodePort
+    // A node port that misses a broken pod would put the blame on the network, so it gets twice the connections.
+    const tryNodePort = (at: NodeAddress | undefined) =>
+      at && nodePort && familyOf(at.ip) === familyOf(address)
+        ? dialOften(() => network.exchange(at.ip, nodePort, port), isGuarded(port) ? 1 : 2 * dials)
+        : undefined
+    const ofOwner = tryNodePort(node)
+    const tryNode = (name: string) => (name === node?.name ? ofOwner : tryNodePort(findNode(name, address, facts)))
+    const [atNodePort, comparison, lacksPort, policy] = await Promise.all([
+      ofOwner,
+      site && depth === 'each node' && vantage === 'outside' ? compareNodes(site, view, tryNode) : undefined,
       endpointsLackPort(view, port, list),
       findPolicy(view, spec.selector, list),
     ])
-    return { ...failed, atNodePort, lacksPort, policy, sourceRanges: spec.sourceRanges }
+    return { ...failed, atNodePort, comparison, lacksPort, policy, sourceRanges: spec.sourceRanges }
   }
 
-  async function tryService(view: ServiceView): Promise<Trial | Untried> {
+  async function tryService(view: ServiceView, depth: Depth): Promise<Trial | Untried> {
     const leaveOut = (untried: string): Untried => ({ service: view, untried })
     const address = view.ips.find((one) => own.some(({ ip }) => familyOf(ip) === familyOf(one))) ?? view.ips[0]
     if (address === undefined) return leaveOut('it has no IP')
@@ -84,14 +99,15 @@ export async function tryServices(
     const node = findNode(owner?.standsInFor ?? owner?.node ?? anyNode, address, facts)
     const reaching = node !== undefined && reachOnce(node)
     const needed = view.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
-    const dials = spec.hasAffinity ? 1 : needed
-    const tried = await tryPorts((port) => network.exchange(address, port.port, port), ports.slice(0, MOST_PORTS), dials)
+    const dials = spec.hasAffinity || depth !== 'each node' ? 1 : needed
+    const chosen =
+      depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MOST_PORTS)
+    const tried = await tryPorts((port) => network.exchange(address, port.port, port), chosen, dials)
     // UDP may go unanswered on purpose, so a failure of TCP says more.
     const failed = tried.filter((one) => !isAccepted(one))
     const ofTcp = failed.filter(({ port }) => port.protocol === 'TCP')
     const closed = ofTcp.find(isErratic) ?? ofTcp[0] ?? failed[0]
-    const hasNodePort = node !== undefined && familyOf(node.ip) === familyOf(address)
-    const failure = closed && (await examinePort(view, spec, closed, dials, hasNodePort ? node : undefined))
+    const failure = closed && (await examinePort(view, spec, closed, { address, node, dials, depth }))
     return {
       service: view,
       address,
@@ -101,16 +117,19 @@ export async function tryServices(
       vantage,
       node,
       reachesNode: (await reaching) || Boolean(failure?.atNodePort?.accepted),
-      unproven: listUnproven(view.key, { ...spec, ports: wanted }, tried, needed),
+      unproven: depth === 'one connection' ? [ONE_CONNECTION] : listUnproven(view.key, { ...spec, ports: wanted }, tried, needed),
       isRouted: owner === undefined,
       inSubnet: answering.get(address)?.[0]?.inSubnet,
       failure,
     }
   }
-  return await stagger(views, tryService)
+  return await sweepServices(views, tryService, onProgress)
 }
 
 const isGuarded = ({ port, name }: ServicePort): boolean => GUARDED_PORTS.includes(port) || /ssh|smtp|mysql/.test(name)
+
+const ratePort = (port: ServicePort): number =>
+  port.protocol === 'UDP' || isGuarded(port) ? BEST_REQUESTS.length : BEST_REQUESTS.indexOf(chooseRequest(port) ?? 'none')
 
 /** Each port gets one connection. Then the lowest port that worked and the lowest that failed get the others. */
 async function tryPorts(
@@ -141,7 +160,6 @@ function listUnproven(
     ? 'its session affinity sends this machine to one pod'
     : `${countOf(most, 'connection is', 'connections are')} too few for its pods`
   return [
-    'No large reply was requested, so an MTU problem may not show.',
     ...(results.some(({ reply }) => reply === 'acknowledged') ? ['Ports of unknown protocols got no data.'] : []),
     ...(untested.length > 0 ? [`Port ${nameSome(untested)} of ${key} was not tested.`] : []),
     ...(neededDials > most ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),

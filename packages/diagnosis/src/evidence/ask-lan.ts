@@ -1,6 +1,5 @@
 /** Sends ARP and ICMP echo requests as frames of its own on the links of this machine: the kernel's neighbour table may be old. */
-import { networkInterfaces } from 'node:os'
-import { type Ip, ipBytes, isDrop, type Mac, parseIp, parseMac } from '@clarion/inet'
+import { BROADCAST_MAC, familyOf, type Ip, ipBytes, ipFromInt, ipToInt, isDrop, type Mac } from '@clarion/inet'
 import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeEcho, encodeArpFrame, encodeEcho } from '@clarion/l2'
 import { openPacketSocket, type PacketSocket, watchLinks } from '@clarion/link/net'
 import { type CountingLinks, countingLinks, DEFAULT_EXCLUDE, type FrameMatch, isInSubnet, type Link } from '@clarion/link/rules'
@@ -10,6 +9,10 @@ import { isUnread, type Reading } from '../cluster/reading.ts'
 const LISTEN_MS = 1_000
 const ASK_TIMES = 2
 const MOST_ARP_ROUNDS = 4
+/** One would not do, because a node answers for its own address. */
+const CONTROLS_OF_A_PROXY = 2
+const NEARBY_ADDRESSES = 255
+const UNKNOWN_MAC = '00:00:00:00:00:00' as Mac
 
 export interface Asking {
   readonly etherType: number
@@ -52,6 +55,15 @@ export interface ArpAnswer {
   readonly address: Ip
   readonly link: string
   readonly macs: ReadonlySet<Mac>
+  /** These answered too, but they do so for any address. */
+  readonly proxies?: readonly Mac[]
+}
+
+export interface KnownAddresses {
+  /** This machine's own speaker answers for the address. */
+  readonly isOwn: (ip: Ip) => boolean
+  readonly ofNodes: readonly Ip[]
+  readonly ofServices: ReadonlySet<Ip>
 }
 
 /** The links that may announce; undefined if they cannot be listed. `named` has the interfaces that advertisements name. */
@@ -73,20 +85,21 @@ export async function announcingLinks(named: ReadonlySet<string>): Promise<Count
 export async function askArp(
   addresses: readonly Ip[],
   all: readonly Link[],
-  isOwn: (ip: Ip) => boolean,
+  known: KnownAddresses,
   ask = askOnLinks,
 ): Promise<Reading<readonly ArpAnswer[]>> {
   // A host on another LAN, such as a laptop's Wi-Fi, may have the same IP, and no client would meet it.
-  const listAsked = (link: Link) => addresses.filter((ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip)))
+  const isAskedOn = (link: Link, ip: Ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip))
+  const listAsked = (link: Link) => addresses.filter((ip) => isAskedOn(link, ip) && chooseSource(link, ip) !== undefined)
   const links = all.filter((link) => link.carrier && listAsked(link).length > 0)
   if (addresses.length > 0 && links.length === 0)
-    return { failure: 'no interface of this machine has a carrier and may announce' }
+    return { failure: 'no interface of this machine has a carrier, may announce, and has another IPv4 address to ask from' }
   const answers = links.flatMap((link) => listAsked(link).map((address) => ({ address, link: link.name, macs: new Set<Mac>() })))
-  let open = addresses
+  let open = answers.map(({ address }) => address)
   for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {
     const asked = await ask(links, {
       etherType: ETHERTYPE_ARP,
-      frames: (link) => listAsked(link).flatMap((ip) => (open.includes(ip) ? [question(ip, link.mac)] : [])),
+      frames: (link) => listAsked(link).flatMap((ip) => (open.includes(ip) ? encodeRequest(link, ip, BROADCAST_MAC) : [])),
       onFrame(bytes, { name }) {
         const frame = decodeArpFrame(bytes)
         if (isDrop(frame) || frame.arp.op !== ARP_REPLY) return
@@ -94,22 +107,65 @@ export async function askArp(
       },
     })
     if (isUnread(asked)) return asked
-    open = open.filter((ip) => !isOwn(ip) && !answers.some(({ address, macs }) => address === ip && macs.size > 0))
+    open = open.filter((ip) => !known.isOwn(ip) && !answers.some(({ address, macs }) => address === ip && macs.size > 0))
   }
-  return answers
+  return separateProxies(answers, links, known, ask)
 }
 
-const BROADCAST = parseMac('ff:ff:ff:ff:ff:ff')
-const NOBODY = parseMac('00:00:00:00:00:00')
-const NO_IP = parseIp('0.0.0.0')
-
-/** A probe: it claims no address, so it changes no table (RFC 5227 §2.1.1). */
-function question(targetIp: Ip, senderMac: Mac): Uint8Array {
-  if (BROADCAST === undefined || NOBODY === undefined || NO_IP === undefined) throw new Error('these are addresses')
-  return encodeArpFrame({
-    destination: BROADCAST,
-    arp: { op: ARP_REQUEST, senderMac, senderIp: NO_IP, targetMac: NOBODY, targetIp },
+/** A router with proxy ARP answers clients beside the owner. Unlike a rival, it also answers for addresses that it cannot have. */
+async function separateProxies(
+  answers: readonly ArpAnswer[],
+  links: readonly Link[],
+  known: KnownAddresses,
+  ask: typeof askOnLinks,
+): Promise<readonly ArpAnswer[]> {
+  const countClaims = (address: Ip, machines: number) => machines + Number(known.isOwn(address))
+  const contested = answers.filter(({ address, macs }) => countClaims(address, macs.size) > 1)
+  if (contested.length === 0) return answers
+  const heard = new Set<string>()
+  await ask(links, {
+    etherType: ETHERTYPE_ARP,
+    frames: (link) =>
+      contested
+        .filter((answer) => answer.link === link.name)
+        .flatMap(({ address, macs }) =>
+          chooseControls(link, address, known).flatMap((ip) => [...macs].flatMap((mac) => encodeRequest(link, ip, mac))),
+        ),
+    onFrame(bytes) {
+      const frame = decodeArpFrame(bytes)
+      if (!isDrop(frame) && frame.arp.op === ARP_REPLY) heard.add(`${frame.arp.senderMac} ${frame.arp.senderIp}`)
+    },
   })
+  return answers.map((answer) => {
+    const link = links.find(({ name }) => name === answer.link)
+    const controls = link ? chooseControls(link, answer.address, known) : []
+    const isProxy = (mac: Mac) => controls.filter((ip) => heard.has(`${mac} ${ip}`)).length === CONTROLS_OF_A_PROXY
+    const { proxies = [], hosts = [] } = Object.groupBy(answer.macs, (mac) => (isProxy(mac) ? 'proxies' : 'hosts'))
+    return countClaims(answer.address, hosts.length) === 0 ? answer : { ...answer, macs: new Set(hosts), proxies }
+  })
+}
+
+/** A proxy routes these addresses as it routes `address`: those of nodes in its subnet, or else nearby ones without a Service. */
+function chooseControls(link: Link, address: Ip, { ofNodes, ofServices }: KnownAddresses): readonly Ip[] {
+  const nodes = isInSubnet(link, address) ? ofNodes.filter((ip) => familyOf(ip) === 'ipv4' && isInSubnet(link, ip)) : []
+  const nearby = Array.from({ length: NEARBY_ADDRESSES }, (_, i) => ipFromInt(ipToInt(address) ^ BigInt(i + 1), 'ipv4'))
+  const isUnrelated = (ip: Ip) => ip !== address && !ofServices.has(ip) && !link.addresses.some((own) => own.ip === ip)
+  return [...new Set([...nodes, ...nearby])].filter(isUnrelated).slice(0, CONTROLS_OF_A_PROXY)
+}
+
+/** Chooses the sender as the kernel would. A request from the target itself would be an announcement. */
+function chooseSource(link: Link, target: Ip): Ip | undefined {
+  const own = link.addresses.filter(({ ip }) => familyOf(ip) === 'ipv4' && ip !== target)
+  return (own.find((one) => isInSubnet({ ...link, addresses: [one] }, target)) ?? own[0])?.ip
+}
+
+/** A client's request. One from 0.0.0.0 would mean "I am about to take this address" (RFC 5227), and dhcpcd gives way after two. */
+function encodeRequest(link: Link, targetIp: Ip, destination: Mac): readonly Uint8Array[] {
+  const senderIp = chooseSource(link, targetIp)
+  if (senderIp === undefined) return []
+  return [
+    encodeArpFrame({ destination, arp: { op: ARP_REQUEST, senderMac: link.mac, senderIp, targetMac: UNKNOWN_MAC, targetIp } }),
+  ]
 }
 
 export interface EchoAnswers {
@@ -124,24 +180,19 @@ export async function askEcho(arp: readonly ArpAnswer[], links: readonly Link[])
   const asked = [...new Set(arp.flatMap(({ address, macs }) => (macs.size > 0 ? address : [])))]
   const answered = new Set<Ip>()
   if (asked.length === 0) return { asked, answered }
-  const sources = new Map(links.map(({ name }) => [name, ownAddress(name)]))
-  const from = links.filter(({ name }) => sources.get(name) !== undefined)
-  if (from.length === 0) return { failure: 'no interface that may announce has an IPv4 address to ask from' }
   const id = process.pid & 0xffff
   let sequence = 0
-  const told = await askOnLinks(from, {
+  const told = await askOnLinks(links, {
     etherType: ETHERTYPE_IPV4,
     match: { offsets: [SOURCE_AT], width: 4, set: asked.map(ipBytes) },
-    frames({ name, mac }) {
-      const source = sources.get(name)
-      if (source === undefined) return []
+    frames(from) {
       sequence++
-      return arp.flatMap(({ address: destination, link, macs }) =>
-        Array.from(link === name ? macs : [], (to) => {
-          const payload = encodeEcho({ kind: 'request', source, destination, id, sequence })
-          return encodeEthernet({ destination: to, source: mac, etherType: ETHERTYPE_IPV4, payload })
-        }),
-      )
+      return arp.flatMap(({ address: destination, link, macs }) => {
+        const source = chooseSource(from, destination)
+        if (link !== from.name || source === undefined) return []
+        const payload = encodeEcho({ kind: 'request', source, destination, id, sequence })
+        return Array.from(macs, (to) => encodeEthernet({ destination: to, source: from.mac, etherType: ETHERTYPE_IPV4, payload }))
+      })
     },
     onFrame(bytes) {
       const frame = decodeEthernet(bytes)
@@ -150,9 +201,4 @@ export async function askEcho(arp: readonly ArpAnswer[], links: readonly Link[])
     },
   })
   return 'failure' in told ? told : { asked, answered }
-}
-
-function ownAddress(link: string): Ip | undefined {
-  const own = networkInterfaces()[link]?.find(({ family }) => family === 'IPv4')
-  return own && parseIp(own.address)
 }

@@ -18,9 +18,12 @@ import { type Neighbours, type Rival, readCalicoRouters, readNeighbours } from '
 import { ifRead, isUnread, type NotRead, type Reading } from '../cluster/reading.ts'
 import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
 import type { SpeakerStates } from '../cluster/speaker-answers.ts'
+import type { OnProgress } from '../connect/sweep.ts'
 import type { Trial, Untried } from '../connect/trial.ts'
+import { TrialMemory } from '../connect/trial-memory.ts'
 import { tryServices } from '../connect/try-services.ts'
-import { type Backends, fetchBackends } from '../prediction/read-backends.ts'
+import { assumeBackends, type Backends, fetchBackends } from '../prediction/read-backends.ts'
+import { describeSite } from '../prediction/site.ts'
 import { isInScope } from '../reports/owners.ts'
 import { findDeadNodes, findLifeless, listExposed } from './dead-nodes.ts'
 import type { Machine } from './machine.ts'
@@ -136,7 +139,7 @@ export async function probeWebhook(connection: ClusterConnection): Promise<Probe
   return { answer: await client.request({ method: 'POST', path, body }) }
 }
 
-export const MOST_TRIED = 16
+export const MOST_TRIED = 500
 
 export interface Sample {
   readonly trials: readonly (Trial | Untried)[]
@@ -144,11 +147,20 @@ export interface Sample {
   readonly others: readonly ServiceKey[]
 }
 
+export interface ProbeOptions {
+  /** Only this port is tried. */
+  readonly port?: number | undefined
+  readonly memory?: TrialMemory
+  /** No further round of `doctor --wait` follows. */
+  readonly isLast?: boolean
+  readonly onProgress?: OnProgress
+}
+
 /** Tries the announced Services, or those with the named addresses. Each pool gets its turn, because pools fail as a whole. */
 export async function probeServices(
-  { services, connection, states, speakers }: Evidence,
+  { services, connection, states, speakers, allocation: { config } }: Evidence,
   named: readonly Ip[],
-  port?: number,
+  { port, memory = new TrialMemory(), isLast = true, onProgress }: ProbeOptions,
 ): Promise<Sample> {
   const views = services.announced
     .map((view) => ({ ...view, ips: view.ips.filter((ip) => named.length === 0 || named.includes(ip)) }))
@@ -157,6 +169,8 @@ export async function probeServices(
     .flatMap((ofPool) => [...ofPool.entries()])
     .sort(([a], [b]) => a - b)
     .map(([, view]) => view)
-  const trials = await tryServices(inTurn.slice(0, MOST_TRIED), connection, { states, owners: speakers.owners, port })
+  const site = config && describeSite(connection, config, assumeBackends(connection.facts))
+  const knowledge = { states, owners: speakers.owners, port, site, onProgress }
+  const trials = await memory.tryDue(inTurn.slice(0, MOST_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
   return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }
 }

@@ -82,6 +82,11 @@ export async function probeMachine(
   const onLan = isNamed || !hasOtherAnnouncer(connection) ? addresses.filter((ip) => isIpv4(ip) && !routed.has(ip)) : []
   const far = onLan.filter((ip) => mayBeAway && !links?.counting.some((link) => isInSubnet(link, ip)))
   const near = onLan.filter((ip) => !far.includes(ip))
+  const known = {
+    isOwn: (ip: Ip) => listOwnLinks(here, ip).length > 0,
+    ofNodes: listNodeIps(facts),
+    ofServices: new Set(facts.services.values().flatMap(({ ips }) => ips)),
+  }
   const [gossipPorts, byRoute, answers] = await Promise.all([
     Promise.all(
       facts.speakers
@@ -90,9 +95,7 @@ export async function probeMachine(
         .map(probeGossipPort),
     ),
     askByRoute(addresses.slice(0, MOST_BY_ROUTE)),
-    links
-      ? askArp(near, links.counting, (ip) => listOwnLinks(here, ip).length > 0)
-      : { failure: 'its interfaces cannot be listed' },
+    links ? askArp(near, links.counting, known) : { failure: 'its interfaces cannot be listed' },
   ])
   const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
   const echoes = isUnread(arp) ? arp : await askEcho(arp, links?.counting ?? [])

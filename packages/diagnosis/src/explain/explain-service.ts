@@ -62,7 +62,8 @@ export async function explainService(
   const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
   const shown = chooseFindings(view, found)
   const notes = writeNotes(shown)
-  const cause = writeNotes(shown.filter((one) => isProblem(one) && one.kind !== 'external-ip'))[0]?.message
+  const problems = shown.filter(isProblem)
+  const cause = writeNotes(problems.filter(({ kind }) => CHECKS[kind].stopsServices))[0]?.message
   const rivalRemedy = shown.find(({ kind }) => kind === 'other-allocator')?.remedy
   // The usual remedy would add the other allocator's IP to a pool.
   const blameRival = (reason: Reason | null) =>
@@ -81,7 +82,7 @@ export async function explainService(
       ...(part.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
     ],
   }
-  const explanation = { verdict: judgeService(parts, cause), ...parts }
+  const explanation = { verdict: judgeService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
   return options.connect ? withConnection(explanation, listAttempts(evidence, found)[0]) : explanation
 }
 
@@ -94,7 +95,7 @@ async function gatherForService(
   const evidence = await gatherEvidence(connection, readStates(await connection.ask('/state')), key)
   if (!connect) return evidence
   const named = connection.facts.services.get(key)?.ips.filter((ip) => ip === target?.ip) ?? []
-  const sample = await probeServices(evidence, named, target?.port)
+  const sample = await probeServices(evidence, named, { port: target?.port })
   if (sample.trials.every((trial) => 'untried' in trial || trial.failure === undefined)) return { ...evidence, sample }
   return { ...evidence, sample, machine: await probeMachine(evidence, [], (await askLocalSpeaker(connection)).states[0]) }
 }

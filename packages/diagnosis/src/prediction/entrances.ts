@@ -25,6 +25,7 @@ const DEFAULT_BFD = { transmitInterval: 300, detectMultiplier: 3 }
 
 /** One protocol's way into the cluster. */
 export interface Entrance {
+  readonly protocol: 'layer2' | 'bgp'
   /** The nodes that may get traffic. */
   readonly eligible: readonly string[]
   /** The nodes that get it now. */
@@ -54,6 +55,7 @@ function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceVi
   const reported = statusesOf(key, connection.facts).filter((status) => answers(status) && eligible.includes(status.node))
   const used = reported.length > 0 ? reported.map(({ node }) => node) : elect()
   return {
+    protocol: 'layer2',
     eligible,
     used,
     usedWithout: (dead) => (used.includes(dead) ? elect(dead) : used),
@@ -97,6 +99,7 @@ function enterByBgp(site: Site, { key }: ServiceView): Entrance {
   const best = chooseBest()
   const used = listNodes(best)
   return {
+    protocol: 'bgp',
     eligible: listNodes(senders),
     used,
     usedWithout: (dead) => listNodes(chooseBest(dead)),

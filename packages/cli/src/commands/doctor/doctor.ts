@@ -8,6 +8,7 @@ import {
   isProblem,
   nameSome,
   note,
+  TrialMemory,
 } from '@clarion/diagnosis'
 import { type Ip, parseIp } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
@@ -20,12 +21,19 @@ export interface DoctorOptions extends ConnectOptions {
   readonly wait?: number
 }
 
-export function runDoctor(words: readonly string[], options: DoctorOptions, warn: (text: string) => void): Promise<Examination> {
+export function runDoctor(
+  words: readonly string[],
+  options: DoctorOptions,
+  warn: (text: string) => void,
+  showProgress: (line: string) => void,
+): Promise<Examination> {
   const named = words.map(addressOf)
+  const memory = new TrialMemory()
+  const onProgress = (done: number, all: number) => showProgress(done === all ? '' : `Tested ${done} of ${all} Services`)
   return repeatUntilHealthy(options.wait ?? 0, warn, async (isLast) => {
     const connection = await connectCluster(options, { also: [...BGP_KINDS, 'ConfigurationState'], mayBeForbidden: true })
     const connects = !options.connect ? 'never' : isLast ? 'always' : 'if healthy'
-    const examined = await examineInstallation(connection, { named, connects }).finally(connection.close)
+    const examined = await examineInstallation(connection, { named, connects, memory, onProgress }).finally(connection.close)
     const scope = options.given.has('namespace') ? [{ check: 'cluster', ...note(describeScope(connection)) }] : []
     const result = { ...examined, findings: [...scope, ...examined.findings] }
     return { result, obstacle: result.findings.find(isProblem)?.message ?? describeStarting(connection) }

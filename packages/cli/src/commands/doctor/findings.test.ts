@@ -310,7 +310,10 @@ describe('findings about the LAN', () => {
     [9, false, 4, 'problem'],
     [9, true, 1, 'ok'],
   ])('an answer in round %i, for an own address: %s', async (late, isOwn, expected, level) => {
-    const [link, senderMac] = [{ name: 'eth0', carrier: true, subnets: [], addresses: [] } as never, ONE as Mac]
+    const [link, senderMac] = [
+      { name: 'eth0', carrier: true, addresses: [{ ip: '192.0.2.9', prefixLength: 24 }] } as never,
+      ONE as Mac,
+    ]
     const reply = encodeArpFrame({
       destination: senderMac,
       arp: { op: ARP_REPLY, senderMac, senderIp: VIP, targetMac: senderMac, targetIp: VIP },
@@ -320,7 +323,7 @@ describe('findings about the LAN', () => {
       if (++rounds === late) onFrame(reply, link)
       return []
     }
-    const arp = await askArp([VIP], [link], () => isOwn, ask)
+    const arp = await askArp([VIP], [link], { isOwn: () => isOwn, ofNodes: [], ofServices: new Set() }, ask)
     expect([rounds, ...levels(arpFindings(arp, isOwn ? here : undefined))]).toEqual([expected, level])
   })
 

@@ -1,20 +1,37 @@
 /** The findings of `doctor` for a person. */
 
-import { type Attempt, type Examination, type FindingLine, isErratic, nameSome } from '@clarion/diagnosis'
+import { type Attempt, type Examination, type FindingLine, isErratic, isProblem, nameSome } from '@clarion/diagnosis'
 import { countOf } from '@clarion/ui'
 import type { Paint } from '../../output/paint.ts'
+import { wrapWords } from '../../output/wrap.ts'
 
 /** Without `-o wide`, the other checks are left out if they are ok or skipped. */
 const MAIN_CHECKS: readonly string[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
 const MOST_HARMLESS_LINES = 12
+/** With the verdict they fill a screen of 24 lines. */
+const MOST_LINES = 19
+const MOST_UNPROVEN = 3
+const INDENT = 23
+const NARROWEST_TEXT = 30
 
-function shorten(findings: readonly FindingLine[]): readonly FindingLine[] {
-  const isHarmless = ({ level, cause }: FindingLine) => cause === undefined && (level === 'ok' || level === 'skipped')
+const isHarmless = ({ level, cause }: FindingLine): boolean => cause === undefined && (level === 'ok' || level === 'skipped')
+
+/** Each check shows its first finding of each level. The others get the rest of the screen, the worst first. */
+function shorten(findings: readonly FindingLine[], countLines: (finding: FindingLine) => number): readonly FindingLine[] {
+  const notable = findings.filter((one) => !isHarmless(one))
   const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((one) => one.check === main && isHarmless(one)))
-  return findings.filter((one) => !isHarmless(one) || harmless.slice(0, MOST_HARMLESS_LINES).includes(one))
+  const alike = Map.groupBy(notable, ({ check, level, cause }) => `${check} ${level} ${cause}`)
+  const shown = new Set(alike.values().flatMap((some) => some.slice(0, 1)))
+  let lines = shown.values().reduce((sum, one) => sum + countLines(one), 0)
+  for (const one of [...notable.filter(isProblem), ...notable, ...harmless.slice(0, MOST_HARMLESS_LINES)]) {
+    if (shown.has(one)) continue
+    lines += countLines(one)
+    if (lines <= MOST_LINES) shown.add(one)
+  }
+  return findings.filter((one) => shown.has(one))
 }
 
-export function renderFindings(examination: Examination, isWide: boolean, paint: Paint): string {
+function renderFinding({ check, level, message, remedy, cause }: FindingLine, paint: Paint): readonly string[] {
   const mark = {
     ok: paint.good('ok     '),
     note: 'note   ',
@@ -22,23 +39,39 @@ export function renderFindings(examination: Examination, isWide: boolean, paint:
     problem: paint.bad('PROBLEM'),
     skipped: paint.dim('skipped'),
   }
-  const shown = isWide ? examination.findings : shorten(examination.findings)
-  const hidden = examination.findings.length - shown.length
-  const lines = shown.map(({ check, level, message, remedy, cause }) => {
-    const help = remedy === null ? '' : `${' '.repeat(23)}${paint.dim('Fix:')} ${remedy}\n`
-    return `${cause === undefined ? mark[level] : '  hence'}  ${check.padEnd(14)}${message}\n${help}`
-  })
-  const more = hidden === 0 ? '' : `${paint.dim(`-o wide shows ${countOf(hidden, 'more finding')}.`)}\n`
-  return `${lines.join('')}${more}\n${sumUp(examination, isWide)}\n`
+  const width = Math.max(NARROWEST_TEXT, (paint.columns ?? Infinity) - INDENT)
+  const fix =
+    remedy === null ? [] : wrapWords(`Fix: ${remedy}`, width).map((line) => line.replace(/^Fix:/, (word) => paint.dim(word)))
+  const head = `${cause === undefined ? mark[level] : '  hence'}  ${check.padEnd(14)}`
+  return [...wrapWords(message, width), ...fix].map((line, i) => (i === 0 ? head : ' '.repeat(INDENT)) + line)
+}
+
+export function renderFindings(examination: Examination, isWide: boolean, paint: Paint): string {
+  const { findings } = examination
+  const shown = isWide ? findings : shorten(findings, (one) => renderFinding(one, paint).length)
+  const hidden = findings.filter((one) => !shown.includes(one))
+  const more = `-o wide shows ${countOf(hidden.length, 'more finding')}${hidden.some(isProblem) ? ', with further problems' : ''}.`
+  return [
+    ...shown.flatMap((one) => renderFinding(one, paint)),
+    ...(hidden.length === 0 ? [] : [paint.dim(more)]),
+    '',
+    ...wrapWords(sumUp(examination, isWide), paint.columns ?? Infinity),
+    '',
+  ].join('\n')
 }
 
 function sumUp({ verdict, announced, connections }: Examination, isWide: boolean): string {
   const { checks, services } = verdict.untested
+  const { unproven = [] } = verdict
+  const limits = isWide ? unproven : unproven.slice(0, MOST_UNPROVEN)
+  const failed = connections.filter((one) => one.verdict.outcome === 'Fails').map(({ service }) => service)
   return [
     verdict.message,
     ...(connections.length === 0 ? [] : [countConnections(connections, announced)]),
     ...(connections.length === 0 || services.length === 0 ? [] : [`Not tested: ${nameSome(services)}.`]),
-    ...(verdict.unproven ?? []),
+    ...(failed.length === 0 || !isWide ? [] : [`Failed: ${failed.join(', ')}.`]),
+    ...limits,
+    ...(limits.length === unproven.length ? [] : ['-o wide names further limits of the test.']),
     ...(checks.length === 0 || !isWide ? [] : [`Not checked, or only in part: ${checks.join(', ')}.`]),
   ].join(' ')
 }

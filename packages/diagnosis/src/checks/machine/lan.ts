@@ -6,7 +6,7 @@ import type { ArpAnswer, EchoAnswers } from '../../evidence/ask-lan.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { listOwnLinks, type Machine, ON_A_NODE } from '../../evidence/machine.ts'
 import { describeConflict } from '../../reports/address-faults.ts'
-import { type Finding, isProblem, ok, problem, skipped } from '../finding.ts'
+import { type Finding, isProblem, note, ok, problem, skipped } from '../finding.ts'
 
 /** Two nodes may answer on two LANs, so the answers are compared link by link. */
 export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far'>, cluster: Witnesses): readonly Finding[] {
@@ -22,7 +22,11 @@ export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far
       : judged
     return found.map((one) => (isProblem(one) ? { ...one, name, is: 'address', line: one.message } : one))
   })
-  return [...unasked, ...findings]
+  const proxies = [...new Set(arp.flatMap(({ proxies = [], link }) => proxies.map((mac) => `${mac} on ${link}`)))]
+  const ofProxies = proxies.map((one) =>
+    note(`${one} answers for other addresses too, so it counts as proxy ARP, not as a conflict`),
+  )
+  return [...unasked, ...findings, ...ofProxies]
 }
 
 type Witnesses = Pick<Evidence, 'states' | 'neighbours'>

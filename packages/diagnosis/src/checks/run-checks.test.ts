@@ -1,0 +1,57 @@
+/** The rows find what a test prescribes, as the rows of new checks might. */
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
+import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import { gatherEvidence } from '../evidence/evidence.ts'
+import { explainService } from '../explain/explain-service.ts'
+import { judgeInstallation } from '../verdict.ts'
+import { type Finding, problem } from './finding.ts'
+import { runChecks, writeLines } from './run-checks.ts'
+import { CHECKS, type CheckKind } from './table.ts'
+
+const IP = '192.0.2.128'
+const openCluster = () =>
+  testCluster(poolYaml('lan', `${IP}/30`) + nodeYaml('n1') + serviceYaml('web', { ip: IP }) + endpointsYaml('web', 'n1'))
+const check = async () => runChecks(await gatherEvidence(await openCluster(), { states: [], silent: [] }))
+
+function prescribe(kind: CheckKind, ...names: readonly string[]): void {
+  jest
+    .spyOn(CHECKS[kind], 'find')
+    .mockReturnValue(names.map((name): Finding => ({ ...problem(`${kind} fails`, 'mend it'), name })))
+}
+
+describe('the table of checks', () => {
+  afterEach(() => void jest.restoreAllMocks())
+
+  test('a finding two causes deep stands under the root cause', async () => {
+    prescribe('connect', 'shop/web')
+    prescribe('gossip', 'n1')
+    prescribe('doubled', IP)
+    expect(writeLines(await check()).filter(({ cause }) => cause === 'ring')).toMatchObject([
+      { check: 'owners' },
+      { check: 'connect' },
+    ])
+  })
+
+  test('a lost node comes first, equal findings share a line that names them, and each problem counts', async () => {
+    prescribe('mistake')
+    prescribe('lost', 'n1')
+    prescribe('lost-pods', 'shop/a', 'shop/b')
+    prescribe('connect', 'shop/a', 'shop/b')
+    const { findings, verdict } = judgeInstallation(await check(), [], [])
+    expect([...findings.slice(0, 3), verdict].map(({ message }) => message)).toEqual([
+      'n1: lost fails',
+      'shop/a, shop/b: lost-pods fails',
+      'shop/a, shop/b: connect fails',
+      '3 problems were found.',
+    ])
+  })
+
+  test.each([
+    ['limits', false],
+    ['conflict', true],
+  ] as const)('explain takes a problem of %s for the reason: %s', async (kind, isReason) => {
+    prescribe(kind, 'shop/web')
+    const { verdict, notes } = await explainService('shop/web', await openCluster(), AT)
+    expect([verdict.message, notes.join()].map((text) => text.includes(`${kind} fails`))).toEqual([isReason, true])
+  })
+})

@@ -1,0 +1,54 @@
+import type { Configuration, ServiceView } from '@clarion/core'
+import { expect, test } from '@jest/globals'
+import { decideCluster } from '../cluster/decide.ts'
+import {
+  advertisementYaml,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  SETTINGS,
+  serviceYaml,
+  testCluster,
+} from '../cluster/testing/test-cluster.ts'
+import { assumeBackends } from '../prediction/read-backends.ts'
+import { describeSite } from '../prediction/site.ts'
+import { compareNodes } from './compare-nodes.ts'
+
+const NODES = ['n1', 'n2', 'n3']
+
+/** `ends` has a sign for the node port of the owner, of its successor, and of the third node. */
+async function compare(ends: string, { off = '', ignoreExcludeLB = false, unschedulable = false }): Promise<string> {
+  const programs = NODES.map((node) => ({
+    node,
+    role: 'speaker',
+    isClarion: true,
+    flags: new Map([[off, 'false']]),
+    env: new Map(),
+  }))
+  const web = serviceYaml('web', { ip: '192.0.2.128' }) + endpointsYaml('web', 'n1')
+  const manifests =
+    poolYaml('lan', '192.0.2.128/30') + advertisementYaml('all') + NODES.map((name) => nodeYaml(name)).join('') + web
+  const cluster = await testCluster(manifests, {
+    installation: { programs } as never,
+    settings: { ...SETTINGS, ignoreExcludeLB },
+  })
+  for (const node of cluster.facts.nodes.values()) Object.assign(node, { unschedulable })
+  const site = describeSite(cluster, decideCluster(cluster).config as Configuration, assumeBackends(cluster.facts))
+  const asked: string[] = []
+  const found = await compareNodes(site, cluster.facts.services.get('shop/web') as ServiceView, async (node) => {
+    const works = ends[asked.push(node) - 1] === '+'
+    return { result: works ? 'accepted' : 'timed out', tried: 1, accepted: Number(works) }
+  })
+  return found === undefined ? 'alike' : (found.firstAid?.replaceAll(asked[0] ?? '', 'OWNER') ?? 'no aid')
+}
+
+test.each<[string, Parameters<typeof compare>[1], RegExp]>([
+  ['-++', {}, /kubectl cordon OWNER.*connections break.*only pods run on OWNER/],
+  ['-++', { off: 'move-on-cordon' }, /kubectl label node OWNER .*connections break/],
+  ['-++', { off: 'fast-failure-detection' }, /kubectl label/],
+  ['-++', { unschedulable: true }, /kubectl label/],
+  ['-++', { off: 'move-on-cordon', ignoreExcludeLB: true }, /leave OWNER out of the nodeSelectors/],
+  ['--+', {}, /^no aid/],
+  ['---', {}, /^alike/],
+  ['+-+', {}, /^alike/],
+])('node ports %s with %j', async (ends, setting, expected) => expect(await compare(ends, setting)).toMatch(expected))
