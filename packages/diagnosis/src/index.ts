@@ -39,6 +39,8 @@ export {
 } from './cluster/installation.ts'
 export { adviseOnMissingCrd } from './cluster/missing-crd.ts'
 export { readObjects } from './cluster/read-objects.ts'
+export { readServiceEvents, readServicePods, type ServicePod } from './cluster/service-details.ts'
+export { openLists } from './cluster/service-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, USUAL_NAMESPACE } from './cluster/settings.ts'
 export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'
 export { type Attempt, isErratic } from './connect/trial.ts'

@@ -99,6 +99,8 @@ export interface NodeCard {
   readonly zone: string | null
   readonly links: string
   readonly isLost: boolean
+  /** The state that a check gives it, such as "link down". */
+  readonly trouble: string | null
   readonly isCordoned: boolean
   /** It is null for a node without BGP peers. */
   readonly sessions: SessionCount | null

@@ -1,6 +1,6 @@
 /** Services that are announced, and that a machine cannot reach. Rules of nftables on the nodes play kube-proxy and the firewalls. */
 
-import { electionOrder } from '@clarion/core'
+import { inElectionOrder } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { HTTP_PORT } from '@clarion/lab/cluster/manifests'
 import { run } from '@clarion/lab/machine/run'
@@ -87,7 +87,7 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
     says: /node port 30080 fails on (n\d), and works on n\d and n\d.*first aid, run: kubectl cordon \1\..*connections break/s,
     async arrange(site) {
       await addShop(site, shopTo(HTTP_PORT))
-      const owner = site.lan.node(electionOrder(IP as Ip, NODES, rank)[0] ?? '')
+      const owner = site.lan.node(inElectionOrder(IP as Ip, NODES, rank)[0] ?? '')
       const others = site.lan.nodes.filter((node) => node !== owner)
       const heals = [
         setRules(

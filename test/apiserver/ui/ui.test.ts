@@ -103,6 +103,8 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
     const details = page.getByRole('dialog')
     await details.getByRole('heading', { name: 'monitoring/grafana' }).waitFor()
     assert.match(await details.getByRole('table', { name: 'Announced by' }).innerText(), /192\.0\.2\.135\s+n\d\s+on eth0/)
+    assert.match(await details.getByRole('table', { name: 'Pods by node' }).innerText(), /no node\s+ready\s+198\.51\.100\.1/)
+    assert.match(await details.getByRole('table', { name: 'Recent events' }).innerText(), /permission to list events/)
     await page.keyboard.press('Escape')
     await details.waitFor({ state: 'hidden' })
     assert.equal(await page.locator(':focus').inputValue(), '2.135')

@@ -81,10 +81,13 @@ export async function readSpec({ namespace, name }: Named, list: ListObjects): P
   }
 }
 
-async function listSlices({ namespace, name }: Named, list: ListObjects): Promise<readonly z.output<typeof slice>[]> {
+export function pathOfSlices({ namespace, name }: Named): string {
   const query = new URLSearchParams({ labelSelector: `kubernetes.io/service-name=${name}` })
-  return (await list(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?${query}`, slice)) ?? []
+  return `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?${query}`
 }
+
+const listSlices = async (view: Named, list: ListObjects): Promise<readonly z.output<typeof slice>[]> =>
+  (await list(pathOfSlices(view), slice)) ?? []
 
 export async function endpointsLackPort(view: Named, wanted: ServicePort, list: ListObjects): Promise<boolean> {
   const slices = await listSlices(view, list)

@@ -9,7 +9,12 @@ import { type Circumstances, describeUnannounced } from '../reports/unannounced.
 
 type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'pool' | 'ports' | 'readyPods'>
 
-export function describeService(view: ServiceView, { name, facts, unread }: ClusterConnection, at: string): Basics {
+export function describeService(
+  view: ServiceView,
+  { name, facts, unread }: ClusterConnection,
+  at: string,
+  deadNodes?: ReadonlySet<string>,
+): Basics {
   return {
     service: view.key,
     cluster: name,
@@ -19,12 +24,21 @@ export function describeService(view: ServiceView, { name, facts, unread }: Clus
     ports: view.ports
       .map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
       .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)),
-    readyPods: unread.has('EndpointSlice') ? null : countReadyPods(view, facts.endpoints.get(view.key) ?? []),
+    readyPods: unread.has('EndpointSlice') ? null : countReadyPods(view, facts.endpoints.get(view.key) ?? [], deadNodes),
   }
 }
 
-export function countReadyPods({ clusterFamilies }: ServiceView, slices: readonly EndpointView[]): ReadyPods {
-  const ready = countPodsByNode(slices)
+/** Kubernetes takes the pods of a dead node for ready for most of a minute. */
+export function countReadyPods(
+  { clusterFamilies }: ServiceView,
+  slices: readonly EndpointView[],
+  deadNodes?: ReadonlySet<string>,
+): ReadyPods {
+  const ready = new Map(
+    countPodsByNode(slices)
+      .entries()
+      .filter(([node]) => !deadNodes?.has(node)),
+  )
   const isUncountable = slices.some(({ servingElsewhere }) => servingElsewhere) || (clusterFamilies.length > 1 && ready.size > 0)
   return {
     count: isUncountable ? null : ready.values().reduce((sum, count) => sum + count, 0),

@@ -71,7 +71,7 @@ export async function explainService(
       ? { ...reason, remedy: rivalRemedy }
       : reason
   const parts = {
-    ...describeService(view, connection, at),
+    ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
     rests,
     decision: { ...part, lost: blameRival(part.lost) },

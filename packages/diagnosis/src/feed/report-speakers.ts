@@ -41,7 +41,7 @@ export function reportSpeakers(
       missing,
     }
   })
-  log.retract((move) => isMoveToIsland(move, heard, missed))
+  log.retract((move) => isMoveToIsland(move, heard, missed) || isFirstPlacement(move, connection))
   const moves = log.list()
   const histories = all.flatMap(({ speaker }) => speaker.movesSince ?? [])
   return {
@@ -74,6 +74,15 @@ function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony
 function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
   const since = missed.get(testimony.speaker.node) ?? null
   return since !== null && !isHeardAfter(testimony, since)
+}
+
+/** A Service's creation time has whole seconds, the controller needs a moment, and the best candidate then has 3 s to correct the owner. */
+const PLACED_WITHIN_MS = 10_000
+
+/** The speakers learn of a new Service at different times, so its IP may pass through another node before it has clients. */
+function isFirstPlacement({ service, at, because }: AddressMove, { facts }: ClusterConnection): boolean {
+  const ageMs = Date.parse(at) - (facts.services.get(service)?.created ?? 0)
+  return because === 'BetterCandidate' && Math.abs(ageMs) < PLACED_WITHIN_MS
 }
 
 /** A node that is cut off takes all addresses. Nothing has moved if their holder is still among the others, and has never stopped. */

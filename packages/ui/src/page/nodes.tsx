@@ -22,7 +22,7 @@ export function Nodes({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   )
 }
 
-function Card({ name, links, isLost, isCordoned, sessions, count, rows }: NodeCard): VNode {
+function Card({ name, links, isLost, trouble, isCordoned, sessions, count, rows }: NodeCard): VNode {
   return (
     <section class={isLost ? 'card lost' : 'card'} aria-label={`Node ${name}`}>
       <h3>
@@ -31,6 +31,7 @@ function Card({ name, links, isLost, isCordoned, sessions, count, rows }: NodeCa
         </b>
         {isLost ? <Text look="bad" text="lost" /> : <Text look="soft" text={isCordoned ? `cordoned · ${links}` : links} />}
       </h3>
+      {trouble !== null && !isLost && <p class="bad">{reveal(trouble)}</p>}
       {sessions !== null && <Sessions {...sessions} />}
       {sessions === null && count === 0 && <p class="soft">answers for no address</p>}
       {Array.from(
@@ -65,20 +66,21 @@ function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   const [focused, setFocused] = useState('')
   const stop = nodes.find(({ name }) => name === focused) ?? nodes[0]
   const most = Math.max(1, ...nodes.map(({ count }) => count))
-  const tile = ({ name, isLost, isCordoned, count }: NodeCard) => {
-    const label = `${reveal(name)}: ${isLost ? 'lost' : countOf(count, 'address', 'addresses')}${isCordoned ? ', cordoned' : ''}`
+  const tile = ({ name, isLost, trouble, isCordoned, count }: NodeCard) => {
+    const states = [...(isLost ? ['lost'] : [countOf(count, 'address', 'addresses'), trouble]), isCordoned && 'cordoned']
+    const label = reveal(`${name}: ${states.filter(Boolean).join(', ')}`)
     return (
       <a
         key={name}
         href={linkTo('node', name)}
-        class={isLost ? 'lost' : isCordoned ? 'cordoned' : undefined}
+        class={isLost || trouble ? 'lost' : isCordoned ? 'cordoned' : undefined}
         style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / most) ** 3)}%` }}
         title={label}
         aria-label={label}
         tabIndex={name === stop?.name ? 0 : -1}
         onFocus={() => setFocused(name)}
       >
-        {isLost ? '✕' : count}
+        {isLost ? '✕' : trouble ? '!' : count}
       </a>
     )
   }

@@ -51,14 +51,14 @@ export function Page({ view }: { view: View }): VNode {
             </Part>
           </div>
           <div>
+            <Part title="Who announces what">
+              <Nodes nodes={nodes} />
+            </Part>
             <Part title="Address pools">
               <Pools {...view} />
             </Part>
             <Part title="Services">
               <Services revision={revision} />
-            </Part>
-            <Part title="Who announces what">
-              <Nodes nodes={nodes} />
             </Part>
             <TablePart {...routed} />
             {peers.length > 0 && (

@@ -30,11 +30,13 @@ export const Names = ({ names }: { names: readonly Cell[] }): VNode => (
 interface RowsProps extends Omit<Table, 'more'> {
   readonly more?: number
   readonly head?: readonly VNode[]
+  /** A phone has no room for columns, so each cell shows its label. */
+  readonly labels?: readonly string[]
   /** The link to the rows that were left out. */
   readonly moreAt?: string
 }
 
-export function Rows({ title, rows, more = 0, rest, head, moreAt = rest && linkToServices(rest) }: RowsProps): VNode {
+export function Rows({ title, rows, more = 0, rest, head, labels, moreAt = rest && linkToServices(rest) }: RowsProps): VNode {
   return (
     <>
       <table aria-label={title}>
@@ -47,7 +49,7 @@ export function Rows({ title, rows, more = 0, rest, head, moreAt = rest && linkT
           {rows.map((cells) => (
             <tr key={`${cells[0]?.text} ${cells[1]?.text}`}>
               {cells.map((cell, column) => (
-                <td key={column} class={cell.after && 'followed'}>
+                <td key={column} class={cell.after && 'followed'} data-label={labels?.[column]}>
                   <Text {...cell} />
                   {cell.after !== undefined && <Text look="soft" text={cell.after} />}
                 </td>

@@ -40,7 +40,11 @@ export function Services({ revision }: { revision: number }): VNode {
           </button>
         </p>
       )}
-      <Rows {...table} head={SERVICE_COLUMNS.map((column) => <Heading key={column} column={column} route={route} />)} />
+      <Rows
+        {...table}
+        labels={SERVICE_COLUMNS}
+        head={SERVICE_COLUMNS.map((column) => <Heading key={column} column={column} route={route} />)}
+      />
     </div>
   )
 }

@@ -323,3 +323,40 @@ test('crashing speakers are one entry, which stands before their Services, and t
     'shop/web not announced',
   ])
 })
+
+test('the pods of a dead node are not ready, and the details list each pod once, and the newest event first', async () => {
+  const nodes = [N1, { ...N1, name: 'n2', version: null, lost: { since: AT } }]
+  const calm = await survey(POOL + WEB + endpointsYaml('web', 'n1', 'n2'), { owners, nodes })
+  const pod = (name: string, nodeName: string, conditions = {}) => ({ addresses: [], targetRef: { name }, nodeName, conditions })
+  const slice = {
+    endpoints: [pod('a', 'n1'), pod('b', 'n2'), pod('c', 'n1', { ready: false }), pod('d', 'n3', { terminating: true })],
+  }
+  const metadata = { creationTimestamp: AT }
+  const events = [
+    { metadata, reason: 'Again', lastTimestamp: '2026-05-02T00:00:00Z' },
+    { metadata, reason: 'Once' },
+  ]
+  const request = async ({ path }: { path: string }) => ({
+    ok: true,
+    body: { items: path.includes('/events?') ? events : [slice, slice] },
+  })
+  const inspection = { ...NOT_INSPECTED, lifeless: new Set(['n2']) }
+  const dead = { ...calm, inspection, connection: { ...calm.connection, client: { request } as never } }
+  expect([calm, dead].map((one) => tabulateServices(readRoute(''), one).rows[0]?.[4]?.text)).toEqual(['2', '1 of 2'])
+  expect(buildView(dead, undefined, NOW).verdict).toMatchObject({
+    level: 'bad',
+    more: expect.stringContaining('No connection was tested'),
+  })
+  const { tables } = await describeSubject({ kind: 'service', name: 'shop/web' }, dead, [])
+  const read = (name: string) =>
+    tables
+      .find(({ title }) => title === name)
+      ?.rows.map((row) => row.flatMap(({ text, after }) => (after ? [text, after] : text)).join(', '))
+  expect(read('Pods by node')).toEqual([
+    'n2, lost, unreachable, b',
+    'n1, no fault known, ready, a',
+    'n1, no fault known, not ready, c',
+    'n3, not asked, terminating, d',
+  ])
+  expect(read('Recent events')?.join()).toMatch(/^Again.*Once/)
+})

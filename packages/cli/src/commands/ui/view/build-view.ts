@@ -28,12 +28,22 @@ import { code, compare, link, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
 import { listPools } from './pools.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
-import { findDoubts, groupTroubles, listFindings, listHeadlines, listProblems, listWarnings, type Trouble } from './troubles.ts'
+import {
+  findDoubts,
+  findNodeStates,
+  groupTroubles,
+  listFindings,
+  listHeadlines,
+  listProblems,
+  listWarnings,
+  type Trouble,
+} from './troubles.ts'
 
 const MOST_HEADLINES = 3
 const MOST_NEEDS_OF_A_KIND = 5
 const MOST_MOVES = 12
 const MOST_ADDRESSES_ON_CARD = 12
+const CARDS_IN_ROW = 3
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
 /** `last` is the view before. It stays on the page, in grey, while nothing newer can be known. */
@@ -42,16 +52,18 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
   const found = listFindings(survey)
   const [warnings, doubts] = [listWarnings(survey, found), findDoubts(survey)]
   const moves = speakers.moves.slice(0, MOST_MOVES)
+  const verdict = judgeCluster(survey, listHeadlines(survey, found), warnings, doubts)
+  const untested = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
     revision: now,
     cluster: connection.place,
     pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
-    verdict: judgeCluster(survey, listHeadlines(survey, found), warnings, doubts),
+    verdict: { ...verdict, more: verdict.more + untested },
     needs: [...listProblems(found), warnings, doubts].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
     movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
-    nodes: listNodes(survey, now),
+    nodes: listNodes(survey, findNodeStates(found), now),
     routed: { ...tabulateRouted(survey), rest: { state: 'announced by BGP' } },
     pools: listPools(survey) ?? last?.pools ?? [],
     arePoolsOld: allocation.pools === undefined,
@@ -85,8 +97,7 @@ function judgeCluster(
   if (!speakers.isLive)
     return { level: 'unknown', title: sum, more: `No speaker can be asked, so this is their last report to the cluster.${idle}` }
   if (doubts.length > 0) return { level: 'unknown', title: sum, more: `A part of the cluster cannot be checked.${idle}` }
-  const untested = services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
-  return { level: 'well', title: sum, more: `Nothing waits.${idle}${untested}` }
+  return { level: 'well', title: sum, more: `Nothing waits.${idle}` }
 }
 
 function sumUpServices(announced: number, all: number, isLive: boolean): string {
@@ -108,12 +119,14 @@ function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
   return [...needs.slice(0, MOST_NEEDS_OF_A_KIND - 1), { names, others, state: '', since: null, ...words }]
 }
 
-function listNodes({ connection, speakers }: Survey, now: number): readonly NodeCard[] {
+function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string, string>, now: number): readonly NodeCard[] {
   const owned = Map.groupBy(speakers.owners, nodeWithTraffic)
   const peered = Map.groupBy(speakers.sessions, ({ node }) => node)
   const reports = new Map(speakers.nodes.map((node) => [node.name, node]))
   const names = [...new Set([...reports.keys(), ...owned.keys()])].filter((name) => name !== null)
   const fresh = speakers.moves.filter((move) => isFresh(move, now))
+  // More rows of cards get fewer addresses each, so that all nodes stay on the first screen.
+  const mostAddresses = MOST_ADDRESSES_ON_CARD / Math.ceil(names.length / CARDS_IN_ROW)
   return names.sort(compare).map((name) => {
     const report = reports.get(name)
     const sessions = peered.get(name)
@@ -124,9 +137,10 @@ function listNodes({ connection, speakers }: Survey, now: number): readonly Node
       links: report === undefined ? '' : describeLinks(report),
       isCordoned: connection.facts.nodes.get(name)?.unschedulable === true,
       isLost: report !== undefined && report.lost !== null,
+      trouble: states.get(name) ?? null,
       sessions: sessions === undefined ? null : countSessions(sessions),
       count: byAddress.size,
-      rows: names.length > MOST_CARDS ? [] : listAddresses(name, byAddress, fresh),
+      rows: names.length > MOST_CARDS ? [] : listAddresses(name, byAddress, fresh).slice(0, mostAddresses),
     }
   })
 }
@@ -149,9 +163,7 @@ function listAddresses(
     address,
     services: [...new Set(owners.map(({ service }) => service))],
     from: cameFrom.get(address) ?? null,
-  }))
-    .sort((a, b) => Number(a.from === null) - Number(b.from === null) || compare(a.address, b.address))
-    .slice(0, MOST_ADDRESSES_ON_CARD)
+  })).sort((a, b) => Number(a.from === null) - Number(b.from === null) || compare(a.address, b.address))
 }
 
 const tabulateRouted = ({ speakers }: Survey): Table =>

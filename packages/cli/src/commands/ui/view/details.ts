@@ -20,6 +20,7 @@ import type { Cell, Details, PoolRow, Subject, Table } from '@clarion/ui'
 import { quoteForShell } from '../../../output/shell.ts'
 import { listStretches } from '../../addresses.ts'
 import { describeAddressUse, mapPool, tabulateStretches } from './address-map.ts'
+import { tabulateBackends } from './backends.ts'
 import { bad, code, link, plain, soft, tabulate, tabulatePage } from './cells.ts'
 import { describeMove, describeOutage } from './moves.ts'
 import { describePorts } from './services.ts'
@@ -97,8 +98,11 @@ async function describeService(key: string, survey: Survey): Promise<Description
     .slice(0, MOST_ASKED)
   const at = new Date().toISOString()
   const known = joinEvidence(survey, survey.inspection)
-  const explanation = await explainService(key, { ...connection, ...reachPorts(() => asked, ANSWER_WITHIN_MS) }, at, { known })
   const view = connection.facts.services.get(key)
+  const [explanation, backends] = await Promise.all([
+    explainService(key, { ...connection, ...reachPorts(() => asked, ANSWER_WITHIN_MS) }, at, { known }),
+    tabulateBackends(view, survey),
+  ])
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   return {
     notes: [
@@ -108,7 +112,7 @@ async function describeService(key: string, survey: Survey): Promise<Description
       ...explanation.announcement.notes,
     ],
     troubles: listReasons(explanation),
-    tables: tabulateExplanation(explanation),
+    tables: tabulateExplanation(explanation, backends),
     command: ['explain', key, '--connect'],
   }
 }
@@ -125,7 +129,10 @@ function listReasons({ addresses, decision, announcement, bgp }: Explanation): r
   )
 }
 
-function tabulateExplanation({ addresses, pool, rests, decision, announcement, bgp }: Explanation): readonly Table[] {
+function tabulateExplanation(
+  { addresses, pool, rests, decision, announcement, bgp }: Explanation,
+  backends: readonly Table[],
+): readonly Table[] {
   const { from, owners, advertisements } = announcement
   const candidates = usesLayer2({ bgp, announcement }) ? announcement.candidates : []
   return [
@@ -152,6 +159,7 @@ function tabulateExplanation({ addresses, pool, rests, decision, announcement, b
       remedy === '' ? code(prefixes.join(', ')) : soft(remedy),
     ]),
     tabulate('Sent by BGP to', bgp?.sentTo ?? [], (peer) => [link('peer', peer)]),
+    ...backends,
     tabulate('Advertisements', [...advertisements, ...(bgp?.advertisements ?? [])], (name) => [plain(name)]),
   ]
 }

@@ -1,6 +1,6 @@
 /** The table of Services. It is filtered, sorted and paged here, so the page gets only the rows that it shows. */
 import type { ServiceView } from '@clarion/core'
-import { countReadyPods } from '@clarion/diagnosis'
+import { countReadyPods, joinEvidence } from '@clarion/diagnosis'
 import { familyOf, ipToInt } from '@clarion/inet'
 import type { Cell, Choice, Route, ServiceColumn, ServiceFilter, ServiceState, ServiceTable } from '@clarion/ui'
 import { countOf } from '@clarion/ui'
@@ -42,17 +42,19 @@ export function listServices({ allocation, speakers, services, inspection }: Sur
 
 export function tabulateServices(route: Route, survey: Survey): ServiceTable {
   const all = listServices(survey)
+  const { deadNodes } = joinEvidence(survey, survey.inspection)
+  const countPods: CountPods = (view) => describePods(view, survey, deadNodes)
   const sign = route.isDescending ? -1 : 1
   const shown = all
     .filter(passes(route))
-    .map((service) => ({ service, rank: RANKS[route.sort](service, survey) }))
+    .map((service) => ({ service, rank: RANKS[route.sort](service, countPods) }))
     .sort((a, b) => sign * compareRanks(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
   const toRow = ({ view, pool, owner }: ListedService): readonly Cell[] => [
     link('service', view.key),
     describeIps(view),
     plain(describePorts(view)),
     pool === '' ? plain('') : link('pool', pool),
-    plain(describePods(view, survey)),
+    countPods(view),
     plain(describePolicy(view)),
     owner,
   ]
@@ -81,9 +83,10 @@ export function hasPort({ ports }: ServiceView, wanted: string): boolean {
   return parts.length > 0 && ports.some((port) => parts.every((part) => port.split('/').includes(part)))
 }
 
+type CountPods = (view: ServiceView) => Cell
 type Rank = string | bigint
 
-const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, survey: Survey) => Rank>> = {
+const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, countPods: CountPods) => Rank>> = {
   Service: ({ view }) => view.key,
   // Pending Services come first, and IPv6 last.
   'External IP': ({
@@ -93,7 +96,7 @@ const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, survey: Sur
   }) => (ip === undefined ? -1n : ipToInt(ip) + (familyOf(ip) === 'ipv6' ? AFTER_IPV4 : 0n)),
   Ports: ({ view }) => describePorts(view),
   Pool: ({ pool }) => pool,
-  'Ready pods': ({ view }, survey) => describePods(view, survey),
+  'Ready pods': ({ view }, countPods) => countPods(view).text,
   Policy: ({ view }) => describePolicy(view),
   Node: ({ owner }) => owner.text,
 }
@@ -109,10 +112,13 @@ const countValues = (values: readonly string[]): readonly Choice[] =>
     .filter(({ value }) => value !== '')
     .sort((a, b) => compare(a.value, b.value))
 
-function describePods(view: ServiceView, { connection: { facts, unread } }: Survey): string {
-  if (unread.has('EndpointSlice')) return 'unknown'
-  const { count, nodes } = countReadyPods(view, facts.endpoints.get(view.key) ?? [])
-  return count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
+function describePods(view: ServiceView, { connection: { facts, unread } }: Survey, deadNodes: ReadonlySet<string>): Cell {
+  if (unread.has('EndpointSlice')) return plain('unknown')
+  const slices = facts.endpoints.get(view.key) ?? []
+  const [{ count, nodes }, believed] = [countReadyPods(view, slices, deadNodes), countReadyPods(view, slices)]
+  const text = count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
+  if (nodes.length === believed.nodes.length) return plain(text)
+  return bad(believed.count === null ? text : `${text} of ${believed.count}`)
 }
 
 const describePolicy = ({ onlyLocalEndpoints }: ServiceView): string => (onlyLocalEndpoints ? 'Local' : 'Cluster')

@@ -29,6 +29,10 @@ export interface Trouble {
 
 export const listFindings = (survey: Survey): readonly Found[] => runChecks(joinEvidence(survey, survey.inspection))
 
+/** The state of each node about which a check has something to say. Its first finding counts, because that explains the others. */
+export const findNodeStates = (found: readonly Found[]): ReadonlyMap<string, string> =>
+  new Map(found.toReversed().flatMap(({ is, name, state }) => (is === 'node' && name && state ? [[name, state]] : [])))
+
 /** The sentences of the verdict, the most urgent first. */
 export function listHeadlines(survey: Survey, found: readonly Found[]): readonly string[] {
   const byKind = [...Map.groupBy(found.filter(isProblem), ({ kind }) => kind)]
