@@ -164,7 +164,7 @@ function addReportCommands({ program, take, say }: Commands): void {
     .option('-w, --watch', 'then show the last moves with their outage, and each change as it happens', false)
     .action(async (options: CommonOptions & { readonly watch: boolean }) => {
       if (options.watch) return watchOwners(options, say)
-      const connection = await connectCluster(options)
+      const connection = await connectCluster(options, { also: ['ConfigurationState'] })
       const reports = await ownerReports(connection, new Date().toISOString()).finally(connection.close)
       take({ value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }, options)
     })

@@ -130,7 +130,7 @@ export interface NodeView {
   readonly outOfService: boolean
   /** Taint node.cilium.io/agent-not-ready. Cilium also sets it during an update, while the node keeps forwarding. */
   readonly cniAgentNotReady?: true | undefined
-  /** The node's speaker waits after a boot. No Node object says that: `applyWait` sets it. */
+  /** Its health makes the node rank last. No Node object says that: `nodesAsReported` sets it. */
   readonly mayNotForward?: true | undefined
   /** It is cordoned, as `kubectl drain` begins: it may be switched off soon. */
   readonly unschedulable: boolean

@@ -63,7 +63,7 @@ export { keepsServing } from './announce/announceable.ts'
 export { anybodyServes, isSameForElections, NETWORK_RESTART_MS } from './announce/candidates.ts'
 export { type Coverage, coverage, isLeftToOthers } from './announce/coverage.ts'
 export { elect, inElectionOrder } from './announce/elect.ts'
-export { expectedOwner, explain, type Standing } from './announce/explain.ts'
+export { applyHealth, expectedOwner, explain, type Standing } from './announce/explain.ts'
 export type { AnnounceFacts } from './announce/facts.ts'
 export { LiveTable } from './announce/live-table.ts'
 export { type AddressMove, OWNERS_PING_MS, type OwnersLine, type SpeakerSummary } from './announce/owners-stream.ts'
@@ -213,6 +213,7 @@ export {
   describeHealth,
   HEALTH_EFFECTS,
   HEALTH_REASONS,
+  type HealthByNode,
   type HealthReason,
   isBootWait,
   type NodeHealth,
@@ -251,7 +252,7 @@ export {
   whyUnfit,
 } from './route/route-service.ts'
 export { type Route, type RouteChange, RouteTable } from './route/route-table.ts'
-export { applyWait, believedWaits, nodesWithWaits } from './route/speaker-waits.ts'
+export { applyWait, believedHealth, believedWaits, nodesAsReported } from './route/speaker-waits.ts'
 export { type BgpReason, bgpWords } from './route/words.ts'
 export { compareIps } from './sorted.ts'
 export {

@@ -21,6 +21,8 @@ export interface NodeHealth {
   readonly effect: HealthEffect
 }
 
+export type HealthByNode = ReadonlyMap<string, NodeHealth>
+
 /** The speaker waits for another program after a boot. That is normal, so it raises no alarm. */
 export type BootWait = Extract<HealthReason, `WaitsFor${string}`>
 

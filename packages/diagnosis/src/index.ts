@@ -95,6 +95,7 @@ export {
   describeCause,
   describeTroubles,
   isInScope,
+  listHealthNotes,
   type OwnerReport,
   type OwnerReports,
   ownerReports,

@@ -8,6 +8,7 @@ import {
   followSpeakers,
   isInScope,
   type LiveConnection,
+  listHealthNotes,
   type Move,
   nameSome,
   type OwnerReport,
@@ -96,7 +97,10 @@ function listPresent(report: SpeakersReport, clusterNotes: readonly string[], at
     const [address = '', service = ''] = key.split(' ')
     events.set(key, { type: 'address', at, address, service, owners })
   }
-  const troubles = report.nodes.flatMap(({ name, missing, links }) => describeTroubles(name, missing, links))
+  const troubles = report.nodes.flatMap(({ name, missing, links, health }) => [
+    ...listHealthNotes(health ? [[name, health]] : []),
+    ...describeTroubles(name, missing, links),
+  ])
   const addNote = (subject: string, note: string) => events.set(`note ${subject}`, { type: 'note', at, note, over: false })
   for (const note of clusterNotes) addNote(note, note)
   // A note about speakers is not over when only its details change, which follow the colon.

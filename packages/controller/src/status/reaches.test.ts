@@ -47,3 +47,23 @@ test('the reports of a crashed speaker count for nothing, by BGP and by layer 2'
   expect([await after({}), await after({ isStopped: true }, {})]).toEqual(['True shop/s0', ''])
   expect([await after({ isStopped: true }), await after({})]).toEqual(['False shop/s0', 'True shop/s0'])
 })
+
+test('a node whose pod network restarts still sends its routes, and so does an unhealthy one', async () => {
+  const { conditions, facts, world, advance } = announcedStage(1)
+  const { config, nodes } = routedFacts()
+  Object.assign(facts, {
+    nodes: new Map(Array.from(nodes, ([name, node]) => [name, { ...node, networkUnavailable: name === 'a' }])),
+    sessions: new Map([['a', [UP]]]),
+    endpoints: new Map([['shop/s0', [endpoints('shop/s0', ['a'])]]]),
+  })
+  conditions.use(config)
+  const after = async (reports: object) => {
+    Object.assign(facts, reports)
+    conditions.changed([{ kind: 'sessions' }])
+    await advance(10_000)
+    return world.written.splice(0).join()
+  }
+  expect(await after({ waits: new Map([['a', 'WaitsForPodNetwork']]) })).toBe('True shop/s0')
+  expect(await after({ health: new Map([['a', { reason: 'ForwardingOff', effect: 'RanksLast' }]]) })).toBe('')
+  expect(await after({ waits: new Map() })).toBe('False shop/s0')
+})

@@ -1,7 +1,7 @@
 /** Which BGP peers get the routes of each Service. The controller reads sessions and endpoints only once there is a BGPPeer. */
 
 import type { Cluster } from '@clarion/cluster'
-import { believedSessions, type Configuration, createReach, nodesWithWaits, type Reach, type ServiceKey } from '@clarion/core'
+import { believedSessions, type Configuration, createReach, nodesAsReported, type Reach, type ServiceKey } from '@clarion/core'
 
 export interface Reaches {
   /** undefined: the reports of the speakers were not read yet. */
@@ -23,7 +23,7 @@ export function createReaches(cluster: Cluster, lbClass: string | undefined): Re
       if (config === undefined || !hasPeers()) return hadPeers
       cluster.followSessions?.()
       const { services, endpoints, speakers } = cluster.facts
-      const nodes = nodesWithWaits(cluster.facts)
+      const nodes = nodesAsReported(cluster.facts)
       const sessions = cluster.facts.sessions && believedSessions(cluster.facts.sessions, speakers)
       // Only speakers know --ignore-exclude-lb. One that obeys the label reports that it sends nothing.
       judge = sessions && createReach({ services, endpoints, nodes, config, lbClass, ignoreExcludeLB: true }, sessions)

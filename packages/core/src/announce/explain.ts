@@ -1,3 +1,4 @@
+import { type HealthByNode, isBootWait, type NodeHealth } from '../node-health.ts'
 import { type Announcement, listWanted } from './announce.ts'
 import type { OutOfTheRunning } from './candidates.ts'
 
@@ -11,16 +12,29 @@ export type Standing =
   | 'Returning' // it comes before the owner, and takes the address when it has been heard for long enough
   | 'WaitsForProxy' // it has just booted, and takes no address from a living node
   | 'WaitsForCNIAgent' // it has not forwarded since its boot, so it answers only if no other node can
+  | 'Unhealthy' // its health makes it rank last
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
   | OutOfTheRunning
 
-/** The node that has the address when all is calm. A cordoned node comes late, and one whose pods all terminate comes last. */
-export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>): string | undefined {
+/** A node that waits for its proxy keeps its rank, and only takes nothing from a living node. */
+const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect === 'RanksLast' && health.reason !== 'WaitsForProxy'
+
+/** The node that has the address when all is calm. Cordoned nodes come late, then those whose pods all terminate, and then unhealthy ones. */
+export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>, health?: HealthByNode): string | undefined {
   const { candidates, terminating } = announcement
   const wanted = new Set(listWanted(announcement))
   const living = candidates.filter((node) => alive.has(node))
-  return living.find((node) => wanted.has(node)) ?? living.find((node) => !terminating?.includes(node)) ?? living[0]
+  const healthy = living.filter((node) => !ranksLast(health?.get(node)))
+  const best = healthy.length > 0 ? healthy : living
+  return best.find((node) => wanted.has(node)) ?? best.find((node) => !terminating?.includes(node)) ?? best[0]
+}
+
+/** A speaker does not know the reasons of the other nodes, so the reader of its standings adds them. An owner answers all the same. */
+export function applyHealth(standing: string, { reason, effect }: NodeHealth): string {
+  const isStandby = standing === 'NotOwner' || standing === 'Returning'
+  if (!isStandby || effect !== 'RanksLast') return standing
+  return (isBootWait(reason) ? reason : 'Unhealthy') satisfies Standing
 }
 
 /** Every node with its standing: first the candidates in election order, then the others by name. `owner`: the node that answers; null: none does. */

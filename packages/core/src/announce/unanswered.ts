@@ -71,6 +71,7 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
     'it comes before the owner',
     'nothing: it takes the address when the owner has heard it for 90 s. If it does not: clarion doctor',
   ],
+  Unhealthy: ['the node is unhealthy, so it answers only if no healthy node can', 'see the reason and its fix: clarion doctor'],
   WaitsForProxy: HEALTH_WORDS.WaitsForProxy,
   WaitsForCNIAgent: HEALTH_WORDS.WaitsForCNIAgent,
   NoSpeaker: [

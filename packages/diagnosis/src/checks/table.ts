@@ -8,6 +8,7 @@ import { ifRead } from '../cluster/reading.ts'
 import { describeAccount, findConfigurationFaults, findHeldRelease, findMistakes, findNoPools } from './cluster/configuration.ts'
 import { checkWebhook, describeLeader, findBlockedMarking, findControllerFaults, findNoLeader } from './cluster/controller.ts'
 import { describeGossip, describeHeartbeats, findGossipOutsiders, findUnheard, findUnsteady } from './cluster/gossip.ts'
+import { findUnhealthyNodes, findWaitingSpeakers } from './cluster/health.ts'
 import { findLostPods } from './cluster/lost-pods.ts'
 import { listRemarks } from './cluster/remarks.ts'
 import { findIgnoredByRouter } from './cluster/routers.ts'
@@ -25,7 +26,6 @@ import {
 } from './cluster/services.ts'
 import { checkSessions, sumUpSessions } from './cluster/sessions.ts'
 import { describeCarriers, describeSpeakers, findNodeFaults, listUnasked } from './cluster/speakers.ts'
-import { findWaitingSpeakers } from './cluster/waits.ts'
 import { checkConnections } from './connections.ts'
 import { ok } from './finding.ts'
 import { checkGossipPorts } from './machine/gossip-port.ts'
@@ -69,6 +69,8 @@ const OF_SERVICES = {
 const hasDeadController: Explains = (_, { controllers, deadNodes, connection }) =>
   ifRead(controllers)?.flatMap(({ node }) => (deadNodes.has(node) && !connection.facts.nodes.get(node)?.notReady ? node : [])) ??
   []
+
+const ifIsolated: Explains = (finding, evidence) => finding.why === 'Isolated' && sameSubject(finding, evidence)
 
 export const CHECKS = defineChecks({
   account: { check: 'cluster', find: describeAccount, isLocal: true, headline: null },
@@ -139,6 +141,16 @@ export const CHECKS = defineChecks({
     needs: ['gossip-key', 'gossip'],
     otherwise: describeHeartbeats,
     headline: ['fault', counted('speaker misses heartbeats', 'speakers miss heartbeats')],
+  },
+  health: {
+    check: 'health',
+    find: findUnhealthyNodes,
+    causes: { lost: sameSubject, link: ifIsolated, 'gossip-key': ifIsolated, gossip: ifIsolated },
+    doubt: (names) => `A health check fails on ${names}.`,
+    headline: [
+      'fault',
+      (sick) => (sick.length === 1 ? `Node ${sick[0]?.name} is unhealthy` : `${sick.length} nodes are unhealthy`),
+    ],
   },
   unsteady: {
     check: 'heartbeats',

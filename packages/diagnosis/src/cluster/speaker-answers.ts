@@ -4,6 +4,8 @@
  */
 import {
   type AddressState,
+  HEALTH_EFFECTS,
+  HEALTH_REASONS,
   type OwnerState,
   type OwnersLine,
   type ServiceState,
@@ -40,6 +42,11 @@ const link = z.object({
 const addressState = z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })
 
 const losses = z.array(z.object({ node: z.string(), count: z.number() })).optional()
+/** A verdict of a later release is left out, so that the rest of the answer stays readable. */
+const health = z
+  .object({ reason: z.enum(HEALTH_REASONS), effect: z.enum(HEALTH_EFFECTS) })
+  .optional()
+  .catch(undefined)
 
 const speakerState: z.ZodType<SpeakerState> = z.object({
   ...said,
@@ -50,6 +57,7 @@ const speakerState: z.ZodType<SpeakerState> = z.object({
   heartbeatsFrom: some(z.string()).optional(),
   unheard: some(z.object({ node: z.string(), interface: z.string() })).optional(),
   losses,
+  health,
   slowInterfaces: z.array(z.object({ interface: z.string(), intervalMs: z.number(), why: z.string() })).optional(),
   routerNotAnswering: some(z.object({ address: z.string(), interface: z.string(), router: z.string() })).optional(),
   onFormerKey: z.array(z.string()).optional(),
@@ -78,6 +86,7 @@ const summary = z.object({
   members: z.array(z.string()).nullable(),
   lost: z.array(z.object({ node: z.string(), since: z.iso.datetime() })),
   losses,
+  health,
   movesSince: z.iso.datetime().nullable(),
 })
 const move = z.object({
@@ -140,11 +149,20 @@ export function findRivals(held: readonly AddressState[]): readonly string[] {
 }
 
 /** Gossip needs seconds to miss a node, so one whose heartbeats were lost and are not back is no member any more. */
-export function summarizeState({ node, version, missing, links, members, heartbeatsFrom, losses }: SpeakerState): SpeakerSummary {
+export function summarizeState({
+  node,
+  version,
+  missing,
+  links,
+  members,
+  heartbeatsFrom,
+  losses,
+  health,
+}: SpeakerState): SpeakerSummary {
   const isLost = (name: string) => heartbeatsFrom?.more === 0 && losses?.some((loss) => loss.node === name)
   const isComplete = members?.more === 0 && members.items.length > 0
   const known = isComplete ? [...members.items.filter((name) => !isLost(name)), ...(heartbeatsFrom?.items ?? [])] : null
-  return { node, version, missing, links: links.items, members: known, lost: [], movesSince: null }
+  return { node, version, missing, health, links: links.items, members: known, lost: [], movesSince: null }
 }
 
 export interface SpeakerStates {

@@ -6,7 +6,7 @@
  *     probes       packets from this machine, and a dry run   only `doctor` and `explain --connect` send them
  */
 
-import type { ServiceKey, ServiceView } from '@clarion/core'
+import type { HealthByNode, ServiceKey, ServiceView } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { ApiAnswer, ApiClient } from '@clarion/kube'
 import { askControllers, type ControllerState, leaderOf } from '../cluster/ask-controllers.ts'
@@ -35,6 +35,8 @@ export interface Evidence extends ClusterSurvey, Inspection, Probes {
   /** The one Service that is explained. */
   readonly focus: Reading<{ readonly view: ServiceView; readonly decided: Decided }>
   readonly deadNodes: ReadonlySet<string>
+  /** The verdicts of the speakers that are not lost. */
+  readonly health: HealthByNode
   readonly now: number
 }
 
@@ -82,7 +84,10 @@ export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED):
   const probes: Probes = { webhook: UNASKED, machine: UNASKED, sample: UNASKED }
   const { installation } = inspection
   const connection = isUnread(installation) ? survey.connection : { ...survey.connection, installation }
-  const present = { connection, states, deadNodes }
+  const health = new Map(
+    survey.speakers.nodes.flatMap((node) => (node.health && !lost.includes(node.name) ? [[node.name, node.health]] : [])),
+  )
+  const present = { connection, health, states, deadNodes }
   return { ...survey, ...inspection, ...probes, ...present, focus: UNASKED, includes: () => true, now: Date.now() }
 }
 

@@ -3,6 +3,7 @@
 import {
   answers,
   anybodyServes,
+  believedHealth,
   findUnsteadyNodes,
   isLeftToOthers,
   type ServiceKey,
@@ -133,9 +134,19 @@ function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]
   )
   const names = [...new Set([...ofPods, ...heard.keys()])].sort()
   const missed = findMissed(names, [...heard.values()])
+  const health = believedHealth(facts, states)
   return names.map((name) => {
     const { version = null, links = [], missing = [] } = heard.get(name) ?? {}
     const isLost = missed.has(name) && !heard.has(name) && !isReplaced(name, null, facts)
-    return { name, lost: isLost ? { since: null } : null, standIns: [], heardAt: null, version, links, missing }
+    return {
+      name,
+      lost: isLost ? { since: null } : null,
+      standIns: [],
+      heardAt: null,
+      health: health.get(name),
+      version,
+      links,
+      missing,
+    }
   })
 }

@@ -1,4 +1,4 @@
-import type { ClaimView, ServiceKey, ServiceView } from '@clarion/core'
+import { applyHealth, type ClaimView, describeHealth, type NodeHealth, type ServiceKey, type ServiceView } from '@clarion/core'
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import { whyNotYet } from '../checks/cluster/services.ts'
@@ -12,10 +12,11 @@ import { statusesOf } from '../cluster/statuses.ts'
 import { type Evidence, gatherEvidence, probeServices } from '../evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
-import { computedPart, reportedPart, withWaits } from '../reports/announcement-part.ts'
+import { computedPart, reportedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { decisionPart } from '../reports/decision-part.ts'
-import type { AnnouncementPart, Explanation, Reason } from '../reports/explanation.ts'
+import type { AnnouncementPart, CandidatePart, Explanation, Reason } from '../reports/explanation.ts'
+import { listHealthNotes } from '../reports/owners.ts'
 import { lacksSpeaker, RUN_SPEAKER } from '../reports/unannounced.ts'
 import { describeFault, judgeService, listAttempts, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
@@ -54,8 +55,10 @@ export async function explainService(
     options.known ?? gatherForService(key, connection, options),
   ])
   const found = runChecks({ ...evidence, focus: { view, decided } })
-  const layer2 = await nameCulprit(reported, view, connection, decided.config)
-  const routes = bgpPart(view, connection, decided)
+  const { health } = evidence
+  const candidates = reported.candidates.map((one) => showHealth(one, health.get(one.node)))
+  const layer2 = await nameCulprit({ ...reported, candidates }, view, connection, decided.config)
+  const routes = bgpPart(view, connection, decided, health)
   const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
@@ -70,6 +73,11 @@ export async function explainService(
     rivalRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
       ? { ...reason, remedy: rivalRemedy }
       : reason
+  const mayGetTraffic = new Set(
+    [...candidates.filter(({ rank }) => rank !== null), ...(bgp?.routes.filter(({ peer }) => peer !== null) ?? [])].map(
+      ({ node }) => node,
+    ),
+  )
   const parts = {
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
@@ -79,11 +87,19 @@ export async function explainService(
     bgp,
     notes: [
       ...notes.map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
+      ...listHealthNotes([...health].filter(([node]) => mayGetTraffic.has(node))),
       ...(part.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
     ],
   }
   const explanation = { verdict: judgeService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
   return options.connect ? withConnection(explanation, listAttempts(evidence, found)[0]) : explanation
+}
+
+function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): CandidatePart {
+  if (health === undefined) return candidate
+  const standing = applyHealth(candidate.standing, health)
+  const needsFix = standing === 'Owner' || standing !== candidate.standing
+  return needsFix ? { ...candidate, standing, remedy: describeHealth(health).remedy } : candidate
 }
 
 /** If a connection fails, the answers to ARP may show why. */
@@ -149,7 +165,7 @@ async function announcementOf(
   const reports = statusesOf(key, connection.facts)
   const reported = reportedPart(replies, reports, at)
   const part = 'silent' in reported ? computedPart(key, connection, decided, at) : reported
-  const candidates = withWaits(part.candidates, connection.facts).map((one) =>
+  const candidates = part.candidates.map((one) =>
     one.standing === 'NoSpeaker' && lacksSpeaker(one.node, connection.facts) ? { ...one, remedy: RUN_SPEAKER } : one,
   )
   return { ...part, candidates, notes: [...part.notes, ...('silent' in reported ? reported.silent : [])] }

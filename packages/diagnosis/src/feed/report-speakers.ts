@@ -1,5 +1,5 @@
 /** Makes one report of the followed speakers and the facts of the cluster. */
-import { type AddressMove, type AddressState, findUnsteadyNodes, readConfig } from '@clarion/core'
+import { type AddressMove, type AddressState, believedHealth, findUnsteadyNodes, readConfig } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { judgeable } from '../cluster/decide.ts'
 import { findRivals, nameSome } from '../cluster/speaker-answers.ts'
@@ -26,6 +26,10 @@ export function reportSpeakers(
   const holders = findHolders([...heard.values()], missed)
   const standIns = Map.groupBy([...holders.values()].flat(), ({ standsInFor }) => standsInFor)
   const heardAt = new Map(followed.map((one) => [one.testimony?.speaker.node ?? one.from, one.heardAt]))
+  const health = believedHealth(
+    connection.facts,
+    Array.from(heard.values(), ({ speaker }) => speaker),
+  )
   const nodes = names.map((name): NodeReport => {
     const since = missed.get(name)
     const isLost = since !== undefined && !standIns.has(name) && !isReplaced(name, since, connection.facts)
@@ -36,6 +40,7 @@ export function reportSpeakers(
       lost: isLost ? { since } : null,
       standIns: neighbours,
       heardAt: stamp(heardAt.get(name)),
+      health: health.get(name),
       version,
       links,
       missing,

@@ -1,5 +1,5 @@
 /** Joins the reports of all speakers. Times are RFC 3339 by the clock of this machine. */
-import type { AddressMove, LinkState, NodeLosses } from '@clarion/core'
+import type { AddressMove, LinkState, NodeHealth, NodeLosses } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../reports/owners.ts'
 import type { PeerSession } from '../reports/peers.ts'
@@ -38,6 +38,8 @@ export interface NodeReport {
   /** The nodes that answer with its MAC while its speaker restarts. */
   readonly standIns: readonly string[]
   readonly heardAt: string | null
+  /** Its speaker's verdict. A healthy node has none. */
+  readonly health?: NodeHealth | undefined
   /** This field and the following ones are null or empty while its speaker is not heard. */
   readonly version: string | null
   readonly links: readonly LinkState[]

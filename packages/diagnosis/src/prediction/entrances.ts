@@ -2,11 +2,10 @@
 import {
   announce,
   answers,
-  applyWait,
   type BgpPeerView,
-  believedWaits,
   expectedOwner,
   NO_BGP,
+  nodesAsReported,
   type Routed,
   routeService,
   type ServiceView,
@@ -42,16 +41,12 @@ export function findEntrances(site: Site, view: ServiceView): readonly Entrance[
   return [enterByLayer2(asIf, view), enterByBgp(asIf, view)].flatMap((one) => (one?.used.length ? one : []))
 }
 
-function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceView): Entrance | undefined {
+function enterByLayer2({ facts, speakers, connection, health }: Site, { key }: ServiceView): Entrance | undefined {
   const announcement = announce(facts, key, rank)
   if ('why' in announcement) return undefined
   const eligible = announcement.candidates.filter((node) => speakers.has(node))
-  const waits = believedWaits(connection.facts)
-  const elect = (dead?: string) => {
-    const living = eligible.filter((node) => node !== dead)
-    const forwarding = living.filter((node) => waits.get(node) !== 'WaitsForCNIAgent')
-    return [expectedOwner(announcement, new Set(forwarding.length > 0 ? forwarding : living)) ?? []].flat()
-  }
+  const elect = (dead?: string) =>
+    [expectedOwner(announcement, new Set(eligible.filter((node) => node !== dead)), health) ?? []].flat()
   const reported = statusesOf(key, connection.facts).filter((status) => answers(status) && eligible.includes(status.node))
   const used = reported.length > 0 ? reported.map(({ node }) => node) : elect()
   return {
@@ -77,8 +72,7 @@ function enterByLayer2({ facts, speakers, connection }: Site, { key }: ServiceVi
 function enterByBgp(site: Site, { key }: ServiceView): Entrance {
   const { facts, speakers, connection } = site
   const { sessions = new Map() } = connection.facts
-  const waits = believedWaits(connection.facts)
-  const nodes = Array.from(facts.nodes.values(), (node) => applyWait(node, waits.get(node.name)))
+  const nodes = [...nodesAsReported(connection.facts, site.health).values()]
   const senders = nodes.flatMap((node) => {
     const speaker = speakers.get(node.name)
     const routed = speaker && readSwitch(speaker, 'bgp', 'CLARION_BGP') !== false ? routeService(facts, key, node) : undefined

@@ -1,5 +1,5 @@
 /** The cluster as a prediction sees it: the facts of the speakers' rules, the installed flags, and the control plane. */
-import { type AnnounceFacts, type Configuration, stoppedSpeakers } from '@clarion/core'
+import { type AnnounceFacts, believedHealth, type Configuration, type HealthByNode, stoppedSpeakers } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { toAnnounceFacts } from '../cluster/decide.ts'
 import type { InstalledProgram } from '../cluster/installation.ts'
@@ -11,6 +11,7 @@ const ETCD_LABEL = 'node-role.kubernetes.io/etcd'
 export interface Site {
   readonly connection: ClusterConnection
   readonly facts: AnnounceFacts
+  readonly health: HealthByNode
   readonly backends: Backends
   /** The running speakers on ready nodes, by node. */
   readonly speakers: ReadonlyMap<string, InstalledProgram>
@@ -38,6 +39,7 @@ export function describeSite(
   return {
     connection,
     facts: toAnnounceFacts(connection, config),
+    health: believedHealth(connection.facts),
     backends,
     speakers: new Map(speakers.map((speaker) => [speaker.node, speaker])),
     controllers: living.filter(({ role }) => role === 'controller'),

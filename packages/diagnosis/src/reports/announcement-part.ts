@@ -5,7 +5,8 @@ import {
   type AnnouncingNode,
   announce,
   answers,
-  believedWaits,
+  believedHealth,
+  expectedOwner,
   explain,
   type MachineState,
   type OwnerState,
@@ -74,17 +75,6 @@ export function reportedPart(
     ),
     notes: [...conflictNotes(states), ...others, ...notes],
   }
-}
-
-/** No speaker knows that another one waits after a boot. The owner keeps its standing, because it answers all the same. */
-export function withWaits(candidates: readonly CandidatePart[], facts: ClusterFacts): readonly CandidatePart[] {
-  const waits = believedWaits(facts)
-  return candidates.map((one) => {
-    const wait = waits.get(one.node)
-    if (wait === undefined || wait === 'WaitsForPodNetwork') return one
-    if (one.standing === 'Owner') return { ...one, remedy: standingRemedy(wait) }
-    return ['NotOwner', 'Returning'].includes(one.standing) ? { ...one, standing: wait, remedy: standingRemedy(wait) } : one
-  })
 }
 
 /** The nodes that clients of none of the Service's addresses reach. */
@@ -195,7 +185,7 @@ export function computedPart(
   const rankOf = new Map(decided.candidates.map((node, i) => [node, i + 1]))
   // The election says who should answer. The statuses say who does, as for `clarion owners`.
   const written = writtenOwners(key, facts)
-  const candidates = explain(decided, alive, written[0]?.node).map(
+  const candidates = explain(decided, alive, written[0]?.node ?? expectedOwner(decided, alive, believedHealth(facts))).map(
     ({ node, standing }): CandidatePart => ({ node, standing, rank: rankOf.get(node) ?? null, remedy: standingRemedy(standing) }),
   )
   const owner = candidates.find(({ standing }) => standing === 'Owner')?.node ?? null

@@ -1,21 +1,22 @@
 /** Which node sends the routes of a Service to which peer: the speakers' own rules, joined with the sessions that they report. */
 import {
   type AnnounceFacts,
+  believedHealth,
   believedSessions,
   believedWaits,
   bgpWords,
   coverage,
   createReach,
+  describeHealth,
   lacksHostRoute,
   type NodeView,
-  nodesWithWaits,
+  nodesAsReported,
   peersInCondition,
   poolOfAll,
   routeService,
   type ServiceKey,
   type ServiceView,
   type Sessions,
-  type SpeakerWait,
   whyNotSent,
   whyUnsentInCondition,
 } from '@clarion/core'
@@ -29,6 +30,7 @@ export function bgpPart(
   view: ServiceView,
   connection: ClusterConnection,
   { config, bgpFaults }: Pick<Decided, 'config' | 'bgpFaults'>,
+  health = believedHealth(connection.facts),
 ): BgpPart | undefined {
   const { facts, unread } = connection
   const sessions = facts.sessions && believedSessions(facts.sessions, facts.speakers)
@@ -37,9 +39,13 @@ export function bgpPart(
   const isBlind = sessions === undefined || unread.has('Node') || unread.has('EndpointSlice')
   if (config === undefined || covered?.by !== 'OnlyBGP' || isBlind) return readCondition(view)
   // A speaker that obeys the exclude label reports that it sends nothing.
-  const known = { ...toAnnounceFacts(connection, config), nodes: nodesWithWaits(facts), ignoreExcludeLB: true }
+  const known = { ...toAnnounceFacts(connection, config), nodes: nodesAsReported(facts, health), ignoreExcludeLB: true }
   const reach = createReach(known, sessions)(view.key)
   const waits = believedWaits(facts)
+  const adviseOn = ({ name }: NodeView): string => {
+    const [verdict, wait] = [health.get(name), waits.get(name)]
+    return verdict ? describeHealth(verdict).remedy : wait ? bgpWords(wait).remedy : ''
+  }
   const sorted = [...known.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
   const refusing = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))
   const verdict = 'sentTo' in reach ? { sentTo: reach.sentTo, no: null } : { sentTo: [], no: reasonOf(reach.why) }
@@ -50,9 +56,7 @@ export function bgpPart(
     warning: view.onlyLocalEndpoints ? findStrayTraffic(view, known) : null,
     advertisements: covered.advertisements,
     routes: sorted.flatMap((node) =>
-      refusing.has(node.name)
-        ? noRoutes(node, 'BGPConfigRefused')
-        : routesOf(view.key, node, known, sessions, waits.get(node.name)),
+      refusing.has(node.name) ? noRoutes(node, 'BGPConfigRefused') : routesOf(view.key, node, known, sessions, adviseOn(node)),
     ),
   }
 }
@@ -85,7 +89,7 @@ function routesOf(
   node: NodeView,
   facts: AnnounceFacts,
   sessions: Sessions,
-  wait: SpeakerWait | undefined,
+  remedyOfNode: string,
 ): readonly RoutePart[] {
   const routed = routeService(facts, key, node)
   if ('why' in routed) return noRoutes(node, routed.why)
@@ -93,7 +97,6 @@ function routesOf(
     const offers = routed.offers.filter(({ peers }) => peers.includes(peer))
     const why = whyNotSent(routed, peer, node, sessions)
     const standing = why ?? (offers.every(({ lowered }) => lowered) ? 'SentLowered' : 'Sent')
-    const cause = why ?? wait
     const prefixes = [...new Set(offers.map(({ prefix }) => prefix))]
     const gateways = sessions.get(node.name)?.find((report) => report.peer === peer)?.gateways
     return {
@@ -102,7 +105,7 @@ function routesOf(
       ...(gateways && { gateways }),
       prefixes,
       standing,
-      remedy: cause === undefined ? '' : bgpWords(cause).remedy,
+      remedy: why === undefined ? remedyOfNode : bgpWords(why).remedy,
     }
   })
 }

@@ -121,7 +121,12 @@ export interface RoutePart {
   readonly remedy: string
 }
 
-const STANDINGS: Readonly<Record<string, string>> = { Owner: 'announces it', NotOwner: 'standby', Cordoned: 'cordoned' }
+const STANDINGS: Readonly<Record<string, string>> = {
+  Owner: 'announces it',
+  NotOwner: 'standby',
+  Cordoned: 'cordoned',
+  Unhealthy: 'unhealthy',
+}
 
 /** The node that the rules elect may not announce, for example because its speaker is down. */
 export function describeStanding({ node, standing }: CandidatePart, { from, owners }: AnnouncementPart): string {
@@ -133,6 +138,7 @@ export function describeStanding({ node, standing }: CandidatePart, { from, owne
 export function describeTakeover({ because, member }: Pick<OwnerPart, 'because' | 'member'>): string | undefined {
   const causes: Readonly<Record<string, string>> = {
     MemberLost: `since ${member} was lost`,
+    HolderUnhealthy: `since ${member} became unhealthy`,
     MemberLeft: `since ${member} left`,
     MemberJoined: `since ${member} joined`,
     StandsIn: `while the speaker of ${member} restarts`,

@@ -1,7 +1,11 @@
 /** The node that answers for each address: from the speakers, else from their ServiceL2Status objects. `-o json` prints it. */
 import {
   type AddressState,
+  believedHealth,
+  describeHealth,
+  isBootWait,
   type LinkState,
+  type NodeHealth,
   peersInCondition,
   type ServiceView,
   type SpeakerState,
@@ -9,7 +13,7 @@ import {
 } from '@clarion/core'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
 import { isHandled } from '../cluster/decide.ts'
-import { indexAnswering, readStates, silenceNotes, summarizeState } from '../cluster/speaker-answers.ts'
+import { indexAnswering, nameSome, readStates, silenceNotes, summarizeState } from '../cluster/speaker-answers.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import { findMissed, type MissedNodes, trustsStatus } from '../cluster/weigh-testimonies.ts'
 
@@ -40,7 +44,11 @@ export interface OwnerReport {
 
 export async function ownerReports(connection: ClusterConnection, at: string): Promise<OwnerReports> {
   const { states, silent } = readStates(await connection.ask('/state'))
-  const notes = [...states.flatMap(complaints), ...silenceNotes(silent)]
+  const notes = [
+    ...listHealthNotes(believedHealth(connection.facts, states)),
+    ...states.flatMap(complaints),
+    ...silenceNotes(silent),
+  ]
   const { name, client, facts } = connection
   const owners = reportOwners(connection, states).filter((owner) => isInScope(owner, connection))
   const isUnknown = client === undefined && states.length === 0 && facts.speakers.size === 0
@@ -124,6 +132,19 @@ function ownersOf(
 function complaints({ node, missing, links, addresses }: SpeakerState): readonly string[] {
   const unnamed = addresses.more > 0 ? [`${node} holds ${addresses.more} more addresses than it names`] : []
   return [...describeTroubles(node, missing, links.items), ...unnamed]
+}
+
+/** Nodes with the same verdict share a note. */
+export function listHealthNotes(byNode: Iterable<readonly [string, NodeHealth]>): readonly string[] {
+  const alike = Map.groupBy(
+    byNode,
+    ([, health]) =>
+      `${isBootWait(health.reason) ? 'waiting' : 'unhealthy'} (${health.reason}): ${describeHealth(health).message}`,
+  )
+  return Array.from(
+    alike,
+    ([words, some]) => `${nameSome(some.map(([node]) => node).sort())} ${some.length === 1 ? 'is' : 'are'} ${words}`,
+  )
 }
 
 export function describeTroubles(node: string, missing: readonly string[], links: readonly LinkState[]): readonly string[] {

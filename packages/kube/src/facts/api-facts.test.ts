@@ -22,3 +22,28 @@ test('the facts lack a pool that was never readable', () => {
   })
   expect(complete).toEqual([false, true, true])
 })
+
+test('a wait or a verdict is read although no session changes', () => {
+  let changes = 0
+  const facts = new ApiFacts({
+    namespace: 'metallb-system',
+    changed: () => changes++,
+    emptied: nothing,
+    newService: nothing,
+    lookUp: undefined,
+  })
+  const waiting = { type: 'clarion.dev/Waiting', status: 'True', reason: 'WaitsForPodNetwork', message: '' }
+  const sick = { type: 'clarion.dev/NodeUnhealthy', status: 'True', reason: 'ForwardingOff', message: 'RanksLast: off' }
+  const labels = { 'metallb.io/component-type': 'speaker', 'metallb.io/node-name': 'n1' }
+  const seen = [[], [waiting], [waiting, sick], []].map((conditions, i) => {
+    changes = 0
+    const metadata = { namespace: 'metallb-system', name: 'speaker-n1', uid: 'u', resourceVersion: `${i + 1}`, labels }
+    facts.stores.ConfigurationState.put({ metadata, status: { conditions } })
+    return [facts.waits.get('n1'), facts.health.get('n1')?.reason, changes]
+  })
+  expect(seen.slice(1)).toEqual([
+    ['WaitsForPodNetwork', undefined, 1],
+    ['WaitsForPodNetwork', 'ForwardingOff', 1],
+    [undefined, undefined, 1],
+  ])
+})

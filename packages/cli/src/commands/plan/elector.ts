@@ -4,10 +4,12 @@ import type { ClusterFacts } from '@clarion/cluster'
 import {
   type Announcement,
   announce,
+  believedHealth,
   bgpWords,
   type Configuration,
   coverage,
   expectedOwner,
+  type HealthByNode,
   poolOfAll,
   routeService,
   type ServiceKey,
@@ -45,9 +47,10 @@ type Facts = Parameters<typeof announce>[0]
 export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: InForce, options: ElectorOptions): Elector {
   const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: asIfServed(cluster), config }
   const alive = new Set([...cluster.speakers.values()].map(({ node }) => node))
+  const health = believedHealth(cluster)
   return (key) => {
     const decided = announce(facts, key, rank)
-    const { node, no } = electOnLan(facts, decided, alive)
+    const { node, no } = electOnLan(facts, decided, alive, health)
     const onLan = { node, advertisements: 'why' in decided ? [] : decided.advertisements }
     if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
@@ -61,12 +64,13 @@ function electOnLan(
   facts: Facts,
   decided: ReturnType<typeof announce>,
   alive: ReadonlySet<string>,
+  health: HealthByNode,
 ): Pick<Announced, 'node' | 'no'> {
   const no = unanswered(decided, alive) ?? null
   if ('why' in decided) return { node: null, no }
   if (facts.nodes.size === 0) return { node: null, no: null }
   if (decided.candidates.length === 0) return { node: null, no: no && { ...no, why: 'NoCandidate' } }
-  return { node: expectedOwner(decided, alive.size === 0 ? new Set(decided.candidates) : alive) ?? null, no: null }
+  return { node: expectedOwner(decided, alive.size === 0 ? new Set(decided.candidates) : alive, health) ?? null, no: null }
 }
 
 function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): boolean {

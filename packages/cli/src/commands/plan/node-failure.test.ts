@@ -233,7 +233,11 @@ describe('the worst loss of a node', () => {
     ['n2', 'n1', 'n3'],
   ])('%s reports that it owns the IP, and %s waits for its CNI, so %s takes over', async (owner, waiting, next) => {
     const announced = new Map([['shop/web', [{ node: owner, interfaces: [] }, { node: next }]]])
-    const setting = { spec: LOCAL, pods: all, reported: { announced, waits: new Map([[waiting, 'WaitsForCNIAgent']]) } }
+    const setting = {
+      spec: LOCAL,
+      pods: all,
+      reported: { announced, health: new Map([[waiting, { reason: 'WaitsForCNIAgent', effect: 'RanksLast' }]]) },
+    }
     expect((await plan(setting, owner)).why).toBe(`${next} takes the IP`)
     expect((await plan(setting, next)).outcome).toBe('Unaffected')
   })

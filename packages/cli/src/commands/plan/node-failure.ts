@@ -1,9 +1,11 @@
 /** `clarion plan --node-failure`: one row for each Service, and the fixes below the table. */
 
+import { believedHealth } from '@clarion/core'
 import {
   ACCEPTED_SECONDS,
   type ClusterConnection,
   describeOutage,
+  listHealthNotes,
   type NodeFailure,
   predictNodeFailures,
 } from '@clarion/diagnosis'
@@ -34,12 +36,13 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
   const views = [...facts.services.values()].sort((a, b) => a.key.localeCompare(b.key))
   const services = await predictNodeFailures(connection, views, node)
   const code = options.strict && services.some(isLong) ? 1 : 0
-  return { value: { node: node ?? null, services }, text: (paint) => renderNodeFailures(services, paint), code }
+  const notes = listHealthNotes(believedHealth(facts))
+  return { value: { node: node ?? null, services, notes }, text: (paint) => renderNodeFailures(services, notes, paint), code }
 }
 
 const isLong = ({ seconds }: NodeFailure): boolean => seconds > ACCEPTED_SECONDS
 
-function renderNodeFailures(failures: readonly NodeFailure[], paint: Paint): string {
+function renderNodeFailures(failures: readonly NodeFailure[], notes: readonly string[], paint: Paint): string {
   if (failures.length === 0) return 'No Service of type LoadBalancer belongs to this installation.'
   const remedies = [...new Set(failures.flatMap(({ remedy }) => remedy ?? []))]
   const rows = failures.map((one) => [
@@ -52,6 +55,7 @@ function renderNodeFailures(failures: readonly NodeFailure[], paint: Paint): str
   return [
     table(['SERVICE', 'DEAD NODE', 'CLIENTS SEE', 'WHY', 'FIX'], rows),
     ...(remedies.length > 0 ? [...remedies.map((remedy, i) => `Fix ${i + 1}: ${remedy}`), ''] : []),
+    ...notes.map((note) => `${note}.`),
     ...ASSUMED,
   ].join('\n')
 }

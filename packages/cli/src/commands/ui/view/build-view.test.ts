@@ -79,6 +79,13 @@ const view = async (...args: Parameters<typeof survey>): Promise<View> => buildV
 test.each<[level: string, title: string, text: string, manifests: string, said: Partial<SpeakersReport>]>([
   ['well', 'No Service asks for an address', '"free":256', POOL, {}],
   ['bad', '1 node is lost again and again.', 'steady', SERVED, { owners, unsteady: [{ node: 'n1', count: 4 }] }],
+  [
+    'bad',
+    'Node n1 is unhealthy.',
+    '"trouble":"forwarding off"',
+    SERVED,
+    { owners, nodes: [{ ...N1, health: { reason: 'ForwardingOff', effect: 'RanksLast' } }] },
+  ],
   ['bad', '1 Service has no ready pod.', 'check the selector', POOL + WEB, {}],
   ['well', 'The only Service is announced', '"isBad":false', SERVED, { owners, sessions: [down('PeerDormant')] }],
   ['well', 'The only Service is announced', '"count":0', SERVED, { owners: [{ ...OWNER, node: null, from: 'bgp' }] }],

@@ -7,6 +7,7 @@ import {
   explainService,
   isFaulty,
   joinEvidence,
+  listHealthNotes,
   listReservedFor,
   type OwnerPart,
   type PeerSession,
@@ -179,6 +180,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
       ...(connection.facts.nodes.get(name)?.unschedulable
         ? ['It is cordoned, so it announces only what no other node can.']
         : []),
+      ...listHealthNotes(node?.health ? [[name, node.health]] : []).map((note) => `${note}.`),
       node?.version ? `Its speaker has version ${node.version}.` : 'This page does not hear its speaker.',
     ],
     tables: [

@@ -25,6 +25,8 @@ function describeCause({ because, from, to }: Move): string {
   switch (because) {
     case 'MemberLost':
       return `${nameNodes(from)} was lost`
+    case 'HolderUnhealthy':
+      return `${nameNodes(from)} was unhealthy`
     case 'MemberLeft':
       return `${nameNodes(from)} left, as planned`
     case 'BetterCandidate':
