@@ -4,7 +4,7 @@ import { before, describe, test } from 'node:test'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { advertisement, endpoints, pool, service } from './row.ts'
-import { testRows } from './table.ts'
+import { record, testRows } from './table.ts'
 
 const RANGE = '198.18.0.0/24'
 const EVERY_FIFTH = `ip daddr { ${Array.from({ length: 40 }, (_, i) => `198.18.0.${5 * i + 1}`)} }`
@@ -42,7 +42,7 @@ describe('clarion doctor with 200 Services', { skip: whyNoLan() ?? false }, () =
       const begun = performance.now()
       const { printed } = await site.clarion('lan', 'doctor')
       const seconds = (performance.now() - begun) / 1_000
-      t.diagnostic(`${seconds.toFixed(1)} s\n${printed}`)
+      record(`# ${name}\n${printed}`)
       assert.match(printed, says)
       assert.ok(printed.split('\n').length <= 24 && seconds < 45)
     })

@@ -34,7 +34,7 @@ function judgeVerdict({ is, says, onLaptop = says, service = 'web' }: Row, place
   else assert.doesNotMatch(lastLine, / down: /)
 }
 
-function record(text: string): void {
+export function record(text: string): void {
   if (process.env.CLARION_TRANSCRIPT) appendFileSync(process.env.CLARION_TRANSCRIPT, `${text}\n\n`)
 }
 

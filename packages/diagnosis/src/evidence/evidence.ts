@@ -163,7 +163,7 @@ export interface ProbeOptions {
 
 /** Tries the announced Services, or those with the named addresses. Each pool gets its turn, because pools fail as a whole. */
 export async function probeServices(
-  { services, connection, states, speakers, allocation: { config } }: Evidence,
+  { services, connection, states, speakers, deadNodes, health, allocation: { config } }: Evidence,
   named: readonly Ip[],
   { port, memory = new TrialMemory(), isLast = true, onProgress }: ProbeOptions,
 ): Promise<Sample> {
@@ -174,7 +174,9 @@ export async function probeServices(
     .flatMap((ofPool) => [...ofPool.entries()])
     .sort(([a], [b]) => a - b)
     .map(([, view]) => view)
-  const site = config && describeSite(connection, config, assumeBackends(connection.facts))
+  // A node that has only lost the API server is not ready, and yet keeps its IPs.
+  const living = new Set(connection.facts.nodes.keys().filter((node) => !deadNodes.has(node)))
+  const site = config && { ...describeSite(connection, config, assumeBackends(connection.facts), living), health }
   const knowledge = { states, owners: speakers.owners, port, site, onProgress }
   const trials = await memory.tryDue(inTurn.slice(0, MOST_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
   return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }

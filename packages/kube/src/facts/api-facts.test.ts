@@ -38,7 +38,10 @@ test('a wait or a verdict is read although no session changes', () => {
   const seen = [[], [waiting], [waiting, sick], []].map((conditions, i) => {
     changes = 0
     const metadata = { namespace: 'metallb-system', name: 'speaker-n1', uid: 'u', resourceVersion: `${i + 1}`, labels }
-    facts.stores.ConfigurationState.put({ metadata, status: { conditions } })
+    facts.stores.ConfigurationState.put({
+      metadata,
+      status: { conditions: conditions.map((one) => ({ ...one, lastTransitionTime: '2026-05-01T10:00:00Z' })) },
+    })
     return [facts.waits.get('n1'), facts.health.get('n1')?.reason, changes]
   })
   expect(seen.slice(1)).toEqual([

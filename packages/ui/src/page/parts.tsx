@@ -47,7 +47,7 @@ export function Rows({ title, rows, more = 0, rest, head, labels, moreAt = rest 
         )}
         <tbody>
           {rows.map((cells) => (
-            <tr key={`${cells[0]?.text} ${cells[1]?.text}`}>
+            <tr key={`${cells[0]?.text} ${cells[1]?.text} ${cells[2]?.text}`}>
               {cells.map((cell, column) => (
                 <td key={column} class={cell.after && 'followed'} data-label={labels?.[column]}>
                   <Text {...cell} />

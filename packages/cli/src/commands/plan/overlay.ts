@@ -14,7 +14,7 @@ export function overlay(
   prune: boolean,
   written: ReadonlyMap<ServiceKey, WrittenFamilies> = new Map(),
 ): ClusterFacts {
-  const { claims, speakers, announced, gossipSecret } = cluster
+  const { claims, speakers, announced, gossipSecret, health } = cluster
   const services = new Map(cluster.services)
   // After all existing ones: younger Services wait behind older ones.
   const newest = [...services.values(), ...cluster.reservations.values()].reduce((max, { created }) => Math.max(max, created), 0)
@@ -28,6 +28,7 @@ export function overlay(
   return {
     services,
     claims,
+    ...(health && { health }),
     speakers,
     announced,
     gossipSecret,

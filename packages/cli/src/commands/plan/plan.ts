@@ -47,7 +47,7 @@ interface Manifests extends FoundObjects {
 }
 
 /** A cluster that runs MetalLB does not have Clarion's kinds yet. */
-const KINDS_TO_READ = { also: BGP_KINDS, mayMiss: ['AddressClaim'] } as const
+const KINDS_TO_READ = { also: [...BGP_KINDS, 'ConfigurationState'], mayMiss: ['AddressClaim'] } as const
 
 export async function planManifests(given: PlanOptions): Promise<PlanReport> {
   const { filename, prune, offline, cluster } = given

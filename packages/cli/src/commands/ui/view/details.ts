@@ -149,6 +149,7 @@ function tabulateExplanation(
       one.node === null ? bad('nobody') : link('node', one.node),
       describeHolding(one),
     ]),
+    ...backends,
     tabulate('Who may announce it, in this order', candidates, (one) => [
       link('node', one.node),
       plain(describeStanding(one, announcement)),
@@ -160,7 +161,6 @@ function tabulateExplanation(
       remedy === '' ? code(prefixes.join(', ')) : soft(remedy),
     ]),
     tabulate('Sent by BGP to', bgp?.sentTo ?? [], (peer) => [link('peer', peer)]),
-    ...backends,
     tabulate('Advertisements', [...advertisements, ...(bgp?.advertisements ?? [])], (name) => [plain(name)]),
   ]
 }
