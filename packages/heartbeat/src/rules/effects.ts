@@ -32,8 +32,8 @@ export type HeartbeatEffect =
   | { readonly do: 'probe-gateway'; readonly link: number }
   /** `isAnonymous`: the sender is 0.0.0.0. */
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac; readonly isAnonymous: boolean }
-  /** switch-cache.ts explains these two. A greeting has this node's own address, and a test that of a living member. */
-  | { readonly do: 'greet'; readonly link: number; readonly ip: Ip }
+  /** switch-cache.ts explains these two. A test asks for the address of a living member. */
+  | { readonly do: 'greet'; readonly link: number }
   | {
       readonly do: 'test-switch'
       readonly test: 'decoy' | 'anonymous'

@@ -11,7 +11,7 @@ import { SwitchCache } from './switch-cache.ts'
 function begin(address = '192.0.2.11') {
   const link = {
     index: 1,
-    facts: { index: 1, carrier: true, address: address as Ip },
+    facts: { index: 1, carrier: true, hasGateway: true, address: address as Ip },
     members: new Members({ node: 'a', linkIndex: 1 }),
   }
   const lan = { nodes: ['b', 'c'], greeting: ['b', 'c'], answers: (_test: string, _node: string) => false }
@@ -98,4 +98,11 @@ test('a link without IPv4 sends no test', () => {
   const { pass, lan, sent } = begin('fe80::11')
   lan.greeting = []
   expect([pass(60_000), sent]).toEqual(['Unknown', []])
+})
+
+test('without a gateway nobody can greet, so the decoys end', () => {
+  const { pass, lan, link, count } = begin()
+  lan.greeting = []
+  link.facts.hasGateway = false
+  expect([pass(300_000), count('decoy')]).toEqual(['Unknown', 3])
 })

@@ -4,7 +4,7 @@
  * solicitation to all hosts.
  *
  *     test        the frame                                                    shows
- *     greeting    this node announces its own address, to the speakers only    to its receivers, that no leaf keeps announcements back
+ *     greeting    a request for the gateway, sent to the speakers' group       to its receivers, that no leaf keeps requests back
  *     decoy       a request for a living node, sent to a MAC that nobody has   if it is answered, a cache that would answer for a dead node
  *     anonymous   behind such a cache, a request to that node from 0.0.0.0     if it is answered, that no filter drops this form
  */
@@ -22,7 +22,7 @@ import {
 
 export type SwitchTest = 'greeting' | 'decoy' | 'anonymous'
 
-/** Unknown: the link has no IPv4 or no other speaker, a speaker is older than 0.10, or a leaf keeps only broadcasts back. */
+/** Unknown: the link has no IPv4 gateway or no other speaker, a speaker is older than 0.10, or a leaf keeps only broadcasts back. */
 export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 
 /** One answer may be that of the node itself, to a request that our kernel has sent at the same moment. */
@@ -100,7 +100,7 @@ export class SwitchCache {
     this.#wasPlain = this.kindAt(now) === 'Plain'
     this.#round = { at: now, pauseMs: Math.min(BACKOFF * this.#round.pauseMs, SWITCH_TESTS_EVERY_MS) }
     this.#requestAt = now + BETWEEN_SWITCH_TESTS_MS
-    this.#common.emit({ do: 'greet', link, ip: facts.address })
+    this.#common.emit({ do: 'greet', link })
   }
 
   get #isCaching(): boolean {
@@ -116,7 +116,8 @@ export class SwitchCache {
     if (test === 'decoy' && cached === undefined) this.#answeredDecoys = 0
     const living = this.#listOthers().filter((member) => !isOverdue(member, now))
     const suspects = living.filter((member) => (cached === undefined ? !this.#hasGreeted(member, now) : member === cached))
-    const hasReason = this.#sent[test] < MOST_TESTS[test] || (test === 'decoy' && suspects.length > 0)
+    const isSuspicious = suspects.length > 0 && (cached !== undefined || this.#link.facts.hasGateway === true)
+    const hasReason = this.#sent[test] < MOST_TESTS[test] || (test === 'decoy' && isSuspicious)
     if (this.#passesAnonymous || !hasReason) return
     // Each speaker begins with another member, so that no port has to answer many.
     const targets = (suspects.length > 0 ? suspects : living).toSorted((a, b) => (a.node < b.node ? -1 : 1))

@@ -39,7 +39,8 @@ export interface LinkProbe {
   /** It costs some ten microseconds. */
   countFrames(linkIndex: number): void
   askGateway(linkIndex: number): void
-  greet(linkIndex: number, own: Ip): void
+  /** Sends the ARP request for the gateway to the group. */
+  greet(linkIndex: number): void
   testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
   /** `isAnonymous`: the request has 0.0.0.0 as its sender. */
   askNode(linkIndex: number, ip: Ip, mac: Mac, isAnonymous?: boolean): void
@@ -138,9 +139,10 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       const asked = probed.get(index)
       asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
     },
-    greet(index, own) {
+    greet(index) {
       const asked = probed.get(index)
-      asked?.tests.greet(asked.link, own)
+      const gateway = asked && gatewayOf(asked.link)
+      if (gateway !== undefined && familyOf(gateway) === 'ipv4') asked?.gateway?.ask(asked.link, options.group)
     },
     testSwitch(index, test, ip, mac) {
       const asked = probed.get(index)

@@ -1,8 +1,7 @@
 /** The frames that show whether a link's switch answers from a cache. The rules of @clarion/heartbeat decide when they are sent, and what follows. */
 import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
 import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
-import { announcement } from '../rules/index.ts'
-import { decodeArpFrame, encodeArpFrame } from '../wire/index.ts'
+import { decodeArpFrame } from '../wire/index.ts'
 import { type Answer, canAsk, openNeighbour } from './neighbour.ts'
 
 /** A kernel ignores a request to this MAC, which is reserved for documentation (RFC 9542 §2.1.4). */
@@ -38,10 +37,6 @@ export class SwitchTests {
     })
     this.#greetings.join(group)
     this.#greetings.match({ offsets: [0], width: 4, set: [macBytes(group).subarray(0, 4)] })
-  }
-
-  greet({ mac }: Link, own: Ip): void {
-    this.#greetings.send(encodeArpFrame({ ...announcement('request', own, mac), destination: this.#options.group }))
   }
 
   request(test: 'decoy' | 'anonymous', link: Link, ip: Ip, mac: Mac): void {

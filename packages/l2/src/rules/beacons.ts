@@ -42,7 +42,7 @@ export interface RouterFacts {
   routerOf(link: string, address: Ip): Ip | undefined
   /** The router gets a request from this address only if it has fewer entries because of this node. */
   mostEntries(link: string, address: Ip): number
-  /** No leaf keeps announcements back between the nodes of the link. */
+  /** No leaf with a cache lies between the nodes of the link. */
   readonly isPlain?: ((link: string) => boolean) | undefined
 }
 

@@ -128,7 +128,7 @@ export class Heartbeats {
     if (effect.do === 'send') this.#send(effect)
     else if (effect.do === 'count-frames') this.#probe?.countFrames(effect.link)
     else if (effect.do === 'probe-gateway') this.#probe?.askGateway(effect.link)
-    else if (effect.do === 'greet') this.#probe?.greet(effect.link, effect.ip)
+    else if (effect.do === 'greet') this.#probe?.greet(effect.link)
     else if (effect.do === 'test-switch') this.#probe?.testSwitch(effect.link, effect.test, effect.ip, effect.mac)
     else this.#probe?.askNode(effect.link, effect.ip, effect.mac, effect.isAnonymous)
   }
