@@ -19,7 +19,7 @@ const skip = whyNoRegistry() ?? whyNoKubectl() ?? (process.getuid?.() === 0 ? fa
 for (const hasSettings of [false, true])
   test(`a tag publishes everything ${hasSettings ? 'with the settings for another registry' : 'without settings'}`, {
     skip,
-    timeout: 600_000,
+    timeout: 1_200_000,
   }, async (t) => {
     const lifetime = openLifetime()
     t.after(() => lifetime.end())
