@@ -133,7 +133,10 @@ export class Reception implements OwnLink {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false
-    return !this.isIsland(now) || ([...members.byOtherNode()].length <= 1 && (isWay || members.heardAt !== LONG_AGO))
+    if (!this.isIsland(now)) return true
+    const [missing = [], ...further] = members.byOtherNode()
+    const mayBeMute = missing.some((member) => arrives(member, now))
+    return !mayBeMute && further.length === 0 && (isWay || members.heardAt !== LONG_AGO)
   }
 
   // Events
