@@ -46,7 +46,7 @@ function listNamedServices(facts: Facts): readonly Service[] {
 export function mayAnswer(facts: Facts, node: string, address: string): boolean {
   const service = servicesOf(facts).find(({ ips }) => ips.includes(address))
   if (service === undefined || facts.has('exclude', node) || facts.has('unselect', node)) return false
-  return service.endpoints.includes(node)
+  return service.endpoints.includes(node) && !(facts.has('yield') && facts.has('foreign', service.name))
 }
 
 const isTerminating = (facts: Facts, name: string, node: string): boolean =>
@@ -88,7 +88,12 @@ function configObjects(facts: Facts): readonly object[] {
   ]
   const stringData = { secretkey: `the key of the cluster of ${facts.nodes[0]}` }
   return [
-    { ...head, kind: 'IPAddressPool', spec: { addresses: ['192.0.2.28-192.0.2.255', '2001:db8:1::100-2001:db8:1::2fff'] } },
+    {
+      ...head,
+      kind: 'IPAddressPool',
+      metadata: { ...head.metadata, annotations: facts.has('yield') ? { 'clarion.dev/conflict': 'yield' } : {} },
+      spec: { addresses: ['192.0.2.28-192.0.2.255', '2001:db8:1::100-2001:db8:1::2fff'] },
+    },
     { ...head, kind: 'L2Advertisement', spec: { interfaces, nodeSelectors } },
     ...(facts.has('bgp') ? bgp : []),
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'memberlist', namespace: NAMESPACE }, stringData },

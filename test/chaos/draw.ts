@@ -123,6 +123,29 @@ export function addRollouts(history: History, seed: number): History {
   return [`local ${service} all`, ...(die.happens(0.1) ? [`stay-on-termination ${service}`] : []), ...lines]
 }
 
+/** Nodes stall, wait in long queues or fall sick, alone or together, and another node often fails meanwhile. */
+export function drawUnwellHistory(seed: number): History {
+  const die = new Dice(seed)
+  const cast = drawCast(die, [2, 2, 3, 3, 3, 4])
+  const lines = [...drawSetting(die, cast, seed), 'after 12s']
+  for (let left = die.pick([1, 2]); left > 0; left--) {
+    const [fault, nodes, lengthsS] = die.weighted<readonly [string, readonly string[], readonly number[]]>([
+      [4, ['stalled', [die.pick(cast.nodes)], [0.3, 0.5, 0.8, 1.5, 3, 8, 12]]],
+      [2, ['long-queue', die.some(cast.nodes), [3, 12, 20]]],
+      [3, ['forwarding-off', die.some(cast.nodes), [3, 12, 12]]],
+      [1, ['proxy-down', die.some(cast.nodes), [20, 42]]],
+    ])
+    const facts = nodes.map((node) => `${fault} ${node}`)
+    lines.push(...facts, `after ${die.pick(lengthsS)}s`)
+    if (die.happens(0.3)) {
+      const failure = `${die.pick(['power-off', 'replace', 'cordon'])} ${die.pick(cast.nodes)}`
+      lines.push(failure, `after ${die.pick([3, 10])}s`, `end ${failure}`)
+    }
+    lines.push(...facts.map((line) => `end ${line}`), 'after 10s')
+  }
+  return lines
+}
+
 function drawCast(die: Dice, sizes: readonly number[]): Cast {
   const first = die.pick([0, 5, 10, 15, 20, 25, 30, 35]) // Other addresses give other orders of candidates.
   return {

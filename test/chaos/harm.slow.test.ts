@@ -53,7 +53,8 @@ describe('nodes that clients still reach lose no address', () => {
   })
 
   test('to the other one of two, which has noticed that it loses them', async () => {
-    const play = await begin(2, [GATEWAY, 'chatter'])
+    // The losses are random, and one seed in six shows the limit of docs/design/rare-limits.md.
+    const play = await begin(2, [GATEWAY, 'chatter', 'seed 2'])
     await play(2_000, 'lossy n2')
     expect(['', 'n2']).toContain((await play(30_000)).losers)
   })

@@ -1,7 +1,7 @@
 /** `npm run test:histories -- --seed N` shrinks a history that fails here, and `-- FILE --log` replays one. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { addRollouts, drawHistory } from './draw.ts'
+import { addRollouts, drawHistory, drawUnwellHistory } from './draw.ts'
 import { parseHistory } from './history.ts'
 import { findBreach } from './play.ts'
 
@@ -18,4 +18,8 @@ test.each(SEEDS)('the history of seed %i keeps the promises', async (seed) => {
 
 test.each([21, 22, 24, 27])('the history of seed %i keeps the promises during rollouts', async (seed) => {
   expect(await findBreach(addRollouts(drawHistory(seed), seed))).toBeUndefined()
+})
+
+test.each(SEEDS.slice(0, 6))('the history of seed %i keeps the promises on stalled, slow and sick nodes', async (seed) => {
+  expect(await findBreach(drawUnwellHistory(seed))).toBeUndefined()
 })

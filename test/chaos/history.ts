@@ -43,6 +43,7 @@ const SETTING = [
   'no-return',
   'stay-on-cordon',
   'stay-when-unhealthy',
+  'yield', // The pool leaves its addresses to other machines. Only written histories have this line.
   'marking', // Speakers report lost nodes, and a controller on each node marks their pods.
 ]
 
@@ -72,7 +73,7 @@ const CHANGES = [
   'uplink-cut NODE NETWORK', // The carrier stays, and no frame passes.
   'deaf NODE', // The node sends on the LAN, and receives nothing there.
   'stalled NODE', // The simulated node receives on the LAN, and its frames wait in its queue until the end.
-  'long-queue NODE', // The simulated node's gossip leaves a second late, as through a tunnel behind a full queue.
+  'long-queue NODE', // The simulated node's heartbeats leave 150 ms late and its gossip a second, as behind a shaper without priorities.
   'forwarding-off NODE', // The simulated node forwards nothing.
   'proxy-down NODE', // The simulated node's health port does not answer.
   'deaf-client c[12]', // The client receives nothing, as on Wi-Fi for a moment. Only written histories have this line.

@@ -28,7 +28,7 @@ export const runningNodes = ({ speakers }: World): readonly string[] =>
   [...speakers].flatMap(([node, { state }]) => (state === 'running' ? [node] : []))
 
 export const reaches = ({ facts }: World, client: string, node: string): boolean =>
-  cardsOf(facts, node).some((card) => passes(facts, hostCard(client), card))
+  !facts.has('stalled', node) && cardsOf(facts, node).some((card) => passes(facts, hostCard(client), card))
 
 /** Limit: no frame passes between the cards, while the client reaches both. To the nodes it looks like two LANs, which need an answer each. */
 export const areHiddenFromEachOther = ({ facts }: World, cards: readonly Card[]): boolean =>

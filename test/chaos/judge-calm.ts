@@ -6,9 +6,11 @@
  *     Restless        one cause has moved an address more than once and back, or it has moved although nothing had changed
  *     ClientMisled    a client was told a node that cannot serve it, and its former node has not corrected that
  */
+
 import { mayAnswer, readyInsteadOf } from './cluster.ts'
 import { type Facts, isAmong } from './history.ts'
 import { type Breach, reaches } from './judge-answers.ts'
+import { SICKNESSES } from './judge-health.ts'
 import { type Card, CLIENTS, cardsOf, gatewaysOf, gossipCard, hostCard, passes, type Traffic } from './network.ts'
 import type { World } from './stages/stage.ts'
 
@@ -122,7 +124,19 @@ export class CalmJudge {
     const isCorrection = earlier.some(({ at, node }) => node === move.from.node && move.at - at < CAUSE_LASTS_MS)
     const isUnavailable = ({ world }: Span) => world.facts.has('network-unavailable', move.from.node)
     const hasLostNetwork = this.#spansOf(move.at - UNAVAILABLE_FOR_MS, move.at - ALIKE_WITHIN_MS).every(isUnavailable)
-    return isCorrection || hasLostNetwork || hasNeed(this.#causesOf(move), move) ? undefined : 'NeedlessMove'
+    return isCorrection || hasLostNetwork || this.#isSicker(move) || hasNeed(this.#causesOf(move), move)
+      ? undefined
+      : 'NeedlessMove'
+  }
+
+  /** The node has had a fault for long, and the next one has not. Speakers notice a change up to one check later. */
+  #isSicker({ node: next, at, from: { node } }: Move): boolean {
+    return SICKNESSES.some(({ fault, leastMs, mostMs }) => {
+      const alone = this.#spansOf(at - mostMs, at).filter(
+        ({ world: { facts } }) => facts.has(fault, node) && !facts.has(fault, next),
+      )
+      return alone.reduce((ms, { from, until }) => ms + until - from, 0) >= leastMs
+    })
   }
 
   /** These are the limits of the promises. */
@@ -172,6 +186,7 @@ export class CalmJudge {
       from,
       ...(facts.all('replace').length > 0 ? [from + STAND_IN_MS] : []),
       ...(facts.all('network-unavailable').length > 0 ? [from + UNAVAILABLE_FOR_MS] : []),
+      ...SICKNESSES.flatMap(({ fault, leastMs }) => (facts.all(fault).length > 0 ? from + leastMs : [])),
     ])
     const causes = changesAt.filter((time) => time > since - CAUSE_LASTS_MS && time <= at).length
     const times = [...earlier.map((move) => move.at), at].filter((time) => time > since)
@@ -270,6 +285,11 @@ function findLimit(world: World, holder: string, next: string): string | undefin
   const isBlind = (card: Card) =>
     card.network === 'lan' && gatewaysOf(facts, card).length === 0 && !passes(facts, hostCard('c1'), card)
   if ([holder, next].some((node) => cardsOf(facts, node).some(isBlind))) return 'a card without a gateway'
+  // Without a gateway or a third node, a card that stops sending cannot tell that from a deaf neighbour.
+  const isOnLan = (node: string) => isRunning(world, node) && !facts.has('off-lan', node)
+  const lacksGateway = cardsOf(facts, next).some((card) => card.network === 'lan' && gatewaysOf(facts, card).length === 0)
+  if (facts.has('stalled', next) && lacksGateway && facts.nodes.filter(isOnLan).length < 3)
+    return 'a stalled card without a witness'
   // Behind a filter of heartbeats, a pause or a second fault of the network makes both nodes answer until their probes have settled it.
   const lacksGossip = !connects(facts, holder, next, 'gossip')
   const isOtherPaused = facts.nodes.some((node) => node !== holder && isPaused(world, node)) // the next one, or its witness

@@ -8,7 +8,7 @@ import { earlierRelease, RELEASED, whyNoRelease } from '@clarion/lab/cluster/rel
 import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../../scripts/build.ts'
 import { compareWithAccepted } from './accepted-breaches.ts'
-import { addNetwork, addRollouts, drawHistory, drawMixedHistory } from './draw.ts'
+import { addNetwork, addRollouts, drawHistory, drawMixedHistory, drawUnwellHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { listBreaches, Notes, playByGossip, playByRelease } from './play.ts'
@@ -33,6 +33,7 @@ const { values, positionals: files } = parseArgs({
     mixed: { type: 'boolean', default: false },
     rollouts: { type: 'boolean', default: false },
     networks: { type: 'boolean', default: false },
+    unwell: { type: 'boolean', default: false },
     beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
@@ -43,7 +44,7 @@ const { values, positionals: files } = parseArgs({
 const releases = values.beside.split(',').filter((commit) => commit !== '')
 
 /** The accepted breaches are those of the plain seeds in the simulation. */
-const hasAccepted = !values.mixed && !values.rollouts && !values.networks && !values.namespaces
+const hasAccepted = !values.mixed && !values.rollouts && !values.networks && !values.unwell && !values.namespaces
 
 type NamedHistory = readonly [name: string, history: History, seed?: number]
 
@@ -58,7 +59,7 @@ function readNumber(flag: 'seed' | 'count' | 'minutes' | 'shrink'): number | und
 function* drawHistories(): Iterable<NamedHistory> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
-  const drawFaults = values.mixed ? drawMixedHistory : drawHistory
+  const drawFaults = values.unwell ? drawUnwellHistory : values.mixed ? drawMixedHistory : drawHistory
   const additions = [...(values.rollouts ? [addRollouts] : []), ...(values.networks ? [addNetwork] : [])]
   const draw = (seed: number): History => additions.reduce((history, add) => add(history, seed), drawFaults(seed))
   const until = performance.now() + 60_000 * (minutes ?? Infinity)

@@ -84,6 +84,15 @@ describe('the statuses of a former owner', () => {
     expect(deletions().filter((line) => line.startsWith('n2'))).toEqual([])
   })
 
+  test.each([
+    ['power-off n1', ['n2: n1']],
+    ['stalled n2', []],
+  ])('of two without a gateway, after %s: %j', async (fault, deleted) => {
+    const { play, deletions } = await begin(2, 'chatter')
+    await play(4_000, fault)
+    expect(deletions()).toEqual(deleted)
+  })
+
   test('stay if it is heard on another link', async () => {
     const { play, nodes, deletions } = await begin(3, 'two-networks', 'listed-interface', GATEWAY)
     expect([await play(3_000, `uplink-cut ${nodes[0]} lan`), deletions()]).toEqual([[nodes[1]], []])

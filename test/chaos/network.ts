@@ -20,6 +20,7 @@ export const ROUTE_TABLES = { main: 254, other: 100 }
 export const AS_NUMBERS = { nodes: 64_512, router: 64_500 }
 export const ETHERTYPE_HEARTBEAT = 0x88b5
 export const OVERLAY_PACKET_EVERY_MS = 2_000
+export const LONG_QUEUE_MS = { heartbeats: 150, gossip: 1_000 }
 export const LOSS_PERCENT = 5
 export const HEAVY_LOSS_PERCENT = 90
 

@@ -6,8 +6,10 @@
  * 3. Log, condition, metrics and `explain` say what the wire shows (judge-reports.ts).
  *
  * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (judge-outages.ts).
+ * No speaker may harm another machine (judge-harm.ts), and no sick node may keep an address (judge-health.ts).
  * With BGP it also checks the paths of the routers (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
+
 import { RELEASED } from '@clarion/lab/cluster/release'
 import { mayAnswer, nextSpeaker, reachesApi, servicesOf } from './cluster.ts'
 import { Facts, type History, waitOf } from './history.ts'
@@ -22,6 +24,8 @@ import {
   type Sight,
 } from './judge-answers.ts'
 import { CalmJudge } from './judge-calm.ts'
+import { judgeHarm } from './judge-harm.ts'
+import { judgeHealth } from './judge-health.ts'
 import { MarkJudge } from './judge-marks.ts'
 import { type Epoch, judgeOutage } from './judge-outages.ts'
 import { judgeReports } from './judge-reports.ts'
@@ -141,6 +145,7 @@ export async function* playHistory(history: History, open: OpenStage, notes = ne
       observer.note(world)
       for (let left = ms; left > 0; left -= SETTLED_AFTER_MS) {
         await stage.pass(Math.min(left, SETTLED_AFTER_MS))
+        observer.judgeHarm()
         if (stage.takeArpPeak !== undefined) notes.meter.arpPeaks.push(stage.takeArpPeak())
         if (left >= SETTLED_AFTER_MS) yield await observer.check(world)
       }
@@ -177,6 +182,7 @@ class Observer {
   readonly #addresses = new Set<string>()
   /** The neighbour tables of the clients, by client and address. */
   readonly #neighbours = new Map<string, Card | undefined>()
+  readonly #harm: Breach[] = []
   #worldsSinceCheck: World[] = []
 
   constructor(stage: Stage, setting: Facts, { marks, calm, notes }: Judges) {
@@ -201,6 +207,19 @@ class Observer {
     for (const { ips } of servicesOf(world.facts)) for (const ip of ips) this.#addresses.add(ip)
   }
 
+  /** The harm may be as old as one pass, and its cause older. */
+  judgeHarm(): void {
+    for (const harm of this.#stage.takeHarm?.() ?? []) {
+      const breach = judgeHarm(harm, this.#worldsOf(SETTLED_AFTER_MS + REPORTS_LAG_MS), this.#notes.excuses)
+      if (breach !== undefined) this.#harm.push(breach)
+    }
+  }
+
+  #worldsOf = (ms: number): readonly World[] => {
+    const [{ epochs }, since] = [this.#notes, this.#stage.clock.now() - this.#begunAt - ms]
+    return epochs.flatMap(({ world }, i) => ((epochs[i + 1]?.from ?? Infinity) > since ? world : []))
+  }
+
   finish(): void {
     for (const client of CLIENTS) this.#learn(client)
   }
@@ -211,6 +230,8 @@ class Observer {
       ...sights.flatMap((sight) => judgeAnswers(world, sight, this.#notes.excuses) ?? []),
       ...sights.flatMap((sight) => judgeMemory(this.#worldsSinceCheck, sight, this.#notes.excuses) ?? []),
       ...bgpRoutersOf(world.facts).flatMap(({ name }) => this.#judgeRoutes(world, name)),
+      ...sights.flatMap((sight) => judgeHealth(sight, this.#worldsOf) ?? []),
+      ...this.#harm.splice(0),
       ...(this.#marks?.judge() ?? []),
       ...(this.#calm?.judge(this.#stage.clock.now()) ?? []),
     ]

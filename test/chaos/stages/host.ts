@@ -22,6 +22,13 @@ export interface Claim {
 /** `at` is the time of its arrival on the stage's clock. */
 export type HeardClaim = Claim & { readonly at: number }
 
+/** A request from 0.0.0.0 or :: for an address of this machine. `from` is its sender's MAC. */
+export interface HeardProbe {
+  readonly address: string
+  readonly from: string
+  readonly isToAll: boolean
+}
+
 export interface Host {
   ask(address: string): void
   /** The host answers for these further addresses from now on, and announces the new ones. */
@@ -38,6 +45,7 @@ export function openHost(
   link: Link,
   ips: readonly string[],
   onClaim: (claim: Claim) => void = () => {},
+  onProbe: (probe: HeardProbe) => void = () => {},
 ): Host {
   const { mac } = link
   const [ipv4 = '', ipv6 = ''] = ips
@@ -62,6 +70,7 @@ export function openHost(
     const corrects = senderIp === targetIp || isInPool(senderIp) // RFC 826: a host corrects its entry from the sender of any request.
     if (isAnswer ? targetMac === mac : corrects) onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer })
     if (op === ARP_REQUEST && senderIp !== targetIp && has(targetIp)) {
+      if (senderIp === '0.0.0.0') onProbe({ address: targetIp, from: senderMac, isToAll: frame.destination !== mac })
       const reply = { op: ARP_REPLY, senderMac: mac, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
       arp.send(encodeArpFrame({ destination: senderMac, arp: reply }))
     }
@@ -75,6 +84,7 @@ export function openHost(
       if (counts) onClaim({ address: target, mac: frame.linkMac ?? sourceMac, from: sourceMac, isAnswer: frame.solicited })
     } else if (has(target)) {
       if (isInPool(source)) onClaim({ address: source, mac: sourceMac, from: sourceMac, isAnswer: false }) // RFC 4861 §7.2.3
+      if (source === '::') onProbe({ address: target, from: sourceMac, isToAll: frame.destinationMac !== mac })
       const toSender = source !== '::' && { destination: source, destinationMac: sourceMac, solicited: true } // RFC 4861 §7.2.4
       ndp.send(encodeNdpFrame({ ...ndpAnnouncement(target, mac), ...toSender }))
     }

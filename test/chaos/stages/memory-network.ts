@@ -20,6 +20,7 @@ import {
   hostCard,
   isNode,
   isTunnelDown,
+  LONG_QUEUE_MS,
   LOSS_PERCENT,
   linkLocalOf,
   lossyCards,
@@ -37,7 +38,6 @@ import { filterOfRouter } from './router-filter.ts'
 
 const [ROUTER_MAC, FAR_CLIENT_MAC] = [hostCard('router').mac, hostCard('c2').mac]
 const GOSSIP_LATENCY_MS = 1
-const LONG_QUEUE_MS = 1_000
 const SWITCH_FRAME_EVERY_MS = 2_000
 /** No packet socket reads this frame, but the link counts it. */
 const IP_PACKET = new Uint8Array(60)
@@ -58,22 +58,25 @@ export class MemoryNetwork {
   readonly #handled = new WeakMap<Uint8Array, Handling>()
   /** The deliveries that wait in each stalled card, by its MAC. */
   readonly #queues = new Map<string, (() => void)[]>()
-  #facts: Facts
+  #slowMacs: readonly string[] = []
   #isLossy = false
   #lossyMacs: readonly string[] = []
 
   constructor(setting: Facts, clock: Clock, random: () => number) {
     this.#random = random
     this.#setting = setting
-    this.#facts = setting
     this.#clock = clock
     const [routerTakes, suppresses] = [filterOfRouter(setting, clock), setting.has('arp-suppression')]
     const forwards = (from: Link, to: Link, frame: Uint8Array): boolean => {
       this.arp.count(from.mac, frame, clock.now())
       this.onFrame?.(frame)
       const queue = this.#queues.get(from.mac)
-      queue?.push(() => crosses(from, to, frame) && this.#cards.get(to.mac)?.port.arrive(frame))
-      return queue === undefined && crosses(from, to, frame)
+      const isLate = trafficOf(frame) !== 'other' && this.#slowMacs.includes(from.mac)
+      if (queue === undefined && !isLate) return crosses(from, to, frame)
+      const deliver = (): void => void (crosses(from, to, frame) && this.#cards.get(to.mac)?.port.arrive(frame))
+      if (queue === undefined) clock.after(LONG_QUEUE_MS.heartbeats, deliver)
+      else queue.push(deliver)
+      return false
     }
     const crosses = (from: Link, to: Link, frame: Uint8Array): boolean => {
       if (suppresses && this.#isSuppressed(from, to, frame)) return false
@@ -109,10 +112,10 @@ export class MemoryNetwork {
   }
 
   become(facts: Facts): void {
-    this.#facts = facts
     this.#isLossy = facts.has('loss')
     this.#lossyMacs = lossyCards(facts).map(({ mac }) => mac)
     const cards = allCards(facts)
+    this.#slowMacs = cards.flatMap(({ machine, mac }) => (facts.has('long-queue', machine) ? mac : []))
     for (const from of cards) {
       const reached = (traffic: Traffic) => new Set(cards.filter((to) => passes(facts, from, to, traffic)).map(({ mac }) => mac))
       const multicast = reached('multicast')
@@ -155,7 +158,7 @@ export class MemoryNetwork {
       }
       const queue = this.#queues.get(from.mac)
       if (queue !== undefined) queue.push(cross)
-      else this.#clock.after(this.#facts.has('long-queue', from.machine) ? LONG_QUEUE_MS : GOSSIP_LATENCY_MS, cross)
+      else this.#clock.after(this.#slowMacs.includes(from.mac) ? LONG_QUEUE_MS.gossip : GOSSIP_LATENCY_MS, cross)
     }
     return memoryTransport(network)
   }

@@ -13,13 +13,14 @@ import { type TransportFactory, type VirtualClock, virtualClock } from 'memberli
 import { readLostNodes } from '../../../packages/kinds/src/metallb/configuration-state.ts'
 import type { KeptFacts } from '../../../packages/speaker/src/main/kept-facts.ts'
 import { foreignAddresses, manifestsOf, reachesApi, type Speaker } from '../cluster.ts'
-import type { Facts } from '../history.ts'
-import { CLIENTS, gossipAddress, isBehindRouter } from '../network.ts'
+import { Facts } from '../history.ts'
+import { type Card, CLIENTS, gossipAddress, hasCarrier, isBehindRouter } from '../network.ts'
+import { AddressKeeper } from './address-keeper.ts'
 import { type Claim, type HeardClaim, type Host, openHost } from './host.ts'
 import { MemoryNetwork } from './memory-network.ts'
 import { MemoryRouters } from './memory-routers.ts'
 import { loadReleasedSpeaker, type StartSpeaker } from './released.ts'
-import { GRACE_MS, printTrace, type Reports, type Stage, speakerArgs, type Trace } from './stage.ts'
+import { GRACE_MS, type Harm, printTrace, type Reports, type Stage, speakerArgs, type Trace } from './stage.ts'
 
 /** Rendering all metrics would be slow. */
 const JUDGED_METRICS = ['metallb_speaker_announced', 'clarion_layer2_corrections_total']
@@ -43,6 +44,14 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
   const routers = new MemoryRouters(setting, clock)
   const nodes = new Map<string, MemoryNode>()
   const transport = network.openGossip((node, arrive) => nodes.get(node)?.deliver(arrive))
+  const harm: Harm[] = []
+  const hearEffect = (by: string, effect: Effect): void => {
+    onEffect?.(by, effect)
+    if (effect.do !== 'delete-former-l2-statuses') return
+    for (const machine of 'node' in effect ? [String(effect.node)] : effect.nodes) // Release 0.9 names one node at a time.
+      for (const service of effect.services)
+        if (nodes.get(machine)?.statuses.has(service)) harm.push({ kind: 'LostStatus', machine, service, by })
+  }
   for (const name of setting.nodes)
     nodes.set(
       name,
@@ -54,18 +63,27 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
         transport,
         router: routers.transportOf(name),
         trace,
-        onEffect,
+        onEffect: hearEffect,
       }),
     )
   const claims = new Map(CLIENTS.map((client): [string, HeardClaim[]] => [client, []]))
   const hosts = new Map<string, Host>()
+  const keepers = new Map<Card, AddressKeeper>()
   for (const { card, port } of network.cards) {
-    const onClaim = (claim: Claim) =>
-      claims.get(learnerOf(setting, card.machine, claim) ?? '')?.push({ ...claim, at: clock.now() })
-    if (card.ips.length > 0) hosts.set(card.machine, openHost(port.openInKernel, port.link, card.ips, onClaim))
+    const { machine, ips } = card
+    const keeper = new AddressKeeper(clock, (address, probes) =>
+      harm.push({ kind: 'LostOwnAddress', machine, address, from: probes.map(({ from }) => from) }),
+    )
+    const onClaim = (claim: Claim): void => {
+      keeper.noteTaken(claim.address)
+      claims.get(learnerOf(setting, machine, claim) ?? '')?.push({ ...claim, at: clock.now() })
+    }
+    keepers.set(card, keeper)
+    if (ips.length > 0) hosts.set(machine, openHost(port.openInKernel, port.link, ips, onClaim, keeper.hearProbe))
   }
   if (setting.has('chatter')) for (const client of CLIENTS) hosts.get(client)?.chatter(clock)
   let revision = 0n
+  let before = new Facts()
 
   return {
     trace,
@@ -79,6 +97,8 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
         nodes.get(name)?.halt(state)
       }
       network.become(facts)
+      for (const [card, keeper] of keepers) if (restartsNetwork(before, facts, card)) keeper.beginCheck()
+      before = facts
       hosts.get('laptop')?.occupy(foreignAddresses(facts))
       for (const [name, { state, view }] of speakers)
         if (state === 'running') await nodes.get(name)?.run(view, reachesApi(facts, name) ? revision : undefined)
@@ -89,6 +109,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
       return clock.pass(ANSWERS_WITHIN_MS)
     },
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
+    takeHarm: () => harm.splice(0),
     takeArpPeak: () => network.arp.takePeak(),
     readAnswering: (node) => nodes.get(node)?.readAnswering() ?? new Map(),
     readPaths: (router, prefix) => routers.readPaths(router, prefix),
@@ -98,6 +119,13 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
       for (const node of nodes.values()) node.halt('killed')
     },
   }
+}
+
+/** A machine checks its addresses when its link is back. The pause of a speaker stands for a restart of its node's network too. */
+function restartsNetwork(before: Facts, now: Facts, card: Card): boolean {
+  const isPaused = (facts: Facts): boolean => facts.has('pause', card.machine)
+  const isUp = (facts: Facts): boolean => hasCarrier(facts, card) && !(card.machine === 'router' && facts.has('silent-gateway'))
+  return (isUp(now) && !isUp(before)) || (isPaused(now) && !isPaused(before))
 }
 
 /** A client behind the router follows the router's table. Its own requests stand for those of the router. */
@@ -130,6 +158,8 @@ interface Process {
 
 /** Each node has a cluster of its own, so that it can miss changes. */
 class MemoryNode {
+  /** The Services for which the speaker has written a status. */
+  readonly statuses = new Set<string>()
   readonly #machine: Machine
   readonly #folder: SimFolder
   #files: ReadonlyMap<string, string> = new Map()
@@ -220,11 +250,14 @@ class MemoryNode {
   #start(start: StartSpeaker, view: Facts, kept: KeptFacts | undefined): Process {
     const { name, ports, random, transport, router, trace, onEffect } = this.#machine
     for (const path of this.#statusPaths()) this.#folder.removeState(path) // A real cluster does this when a speaker opens it.
+    this.statuses.clear()
     const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MOST_LATE_MS * random() ** 2 : undefined)
     const synced = Promise.withResolvers<void>()
     const log: Reports['log'][number][] = []
     const folder = this.#folder.open(`speaker-${name}`, clock)
     const perform: typeof folder.perform = (effect) => {
+      if (effect.do === 'write-l2-status') this.statuses.add(effect.service)
+      if (effect.do === 'delete-l2-status') this.statuses.delete(effect.service)
       onEffect?.(name, effect)
       return folder.perform(effect)
     }

@@ -27,6 +27,11 @@ export interface Path {
   readonly pathLength: number
 }
 
+/** A machine has given up an address because of probes from these MACs, or one node has deleted the status that another one has. */
+export type Harm =
+  | { readonly kind: 'LostOwnAddress'; readonly machine: string; readonly address: string; readonly from: readonly string[] }
+  | { readonly kind: 'LostStatus'; readonly machine: string; readonly service: string; readonly by: string }
+
 /** A place where histories are played. */
 export interface Stage {
   readonly trace: Trace | undefined
@@ -41,6 +46,8 @@ export interface Stage {
   takeClaims(client: string): readonly HeardClaim[]
   /** Returns the most ARP frames that one port has sent within a second since the last call. Only the simulation counts them. */
   takeArpPeak?(): number
+  /** Returns the harm since the last call. Only the simulation sees it. */
+  takeHarm?(): readonly Harm[]
   /** Returns the interfaces on which the node's speaker would answer for each address now. No frame is sent. */
   readAnswering(node: string): ReadonlyMap<string, readonly string[]>
   /** Returns the paths that a router has learnt by BGP. */

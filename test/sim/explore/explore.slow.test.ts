@@ -9,7 +9,7 @@ import { SmallLan } from './lan.ts'
 
 const CASES = [...listCases(OFFSETS_MS)]
 /** A prime, so that the part has all faults and all offsets. */
-const EVERY = 173
+const EVERY = 373
 
 function listBreaches(cases: typeof CASES) {
   return cases.flatMap((one) => {

@@ -28,24 +28,48 @@ export function* listCases(offsetsMs: readonly number[]): Iterable<Case> {
             yield {
               nodes,
               hasGateway,
-              faults: [
+              faults: beginSickEarlier([
                 { ...first, at: FAULTS_BEGIN_MS },
                 { ...second, at: FAULTS_BEGIN_MS + ms },
-              ],
+              ]),
             }
   }
+}
+
+/** A node is sick only after this time, so its fault begins that much earlier than the other one. */
+const SICK_AFTER_MS = 6_000
+
+function beginSickEarlier(faults: readonly Fault[]): readonly Fault[] {
+  const isSickness = ({ kind }: Fault): boolean => kind === 'forwarding-off'
+  if (!faults.some(isSickness)) return faults
+  return faults.map((fault) =>
+    isSickness(fault) ? { ...fault, ms: fault.ms + SICK_AFTER_MS } : { ...fault, at: fault.at + SICK_AFTER_MS },
+  )
 }
 
 const takesNetwork = (kind: Fault['kind']): boolean => kind === 'cable-out' || kind === 'uplink-cut'
 
 /** The breaches have the names of chaos/. */
-export function judgeCase({ nodes, faults }: Case, { score, byGossip, holders, told }: Outcome): string | undefined {
+export function judgeCase({ nodes, hasGateway, faults }: Case, { score, byGossip, holders, told }: Outcome): string | undefined {
   if (holders.length !== 1) return holders.length === 0 ? 'Unanswered' : 'AnsweredTwice'
   if (told !== holders[0]) return 'ClientNotTold'
   if (score.longest.ms > byGossip.longest.ms + BEYOND_GOSSIP_MS) return 'LongOutage'
   const hitsHolder = (fault: Fault) => fault.nodes.length < nodes.length && fault.nodes.includes('n1')
-  const hasNeed = faults.some((fault) => hitsHolder(fault) && (fault.kind !== 'pause' || fault.ms === LONG_MS))
-  return score.moves > 0 && !hasNeed ? 'NeedlessMove' : undefined
+  const hasNeed = faults.some(
+    (fault) => hitsHolder(fault) && fault.kind !== 'long-queue' && (fault.kind !== 'pause' || fault.ms === LONG_MS),
+  )
+  return score.moves > 0 && !hasNeed && !faults.some((fault) => isBlindStall(fault, { nodes, hasGateway, faults }))
+    ? 'NeedlessMove'
+    : undefined
+}
+
+/** Limit: only a gateway that has answered before, or two other nodes, show a node that its own card has stopped sending. */
+function isBlindStall(stall: Fault, { nodes, hasGateway, faults }: Case): boolean {
+  if (stall.kind !== 'stalled') return false
+  const others = faults.filter((fault) => fault !== stall && fault.kind !== 'forwarding-off' && fault.kind !== 'long-queue')
+  const hitsSameNode = (fault: Fault): boolean => fault.nodes.some((node) => stall.nodes.includes(node))
+  if (hasGateway) return others.some((fault) => fault.kind === 'power-off' && hitsSameNode(fault))
+  return nodes.length < 3 || others.length > 0
 }
 
 /** Returns the case as a history, which `npm run test:histories -- FILE` plays with whole speakers. */

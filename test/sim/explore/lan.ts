@@ -2,15 +2,26 @@
  * The smallest LAN on which the real `Failover` runs: one link, one address, one client, and two or three nodes. Node n1 is the best
  * candidate. Of the rules about rivals only the check after a takeover is imitated, and announcements take no budget.
  */
+
 import { Failover, type HeartbeatEffect } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
 import { virtualClock } from 'memberlist-ts'
 import { CHECK_MS } from '../../../packages/heartbeat/src/rules/timing.ts'
 import { ROUND_INTERVAL_MS, ROUNDS } from '../../../packages/l2/src/rules/index.ts'
+import { LONG_QUEUE_MS } from '../../chaos/network.ts'
 import { Meter, type Score } from '../../chaos/score.ts'
 
 /** These are the words of chaos/history.ts. */
-export const FAULT_KINDS = ['power-off', 'pause', 'deaf', 'cable-out', 'uplink-cut'] as const
+export const FAULT_KINDS = [
+  'power-off',
+  'pause',
+  'deaf',
+  'cable-out',
+  'uplink-cut',
+  'stalled',
+  'long-queue',
+  'forwarding-off',
+] as const
 
 export interface Fault {
   readonly kind: (typeof FAULT_KINDS)[number]
@@ -50,6 +61,10 @@ interface Node {
   faults: ReadonlySet<Fault['kind']>
   /** Frames and timers that wait for the end of a pause. */
   waiting: (() => void)[]
+  /** Frames that wait for the end of a stall. */
+  queue: (() => void)[]
+  /** No frame overtakes one that arrives at this time. */
+  lastArrivalAt: number
   /** It holds the address, and is silent until no other node answers for it. */
   isChecking: boolean
   hasUncounted: boolean
@@ -73,7 +88,7 @@ export class SmallLan {
     this.#case = of
     this.#trace = trace
     this.#nodes = of.nodes.map((name) => ({
-      ...{ name, mac: name as Mac, rules: undefined, faults: new Set(), waiting: [] },
+      ...{ name, mac: name as Mac, rules: undefined, faults: new Set(), waiting: [], queue: [], lastArrivalAt: 0 },
       ...{ isChecking: false, hasUncounted: false, countedAt: 0, cancelTick() {}, cancelRounds() {} },
     }))
   }
@@ -97,6 +112,8 @@ export class SmallLan {
     for (const node of this.#nodes)
       node.faults = new Set(present.flatMap(({ kind, nodes }) => (nodes.includes(node.name) ? kind : [])))
     for (const node of this.#nodes) {
+      if (node.faults.has('power-off') || node.faults.has('cable-out')) node.queue = []
+      for (const send of node.faults.has('stalled') ? [] : node.queue.splice(0)) send()
       if (node.faults.has('power-off')) [node.rules, node.waiting] = [undefined, []]
       else if (node.rules === undefined && !node.faults.has('pause')) this.#start(node)
       else for (const run of node.faults.has('pause') ? [] : [...node.waiting.splice(0), () => this.#showLink(node)]) run()
@@ -127,6 +144,7 @@ export class SmallLan {
       hasGateway: this.#case.hasGateway,
     }
     this.#call(node, (rules, now) => rules.links([link], undefined, now))
+    node.rules?.failedChecks(node.faults.has('forwarding-off') ? ['ForwardingOff'] : [], this.#clock.now())
   }
 
   /** Passes an event to the node's rules, at once or after its pause, and performs the effects. */
@@ -155,7 +173,7 @@ export class SmallLan {
         this.#send(node, to, (rules, at, now) => rules.heartbeat(LINK, effect.heartbeat, node.mac, at, now))
     } else if (effect.do === 'probe-gateway') this.#send(node, node, (rules, at, now) => rules.gatewayAnswered(LINK, at, now))
     else if (effect.do === 'probe-kernel') {
-      if (others.some((other) => other.mac === effect.mac && receives(other)))
+      if (others.some((other) => other.mac === effect.mac && responds(other)))
         this.#send(node, node, (rules, at, now) => rules.kernelAnswered(LINK, effect.ip, effect.mac, at, now))
     } else if (effect.do === 'count-frames') {
       const { hasUncounted, countedAt } = node
@@ -168,8 +186,12 @@ export class SmallLan {
   }
 
   #send(from: Node, to: Node, arrive: (rules: Failover, at: number, now: number) => unknown): void {
+    if (from.faults.has('stalled')) return void from.queue.push(() => this.#send(from, to, arrive))
     if (!sends(from)) return
-    this.#clock.after(LATENCY_MS, () => {
+    const sentAt = this.#clock.now()
+    const isLate = from.faults.has('long-queue') && from !== to
+    if (isLate) from.lastArrivalAt = sentAt + LONG_QUEUE_MS.heartbeats
+    this.#clock.after(from === to ? LATENCY_MS : Math.max(LATENCY_MS, from.lastArrivalAt - sentAt), () => {
       const at = this.#clock.now()
       to.hasUncounted ||= receives(to)
       if (receives(to)) this.#call(to, (rules, now) => arrive(rules, at, now))
@@ -180,7 +202,7 @@ export class SmallLan {
     node.cancelRounds()
     node.isChecking = true
     node.cancelRounds = this.#later(node, CHECK_MS, () => {
-      const hasRival = receives(node) && this.#nodes.some((other) => other !== node && answers(other) && receives(other))
+      const hasRival = responds(node) && this.#nodes.some((other) => other !== node && answers(other) && responds(other))
       if (hasRival && holds(node)) return this.#check(node)
       node.isChecking = false
       this.#announce(node, ROUNDS)
@@ -196,7 +218,12 @@ export class SmallLan {
     node.cancelRounds()
     if (rounds === 0 || !holds(node) || node.rules?.standsInFor(LINK, ADDRESS) !== undefined) return
     node.cancelRounds = this.#later(node, ROUND_INTERVAL_MS, () => this.#announce(node, rounds - 1, true))
-    if (!sends(node) || (isRepeated && !node.rules?.mayRepeat(LINK, this.#clock.now()))) return
+    if (!isRepeated || node.rules?.mayRepeat(LINK, this.#clock.now())) this.#tell(node)
+  }
+
+  #tell(node: Node): void {
+    if (node.faults.has('stalled')) return void node.queue.push(() => this.#tell(node))
+    if (!sends(node)) return
     this.#told = node.name
     this.#meters.own.learn('c1', ADDRESS, { at: this.#clock.now(), mac: node.mac })
     for (const to of this.#nodes.filter((other) => other !== node))
@@ -205,7 +232,7 @@ export class SmallLan {
 
   #sample = (): void => {
     const at = this.#clock.now()
-    const reached = this.#nodes.filter(receives)
+    const reached = this.#nodes.filter(responds)
     const running = reached.filter(({ rules, faults }) => rules !== undefined && !faults.has('pause'))
     const serving = new Map(reached.map(({ mac, name }) => [mac, name]))
     const sample = { at, ms: at - this.#sampledAt, serving, isServable: running.length > 0 }
@@ -220,3 +247,4 @@ const holds = ({ rules }: Node): boolean => rules?.holdsOn(ADDRESS).includes(LIN
 const answers = (node: Node): boolean => holds(node) && !node.isChecking && !node.faults.has('pause')
 const sends = ({ faults }: Node): boolean => !faults.has('power-off') && !faults.has('cable-out') && !faults.has('uplink-cut')
 const receives = (node: Node): boolean => sends(node) && !node.faults.has('deaf')
+const responds = (node: Node): boolean => receives(node) && !node.faults.has('stalled')
