@@ -23,6 +23,9 @@
 {{- $no = append $no (printf "This chart would rename the release's workloads, and so replace all speakers at once. Use Clarion's chart %s, or set nameOverride=%s." $other $other) }}
 {{- end }}
 {{- end }}
+{{- with include "clarion.formerObjectsToKeep" . }}
+{{- $no = append $no (printf "This upgrade would delete configuration that the release holds. If MetalLB is a dependency of your chart, change that dependency instead. Otherwise keep the objects with this command, and upgrade again:\n\nkubectl -n %s annotate%s helm.sh/resource-policy=keep" $.Release.Namespace .) }}
+{{- end }}
 {{- if and .Release.IsUpgrade (not .Values.crds.enabled) }}
 {{- $notes := default dict (default dict (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ipaddresspools.metallb.io").metadata).annotations }}
 {{- if and (eq .Release.Name (default "" (get $notes "meta.helm.sh/release-name"))) (ne "keep" (default "" (get $notes "helm.sh/resource-policy"))) }}

@@ -8,6 +8,7 @@ import type { Migration } from '../../../packages/cli/src/commands/plan/report.t
 import { at, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { openPageFolder, type PageFolder } from '../../handbook/folder.ts'
 import { readCommands } from '../../kubernetes/shell.ts'
+import { writeChart } from '../kubernetes/helm.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { type ApiServerLane, openLane } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
@@ -115,12 +116,25 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
       assert.deepEqual([again.code, /already runs Clarion/.test(again.printed)], [2, true])
     })
 
-    test(`the chart of ${version} causes no warning, and gets no kustomization`, async () => {
+    test(`the chart of ${version} causes no warning, gets no kustomization, and returns by the steps`, async () => {
       const { source } = await metallbModule(console.log, version)
       await shell(`helm install lb ${join(source, 'charts', 'metallb')} -n networking --create-namespace`)
       await createPods()
       await assertNoNewWarning()
       assert.equal((await folder.run('clarion plan --kustomization')).code, 2)
+
+      const listObjects = () =>
+        shell('kubectl get -A -o name crds,clusterroles,roles,deployments,daemonsets,validatingadmissionpolicies')
+      const before = await listObjects()
+      const printed = await shell('clarion plan')
+      assert.doesNotMatch(printed, /^Warning/m)
+      await runSteps([`install -D -t release/charts ${writeChart('metallb', lifetime)}`, ...copyCommands(printed, 'To migrate:')])
+      assert.match(
+        await shell('kubectl get -A deployments,daemonsets -o jsonpath={..image}'),
+        /^(registry\.example\/clarion:\S+ ?){2}$/,
+      )
+      await runSteps([`FORMER_CHART=${join(source, 'charts', 'metallb')}`, ...copyCommands(printed, 'To go back:')])
+      assert.equal(await listObjects(), before)
     })
   }
 

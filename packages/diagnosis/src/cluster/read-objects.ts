@@ -3,7 +3,8 @@ import * as z from 'zod'
 
 const PAGE_SIZE = 500
 
-const page = z.object({ metadata: z.object({ continue: z.string().default('') }), items: z.array(z.unknown()) })
+/** An empty list of metadata has null for its items. */
+const page = z.object({ metadata: z.object({ continue: z.string().default('') }), items: z.array(z.unknown()).nullable() })
 
 /** Lists whole objects, for fields that the cluster's facts leave out. */
 export async function readObjects(
@@ -18,7 +19,7 @@ export async function readObjects(
     const answer = await client.request({ method: 'GET', path: `${path}?${query}` })
     if (!answer.ok) return { failure: answer.message }
     const { metadata, items } = page.parse(answer.body)
-    objects.push(...items)
+    objects.push(...(items ?? []))
     next = metadata.continue
   } while (next !== '')
   return { objects }

@@ -22,6 +22,8 @@ export interface ApiRequest {
   readonly body?: PlainObject | undefined
   /** The type of a PATCH: RFC 7386, Kubernetes' strategic merge (lists by key, built-in kinds only), or server-side apply. */
   readonly patch?: 'merge' | 'strategic' | 'apply' | undefined
+  /** The media type of a GET's answer, if it is to be another form of JSON than the whole object. */
+  readonly accept?: string | undefined
   /** Called last, when the request is ready to be sent: a sentence refuses it. */
   readonly lastLook?: (() => string | undefined) | undefined
   /** Milliseconds that it may take, read when it begins. A write takes 10 s at most. */
@@ -197,7 +199,7 @@ function withinOf({ method, within }: ApiRequest): number | undefined {
 }
 
 function httpOf(
-  { method, path, body, patch, lastLook }: ApiRequest,
+  { method, path, body, patch, accept, lastLook }: ApiRequest,
   within: number | undefined,
   signal: AbortSignal,
 ): HttpRequest {
@@ -206,7 +208,7 @@ function httpOf(
   return {
     method,
     path: method === 'GET' ? path : `${path}${limit}`,
-    headers: body === undefined ? { 'accept-encoding': 'gzip' } : { 'content-type': type },
+    headers: body === undefined ? { 'accept-encoding': 'gzip', ...(accept && { accept }) } : { 'content-type': type },
     body: body === undefined ? undefined : toJson(body),
     silence: READ_SILENCE,
     signal,

@@ -1,7 +1,7 @@
 /**
  * `clarion plan`: the manifests that an API server would accept are laid over the cluster (overlay.ts), the controller is rehearsed on the
  * result (predict/), and each Service is compared with its present state (compare.ts). Without manifests the change is the move from
- * MetalLB (move/), whose installation is compared with Clarion's manifest (installed/).
+ * MetalLB (move/), whose installation is compared with Clarion's manifest (installed/), as is the set of its objects (source/).
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,6 +30,7 @@ import { checkLeftovers } from './move/leftovers.ts'
 import { compareForFiles, findMigration, warnOfPreferredNodes } from './move/migration.ts'
 import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
+import { countLoss, removeLost } from './source/predict-loss.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
 
 export interface PlanOptions extends CommonOptions {
@@ -121,7 +122,9 @@ function planEdit(manifests: Manifests, connection: ClusterConnection, options: 
 
 async function planMove(connection: ClusterConnection, options: PlanOptions): Promise<PlanReport> {
   const after = takenOver(connection.facts)
-  const report = compareClusters(connection.facts, after, comparisonOf(options, connection))
+  const compare = (config: ClusterFacts['config']) =>
+    compareClusters(connection.facts, { ...after, config }, comparisonOf(options, connection))
+  const safe = compare(after.config)
   const { client, namespace } = connection
   const programs = connection.installation?.programs ?? []
   const ofMetalLB = programs.filter(({ isClarion }) => !isClarion)
@@ -134,10 +137,11 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
     client && !isClarionAlone ? checkDroppedFields(client, namespace) : undefined,
     client && checkLeftovers(client, options.lbClass),
   ])
+  const report = found?.lost.length ? countLoss(safe, compare(removeLost(after.config, found.lost))) : safe
   const caveats = [found, ...others].filter((one) => one !== undefined)
   const warnings = [...report.warnings, ...caveats.flatMap((one) => one.warnings)]
   const unchecked = caveats.flatMap((one) => one.unchecked)
-  return withCaveats({ ...report, ...found, warnings, unchecked }, connection, after, options)
+  return withCaveats({ ...report, ...(found && { migration: found.migration }), warnings, unchecked }, connection, after, options)
 }
 
 function comparisonOf(

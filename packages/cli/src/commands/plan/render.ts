@@ -30,7 +30,8 @@ function renderDifferences(differences: readonly ReportedDifference[], paint: Pa
 
 function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBack, whyNoSteps }: Migration): string {
   if (whyNoSteps !== null) return `There are no steps, because ${whyNoSteps}.\n`
-  const isHarmful = faults.length + bgpFaults.length > 0 || changes.some(({ problem }) => problem !== null)
+  const isHarmful =
+    faults.length + bgpFaults.length > 0 || changes.some(({ problem, no }) => problem !== null && no?.why !== 'ObjectsDeleted')
   const caution = isHarmful ? 'First fix the configuration and the Services above. The steps do not.\n\n' : ''
   const shell = process.platform === 'win32' ? 'These commands need a POSIX shell: run this plan and its steps in WSL.\n\n' : ''
   return `${caution}${shell}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`

@@ -78,6 +78,10 @@ export type DifferenceReason =
   | 'WebhookEnforced'
   | 'OtherBinding'
   | 'OtherOwner'
+  | 'ObjectsDeleted'
+  | 'WorkloadAdded'
+  | 'ValueMissing'
+  | 'PasswordInFile'
 
 export interface Step {
   readonly text: string

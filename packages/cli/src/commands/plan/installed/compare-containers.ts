@@ -49,7 +49,7 @@ function contentOf(volume: Volume | undefined): unknown {
 }
 
 /** Up to 0.13.7 MetalLB takes the key from a variable. The result then is a volume with the same key. */
-function findGossipVolume(speaker: Workload): Volume | undefined {
+export function findGossipVolume(speaker: Workload): Volume | undefined {
   const { main, flags, env } = speaker
   const reference = main.env.find(({ name }) => name === 'METALLB_ML_SECRET_KEY')?.valueFrom?.secretKeyRef
   if (reference !== undefined) {

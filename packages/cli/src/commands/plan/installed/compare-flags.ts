@@ -1,6 +1,17 @@
 /** Clarion's manifest replaces the arguments of MetalLB's containers, and with them what an operator has added. */
 import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
-import { type Difference, KEPT, MAIN, type Operation, type Patch, patch, set, setItem, setKeys } from './difference.ts'
+import {
+  type Difference,
+  KEPT,
+  MAIN,
+  type Operation,
+  type Patch,
+  patch,
+  set,
+  setItem,
+  setKeys,
+  showValues,
+} from './difference.ts'
 import { type Installed, type Role, releaseOf, type Workload } from './installed.ts'
 
 export type FlagUser = Pick<Workload, 'role' | 'labels' | 'flags' | 'env'> & Partial<Pick<Workload, 'main'>>
@@ -46,9 +57,9 @@ export const CARRIED_FLAGS: Readonly<Record<Role, Readonly<Record<string, Flag<u
 const CONSEQUENCES: ReadonlyMap<string, string> = new Map([
   ['lb-class', 'without it, the Services of this class are not served'],
   ['ignore-exclude-lb', 'without it, nodes with the label exclude-from-external-load-balancers announce nothing'],
-  ['port', 'without it, metrics are on port 9120'],
+  ['port', 'without it, metrics are on port 9120; on any port Clarion serves them by HTTPS'],
   ['ml-bindport', 'without it, speakers gossip on port 7946'],
-  ['tls-min-version', 'without it, clients need TLS 1.3'],
+  ['tls-min-version', 'without it, the webhook and the metrics accept only TLS 1.3'],
 ])
 
 const NEEDED_BY_CLIENTS = ['lb-class', 'ignore-exclude-lb', 'ml-bindport']
@@ -56,7 +67,35 @@ const NEEDED_BY_CLIENTS = ['lb-class', 'ignore-exclude-lb', 'ml-bindport']
 const SET_BY_BASE = ['deployment', 'ml-secret-name', 'ml-secret-key-path', 'webhook-secret', 'cert-service-name']
 const OF_WEBHOOK = ['webhook-mode', 'disable-cert-rotation', 'cert-dir']
 /** MetalLB's own manifest has this flag up to 0.15, for metrics by HTTP. */
-const OLD_METRICS_PORT = 'port=7472'
+export const OLD_METRICS_PORT = 'port=7472'
+/** MetalLB's charts before 0.16 set these by default. If the user has chosen them, they are in the values and stay. */
+const OF_OLD_CHARTS = [OLD_METRICS_PORT, 'tls-min-version=VersionTLS12']
+
+/** The Helm value that sets a flag, with its type. */
+const CHART_VALUES: ReadonlyMap<string, readonly [path: string, parse: (text: string) => unknown]> = new Map(
+  Object.entries({
+    'lb-class': ['loadBalancerClass', String],
+    port: ['prometheus.metricsPort', Number],
+    'log-level': ['ROLE.logLevel', String],
+    'tls-min-version': ['tls.minVersion', String],
+    'tls-cipher-suites': ['tls.cipherSuites', String],
+    'tls-curve-preferences': ['tls.curvePreferences', String],
+    'webhook-mode': ['controller.webhookMode', String],
+    'ignore-exclude-lb': ['speaker.ignoreExcludeLB', isTrue],
+    'ml-bindport': ['speaker.memberlist.mlBindPort', Number],
+    'ml-wan-config': ['speaker.wanConfig', isTrue],
+    'gratuitous-arp-interval': ['speaker.gratuitousARPInterval', Number],
+  } as const),
+)
+/** The flag alone does not tell how to set these. */
+const CHART_HINTS: ReadonlyMap<string, string> = new Map([
+  ['health-probe-port', 'ROLE.livenessProbe.port and ROLE.readinessProbe.port'],
+  ['metrics-cert-dir', 'tls.ROLEMetricsTLSSecret'],
+])
+
+function isTrue(text: string): boolean {
+  return /^(1|t|true)$/i.test(text)
+}
 
 interface FlagUse {
   readonly name: string
@@ -75,19 +114,37 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
     const workloads = base.workloads.filter(({ role }) => uses.some(({ program }) => program.role === role))
     const subject = `flag --${flag} of MetalLB's ${workloads.map(({ role }) => role).join(' and ')}`
     const isChart = releaseOf(use.program) !== undefined
+    if (isChart && OF_OLD_CHARTS.includes(flag)) return []
     const refusal = whyRefused(use)
     if (refusal !== undefined) {
-      const remedy = isChart ? 'make sure that your Helm values do not set it' : 'the kustomization leaves it out'
+      const remedy = isChart
+        ? `make sure that ${nameValue(use, workloads)} of your Helm values does not set it`
+        : 'the kustomization leaves it out'
       return [{ why: 'FlagRefused', severity: 'Warning', message: `${subject} ${refusal}`, remedy }]
     }
     const unless = isChart ? 'your Helm values set it' : "you add it to Clarion's manifest"
     const message = [`${subject} is dropped by the move unless ${unless}`, CONSEQUENCES.get(use.name) ?? []].flat().join(': ')
     const dropped = { why: 'FlagDropped', severity: 'Warning', message } as const
-    const remedy = isChart ? 'if you need it, keep it in your Helm values' : whyLeftOut(use, hasWebhook)
+    if (isChart) return [{ ...dropped, ...keepInValues(use, workloads) }]
+    const remedy = whyLeftOut(use, hasWebhook)
     if (remedy !== undefined) return [{ ...dropped, remedy }]
     const severity = NEEDED_BY_CLIENTS.includes(use.name) ? 'BreaksClients' : 'Warning'
     return [{ ...dropped, severity, remedy: KEPT, patches: carryFlag(use, workloads, base) }]
   })
+}
+
+function nameValue({ name }: FlagUse, workloads: readonly Workload[]): string {
+  const path = CHART_VALUES.get(name)?.[0] ?? CHART_HINTS.get(name) ?? 'ROLE.extraArgs'
+  return [...new Set(workloads.map(({ role }) => path.replaceAll('ROLE', role)))].join(' and ')
+}
+
+function keepInValues(use: FlagUse, workloads: readonly Workload[]): Pick<Difference, 'remedy' | 'values'> {
+  if (SET_BY_BASE.includes(use.name)) return { remedy: 'none is needed, because the chart has its own value' }
+  const known = CHART_VALUES.get(use.name)
+  if (known === undefined) return { remedy: `if you need it, set ${nameValue(use, workloads)} in your Helm values` }
+  const [path, parse] = known
+  const values = Object.fromEntries(workloads.map(({ role }) => [path.replace('ROLE', role), parse(use.value)]))
+  return { remedy: `set the Helm value ${showValues(values)}`, values }
 }
 
 function listFlags(program: FlagUser): readonly FlagUse[] {

@@ -3,11 +3,12 @@ import { mergePatch, type PlainObject } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { parse } from 'yaml'
 import { readVersion } from '../move/migration.ts'
+import { compareSets, type SourceChange } from '../source/compare-sets.ts'
+import { listSteps } from '../steps/steps.ts'
 import { type Comparison, compareInstalled } from './compare-installed.ts'
 import { buildKustomization, buildSnapshot, parseImage, toYaml } from './files.ts'
-import { type Role, viewBase, viewInstalled } from './installed.ts'
+import { ROLES, type Role, viewBase, viewInstalled } from './installed.ts'
 import { LAST_APPLIED } from './objects.ts'
-import { listSteps } from './steps.ts'
 
 const base = viewBase()
 const { namespace } = base
@@ -48,13 +49,16 @@ function workload(
 
 const speaker = (edits: Edits = {}) => workload('speaker', edits)
 const controller = (edits: Edits = {}) => workload('controller', edits)
-const compare = (...objects: readonly PlainObject[]): Comparison =>
-  compareInstalled(viewInstalled(namespace, objects), base, [], 128)
+function compare(...objects: readonly PlainObject[]): SourceChange {
+  const live = viewInstalled(namespace, objects)
+  const inventory = { source: undefined, helm: undefined, objects: live.objects, unread: new Map() }
+  return compareSets(compareInstalled(live, base, [], 128), inventory, ROLES)
+}
 /** An exclamation mark stands for a difference that breaks clients. */
 const summarize = ({ differences }: Comparison) =>
   differences.map(({ why, severity }) => why + (severity === 'Warning' ? '' : '!')).join(' ')
 const kustomize = (comparison: Comparison) => toYaml(buildKustomization(comparison, undefined))
-const commandsOf = (comparison: Comparison) =>
+const commandsOf = (comparison: SourceChange) =>
   listSteps(comparison, { hasBgpPeers: false }).steps.flatMap(({ commands }) => commands)
 
 const withVariable = (variable: PlainObject) => speaker({ main: { env: [GOSSIPS, variable] } })
@@ -202,6 +206,27 @@ test.each(['HTTPS_PROXY', 'METALLB_ML_SECRET_KEY'])('no message has the value of
   expect(difference?.message).not.toContain('hidden')
 })
 
+test.each([
+  ['API_TOKEN', 'hidden'],
+  ['HTTPS_PROXY', 'http://me:hidden@proxy.example'],
+])('a password in %s is named, but not shown', (name, value) => {
+  const { differences } = compare(withVariable({ name, value }))
+  expect(differences.at(-1)).toMatchObject({ why: 'PasswordInFile', message: expect.stringContaining(name) })
+  expect(differences.at(-1)?.message).not.toContain('hidden')
+})
+
+test.each([
+  ['--port=7472', undefined],
+  ['--tls-min-version=VersionTLS12', undefined],
+  ['--port=9130', 'set the Helm value prometheus.metricsPort=9130'],
+  ['--log-level=debug', 'set the Helm value speaker.logLevel="debug"'],
+  ['--ignore-exclude-lb', 'set the Helm value speaker.ignoreExcludeLB=true'],
+  ['--metrics-cert-dir=/etc/metrics', 'if you need it, set tls.speakerMetricsTLSSecret in your Helm values'],
+  ['--enable-pprof', 'make sure that speaker.extraArgs of your Helm values does not set it'],
+])('the fix for %s of a chart: %s', (flag, remedy) =>
+  expect(compare(speaker({ labels: OF_CHART, main: { args: [flag] } })).differences[0]?.remedy).toBe(remedy),
+)
+
 test('only MetalLB’s webhooks leave a shared configuration', () =>
   expect(commandsOf(compare(speaker(), hooks('shared', hook('metallb.io'), hook('apps'))))).toContain(
     `kubectl patch ValidatingWebhookConfiguration/shared --patch '{"webhooks":[{"name":"hook.metallb.io","$patch":"delete"}]}'`,
@@ -259,7 +284,7 @@ describe('the owner', () => {
 })
 
 describe('the steps', () => {
-  const commandsBack = (comparison: Comparison) =>
+  const commandsBack = (comparison: SourceChange) =>
     listSteps(comparison, { hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
   const ROLLOUT = ['Deployment/controller', 'DaemonSet/speaker'].map((one) => `kubectl -n metallb-system rollout status ${one}`)
 
@@ -278,11 +303,13 @@ describe('the steps', () => {
       'clarion leave --yes -n metallb-system',
       'kubectl apply -f metallb-snapshot.yaml',
       ...ROLLOUT,
+      expect.stringMatching(/^clarion leave .* && kubectl .* delete .* ValidatingAdmissionPolicy\/clarion-secrets /),
     ]))
 
   test('delete on the way back what the snapshot does not overwrite', () =>
     expect(commandsBack(compare(controller(), policy({}))).filter((one) => one.includes('delete'))).toEqual([
       'kubectl delete ValidatingWebhookConfiguration/metallb-webhook-configuration',
+      expect.stringContaining('--ignore-not-found'),
       'kubectl -n metallb-system delete NetworkPolicy/clarion-webhook',
     ]))
 

@@ -1,8 +1,11 @@
 /**
  * Compares the live MetalLB with what Clarion's manifest would leave. It knows no installer. For example, kubespray gives the speakers a
  * node selector. The base has another one, so the result has a difference, which says that speakers would run on other nodes, and carries
- * the patch that keeps the selector. steps.ts and files.ts turn the differences into commands and a kustomization.
+ * the patch that keeps the selector. ../steps and files.ts turn the differences into commands and a kustomization.
  */
+
+import { textAt } from '@clarion/kinds'
+import { REDACTED, redact } from '../../diagnose/redact.ts'
 import {
   compareAdditions,
   compareEnvironment,
@@ -22,8 +25,8 @@ import {
   compareSecurity,
 } from './compare-pods.ts'
 import { compareBindings, compareFailurePolicy, comparePolicies, compareWebhooks, hooksOfMetalLB } from './compare-references.ts'
-import type { Difference } from './difference.ts'
-import { findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
+import { type Difference, show } from './difference.ts'
+import { findLeading, findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
 import { nameOf } from './objects.ts'
 import { compareOwner, findOwner, isChosenTool, type Owner } from './owner.ts'
 
@@ -39,7 +42,7 @@ export interface Comparison {
 
 /** `pods` supply the flags of a program whose workload cannot be read. `neededMib` is the memory that a pod of Clarion needs here. */
 export function compareInstalled(live: Installed, base: Installed, pods: readonly FlagUser[], neededMib: number): Comparison {
-  const leading = findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
+  const leading = findLeading(live)
   const owner = leading && findOwner(leading, live)
   const pairs = pairWorkloads(live, base).filter(({ theirs }) => !theirs.isClarion)
   const programs = [...pairs.map(({ theirs }) => theirs), ...pods.filter(({ role }) => !findWorkload(live, role))]
@@ -54,7 +57,27 @@ export function compareInstalled(live: Installed, base: Installed, pods: readonl
     ...compareWebhooks(live, base, release),
     ...pairs.flatMap((pair) => comparePolicies(pair, live, release)),
   ]
-  return { live, base, owner, release, differences }
+  return { live, base, owner, release, differences: [...differences, ...findPasswords(differences)] }
+}
+
+/** The kustomization and its rendered form are meant for Git. The message names the place of a password, and never its value. */
+function findPasswords(differences: readonly Difference[]): readonly Difference[] {
+  const places = differences
+    .flatMap((one) => one.patches ?? [])
+    .flatMap(({ target, operations }) =>
+      operations
+        .filter(({ path, value }) => JSON.stringify(redact({ [path]: value })).includes(REDACTED))
+        .map(({ path, value }) => `${show(textAt(value, 'name') ?? path)} of ${target.kind}/${target.name}`),
+    )
+  if (places.length === 0) return []
+  return [
+    {
+      why: 'PasswordInFile',
+      severity: 'Warning',
+      message: `the files of the steps would contain what looks like a password: ${places.join(', ')}`,
+      remedy: 'move it to a Secret first, or keep these files out of Git',
+    },
+  ]
 }
 
 const PAIR_COMPARISONS: readonly ((pair: Pair, base: Installed) => readonly Difference[])[] = [

@@ -159,13 +159,16 @@ export function compareResources({ theirs, ours }: Pair, neededMib: number, isCh
     limits: safeLimits,
   }
   const patches = [patch(ours.object, set(`${MAIN}/resources`, resources))]
+  // Helm merges a parent chart's values into those of the command.
+  const ofParent = isChart && isThrottled ? ', and remove the CPU limit from the values of any parent chart' : ''
   if (isKilled || isThrottled)
     return [
       {
         why: 'LimitTooLow',
         severity: isKilled && ours.role === 'speaker' ? 'BreaksClients' : 'Warning',
         message: `${nameOf(theirs.object)} has the limits ${show(limits)}, under which the kernel may ${isKilled ? 'kill' : 'throttle'} Clarion's ${ours.role}`,
-        remedy: `${isChart ? `set the Helm value ${ours.role}.resources.limits` : 'the kustomization sets them'} to ${show(safeLimits)}`,
+        remedy: `${isChart ? `set the Helm value ${ours.role}.resources.limits` : 'the kustomization sets them'} to ${show(safeLimits)}${ofParent}`,
+        values: { [`${ours.role}.resources.limits`]: safeLimits },
         patches,
       },
     ]

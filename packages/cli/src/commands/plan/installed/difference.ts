@@ -8,6 +8,10 @@ import type { AnyObject } from './objects.ts'
 export interface Difference extends ReportedDifference {
   /** These are its part of the kustomization. */
   readonly patches?: readonly Patch[]
+  /** The kustomization leaves out these objects of the base. */
+  readonly omits?: readonly AnyObject[]
+  /** These are its fix for a chart. */
+  readonly values?: HelmValues
   /** These arguments of kubectl must run before the migration. */
   readonly first?: readonly KubectlCall[]
   /** These run at the end of the way back. */
@@ -15,6 +19,9 @@ export interface Difference extends ReportedDifference {
   /** The calls change these objects, so the way back must restore them. */
   readonly changes?: readonly AnyObject[]
 }
+
+/** The keys are paths, such as speaker.enabled. Null removes a value. */
+export type HelmValues = Readonly<Record<string, unknown>>
 
 export interface KubectlCall {
   readonly args: readonly string[]
@@ -40,6 +47,12 @@ const MOST_SHOWN = 300
 
 /** Shows a value from the cluster on one line. */
 export const show = (value: unknown): string => printable(JSON.stringify(value), MOST_SHOWN)
+
+/** The reader copies these, so they are not shortened. */
+export const showValues = (values: HelmValues): string =>
+  Object.entries(values)
+    .map(([path, value]) => printable(`${path}=${JSON.stringify(value)}`, Number.POSITIVE_INFINITY))
+    .join(', ')
 
 export const toCommand = (words: readonly string[]): string => words.map(quoteForShell).join(' ')
 

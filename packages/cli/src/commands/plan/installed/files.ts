@@ -5,7 +5,7 @@ import { Document, visit } from 'yaml'
 import type { Comparison } from './compare-installed.ts'
 import { type Patch, patch, setVariable } from './difference.ts'
 import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
-import { type AnyObject, anyObject, LAST_APPLIED, omit } from './objects.ts'
+import { type AnyObject, anyObject, LAST_APPLIED, nameOf, omit } from './objects.ts'
 
 /** Kubernetes reads YAML 1.1, in which `yes` is no string, and some of these letters end a line. */
 const UNSAFE_LETTERS = /[\u007f-\u009f\u2028\u2029]/g
@@ -38,6 +38,9 @@ export function buildKustomization({ live, base, differences }: Comparison, imag
     patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
   )
   const patches = [...stayOnCordon, ...differences.flatMap((one) => one.patches ?? [])]
+  const omitted = differences.flatMap((one) => one.omits ?? [])
+  const byTarget = Map.groupBy(patches, ({ target }) => `${target.kind}/${target.name}`)
+  for (const object of omitted) byTarget.delete(nameOf(object))
   const [, newName, newTag, digest] = IMAGE.exec(image ?? '') ?? []
   return {
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
@@ -45,8 +48,12 @@ export function buildKustomization({ live, base, differences }: Comparison, imag
     namespace: live.namespace,
     resources: ['kustomize/base'],
     images: image && [{ name: IMAGE.exec(imageOf(base))?.[1], newName, newTag, digest }],
-    patches: [...Map.groupBy(patches, ({ target }) => `${target.kind}/${target.name}`).values()].map(joinPatches),
+    patches: [...byTarget.values().map(joinPatches), ...omitted.map(omitObject)],
   }
+}
+
+function omitObject({ apiVersion, kind, metadata: { name } }: AnyObject): object {
+  return { target: { kind, name }, patch: toYaml({ $patch: 'delete', apiVersion, kind, metadata: { name } }) }
 }
 
 /** Each operation takes one line of JSON. */

@@ -70,6 +70,10 @@ export function findWorkload({ workloads }: Installed, role: Role): Workload | u
   return ofRole.find(({ object }) => object.metadata.name === role) ?? ofRole[0]
 }
 
+/** The marks of this workload tell who has installed MetalLB. */
+export const findLeading = (live: Installed): Workload | undefined =>
+  findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
+
 export const findNamesake = <T extends AnyObject>(objects: readonly T[], wanted: AnyObject): T | undefined =>
   objects.find((one) => nameOf(one) === nameOf(wanted))
 

@@ -91,5 +91,9 @@ export type NetworkPolicy = z.output<typeof networkPolicy>
 
 export const nameOf = ({ kind, metadata }: AnyObject): string => `${kind}/${metadata.name}`
 
+/** Other projects have kinds of the same name, such as Calico's BGPPeer. */
+export const nameForKubectl = (object: AnyObject): string =>
+  object.apiVersion.startsWith('metallb.io/') ? `${object.kind}.metallb.io/${object.metadata.name}` : nameOf(object)
+
 export const omit = <T>(record: Readonly<Record<string, T>>, ...keys: readonly string[]): Record<string, T> =>
   Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)))

@@ -1,7 +1,7 @@
 /** Reads the objects that Clarion's base would replace, and those that point at them or own them. It reads no Secret. */
 
 import { readObjects } from '@clarion/diagnosis'
-import { isPlainObject } from '@clarion/kinds'
+import { at, isPlainObject } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import { type Installed, viewInstalled } from './installed.ts'
 
@@ -11,7 +11,7 @@ export interface Reading {
   readonly unread: readonly string[]
 }
 
-interface Source {
+export interface Query {
   readonly apiVersion: string
   readonly kind: string
   readonly namespace?: string | undefined
@@ -26,19 +26,33 @@ type Found = { readonly objects: readonly unknown[] } | { readonly failure: stri
 const UNCHANGED_KINDS = ['Namespace', 'ServiceAccount', 'Secret']
 
 export async function readInstalled(client: Client, namespace: string, base: Installed): Promise<Reading> {
-  const sources = listSources(namespace, base)
-  const answers = await Promise.all(sources.map(async (source) => [source, await readSource(client, source)] as const))
+  const { objects, unread } = await readQueries(client, listQueries(namespace, base))
+  return {
+    live: viewInstalled(namespace, objects),
+    unread: [...unread].map(([kind, why]) => `MetalLB's ${kind} objects: ${why}`),
+  }
+}
+
+/** An object or a kind that does not exist is no failure. `unread` has the reason for each other kind that could not be read. */
+export async function readQueries(
+  client: Client,
+  queries: readonly Query[],
+  { isMetadataOnly = false } = {},
+): Promise<{ readonly objects: readonly unknown[]; readonly unread: ReadonlyMap<string, string> }> {
+  const answers = await Promise.all(
+    queries.map(async (query) => [query, await readQuery(client, query, isMetadataOnly)] as const),
+  )
   const objects: unknown[] = []
   const unread = new Map<string, string>()
   for (const [{ apiVersion, kind }, found] of answers) {
     if ('objects' in found) objects.push(...found.objects.filter(isPlainObject).map((one) => ({ ...one, apiVersion, kind })))
-    else if (found.status !== 404) unread.set(kind, `MetalLB's ${kind} objects: ${found.failure}`)
+    else if (found.status !== 404) unread.set(kind, found.failure)
   }
-  return { live: viewInstalled(namespace, objects), unread: [...unread.values()] }
+  return { objects, unread }
 }
 
-function listSources(namespace: string, base: Installed): readonly Source[] {
-  const listed: readonly Source[] = [
+function listQueries(namespace: string, base: Installed): readonly Query[] {
+  const listed: readonly Query[] = [
     { apiVersion: 'apps/v1', kind: 'Deployment', namespace },
     { apiVersion: 'apps/v1', kind: 'DaemonSet', namespace },
     { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', namespace },
@@ -60,12 +74,20 @@ function listSources(namespace: string, base: Installed): readonly Source[] {
   return [...named, ...listed]
 }
 
-async function readSource(client: Client, { apiVersion, kind, namespace, name }: Source): Promise<Found> {
+async function readQuery(client: Client, { apiVersion, kind, namespace, name }: Query, isMetadataOnly: boolean): Promise<Found> {
   const group = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`
   const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
   const path = `${group}${scope}/${kind.toLowerCase().replace(/y$/, 'ie')}s`
-  // A server refuses a list for lack of permission even if the kind does not exist. Anybody may ask whether its group does.
-  const answer = await client.request({ method: 'GET', path: name === undefined ? group : `${path}/${name}` })
+  const form = name === undefined ? 'PartialObjectMetadataList' : 'PartialObjectMetadata'
+  const accept = isMetadataOnly ? `application/json;as=${form};g=meta.k8s.io;v=v1` : undefined
+  const request: Client['request'] = (one) => client.request({ ...one, accept })
+  if (name !== undefined) {
+    const answer = await request({ method: 'GET', path: `${path}/${encodeURIComponent(name)}` })
+    return answer.ok ? { objects: [answer.body] } : { failure: answer.message, status: answer.status }
+  }
+  // A server refuses a list for lack of permission even if the kind does not exist. Anybody may ask whether it does.
+  const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return { failure: answer.message, status: answer.status }
-  return name === undefined ? { status: undefined, ...(await readObjects(client, path)) } : { objects: [answer.body] }
+  const isServed = [at(answer.body, 'resources')].flat().some((one) => at(one, 'kind') === kind)
+  return isServed ? { status: undefined, ...(await readObjects({ request }, path)) } : { objects: [] }
 }

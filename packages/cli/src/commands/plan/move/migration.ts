@@ -6,8 +6,11 @@ import { type Comparison, compareInstalled } from '../installed/compare-installe
 import { findWorkload, viewBase } from '../installed/installed.ts'
 import { nameOf } from '../installed/objects.ts'
 import { readInstalled } from '../installed/read-installed.ts'
-import { listSteps, type StepOptions } from '../installed/steps.ts'
 import type { Manager, Migration } from '../report.ts'
+import { compareSets, type SourceChange } from '../source/compare-sets.ts'
+import { type Inventory, readInventory } from '../source/read-inventory.ts'
+import type { StepOptions } from '../steps/commands.ts'
+import { listSteps } from '../steps/steps.ts'
 import type { Caveats } from './bgp-modes.ts'
 
 const OTHER_INSTALLATIONS = 'docs/from-metallb.md#migrate-other-installations'
@@ -27,7 +30,8 @@ export const TESTED_METALLB = '0.16.2'
 export const isNewerThanTested = (version: string): boolean => version.localeCompare(TESTED_METALLB, 'en', { numeric: true }) > 0
 
 interface FoundMetalLB {
-  readonly comparison: Comparison
+  readonly comparison: SourceChange
+  readonly inventory: Inventory
   readonly image: string
   readonly version: string | null
   readonly unread: readonly string[]
@@ -42,8 +46,12 @@ async function findMetalLB({ client, installation, facts }: ClusterConnection): 
   const workload = findWorkload(live, pod.role)
   // During a move, the workload has Clarion's version already.
   const label = workload?.isClarion ? undefined : workload?.object.metadata.labels['app.kubernetes.io/version']
+  const compared = compareInstalled(live, base, pods, estimateMemoryMib(facts))
+  const inventory = await readInventory(client, compared)
+  const running = pods.map(({ role }) => role)
   return {
-    comparison: compareInstalled(live, base, pods, estimateMemoryMib(facts)),
+    comparison: compareSets(compared, inventory, running),
+    inventory,
     image: pod.image,
     version: readVersion(pod.image, label),
     unread,
@@ -53,7 +61,7 @@ async function findMetalLB({ client, installation, facts }: ClusterConnection): 
 export async function findMigration(
   connection: ClusterConnection,
   options: StepOptions,
-): Promise<(Caveats & { readonly migration: Migration }) | undefined> {
+): Promise<(Caveats & Pick<SourceChange, 'lost'> & { readonly migration: Migration }) | undefined> {
   const found = await findMetalLB(connection)
   if (found === undefined) return undefined
   const { comparison, image, version, unread } = found
@@ -63,18 +71,28 @@ export async function findMigration(
   const steps = whyNoSteps === null ? listSteps(comparison, options) : { steps: [], stepsBack: [] }
   return {
     migration: { version, manager, manual: chooseSection(version, manager, image), differences, ...steps, whyNoSteps },
+    lost: comparison.lost,
     warnings: [
       ...(version !== null && isNewerThanTested(version) ? [warnOfVersion(version)] : []),
       ...differences.map(({ message }) => message),
     ],
     unchecked: [
       ...unread,
+      ...listUnchecked(found.inventory),
       ...(manager === null && unread.length === 0 ? ['how MetalLB was installed: its pod has no workload'] : []),
       ...(version === null
         ? [`MetalLB's version, because its image names none; the newest tested one is ${TESTED_METALLB}`]
         : []),
     ],
   }
+}
+
+function listUnchecked({ source, helm, unread }: Inventory): readonly string[] {
+  const lacksRecord = source?.tool.name === 'Helm' && helm === undefined
+  return [
+    ...[...unread].map(([kind, why]) => `which ${kind} objects the migration deletes or adds: ${why}`),
+    ...(lacksRecord ? ["the release's values and dependencies: Helm's record of it is unreadable, or names no templates"] : []),
+  ]
 }
 
 /** Returns the comparison from which the kustomization and the snapshot are made, or refuses if they would be wrong. */

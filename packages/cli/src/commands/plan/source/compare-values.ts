@@ -1,0 +1,87 @@
+/** Compares the workloads of a release with its values. A setting that came from the former chart itself would end with that chart. */
+import { isDeepStrictEqual } from 'node:util'
+import { at, textAt } from '@clarion/kinds'
+import { findGossipVolume } from '../installed/compare-containers.ts'
+import type { Comparison } from '../installed/compare-installed.ts'
+import { type Difference, type HelmValues, showValues } from '../installed/difference.ts'
+import { findLeading, pairWorkloads, type Workload } from '../installed/installed.ts'
+import { nameOf, omit } from '../installed/objects.ts'
+import type { HelmRelease } from './helm-release.ts'
+import { findFullName } from './next-objects.ts'
+import type { Inventory } from './read-inventory.ts'
+import { CRD, isInSource } from './source.ts'
+
+const readValue = ({ values }: HelmRelease, path: string): unknown => at(values, ...path.split('.'))
+
+/** A difference needs no fix if the release has its values already. */
+export const isInValues = ({ values }: Difference, helm: HelmRelease): boolean =>
+  values !== undefined && Object.entries(values).every(([path, value]) => isDeepStrictEqual(readValue(helm, path), value))
+
+/** The chart adds these to the speakers' tolerations. */
+const USUAL_TAINT = /^node-role\.kubernetes\.io\/(master|control-plane)$/
+
+export function compareValues(comparison: Comparison, helm: HelmRelease): readonly Difference[] {
+  const workloads = pairWorkloads(comparison.live, comparison.base).flatMap(({ theirs }) => (theirs.isClarion ? [] : theirs))
+  const fixed = comparison.differences.flatMap(({ values = {} }) => Object.keys(values))
+  return workloads.flatMap((workload) => {
+    const names = workload === findLeading(comparison.live) ? listNames(workload, comparison, helm) : {}
+    const missing = Object.entries({ ...names, ...listSettings(workload) }).filter(
+      ([path, value]) => !fixed.includes(path) && isMissing(value, readValue(helm, path)),
+    )
+    return missing.map(([path, value]) => ({
+      why: 'ValueMissing',
+      severity: path in names || /^speaker\.(nodeSelector|affinity|tolerations)$/.test(path) ? 'BreaksClients' : 'Warning',
+      message: `${nameOf(workload.object)} would lose ${path}, because the release's values do not set it`,
+      remedy: `set the Helm value ${showValues({ [path]: value })}`,
+      values: { [path]: value },
+    }))
+  })
+}
+
+/** Only presence counts, because the API server rewrites quantities and fills in defaults. */
+function isMissing(live: unknown, given: unknown): boolean {
+  if (Array.isArray(live)) return live.length > (Array.isArray(given) ? given.length : 0)
+  if (typeof live === 'object' && live !== null) return Object.keys(live).some((key) => at(given, key) === undefined)
+  return Boolean(live) && !given
+}
+
+function listSettings({ role, pod, main }: Workload): HelmValues {
+  return {
+    [`${role}.nodeSelector`]: omit(pod.nodeSelector, 'kubernetes.io/os'),
+    [`${role}.affinity`]: pod.affinity,
+    [`${role}.tolerations`]: pod.tolerations.filter(({ key = '' }) => role === 'controller' || !USUAL_TAINT.test(key)),
+    [`${role}.priorityClassName`]: pod.priorityClassName,
+    [`${role}.runtimeClassName`]: pod.runtimeClassName,
+    [`${role}.resources.requests`]: main.resources.requests,
+    [`${role}.resources.limits`]: main.resources.limits,
+    imagePullSecrets: pod.imagePullSecrets,
+  }
+}
+
+/** Returns the names that the chart would not choose by itself. */
+function listNames(workload: Workload, { live, release = '' }: Comparison, { dependency }: HelmRelease): HelmValues {
+  const chart = dependency.at(-1) ?? 'metallb'
+  const name = workload.labels['app.kubernetes.io/name'] ?? chart
+  const fullName = findFullName(live)
+  const unless = (usual: string, found: string | undefined) => (found === usual ? undefined : found)
+  return {
+    nameOverride: unless(chart, name),
+    fullnameOverride: unless(release.includes(name) ? release : `${release}-${name}`, fullName),
+    'speaker.secretName': unless(`${fullName}-memberlist`, textAt(findGossipVolume(workload), 'secret', 'secretName')),
+  }
+}
+
+/** Returns what the upgrade sets on top of the release's values. */
+export function listValues({ base, differences }: Comparison, { source, helm, objects }: Inventory): HelmValues {
+  const images = base.workloads.map(({ role }) => `${role}.image`).filter((path) => helm && readValue(helm, path))
+  // Helm refuses to take over CRDs that are not in the release.
+  const isForeign = (name: string) =>
+    source?.tool.name === 'Helm' && objects.some((one) => nameOf(one) === `${CRD}/${name}` && !isInSource(one, source))
+  const crds = { 'crds.enabled': false, 'crds.clarion': !isForeign('addressclaims.clarion.dev') }
+  return {
+    'speaker.moveOnCordon': false,
+    ...Object.fromEntries(images.map((path) => [path, null])),
+    ...(isForeign('ipaddresspools.metallb.io') ? crds : {}),
+    ...Object.fromEntries(differences.flatMap(({ values = {} }) => Object.entries(values))),
+  }
+}

@@ -1,0 +1,57 @@
+/** Helm's record of a release. Nothing else in the cluster tells whether MetalLB is the dependency of another chart, and which values it gets. */
+import { gunzipSync } from 'node:zlib'
+import { at, isPlainObject, mergePatch, type PlainObject, textAt } from '@clarion/kinds'
+import { parseDocument } from 'yaml'
+import * as z from 'zod'
+import { type AnyObject, nameOf } from '../installed/objects.ts'
+
+export interface HelmRelease {
+  readonly chart: { readonly name: string; readonly version: string }
+  /** The keys below which the release's values configure MetalLB. It is empty unless MetalLB is a dependency. */
+  readonly dependency: readonly string[]
+  /** The values that Clarion's chart would get. The defaults of the chart that it replaces are not among them. */
+  readonly values: unknown
+  /** The objects that a parent chart or its other dependencies render, as Kind/name. */
+  readonly ofParent: ReadonlySet<string>
+}
+
+const MOST_BYTES = 64 * 2 ** 20
+
+const values = z.custom<PlainObject>(isPlainObject).nullish()
+const record = z.object({
+  chart: z.object({ metadata: z.object({ name: z.string(), version: z.string() }), values }),
+  config: values,
+  manifest: z.string(),
+})
+
+/** Returns undefined if the Secret has no readable record with this workload. No error is passed on, because it could quote a password. */
+export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelease | undefined {
+  try {
+    const packed = Buffer.from(atob(textAt(secret, 'data', 'release') ?? ''), 'base64')
+    const text = gunzipSync(packed, { maxOutputLength: MOST_BYTES }).toString()
+    return viewRecord(record.parse(JSON.parse(text)), workload)
+  } catch {
+    return undefined
+  }
+}
+
+function viewRecord({ chart, config, manifest }: z.output<typeof record>, workload: AnyObject): HelmRelease | undefined {
+  const rendered = manifest.split(/^---$/m).map(viewDocument)
+  const dependency = rendered.find(({ name }) => name === nameOf(workload))?.charts
+  if (dependency === undefined) return undefined
+  const ofParent = rendered.filter(({ charts }) => charts !== undefined && dependency.some((key, i) => charts[i] !== key))
+  const defaults = dependency.length > 0 ? chart.values : undefined
+  return {
+    chart: chart.metadata,
+    dependency,
+    values: at(mergePatch(defaults ?? {}, config ?? {}), ...dependency),
+    ofParent: new Set(ofParent.map(({ name }) => name)),
+  }
+}
+
+/** Helm writes `# Source: parent/charts/metallb/templates/speaker.yaml` above each object. A post-renderer can remove that. */
+function viewDocument(text: string): { readonly name: string; readonly charts: readonly string[] | undefined } {
+  const document = parseDocument(text)
+  const folder = /^# Source: (\S+?)\/templates\//m.exec(text)?.[1]
+  return { name: `${document.get('kind')}/${document.getIn(['metadata', 'name'])}`, charts: folder?.split('/charts/').slice(1) }
+}

@@ -1,0 +1,28 @@
+/** The objects that the source has after the migration. */
+import type { Comparison } from '../installed/compare-installed.ts'
+import type { Installed } from '../installed/installed.ts'
+import { type AnyObject, nameOf } from '../installed/objects.ts'
+
+/** A chart begins most names with this one. */
+export const findFullName = ({ workloads }: Installed): string =>
+  workloads[0]?.object.metadata.name.replace(/-(controller|speaker)$/, '') ?? ''
+
+/** The chart has the objects of the base under other names, except for the namespace. */
+export function listNextObjects({ live, base, release, differences }: Comparison): readonly AnyObject[] {
+  const omitted = differences.flatMap((one) => one.omits ?? []).map(nameOf)
+  const patches = differences.flatMap((one) => one.patches ?? [])
+  const nameInKustomization = ({ kind, metadata: { name } }: AnyObject): string => {
+    if (kind === 'Namespace') return live.namespace
+    const operations = patches.flatMap((one) => (one.target.kind === kind && one.target.name === name ? one.operations : []))
+    return String(operations.find(({ path }) => path === '/metadata/name')?.value ?? name)
+  }
+  const fullName = findFullName(live)
+  const nameInChart = ({ metadata }: AnyObject): string =>
+    metadata.name.replace(/^clarion-|^(?=(controller|speaker|pod-lister)$)/, `${fullName}-`).replace(/^.*:/, `${fullName}:`)
+  return base.objects
+    .filter((one) => !omitted.includes(nameOf(one)) && (release === undefined || one.kind !== 'Namespace'))
+    .map((one) => {
+      const name = release === undefined ? nameInKustomization(one) : nameInChart(one)
+      return { ...one, metadata: { ...one.metadata, name, namespace: one.metadata.namespace && live.namespace } }
+    })
+}

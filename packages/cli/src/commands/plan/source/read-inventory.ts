@@ -1,0 +1,70 @@
+/** Reads which objects exist, and whose they are. It requests only their metadata, so the only Secret that it opens is Helm's record. */
+import { at, withQuery } from '@clarion/kinds'
+import type { ApiClient } from '@clarion/kube'
+import type { Comparison } from '../installed/compare-installed.ts'
+import { findLeading } from '../installed/installed.ts'
+import { type AnyObject, anyObject } from '../installed/objects.ts'
+import { type Query, readQueries } from '../installed/read-installed.ts'
+import { type HelmRelease, viewHelmRelease } from './helm-release.ts'
+import { listNextObjects } from './next-objects.ts'
+import { CRD, findSource, type Source } from './source.ts'
+
+export interface Inventory {
+  /** It is undefined if nothing prunes MetalLB's objects. */
+  readonly source: Source | undefined
+  readonly helm: HelmRelease | undefined
+  readonly objects: readonly AnyObject[]
+  /** The kinds that could not be read, with the reason. */
+  readonly unread: ReadonlyMap<string, string>
+}
+
+type Client = Pick<ApiClient, 'request'>
+
+export const CONFIGURATION_KINDS = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement', 'BGPPeer', 'BFDProfile', 'Community']
+
+export async function readInventory(client: Client, comparison: Comparison): Promise<Inventory> {
+  const { live, owner } = comparison
+  const workload = findLeading(live)?.object
+  if (workload === undefined || owner === undefined) return { source: undefined, helm: undefined, objects: [], unread: new Map() }
+  const marked = findSource(workload, owner.manager)
+  const source = marked && (await mayPrune(client, marked)) ? marked : undefined
+  const vital = source === undefined ? [] : queryVitalKinds(live.namespace)
+  const added = listNextObjects(comparison)
+    .filter(({ kind }) => !vital.some((one) => one.kind === kind))
+    .map(({ apiVersion, kind, metadata: { name, namespace } }) => ({ apiVersion, kind, name, namespace }))
+  const { objects, unread } = await readQueries(client, [...vital, ...added], { isMetadataOnly: true })
+  const helm = source?.tool.name === 'Helm' ? await readHelmRelease(client, source, workload) : undefined
+  return { source, helm, objects: objects.map((one) => anyObject.parse(one)), unread }
+}
+
+const queryVitalKinds = (namespace: string): readonly Query[] => [
+  { apiVersion: 'v1', kind: 'Namespace', name: namespace },
+  ...[...CONFIGURATION_KINDS, 'AddressPool'].map((kind) => ({
+    apiVersion: kind === 'BGPPeer' ? 'metallb.io/v1beta2' : 'metallb.io/v1beta1',
+    kind,
+    namespace,
+  })),
+  { apiVersion: 'v1', kind: 'Secret', namespace },
+  { apiVersion: 'apiextensions.k8s.io/v1', kind: CRD },
+]
+
+/** Only Flux can rule it out. With Argo CD, any manual sync can prune. */
+async function mayPrune(client: Client, { tool, name, namespace }: Source): Promise<boolean> {
+  if (tool.name !== 'Flux' || namespace === undefined) return true
+  const query = { apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', name, namespace }
+  const { objects } = await readQueries(client, [query])
+  return at(objects[0], 'spec', 'prune') !== false
+}
+
+/** By default Flux stores the record beside its HelmRelease. */
+async function readHelmRelease(client: Client, source: Source, workload: AnyObject): Promise<HelmRelease | undefined> {
+  const query = { labelSelector: `owner=helm,status=deployed,name=${source.name}` }
+  const namespaces = [source.namespace, workload.metadata.labels['helm.toolkit.fluxcd.io/namespace']]
+  for (const namespace of namespaces.filter((one) => one !== undefined)) {
+    const path = withQuery(`/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`, query)
+    const answer = await client.request({ method: 'GET', path })
+    const secrets = answer.ok ? at(answer.body, 'items') : undefined
+    if (Array.isArray(secrets) && secrets.length === 1) return viewHelmRelease(secrets[0], workload)
+  }
+  return undefined
+}

@@ -1,0 +1,187 @@
+/** The forms in which MetalLB is installed. Helm and kubectl are real. Flux and Argo CD are imitated by their marks and their pruning. */
+import { VERSION } from '@clarion/program'
+import { parseAllDocuments } from 'yaml'
+import { isPlainObject, mergePatch, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import { listOf } from '../support/stage.ts'
+import { CONFIGURATION, CRDS, formerWorkload, NAMESPACE, RELEASE, toDocuments } from './former-objects.ts'
+
+export interface Desk {
+  shell(script: string): Promise<string>
+  write(file: string, text: string): void
+}
+
+export interface Form {
+  install(desk: Desk): Promise<unknown>
+  /** The operator does these by hand when the text of a step asks for it. */
+  readonly edits: readonly (readonly [text: RegExp, edit: (desk: Desk, text: string) => Promise<unknown>])[]
+  /** The differences that break clients. */
+  readonly breaks: readonly string[]
+  /** Without the fixes, the way there would delete the pool. */
+  readonly losesPool?: boolean
+  /** A plain upgrade to Clarion's chart would delete the pool, so the chart refuses it. */
+  readonly isGuarded?: boolean
+}
+
+export const CHART = `release/charts/metallb-${VERSION}.tgz`
+const MANIFEST = [formerWorkload('controller', 'manifest'), formerWorkload('speaker', 'manifest')]
+const RENDERED = [formerWorkload('controller', 'chart'), formerWorkload('speaker', 'chart')]
+const VALUES = {
+  controller: { webhookMode: 'disabled', image: { repository: 'registry.example/metallb/controller', tag: 'v0.15.2' } },
+  speaker: { nodeSelector: { uplink: 'wired' } },
+}
+const AWAIT_CRDS = 'kubectl wait --for=condition=Established crd --all'
+
+const parseObjects = (text: string): readonly PlainObject[] =>
+  parseAllDocuments(text)
+    .map((one): unknown => one.toJS())
+    .filter(isPlainObject)
+
+async function apply({ shell, write }: Desk, objects: readonly PlainObject[], options = ''): Promise<void> {
+  write('applied.yaml', toDocuments(objects))
+  await shell(`kubectl apply ${options} -f applied.yaml`)
+}
+
+async function applyWithCrds(desk: Desk, objects: readonly PlainObject[]): Promise<void> {
+  await apply(desk, CRDS)
+  await desk.shell(AWAIT_CRDS)
+  await apply(desk, objects)
+}
+
+async function writeChart({ shell, write }: Desk, folder: string, objects: readonly PlainObject[]): Promise<void> {
+  await shell(`mkdir -p ${folder}/templates`)
+  write(`${folder}/Chart.yaml`, '{apiVersion: v2, name: metallb, version: 0.15.2}')
+  write(`${folder}/templates/all.yaml`, toDocuments(objects))
+}
+
+async function dependOn({ write }: Desk, folder: string, version: string): Promise<void> {
+  const dependencies = [{ name: 'metallb', version, repository: `file://../${folder}` }]
+  write('parent/Chart.yaml', JSON.stringify({ apiVersion: 'v2', name: 'platform', version: '1.0.0', dependencies }))
+}
+
+/** Renders Clarion's chart with the operator's own value, and with those that the step names. */
+async function renderChart({ shell }: Desk, text: string): Promise<readonly PlainObject[]> {
+  const named = /and set (.*?)\. /.exec(text)?.[1]?.replaceAll(', ', ',')
+  return parseObjects(
+    await shell(
+      `helm template ${RELEASE} ${CHART} -n ${NAMESPACE} --set speaker.nodeSelector.uplink=wired --set-json '${named}'`,
+    ),
+  )
+}
+
+/** The returned function applies a version of the source, and deletes what only the version before had. */
+function imitateSync(manager: string, metadata: PlainObject, key: string, keep: string) {
+  const nameOf = (one: PlainObject) => `${one.kind}/${textAt(one, 'metadata', 'name')}`
+  let before: readonly string[] = []
+  return async (desk: Desk, objects: readonly PlainObject[]): Promise<void> => {
+    await apply(
+      desk,
+      objects.map((one) => mergePatch(one, { metadata })),
+      `--server-side --force-conflicts --field-manager=${manager}`,
+    )
+    const dropped = before.filter((name) => !objects.map(nameOf).includes(name))
+    before = objects.map(nameOf)
+    if (dropped.length === 0) return
+    const live = listOf(JSON.parse(await desk.shell(`kubectl -n ${NAMESPACE} get -o json ${dropped.join(' ')}`)))
+    const pruned = live.filter((one) => textAt(one, 'metadata', 'annotations', key) !== keep).map(nameOf)
+    if (pruned.length > 0) await desk.shell(`kubectl -n ${NAMESPACE} delete --wait=false ${pruned.join(' ')}`)
+  }
+}
+
+const FLUX = 'kustomize.toolkit.fluxcd.io'
+const syncFlux = imitateSync(
+  'kustomize-controller',
+  { labels: { [`${FLUX}/name`]: 'lb', [`${FLUX}/namespace`]: 'flux-system' } },
+  `${FLUX}/prune`,
+  'disabled',
+)
+const syncArgo = imitateSync(
+  'argocd-controller',
+  { labels: { 'argocd.argoproj.io/instance': 'lb' } },
+  'argocd.argoproj.io/sync-options',
+  'Prune=false',
+)
+
+export const FORMS: Readonly<Record<string, Form>> = {
+  'a chart that holds the pool, and has settings of its own': {
+    async install(desk) {
+      await writeChart(desk, 'former', [...RENDERED, ...CONFIGURATION])
+      await desk.shell('mkdir former/crds')
+      desk.write('former/crds/all.yaml', toDocuments(CRDS))
+      await desk.shell(`helm install ${RELEASE} ./former -n ${NAMESPACE} --set controller.image.tag=v0.15.2`)
+    },
+    edits: [],
+    breaks: ['ObjectsDeleted', 'ValueMissing'],
+    losesPool: true,
+    isGuarded: true,
+  },
+  'a chart': {
+    async install(desk) {
+      await writeChart(desk, 'former', [...CRDS, ...RENDERED])
+      desk.write('values.yaml', JSON.stringify(VALUES))
+      await desk.shell(`helm install ${RELEASE} ./former -n ${NAMESPACE} -f values.yaml; ${AWAIT_CRDS}`)
+      await apply(desk, CONFIGURATION)
+    },
+    edits: [],
+    breaks: [],
+  },
+  'an umbrella chart with the pool and the values': {
+    async install(desk) {
+      await writeChart(desk, 'former', RENDERED)
+      await writeChart(desk, 'parent', CONFIGURATION)
+      await dependOn(desk, 'former', '0.15.2')
+      desk.write('parent/values.yaml', JSON.stringify({ metallb: VALUES }))
+      await apply(desk, CRDS)
+      await desk.shell(
+        `${AWAIT_CRDS}; tar xf ${CHART}; helm dependency update parent; helm install ${RELEASE} ./parent -n ${NAMESPACE}`,
+      )
+    },
+    edits: [
+      [/change only the dependency/, (desk) => dependOn(desk, 'metallb', VERSION)],
+      [/^Revert/, (desk) => dependOn(desk, 'former', '0.15.2')],
+    ],
+    breaks: [],
+    isGuarded: true,
+  },
+  'a manifest': {
+    install: (desk) => applyWithCrds(desk, [...MANIFEST, ...CONFIGURATION]),
+    edits: [],
+    breaks: ['OtherNamespace', 'OtherPlacement'],
+  },
+  'a manifest without speakers': {
+    install: (desk) => applyWithCrds(desk, [formerWorkload('controller', 'manifest'), ...CONFIGURATION]),
+    edits: [],
+    breaks: ['OtherNamespace', 'WorkloadAdded'],
+  },
+  'a rendered chart': {
+    install: (desk) => applyWithCrds(desk, [...RENDERED, ...CONFIGURATION]),
+    edits: [
+      [/^Where you render/, async (desk, text) => apply(desk, await renderChart(desk, text))],
+      [/^Revert/, (desk) => apply(desk, [...CRDS, ...RENDERED])],
+    ],
+    breaks: [],
+  },
+  'a manifest with the pool that Flux prunes, whose namespace and CRDs come from elsewhere': {
+    async install(desk) {
+      await applyWithCrds(desk, CONFIGURATION)
+      await syncFlux(desk, [...MANIFEST, ...CONFIGURATION])
+    },
+    edits: [
+      [/^In Flux/, async (desk) => syncFlux(desk, parseObjects(await desk.shell('cat clarion-rendered.yaml')))],
+      [/^Revert/, (desk) => syncFlux(desk, [...MANIFEST, ...CONFIGURATION])],
+    ],
+    breaks: ['ObjectsDeleted', 'OtherNamespace', 'OtherPlacement'],
+    losesPool: true,
+  },
+  'a chart with the pool that Argo CD prunes': {
+    async install(desk) {
+      await applyWithCrds(desk, CONFIGURATION)
+      await syncArgo(desk, [...CRDS, ...RENDERED, ...CONFIGURATION])
+    },
+    edits: [
+      [/^In Argo CD/, async (desk, text) => syncArgo(desk, await renderChart(desk, text))],
+      [/^Revert/, (desk) => syncArgo(desk, [...CRDS, ...RENDERED, ...CONFIGURATION])],
+    ],
+    breaks: ['ObjectsDeleted'],
+    losesPool: true,
+  },
+}
