@@ -123,10 +123,13 @@ describe('a node that has taken an IP blindly', () => {
     }
   })
 
-  test('answers it after listening if it is the last survivor, and the next one at once', async () => {
+  test.each([
+    [8_000, [350, 0]],
+    [9_500, [0]],
+  ])('answers as the last survivor: after %i ms, requests wait %j ms', async (silentMs, waitsMs) => {
     const { play, stage, first, second } = await begin(2)
-    await play(8_000, `power-off ${first}`)
-    for (const ms of [350, 0]) {
+    await play(silentMs, `power-off ${first}`)
+    for (const ms of waitsMs) {
       await stage.ask([VIP])
       await stage.pass(ms)
       expect(stage.takeClaims('c1').filter(({ isAnswer }) => isAnswer)).toMatchObject([{ mac: macOf(second, 0) }])

@@ -4,8 +4,9 @@
  *     LostOwnAddress   a machine has given up its own address because of a probe
  *     LostStatus       a node that has served all clients all the time has lost its ServiceL2Status to another node
  */
+import { isAmong } from './history.ts'
 import { type Breach, reaches } from './judge-answers.ts'
-import { allCards, CLIENTS, lanCard, passes } from './network.ts'
+import { allCards, CLIENTS, gatewaysOf, lanCard, passes } from './network.ts'
 import type { Harm, World } from './stages/stage.ts'
 
 /** `worlds` are those of the last seconds. */
@@ -29,6 +30,10 @@ const servesAll = (world: World, node: string): boolean =>
 function findLimit(harm: Harm, world: World): string | undefined {
   const { facts } = world
   if (harm.kind === 'LostStatus') {
+    // Nodes that are cut off together hear each other, and only a gateway could tell them that the clients are elsewhere.
+    const lacksGateway = gatewaysOf(facts, lanCard(facts, harm.by)).length === 0 || facts.has('silent-gateway')
+    const isInGroup = facts.all('island').some(([side = '']) => side.includes(',') && isAmong(harm.by, side))
+    if (lacksGateway && isInGroup) return 'a group without a gateway'
     // Clients reach both nodes, so to each of them the other one looks dead.
     const [a, b] = [lanCard(facts, harm.machine), lanCard(facts, harm.by)]
     const hearEachOther = passes(facts, a, b, 'multicast') && passes(facts, b, a, 'multicast')

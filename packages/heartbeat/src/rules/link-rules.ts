@@ -188,7 +188,7 @@ export class LinkRules implements LinkView {
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)
     if (hold === undefined || standingOf(hold.term) !== 'Unused' || hold.standsInFor !== undefined) return 0
-    if (![...this.#holders.of(address)].some(isInDoubt)) return 0
+    if (![...this.#holders.of(address)].some((member) => isInDoubt(member, now))) return 0
     this.reception.arrived(now, now)
     return Math.max(0, this.reception.listeningUntil - now)
   }

@@ -9,6 +9,7 @@ import { HeardHolds } from './holds.ts'
 import { standingOf } from './standing.ts'
 import {
   ARRIVAL_PROVES_AFTER_INTERVALS,
+  DELAYS_ANSWERS_FOR_MS,
   doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
@@ -174,9 +175,9 @@ function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean
   return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
 }
 
-/** The member was lost only because a deadline had passed, and no sure verdict has followed. */
-export const isInDoubt = ({ verdict, isPresumedLost, lostSince }: LinkMember): boolean =>
-  verdict === 'Lost' ? isPresumedLost : lostSince !== undefined
+/** The member was lost a moment ago, only because a deadline had passed, and no sure verdict has followed. */
+export const isInDoubt = ({ verdict, isPresumedLost, lostSince = LONG_AGO }: LinkMember, now: number): boolean =>
+  (verdict !== 'Lost' || isPresumedLost) && now - lostSince < DELAYS_ANSWERS_FOR_MS
 
 function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs

@@ -49,7 +49,7 @@ test('a cache is found within a second, although one member is behind the same l
   const { pass, lan, sent } = begin()
   Object.assign(lan, { greeting: ['b'], answers: (_: string, node: string) => node === 'c' })
   expect([pass(1_000), pass(300_000)]).toEqual(Array(2).fill('Caching, from 0.0.0.0'))
-  expect(sent.filter((frame) => frame !== 'greet')).toEqual(['decoy c', 'decoy c', 'anonymous c'])
+  expect(sent.filter((frame) => frame !== 'greet')).toEqual(['decoy c', 'decoy c', 'decoy c', 'anonymous c'])
 })
 
 test('a filter against 0.0.0.0 gets five tests, and no probe', () => {

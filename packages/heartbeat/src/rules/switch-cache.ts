@@ -25,8 +25,8 @@ export type SwitchTest = 'greeting' | 'decoy' | 'anonymous'
 /** Unknown: the link has no IPv4 gateway or no other speaker, a speaker is older than 0.10, or a leaf keeps only broadcasts back. */
 export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 
-/** One answer may be that of the node itself, to a request that our kernel has sent at the same moment. */
-const DECOYS_FOR_PROOF = 2
+/** A single answer may be that of the node itself, to a request that our kernel has sent at the same moment. */
+const DECOYS_FOR_PROOF = 3
 /** A filter may log each request from 0.0.0.0, and a switch floods each decoy, so the tests end where nothing suggests a cache. */
 const MOST_TESTS = { decoy: 3, anonymous: 5 } as const
 /** A virtual machine may move to another leaf, so a greeting counts only until two further ones are missing. */

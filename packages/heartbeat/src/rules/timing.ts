@@ -72,6 +72,8 @@ export const SILENCE_INTERVALS = 2
 export const PROBE_GATEWAY_EVERY_INTERVALS = 5
 /** A probe of the gateway and its repetition are without an answer after this time, which is before the verdict. */
 export const GATEWAY_ANSWERS_WITHIN_INTERVALS = 1.5
+/** A blind holder listens before it answers for this long after the silence began. Ten seconds after a fault, no client may have to wait. */
+export const DELAYS_ANSWERS_FOR_MS = 9_000
 /** A link counts as lossy for this long after it has lost probes of the gateway. */
 export const LOSSY_FOR_MS = 10_000
 /**

@@ -200,3 +200,11 @@ test.each([
   clock.advance(1)
   expect(told).toHaveLength(times)
 })
+
+test('the answer to a probe of the node does not count for a decoy', () => {
+  const { clock, told, router: node, probe } = lan()
+  probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
+  probe.askNode(2, ip('192.0.2.12'), node.mac)
+  clock.advance(200)
+  expect(told).toEqual([`192.0.2.12 from ${node.mac} on 2 @0`])
+})

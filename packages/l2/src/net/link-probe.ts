@@ -156,7 +156,8 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     askNode(index, ip, mac, isAnonymous) {
       const asked = probed.get(index)
       if (asked === undefined || !canAsk(asked.link, ip)) return
-      const { link, nodes } = asked
+      const { link, nodes, tests } = asked
+      tests.abort()
       try {
         const neighbour =
           nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), isAnonymous)

@@ -60,6 +60,9 @@ export class SwitchTests {
     neighbour.ask(link, isAnonymous ? mac : UNUSED_MAC)
   }
 
+  /** The answer to another request for a node would look like that to the test. */
+  abort = (): void => this.#endRequest()
+
   close(): void {
     this.#endRequest()
     this.#greetings.close()
