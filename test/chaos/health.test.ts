@@ -59,6 +59,38 @@ describe('a sick owner', () => {
   })
 })
 
+describe('a sick node', () => {
+  test('takes the IP from an isolated owner', async () => {
+    const { play, first, second, third } = await begin(3, 'two-networks')
+    await play(9_000, `forwarding-off ${second}`, `forwarding-off ${third}`)
+    expect(await play(3_000, `uplink-cut ${first} cluster`)).toEqual([second])
+  })
+
+  test('keeps its IP through an update if the healthy node is no candidate', async () => {
+    const { play, first, second } = await begin(3)
+    await play(9_000, `local s1 ${first},${second}`, `forwarding-off ${first}`, `forwarding-off ${second}`)
+    expect([...(await play(3_000, `replace ${first}`)), ...(await play(9_000, `end replace ${first}`))]).not.toContain(second)
+  })
+
+  test('takes nothing back from a cordoned healthy one when its speaker restarts', async () => {
+    const { play, first, second } = await begin(2)
+    expect(await play(9_000, `cordon ${second}`, `forwarding-off ${first}`)).toEqual([second])
+    await play(1_000, `crash ${first}`)
+    expect(await play(5_000, `end crash ${first}`)).not.toContain(first)
+  })
+
+  test('keeps its IP beside a node whose network is unavailable', async () => {
+    const { play, first, second } = await begin(2)
+    expect(await play(10_000, `network-unavailable ${second}`, `forwarding-off ${first}`)).toEqual([])
+  })
+
+  test('is not worse than one that is excluded from load balancing', async () => {
+    const { play, first, second, states } = await begin(2)
+    await play(12_000, `exclude ${second}`, `forwarding-off ${first}`)
+    expect(states.get(first)).toMatchObject({ effect: 'NoBetterNode' })
+  })
+})
+
 test('a wait after a boot lowers the routes, and is no warning', async () => {
   const { play, events, lowered } = await begin(2, 'bgp', 'cilium-taint n1')
   expect([events(), lowered()]).toEqual([['n1 Normal WaitsForCNIAgent'], ['n1']])

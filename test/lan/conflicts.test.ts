@@ -98,7 +98,7 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
       await dump.stop()
       const frames = dump.log.lines.map(({ text }) => text).filter((text) => text.includes(address))
       const at = (line: string | undefined) => Number.parseFloat(line ?? '') * 1_000
-      const asks = i === 0 ? `who-has ${address} tell 0.0.0.0` : 'neighbor solicitation'
+      const asks = i === 0 ? `who-has ${address} tell 192.0.2.1` : 'neighbor solicitation'
       const says = i === 0 ? `tell ${address},` : 'neighbor advertisement'
       assert.ok(frames[0]?.includes(asks), frames.join('\n'))
       const waited = at(frames.find((text) => text.includes(says))) - at(frames[0])

@@ -112,6 +112,8 @@ export interface ElectionOptions {
   readonly isRestarting?: (() => boolean) | undefined
   /** A cordoned node keeps the addresses that it has. It still comes late for all others. */
   readonly staysOnCordon?: boolean | undefined
+  /** False: a failed health check is only reported. */
+  readonly movesWhenUnhealthy?: boolean | undefined
   /** A new holder must probe the LAN for a rival first. `mayHaveMissed`: this speaker may not have heard of the address's holder. */
   readonly needsCheck?: ((link: number, address: Ip, mayHaveMissed: boolean) => boolean) | undefined
   /** This holder leaves the address to another speaker on the link, or is checking whether it must. */

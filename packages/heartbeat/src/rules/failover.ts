@@ -32,8 +32,6 @@ export interface FailoverOptions extends Omit<ElectionOptions, 'lacksCniAgent'> 
   readonly electsByHeartbeat: boolean
   /** Verdicts must be fast even while no address is announced. */
   readonly reportsLostNodes?: boolean | undefined
-  /** False: a failed health check is only reported. */
-  readonly movesWhenUnhealthy?: boolean | undefined
 }
 
 export type EntryChange =
@@ -70,11 +68,11 @@ export class Failover {
     heartbeat,
     electsByHeartbeat,
     reportsLostNodes = false,
-    movesWhenUnhealthy = true,
+
     ...options
   }: FailoverOptions) {
     this.#intervalMs = heartbeat.intervalMs
-    this.#health = new Health(movesWhenUnhealthy)
+    this.#health = new Health(options.movesWhenUnhealthy !== false)
     this.#common = {
       self: { node, ready: false, leaving: false, isolated: false, revision: 0n },
       heartbeat,
@@ -123,8 +121,11 @@ export class Failover {
     return this.touch(isNews ? this.#table.keys() : [])
   }
 
-  /** The next tick tells the others. */
-  failedChecks = (failed: readonly Check[], now: number): void => this.#health.setFailed(failed, now)
+  /** The next tick tells the others. Without a list, this node makes no checks. */
+  failedChecks(failed: readonly Check[] | undefined, now: number): void {
+    if (this.#health.isWorse(now)) this.#common.failbacks.unhealthyAt = now
+    this.#health.setFailed(failed, now)
+  }
 
   table(changes: readonly EntryChange[], now: number): readonly HeartbeatEffect[] {
     for (const change of changes) {
@@ -180,7 +181,7 @@ export class Failover {
       this.#followGossipInAll(now)
     }
     this.#links.get(link)?.heartbeat(beat, from, at, now)
-    if (beat.kind === 'beat' && beat.node !== this.#common.self.node) this.#health.compareWith(beat, now)
+    if (beat.kind === 'beat' && !beat.isolated && beat.node !== this.#common.self.node) this.#health.compareWith(beat, now)
     if (this.#members.sendsHeartbeats === undefined && !this.#heard.has(beat.node)) this.#addHeard(beat.node, now)
     return this.#done()
   }
@@ -232,7 +233,7 @@ export class Failover {
       sick: this.#health.isSick(now) || undefined,
       gossips: this.#members.isAloneWith?.(this.#common.self.node) === false,
     })
-    if (this.#common.self.isolated || this.#health.isWorse(now)) this.#common.failbacks.unhealthyAt = now
+    if (this.#common.self.isolated) this.#common.failbacks.unhealthyAt = now
     for (const link of this.#links.values()) link.tick(now)
     this.standIns.tick(now)
     return this.#done()

@@ -44,7 +44,7 @@ interface Failure {
 
 export class Health {
   bootWait: BootWait | undefined
-  /** The bits of the checks that pass now. It is undefined until the first result. */
+  /** The bits of the checks that pass now. It is undefined while the node makes no checks. */
   passes: number | undefined
   readonly #mayMove: boolean
   readonly #failures = new Map<Check, Failure>()
@@ -55,7 +55,12 @@ export class Health {
     this.#mayMove = mayMove
   }
 
-  setFailed(failed: readonly Check[], now: number): void {
+  setFailed(failed: readonly Check[] | undefined, now: number): void {
+    if (failed === undefined) {
+      this.passes = undefined
+      this.#failures.clear()
+      return
+    }
     this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
     this.#expected |= this.passes
     for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
@@ -71,7 +76,7 @@ export class Health {
     }
   }
 
-  /** Such a node takes no address back, because it may have to give it up again in a moment. */
+  /** The wait for a failback begins when such a node recovers. */
   isWorse = (now: number): boolean => this.#mayMove && this.#failures.values().some((failure) => presentWorse(failure, now))
 
   isSick = (now: number): boolean => this.#judgeChecks(now).some(ranksLast)

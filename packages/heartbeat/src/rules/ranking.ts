@@ -39,11 +39,12 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
   })
 }
 
-const [CORDONED, UNAVAILABLE, TERMINATING, UNHEALTHY, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 3, 4, 8, 16]
+/** A node without a health port may still forward, so a sick one comes before those that are known not to. */
+export const [CORDONED, SICK, UNAVAILABLE, TERMINATING, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 4, 8, 16, 32, 64]
 
 /** Preferences order the candidates and never remove one: cordoned nodes come late, and nodes that cannot serve come last. */
 export const tierOf = (contest: Contest, speaker: Speaker): number =>
-  Math.min(NO_CANDIDATE, dislikeOf(contest, speaker.node) + handicapOf(contest.entry, speaker))
+  Math.min(NO_CANDIDATE, dislikeOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + handicapOf(contest.entry, speaker))
 
 export function dislikeOf(contest: Contest, node: NodeId): number {
   const { candidates, unavailable, terminating } = contest.entry
@@ -53,8 +54,8 @@ export function dislikeOf(contest: Contest, node: NodeId): number {
   return candidates.includes(node) ? CORDONED : NO_CANDIDATE
 }
 
-export const handicapOf = ({ address }: AddressCandidates, { isolated, sick, lacksIpv6 }: Speaker): number =>
-  (isolated || sick ? UNHEALTHY : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
+export const handicapOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
+  (isolated ? ISOLATED : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
 
 /** How long this link waits for better candidates that are heard here: one interval of theirs for each. */
 export function betterCandidatesMs(contest: Contest, candidates: readonly NodeId[] = contest.entry.candidates): number {

@@ -5,11 +5,12 @@
 
 import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
-import type { Contest, Step, TakeCause } from './contest.ts'
+import type { Contest, Speaker, Step, TakeCause } from './contest.ts'
 import { isHealthier } from './health.ts'
 import type { LinkMember } from './member.ts'
 import {
   betterCandidatesMs,
+  CORDONED,
   compareLinks,
   dislikeOf,
   handicapOf,
@@ -54,7 +55,7 @@ function settleStandIn(contest: Contest, absent: NodeId | undefined): Step | und
 export function mayStandIn(contest: Contest, holder: LinkMember): boolean {
   const { entry, link, options } = contest
   const { declined, standsInFor } = holder.holds.get(entry.address) ?? {}
-  const isFit = tierOf(contest, holder.beat) === 0 && !declined && standsInFor === undefined
+  const isFit = tierIfWell(contest, holder.beat) === 0 && !relieves(contest, holder) && !declined && standsInFor === undefined
   return options.standsIn === true && isFit && link.mayStandInFor(holder)
 }
 
@@ -76,7 +77,8 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   if (absent !== undefined) return undefined // No client uses the stand-in's node, and the stand-in itself judges the absent one.
   const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
   if (options.awaitsProxy?.(entry.address) || (servesWorse && entry.candidates.includes(node))) return undefined
-  if (beat.sick && !beat.isolated && isWanted(contest, node)) return relieves(contest, holder) ? 'HolderUnhealthy' : undefined
+  if (relieves(contest, holder)) return 'HolderUnhealthy'
+  if (staysForHealth(contest, holder)) return undefined
   if (isUnwanted(contest, holder)) return entry.terminating?.includes(node) ? 'PodsTerminating' : 'HolderUnfit'
   if (hasWorseLink(contest, holder)) return 'WorseLink'
   const staysForNow = entry.unavailable?.includes(node)
@@ -84,9 +86,23 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   return !staysForNow && isBest && me.revision >= beat.revision ? 'BetterCandidate' : undefined
 }
 
-/** A node with the same fault may only become sick a moment later, so a better rank is not enough. */
-const relieves = ({ me, entry }: Contest, { beat }: LinkMember): boolean =>
-  isHealthier(me, beat) && handicapOf(entry, me) < handicapOf(entry, beat) && !entry.terminating?.includes(me.node)
+const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
+
+/** This node passes the check that keeps failing on the holder, and is not worse in another way. */
+const relieves = (contest: Contest, { beat }: LinkMember): boolean =>
+  beat.sick === true && isHealthier(contest.me, beat) && tierIfWell(contest, contest.me) < tierOf(contest, beat)
+
+/**
+ * Whether this node only ranks better because it is not sick yet. It may have the holder's fault since a moment later, or its speaker may have
+ * restarted beside a healthier holder. The address would then move again.
+ */
+function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): boolean {
+  const { me, entry, options } = contest
+  const isWorse = options.movesWhenUnhealthy !== false && isHealthier(beat, me)
+  if (!isWorse && !(beat.sick && !me.sick)) return false
+  if (handicapOf(entry, beat) > handicapOf(entry, me)) return false
+  return isWanted(contest, node) ? holds.get(entry.address)?.declined !== true : isWorse && dislikeOf(contest, node) === CORDONED
+}
 
 /**
  * Whether the operator's objects take the address from its holder, which takes effect at once. The holder must come to the same result, or

@@ -100,9 +100,12 @@ test('a link without IPv4 sends no test', () => {
   expect([pass(60_000), sent]).toEqual(['Unknown', []])
 })
 
-test('without a gateway nobody can greet, so the decoys end', () => {
-  const { pass, lan, link, count } = begin()
+test('without a gateway nobody can greet, so the decoys end until a new member comes', () => {
+  const { pass, lan, link, count, cache } = begin()
   lan.greeting = []
   link.facts.hasGateway = false
   expect([pass(300_000), count('decoy')]).toEqual(['Unknown', 3])
+  lan.answers = () => true
+  cache.noteNewMember()
+  expect(pass(2_000)).toBe('Caching, from 0.0.0.0')
 })

@@ -46,6 +46,7 @@ export class SwitchCache {
   readonly #link: TestedLink
   readonly #greetedAt = new WeakMap<LinkMember, number>()
   #sent = { decoy: 0, anonymous: 0 }
+  #turn = 0
   #answeredDecoys = 0
   #passesAnonymous = false
   /** The next tests go to this member, because the cache has answered for it. */
@@ -72,8 +73,9 @@ export class SwitchCache {
     return this.#passesAnonymous
   }
 
-  /** A speaker has started, and knows nothing of the switch. */
+  /** A speaker has started, and knows nothing of the switch. It may also be the first one behind another leaf. */
   noteNewMember(): void {
+    this.#sent = { decoy: 0, anonymous: 0 }
     this.#round.pauseMs = FIRST_SWITCH_TEST_PAUSE_MS
   }
 
@@ -121,7 +123,8 @@ export class SwitchCache {
     if (this.#passesAnonymous || !hasReason) return
     // Each speaker begins with another member, so that no port has to answer many.
     const targets = (suspects.length > 0 ? suspects : living).toSorted((a, b) => (a.node < b.node ? -1 : 1))
-    const turn = living.filter(({ node }) => node < this.#common.self.node).length + this.#sent[test]++
+    const turn = living.filter(({ node }) => node < this.#common.self.node).length + this.#turn++
+    this.#sent[test]++
     const { kernel, mac } = targets[turn % targets.length] ?? {}
     if (kernel?.address !== undefined && mac !== undefined)
       this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: kernel.address, mac })

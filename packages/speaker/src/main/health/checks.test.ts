@@ -16,7 +16,13 @@ function begin(address = '192.0.2.40', family: 'ipv4' | 'ipv6' = 'ipv4') {
   const sent: string[] = []
   const stop = watchNode(
     { family, forwards: (one) => node[one], isProxyHealthy: () => node.proxy },
-    { cluster, clock, send: (message) => message.type === 'checks' && sent.push(message.failed.join()) },
+    {
+      node: 'n1',
+      ignoreExcludeLB: false,
+      cluster,
+      clock,
+      send: (message) => message.type === 'checks' && sent.push(String(message.failed)),
+    },
   )
   const play = async (change: Partial<typeof node>, ms = 5_000) => {
     Object.assign(node, change)

@@ -2,12 +2,14 @@
  * Checks this node as a cloud's load balancer would, and tells the worker, which gives the verdict. Nothing is sent to applications, so
  * their faults move nothing.
  */
+
 import { readFileSync } from 'node:fs'
 import { type Cluster, staleKinds } from '@clarion/cluster'
+import { whyUnfit } from '@clarion/core'
 import type { Check } from '@clarion/heartbeat'
 import { type Family, familyOf } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
-import type { ToWorker } from '../../protocol.ts'
+import type { AnnouncerOptions } from '../announcer.ts'
 
 const READ_EVERY_MS = 2_000
 const ASK_PROXY_EVERY_MS = 5_000
@@ -21,11 +23,7 @@ export interface NodeChecks {
   isProxyHealthy(): Promise<boolean>
 }
 
-export interface WatchOptions {
-  readonly cluster: Cluster
-  readonly clock: Clock
-  readonly send: (message: ToWorker) => void
-}
+type WatchOptions = Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB' | 'cluster' | 'clock' | 'send'>
 
 /** It reads at once, because a hung disk can occupy all threads of Node's pool. A setting that cannot be read is no fault. */
 export function readForwarding(family: Family): boolean {
@@ -37,7 +35,7 @@ export function readForwarding(family: Family): boolean {
 }
 
 /** Returns a function that ends the checks. */
-export function watchNode(checks: NodeChecks, { cluster, clock, send }: WatchOptions): () => void {
+export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, clock, send }: WatchOptions): () => void {
   const otherFamily = checks.family === 'ipv4' ? 'ipv6' : 'ipv4'
   let hasForwardedOther = false
   let isProxyHealthy: boolean | undefined
@@ -53,14 +51,22 @@ export function watchNode(checks: NodeChecks, { cluster, clock, send }: WatchOpt
     return !forwards && hasForwardedOther && isUsed()
   }
 
-  const sendResult = (): void => {
-    if (isProxyHealthy === undefined || isStopped) return
+  /** A node that announces nothing, such as a control plane, must not count as better than the others. */
+  const listFailed = (): readonly Check[] | undefined => {
+    const self = cluster.facts.nodes.get(node)
+    if (self !== undefined && whyUnfit(self, ignoreExcludeLB) === 'NodeLabeledExcludeBalancers') return undefined
     const failed: Check[] = []
     if (!checks.forwards(checks.family) || hasLostOtherFamily()) failed.push('ForwardingOff')
     if (!isProxyHealthy) failed.push('ProxyUnhealthy')
     if (isViewStale(cluster)) failed.push('ClusterViewStale')
-    if (failed.join() !== sent) send({ type: 'checks', failed })
-    sent = failed.join()
+    return failed
+  }
+
+  const sendResult = (): void => {
+    if (isProxyHealthy === undefined || isStopped) return
+    const failed = listFailed()
+    if (failed?.join() !== sent) send({ type: 'checks', failed })
+    sent = failed?.join()
   }
 
   const askProxy = async (): Promise<void> => {

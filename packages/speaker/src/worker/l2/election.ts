@@ -204,7 +204,7 @@ export class Election {
     this.#reportHealth()
   }
 
-  setFailedChecks = (failed: readonly Check[]): void => this.#rules.failedChecks(failed, this.#now())
+  setFailedChecks = (failed: readonly Check[] | undefined): void => this.#rules.failedChecks(failed, this.#now())
 
   // Frames
 
