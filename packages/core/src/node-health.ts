@@ -32,7 +32,7 @@ export const isBootWait = (reason: string | undefined): reason is BootWait =>
 export const HEALTH_WORDS: Readonly<Record<HealthReason, readonly [message: string, remedy: string]>> = {
   Isolated: [
     'the node does not reach the other nodes on the cluster network',
-    'check the interface, the routes and the firewall of the node’s own IP',
+    'check the cable, the interface, the routes and the firewall of the node’s own IP',
   ],
   WaitsForCNIAgent: [
     'the node has had Cilium’s taint since its boot, so it gets traffic only if no other node can',

@@ -153,7 +153,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     is: 'down',
     service: 'shop',
     says: /carrier +n2: link down: there is no carrier on eth0.*check the cable/s,
-    onLaptop: /owners +default\/shop: not announced .*n2.*cable/s,
+    onLaptop: /health +n2: isolated .*cable/s,
     async arrange(site) {
       await addShop(site, { externalTrafficPolicy: 'Local' }, {}, ['n2'])
       site.faults.pullCable(site.lan.node('n2'))

@@ -85,7 +85,7 @@ export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED):
   const { installation } = inspection
   const connection = isUnread(installation) ? survey.connection : { ...survey.connection, installation }
   const health = new Map(
-    survey.speakers.nodes.flatMap((node) => (node.health && !lost.includes(node.name) ? [[node.name, node.health]] : [])),
+    survey.speakers.nodes.flatMap((node) => (node.health && node.lost === null ? [[node.name, node.health]] : [])),
   )
   const present = { connection, health, states, deadNodes }
   return { ...survey, ...inspection, ...probes, ...present, focus: UNASKED, includes: () => true, now: Date.now() }

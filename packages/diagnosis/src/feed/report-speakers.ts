@@ -84,7 +84,7 @@ function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
 /** A Service's creation time has whole seconds, the controller needs a moment, and the best candidate then has 3 s to correct the owner. */
 const PLACED_WITHIN_MS = 10_000
 
-/** The speakers learn of a new Service at different times, so its IP may pass through another node before it has clients. */
+/** A new IP may pass through another node. Speakers leave that out themselves, unless they have just started or are older than 0.10. */
 function isFirstPlacement({ service, at, because }: AddressMove, { facts }: ClusterConnection): boolean {
   const ageMs = Date.parse(at) - (facts.services.get(service)?.created ?? 0)
   return because === 'BetterCandidate' && Math.abs(ageMs) < PLACED_WITHIN_MS

@@ -37,6 +37,10 @@ function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLin
   if (why !== undefined && !families.has(familyOf(address)))
     return skipped(`${address} cannot be asked: this machine has no address of its family`)
   if (why?.includes('not permitted')) return skipped(`${address} cannot be asked: a firewall of this machine forbids the ping`)
+  if (why?.includes('Permission denied')) {
+    const remedy = `see which it is: ip route get ${address}. Take a broadcast address out of its pool`
+    return problem(`the kernel sends nothing to ${address}: it is a broadcast address, or a route prohibits it`, remedy)
+  }
   if (why !== undefined) {
     return problem(
       `the kernel sends nothing to ${address}: ${why}`,

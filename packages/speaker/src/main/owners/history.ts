@@ -6,6 +6,10 @@ export const MOST_MOVES = 5_000
 const MOST_LOST = 1_000
 /** An address that was without an owner for longer has not moved: it is announced anew. */
 const LONGEST_VACANCY_MS = 30_000
+/** The best candidate has 3 s to take a new address from a quicker node, and may hear of it a little earlier. That is no move. */
+const PLACED_WITHIN_MS = 5_000
+/** To a speaker that has just started, every address looks new. */
+const LEARNS_ADDRESSES_WITHIN_MS = 10_000
 /** With these reasons, the member of a change is the former holder. */
 const NAMES_HOLDER: ReadonlySet<Because> = new Set([
   'MemberLost',
@@ -38,13 +42,17 @@ export class History {
   readonly #stoodInFor = new Map<Ip, string>()
   /** Takeovers by this node that wait for their first announcement. */
   readonly #unmeasured = new Map<Ip, KeptMove>()
+  /** When each new address was first seen. */
+  readonly #appeared = new Map<Ip, number>()
+  readonly #startedAt: number
   #members: readonly string[] | undefined
   #since: number
 
   constructor(node: string, wallNow: () => number) {
     this.#node = node
     this.#wallNow = wallNow
-    this.#since = wallNow()
+    this.#startedAt = wallNow()
+    this.#since = this.#startedAt
   }
 
   moves = (): readonly KeptMove[] => this.#moves
@@ -80,6 +88,7 @@ export class History {
 
   #addMoves(changes: readonly OwnerChange[]): readonly KeptMove[] {
     const at = this.#wallNow()
+    for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
     const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
     for (const move of moves) this.#moves.push(move)
     this.#since = this.#moves.splice(0, this.#moves.length - MOST_MOVES).at(-1)?.at ?? this.#since
@@ -92,7 +101,10 @@ export class History {
     const to = standsInFor ?? owner
     if (standsInFor === undefined) this.#stoodInFor.delete(address)
     else this.#stoodInFor.set(address, standsInFor)
+    const isUnknown = change.before === undefined && this.#vacated.get(address)?.service !== service
+    if (isUnknown && at - this.#startedAt >= LEARNS_ADDRESSES_WITHIN_MS) this.#appeared.set(address, at)
     this.#vacated.delete(address)
+    if (change.because === 'BetterCandidate' && this.#appeared.has(address)) return undefined
     if (from === undefined || from === to || change.because === 'SpeakerBack') return undefined
     this.#unmeasured.delete(address)
     if (to === undefined) return void this.#vacated.set(address, { service, from, at })
