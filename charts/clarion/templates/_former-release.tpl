@@ -1,5 +1,5 @@
 {{- /*
-  The chart that this one replaces can hold pools or their namespace, and Helm deletes what the new chart lacks. This lists those that are
+  The chart that this one replaces can hold pools, BGP passwords or their namespace, and Helm deletes what the new chart lacks. This lists those that are
   not marked to be kept, as arguments for kubectl. A parent chart still renders its own objects, and a release that runs Clarion may
   remove a pool on purpose.
 */ -}}
@@ -11,6 +11,9 @@
 {{- range (lookup $kind.apiVersion $kind.kind $.Release.Namespace "").items }}
   {{- $inValues := hasKey (get $.Values $key) .metadata.name }}
   {{- if and (include "clarion.isOfFormerChart" (list $ .)) (not $inValues) }} {{ lower $kind.kind }}.{{ dir $kind.apiVersion }}/{{ .metadata.name }}{{ end }}
+  {{- with dig "spec" "passwordSecret" "name" "" . }}
+  {{- if include "clarion.isOfFormerChart" (list $ (lookup "v1" "Secret" $.Release.Namespace .)) }} secret/{{ . }}{{ end }}
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
