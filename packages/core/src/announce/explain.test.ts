@@ -29,3 +29,21 @@ test('a ready pod is expected to have the address, also on a cordoned node, and 
   const rollout = { ...decision, candidates: ['a', 'b', 'c'], lasting: ['a', 'c'], terminating: ['a'] }
   expect(['abc', 'ab', 'a'].map((alive) => expectedOwner(rollout, new Set(alive)))).toEqual(['c', 'b', 'a'])
 })
+
+test('a sick node is expected after a cordoned one, and before those that cannot serve', () => {
+  const decision = announce(sampleFacts(), 'web/shop', rank)
+  if ('why' in decision) throw new Error(decision.why)
+  const candidates = ['isolated', 'terminating', 'unavailable', 'sick', 'cordoned']
+  const lists = {
+    candidates,
+    lasting: ['isolated', 'terminating', 'sick'],
+    terminating: ['terminating'],
+    unavailable: ['unavailable'],
+  }
+  const health = new Map([
+    ['isolated', { reason: 'Isolated', effect: 'RanksLast' } as const],
+    ['sick', { reason: 'ProxyUnhealthy', effect: 'RanksLast' } as const],
+  ])
+  const owners = candidates.map((_, i) => expectedOwner({ ...decision, ...lists }, new Set(candidates.slice(0, i + 1)), health))
+  expect(owners).toEqual(candidates)
+})

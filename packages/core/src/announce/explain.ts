@@ -17,17 +17,26 @@ export type Standing =
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
   | OutOfTheRunning
 
+const FAILED_CHECKS: readonly (string | undefined)[] = ['ForwardingOff', 'ProxyUnhealthy']
+
 /** A node that waits for its proxy keeps its rank, and only takes nothing from a living node. */
 const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect === 'RanksLast' && health.reason !== 'WaitsForProxy'
 
-/** The node that has the address when all is calm. Cordoned nodes come late, then those whose pods all terminate, and then unhealthy ones. */
+/** The node that has the address when all is calm. It ranks the nodes as the speakers do. */
 export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>, health?: HealthByNode): string | undefined {
-  const { candidates, terminating } = announcement
+  const { candidates, terminating, unavailable } = announcement
   const wanted = new Set(listWanted(announcement))
-  const living = candidates.filter((node) => alive.has(node))
-  const healthy = living.filter((node) => !ranksLast(health?.get(node)))
-  const best = healthy.length > 0 ? healthy : living
-  return best.find((node) => wanted.has(node)) ?? best.find((node) => !terminating?.includes(node)) ?? best[0]
+  const isUnhealthy = (node: string): boolean => ranksLast(health?.get(node))
+  const worstFirst: readonly ((node: string) => boolean | undefined)[] = [
+    (node) => isUnhealthy(node) && !FAILED_CHECKS.includes(health?.get(node)?.reason),
+    (node) => !wanted.has(node) && terminating?.includes(node),
+    (node) => !wanted.has(node) && unavailable?.includes(node),
+    isUnhealthy,
+    (node) => !wanted.has(node),
+  ]
+  let best = candidates.filter((node) => alive.has(node))
+  for (const hasFault of worstFirst) if (!best.every(hasFault)) best = best.filter((node) => !hasFault(node))
+  return best[0]
 }
 
 /** A speaker does not know the reasons of the other nodes, so the reader of its standings adds them. An owner answers all the same. */

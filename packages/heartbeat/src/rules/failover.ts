@@ -63,14 +63,7 @@ export class Failover {
   readonly #touched = new Set<Ip>()
   #effects: HeartbeatEffect[] = []
 
-  constructor({
-    node,
-    heartbeat,
-    electsByHeartbeat,
-    reportsLostNodes = false,
-
-    ...options
-  }: FailoverOptions) {
+  constructor({ node, heartbeat, electsByHeartbeat, reportsLostNodes = false, ...options }: FailoverOptions) {
     this.#intervalMs = heartbeat.intervalMs
     this.#health = new Health(options.movesWhenUnhealthy !== false)
     this.#common = {
