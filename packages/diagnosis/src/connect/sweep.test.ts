@@ -37,5 +37,6 @@ test.each<[string, Parameters<typeof sweep>[0], number, number]>([
   ['a ban begins within the sample', (_, before) => before < 5, 0, 195],
   ['a limit passes every fourth connection', (_, before) => before < 40 || before % 4 === 0, 0, 120],
   ['a limit does not excuse the sample', (service, before) => service > 0 && (before < 40 || before % 4 === 0), 1, 120],
+  ['one lost control excuses nothing', (service, before) => service < 160 && (service > 0 || before === 0), 40, 0],
   ['one connection is lost', (_, before) => before !== 99, 0, 1],
 ])('%s', async (_, works, blamed, doubted) => expect(await sweep(works)).toMatchObject({ blamed, doubted }))

@@ -5,7 +5,7 @@
  *     the others      one connection each
  *     their failures  a second trial, beside controls: single connections to Services that have worked
  *
- * If a control fails too, the fault may lie in the number of our connections, so the failures prove nothing.
+ * If controls fail too, the fault may lie in the number of our connections, so the failures prove nothing. One of many may be a lost packet.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ServiceView } from '@clarion/core'
@@ -13,6 +13,7 @@ import { stagger } from './shares.ts'
 import { isOpen, isTried, type Trial, type Untried } from './trial.ts'
 
 export const SAMPLE_SIZE = 16
+const FEW_CONTROLS = 4
 const PACE = { headStartMs: 2_000, inSampleMs: 50, betweenServicesMs: 20 }
 const LIMITED = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
 const PASSING = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
@@ -51,7 +52,7 @@ export async function sweepServices(
     stagger(failed, (view, i) => record(view, i < SAMPLE_SIZE ? 'each node' : 'each port'), betweenServicesMs),
     stagger(witnesses, (view) => tryService(view, 'one connection'), (failed.length * betweenServicesMs) / witnesses.length),
   ])
-  const isLimited = controls.some(hasFailed)
+  const isLimited = controls.filter(hasFailed).length >= (controls.length > FEW_CONTROLS ? 2 : 1)
   const isBanned = controls.length > 1 && controls.every(hasFailed)
 
   return views.flatMap((view) => {

@@ -24,8 +24,8 @@ import { type Failure, isAccepted, isErratic, type Share, type Trial, type Untri
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
 export const MOST_PORTS = 16
-/** Servers of SSH, mail and MySQL often ban a client that connects several times without logging in. */
-const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306]
+/** Servers of SSH, mail, MySQL and VNC often ban a client that connects several times without logging in. */
+const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306, 5900, 5901]
 /** If only one port is tried, it is the one whose reply proves the most. */
 const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
@@ -126,7 +126,7 @@ export async function tryServices(
   return await sweepServices(views, tryService, onProgress)
 }
 
-const isGuarded = ({ port, name }: ServicePort): boolean => GUARDED_PORTS.includes(port) || /ssh|smtp|mysql/.test(name)
+const isGuarded = ({ port, name }: ServicePort): boolean => GUARDED_PORTS.includes(port) || /ssh|smtp|mysql|vnc/.test(name)
 
 const ratePort = (port: ServicePort): number =>
   port.protocol === 'UDP' || isGuarded(port) ? BEST_REQUESTS.length : BEST_REQUESTS.indexOf(chooseRequest(port) ?? 'none')

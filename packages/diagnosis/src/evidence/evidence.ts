@@ -177,7 +177,8 @@ export async function probeServices(
   // A node that has only lost the API server is not ready, and yet keeps its IPs.
   const living = new Set(connection.facts.nodes.keys().filter((node) => !deadNodes.has(node)))
   const site = config && { ...describeSite(connection, config, assumeBackends(connection.facts), living), health }
-  const knowledge = { states, owners: speakers.owners, port, site, onProgress }
+  // A comparison of nodes reaches pods that work, so it is made only once.
+  const knowledge = { states, owners: speakers.owners, port, site: isLast ? site : undefined, onProgress }
   const trials = await memory.tryDue(inTurn.slice(0, MOST_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
   return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }
 }

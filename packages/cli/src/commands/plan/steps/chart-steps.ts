@@ -71,7 +71,7 @@ function listHelmSteps(
   return {
     steps: [
       step(
-        "Save the release's values. Keep the file out of Git, because it can contain passwords.",
+        "Save the release's values. Do not continue if this fails, because the upgrade trusts the file. Keep it out of Git, because it can contain passwords.",
         save(commands.helm('get', 'values', name, '-o', 'yaml'), VALUES),
       ),
       ...commands.clearWay,
