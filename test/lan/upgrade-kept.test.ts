@@ -83,9 +83,9 @@ test('facts.json opens after an upgrade, and without BGP after a roll-back', { s
   const withGateway = packBgp({ peers: [tor, { ...tor, name: 'gateway', at: { gateway: 'ipv4' } }], routes }, undefined)
   await ourFacts.writeFacts(folder, 'n1', { ...layer2, entries, bgp: withGateway }, now)
   const withoutGateways: typeof ourFacts = await importEarlier('speaker/src/main/kept-facts.ts', RELEASE_WITHOUT_GATEWAYS)
-  assert.deepEqual(await withoutGateways.readFacts(folder, 'n1', now), theirs)
+  assert.deepEqual({ ...(await withoutGateways.readFacts(folder, 'n1', now)), hasMetalLB: undefined }, theirs)
   const reread = await ourFacts.readFacts(folder, 'n1', now)
-  assert.deepEqual({ ...(await last.readFacts(folder, 'n1', now)), hasMetalLB: undefined }, reread)
+  assert.deepEqual(await last.readFacts(folder, 'n1', now), reread)
   assert.ok(reread !== undefined && 'bgp' in reread && reread.bgp !== undefined)
   assert.deepEqual(
     unpackBgp(reread.bgp, undefined).peers.map(({ at }) => at),
