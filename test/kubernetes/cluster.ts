@@ -34,6 +34,8 @@ export interface KubeCluster extends ControlPlane {
   node(name: string): KubeNode
   /** Restarts the kubelet of a node. */
   startKubelet(node: KubeNode): void
+  /** Starts the kube-proxy of a node again, after it has ended. */
+  startProxy(node: KubeNode): void
   /** Switches on a node that was switched off. */
   powerOn(node: KubeNode): Promise<void>
   /** Bytes used by all programs of the nodes. */
@@ -125,6 +127,9 @@ export async function openCluster(mode: ProxyMode, options: ClusterOptions = {})
       },
       startKubelet(node) {
         node.kubelet = kubelet(node.machine)
+      },
+      startProxy(node) {
+        node.proxy = proxy(node.machine)
       },
       async powerOn(node) {
         run('ip', ['netns', 'exec', node.host.ns, 'nft', 'flush', 'ruleset']) // a kernel that has just started has no rules
