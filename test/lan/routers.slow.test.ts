@@ -4,15 +4,22 @@ import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MOST_ROUTER_ENTRIES } from '@clarion/l2/rules'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
-import { announceServices, DUAL_STACK } from '@clarion/lab/cluster/announce-services'
+import {
+  announceServices,
+  DUAL_STACK,
+  prepareCluster,
+  waitForMembers,
+  writeServices,
+} from '@clarion/lab/cluster/announce-services'
+import { electionOrder } from '@clarion/lab/cluster/election'
 import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
 import { getHttp } from '@clarion/lab/instruments/instruments'
-import { measureFlows, powerOff } from '@clarion/lab/judges/routed-takeover'
+import { type Flow, measureFlows, powerOff } from '@clarion/lab/judges/routed-takeover'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Program } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
-import { buildFabric } from '@clarion/lab/network/fabric'
+import { buildFabric, type Leaf } from '@clarion/lab/network/fabric'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { addRouter, startForwarding } from '@clarion/lab/network/router'
 import { buildLan, DOCUMENTATION, type Host } from '@clarion/lab/network/topology'
@@ -32,6 +39,54 @@ const listConflicts = (speakers: readonly Program[]) =>
     log.lines.flatMap(({ text }) => (/conflict|claims our|routerNotAnswering/.test(text) ? text : [])),
   )
 
+const listFlows = (leaves: readonly Leaf[]): readonly Flow[] =>
+  leaves.flatMap(({ neighbour, routed }) => [
+    { client: neighbour, address: IPV4 },
+    ...DUAL_STACK.map((address) => ({ client: routed, address })),
+  ])
+
+function assertOutages(t: TestContext, outages: readonly number[], mostMs: number): void {
+  t.diagnostic(`outages of ${outages.map(Math.round)} ms`)
+  assert.ok(Math.max(...outages) < mostMs, `outages of ${outages} ms`)
+}
+
+describe('on EVPN, speakers that have found no cache', {
+  skip: whyNoLan() ?? whyNoRouter('frr') ?? false,
+  timeout: 600_000,
+}, () => {
+  const terms = { settleMs: AFTERMATH_MS, patienceMs: 20_000 }
+
+  test('fail over between two nodes behind the same leaf, also for the clients of another leaf', async (t) => {
+    const { lifetime, lan } = openLan(t, 2)
+    const leaves = await buildFabric(lan, lifetime, [lan.nodes, []])
+    const speakers = await announceServices(lan.nodes, [DUAL_STACK], lifetime)
+    assertOutages(t, await measureFlows(lan, listFlows(leaves), { ...terms, lifetime }), 4_000)
+    assert.deepEqual(listConflicts(speakers), [])
+  })
+
+  test('fail over to a speaker that has just started', async (t) => {
+    const { lifetime, lan } = openLan(t, 2)
+    const leaves = await buildFabric(lan, lifetime)
+    const [owner, heir] = electionOrder(lan, IPV4)
+    assert.ok(owner !== undefined && heir !== undefined)
+    const programs = prepareCluster(lan.nodes, lifetime)
+    writeServices(programs, [DUAL_STACK])
+    const first = programs.speaker(owner)
+    const harden = (): Promise<void> => waitForMembers([first, programs.speaker(heir)])
+    assertOutages(t, await measureFlows(lan, listFlows(leaves), { ...terms, lifetime, harden }), 10_000)
+  })
+
+  test('fail over on a link without IPv4', async (t) => {
+    const { lifetime, lan } = openLan(t, 2)
+    const leaves = await buildFabric(lan, lifetime)
+    for (const { ns, ip } of lan.nodes) ipBatch(ns, [`address delete ${ip}/24 dev eth0`])
+    const nodes = lan.nodes.map((node) => ({ ...node, ip: node.ip6 }))
+    await announceServices(nodes, [[IPV6]], lifetime)
+    const flows = listFlows(leaves).filter(({ address }) => address === IPV6)
+    assertOutages(t, await measureFlows(lan, flows, { ...terms, lifetime }), 10_000)
+  })
+})
+
 describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 }, () => {
   test('on EVPN, a new IPv6 address is reached, and clients behind all leaves follow a failover', {
     skip: whyNoRouter('frr') ?? false,
@@ -41,13 +96,8 @@ describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 },
     const speakers = await announceServices(lan.nodes, [DUAL_STACK], lifetime)
     const knowsIpv6 = ({ ns }: { ns: string }) => run('ip', ['-n', ns, 'neigh', 'show', IPV6, 'nud', 'all']).includes('lladdr')
     await eventually('all leaves to know the address without any client', async () => leaves.every(knowsIpv6))
-    const flows = leaves.flatMap(({ neighbour, routed }) => [
-      { client: neighbour, address: IPV4 },
-      ...DUAL_STACK.map((address) => ({ client: routed, address })),
-    ])
-    const outages = await measureFlows(lan, flows, { lifetime, settleMs: 2 * AFTERMATH_MS, patienceMs: 10_000 })
-    t.diagnostic(`outages of ${outages.map(Math.round)} ms`)
-    assert.ok(Math.max(...outages) < 4_000, `outages of ${outages} ms`)
+    const outages = await measureFlows(lan, listFlows(leaves), { lifetime, settleMs: 2 * AFTERMATH_MS, patienceMs: 10_000 })
+    assertOutages(t, outages, 4_000)
     assert.deepEqual(listConflicts(speakers), [])
   })
 

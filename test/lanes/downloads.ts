@@ -28,6 +28,7 @@ import {
   whyNoMetalLB,
 } from '../apiserver/metallb/module.ts'
 import { buildFlannel, whyNoFlannel } from '../kubernetes/flannel.ts'
+import { whyNoDaemons } from '../lan/network-daemons.ts'
 
 const progress = (line: string): void => console.log(`  ${line}`)
 
@@ -52,6 +53,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/metallb/, () => whyNoMetalLB() ?? warnOfNewerMetalLB(progress)],
   [/metallb-itself|metallb-installers|from-metallb/, () => whyNoMetalLB() ?? metallbModule(progress, OLD_METALLB_VERSION)],
   [/metallb-itself/, () => whyNoMetalLB() ?? metallbModule(progress, SAME_KEY_METALLB_VERSION)],
+  [/network-daemons/, whyNoDaemons],
   [/bgp-tshark/, () => ensure([TSHARK], progress)],
   [/\/servers\/links/, () => ensure([OPEN_VSWITCH], progress)],
   [/\/servers\/kernel/, () => whyNoRouter('bird') ?? ensure([IPVSADM], progress)],

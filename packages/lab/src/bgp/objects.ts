@@ -24,7 +24,7 @@ export const peerWithBfd = (ms: number, peer: object = {}, profile: object = {})
   metallbObject('BFDProfile', 'fast', { receiveInterval: ms, transmitInterval: ms, ...profile }),
 ]
 
-export const secretObject = (name: string, stringData: object, type = 'Opaque') => ({
+export const secretObject = (name: string, stringData: Readonly<Record<string, string>>, type = 'Opaque') => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { name, namespace: NAMESPACE },

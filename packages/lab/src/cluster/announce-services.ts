@@ -4,7 +4,7 @@ import type { Lifetime } from '../machine/lifetime.ts'
 import type { Program } from '../machine/processes.ts'
 import { DOCUMENTATION, type Host } from '../network/topology.ts'
 import { clusterManifests } from './manifests.ts'
-import { openPrograms } from './programs.ts'
+import { openPrograms, type Programs } from './programs.ts'
 
 /** The IPs of each Service. */
 export type ServiceIps = readonly (readonly string[])[]
@@ -20,15 +20,29 @@ export async function announceServices(
   lifetime: Lifetime,
   distOf: (node: Host) => string | undefined = () => undefined,
 ): Promise<readonly Program[]> {
+  const programs = prepareCluster(nodes, lifetime)
+  const speakers = nodes.map((node) => programs.speaker(node, [], [], distOf(node)))
+  await waitForMembers(speakers)
+  writeServices(programs, services)
+  return speakers
+}
+
+/** The cluster has pools, and no Service. Nothing runs yet. */
+export function prepareCluster(nodes: readonly Host[], lifetime: Lifetime): Programs {
   const programs = openPrograms(lifetime)
   const manifests = clusterManifests({ nodes, addresses: DOCUMENTATION.pools, secret: randomBytes(16).toString('base64') })
   for (const [name, text] of manifests) if (name !== 'services.yaml') programs.write(name, text)
-  const speakers = nodes.map((node) => programs.speaker(node, [], [], distOf(node)))
+  return programs
+}
+
+export async function waitForMembers(speakers: readonly Program[]): Promise<void> {
   const wait = { what: 'all members', within: 60_000 }
   for (const { log } of speakers)
-    await log.waitFor(({ fields: { members } }) => Array.isArray(members) && members.length === nodes.length, wait)
+    await log.waitFor(({ fields: { members } }) => Array.isArray(members) && members.length === speakers.length, wait)
+}
+
+export function writeServices(programs: Programs, services: ServiceIps): void {
   programs.write('services.yaml', services.map(manifestOf).join(''))
-  return speakers
 }
 
 const manifestOf = (ips: readonly string[], i: number): string => `---

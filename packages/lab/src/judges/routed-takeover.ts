@@ -24,7 +24,7 @@ export interface TrialTerms {
   /** A longer outage counts as infinite. */
   readonly patienceMs: number
   /** Changes the network just before the fault. */
-  readonly harden?: () => void
+  readonly harden?: () => unknown
 }
 
 /** Returns the outage of each flow in ms, or NaN if it got no answer even before the fault. All addresses must have the same owner. */
@@ -45,7 +45,7 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
   await eventually('one node to serve the clients still', hasOneOwner, START_WITHIN_MS)
   const owner = lan.node(String(listAnswerers()[0]))
   await Promise.all(meters.map((meter) => meter.lap()))
-  terms.harden?.()
+  await terms.harden?.()
   const outages = meters.map(async (meter) => {
     if (!isServed(meter)) return Number.NaN
     const wait = { within: patienceMs, since: meter.program.log.lines.length }
@@ -84,7 +84,7 @@ export async function measureTable(
   await sleep(settleMs)
   const owner = lan.nodes.toSorted((a, b) => countAt(b) - countAt(a))[0] ?? assert.fail('the LAN has no node')
   const moved = countAt(owner)
-  harden?.()
+  await harden?.()
   const from = performance.now()
   powerOff(owner)
   while (countAt(owner) > 0 && performance.now() - from < patienceMs) await sleep(50)

@@ -1,5 +1,5 @@
 /**
- * Turns a LAN into an EVPN-VXLAN fabric of FRR and Linux bridges, with ARP and ND suppression. Each node gets a leaf of its own, and the
+ * Turns a LAN into an EVPN-VXLAN fabric of FRR and Linux bridges, with ARP and ND suppression. Each rack gets a leaf, and the
  * LAN's switch becomes the underlay. Every leaf is the gateway of both VLANs, and has a client in each.
  */
 import { startRouter } from '../bgp/routers.ts'
@@ -20,9 +20,13 @@ export interface Leaf {
 const [NODE_VNI, FAR_VNI] = [10, 20]
 const vtepOf = (leaf: number): string => `203.0.113.${leaf}`
 
-/** Resolves when each leaf floods to all others. */
-export async function buildFabric(lan: Lan, lifetime: Lifetime): Promise<readonly Leaf[]> {
-  const leaves = lan.nodes.map((node, i) => addLeaf(lan, node, i + 1, lifetime))
+/** Resolves when each leaf floods to all others. By default each node is a rack. */
+export async function buildFabric(
+  lan: Lan,
+  lifetime: Lifetime,
+  racks: readonly (readonly Host[])[] = lan.nodes.map((node) => [node]),
+): Promise<readonly Leaf[]> {
+  const leaves = racks.map((nodes, i) => addLeaf(lan, nodes, i + 1, lifetime))
   await Promise.all(leaves.map((leaf, i) => startRouter('frr', leaf, configOf(i + 1, leaves.length), lifetime)))
   const countFlooded = ({ ns }: Leaf): number => run('bridge', ['-n', ns, 'fdb']).split('00:00:00:00:00:00').length - 1
   const haveMet = async (): Promise<boolean> => leaves.every((leaf) => countFlooded(leaf) === 2 * (leaves.length - 1))
@@ -30,14 +34,14 @@ export async function buildFabric(lan: Lan, lifetime: Lifetime): Promise<readonl
   return leaves
 }
 
-function addLeaf(lan: Lan, node: Host, number: number, lifetime: Lifetime): Leaf {
+function addLeaf(lan: Lan, nodes: readonly Host[], number: number, lifetime: Lifetime): Leaf {
   const name = `l${number}`
   const ns = addNamespace(lan, name, lifetime)
   const neighbour = addClient(lan, { name: `v${number}`, number: 20 + number, subnet: DOCUMENTATION, behind: ns }, lifetime)
   const routed = addClient(lan, { name: `r${number}`, number: 30 + number, subnet: FAR, behind: ns }, lifetime)
   ipBatch(lan.switchNs, [
     `link add p-${name} mtu 1600 master br0 up type veth peer name uplink mtu 1600 netns ${ns}`,
-    `link set ${node.port} netns ${ns}`,
+    ...nodes.map(({ port }) => `link set ${port} netns ${ns}`),
   ])
   const vlan = (vni: number, subnet: LanPrefixes, hosts: readonly Host[]): readonly string[] => [
     `link add br${vni} address 02:00:00:00:ff:${vni} type bridge forward_delay 0 mcast_snooping 0`,
@@ -49,13 +53,13 @@ function addLeaf(lan: Lan, node: Host, number: number, lifetime: Lifetime): Leaf
   ipBatch(ns, [
     `address add ${vtepOf(number)}/24 dev uplink`,
     'link set uplink up',
-    ...vlan(NODE_VNI, DOCUMENTATION, [node, neighbour]),
+    ...vlan(NODE_VNI, DOCUMENTATION, [...nodes, neighbour]),
     ...vlan(FAR_VNI, FAR, [routed]),
   ])
   startForwarding(ns)
   setSysctl(ns, 'ipv4/conf/all/arp_accept', 1)
   setSysctl(ns, `ipv6/conf/br${FAR_VNI}/accept_untracked_na`, 1) // Otherwise replies do not find a client behind another leaf.
-  routeByDefault(node, DOCUMENTATION)
+  for (const node of nodes) routeByDefault(node, DOCUMENTATION)
   return { name, ns, neighbour, routed }
 }
 
