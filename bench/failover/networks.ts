@@ -3,48 +3,23 @@
  * gets a new network.
  */
 import { join } from 'node:path'
-import { announceServices, DUAL_STACK, listIpv4Services, type ServiceIps } from '@clarion/lab/cluster/announce-services'
+import { DUAL_STACK, listIpv4Services, type ServiceIps } from '@clarion/lab/cluster/announce-services'
 import { percentile } from '@clarion/lab/judges/measure'
 import { measureFlows, measureTable, type TrialTerms } from '@clarion/lab/judges/routed-takeover'
-import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
+import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { buildFabric } from '@clarion/lab/network/fabric'
 import { addRouter } from '@clarion/lab/network/router'
 import { buildLan, type Lan } from '@clarion/lab/network/topology'
 import { measuredOn } from '../results/measured-on.ts'
 import { saveIfAsked } from '../results/save.ts'
-import { PREFIX, prepareKeepalived, prepareMetalLB } from './contenders.ts'
+import { PREFIX } from './contenders.ts'
+import { PROGRAMS, type Program } from './programs.ts'
 
 const FILE = join(import.meta.dirname, '..', 'results', 'failover-networks.md')
 const PATIENCE_MS = 20_000
 /** keepalived repeats its announcements after 5 s. The random part lets the fault come at any moment between two signs of life. */
 const drawSettleMs = (): number => 7_000 + 1_000 * Math.random()
 const MOVED_IPS = 60
-
-interface Program {
-  /** Its nodes share the IPs. Otherwise one node has all. */
-  readonly spreads: boolean
-  /** Returns the function that ends what the lifetime does not end. */
-  start(lan: Lan, services: ServiceIps, lifetime: Lifetime): Promise<(() => Promise<unknown>) | undefined>
-}
-
-const PROGRAMS: Readonly<Record<string, Program>> = {
-  Clarion: {
-    spreads: true,
-    start: async (lan, services, lifetime) => void (await announceServices(lan.nodes, services, lifetime)),
-  },
-  MetalLB: {
-    spreads: true,
-    async start(lan, services, lifetime) {
-      const { begin, end } = await prepareMetalLB(lan, services, lifetime)
-      for (const node of lan.nodes) begin(node)
-      return end
-    },
-  },
-  keepalived: {
-    spreads: false,
-    start: async (lan, services, lifetime) => void lan.nodes.map(prepareKeepalived(services.flat(), lifetime)),
-  },
-}
 
 interface Trial extends TrialTerms {
   readonly lan: Lan
