@@ -6,11 +6,10 @@ import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { eventually } from '@clarion/lab/machine/eventually'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { type Program, start } from '@clarion/lab/machine/processes'
-import { ensure } from '@clarion/lab/machine/requirements'
+import { ensure, thisMachine } from '@clarion/lab/machine/requirements'
 import { run, succeeds } from '@clarion/lab/machine/run'
 import { findPrivileges } from '@clarion/lab/network/privileges'
 import type { Host } from '@clarion/lab/network/topology'
-import { installDebianPackages } from '../../packages/lab/src/machine/apt.mjs'
 
 /** These packages have the programs, and no service. */
 const NEEDS = [
@@ -29,11 +28,11 @@ export function whyNoDaemons(): string | undefined {
 /** An installed NetworkManager would take over this machine's interfaces, so only its libraries are installed. */
 function unpackNetworkManager(): string | undefined {
   if (!succeeds('apt-get', ['--version'])) return 'NetworkManager is unpacked from its Debian package, which needs apt-get.'
-  const failure = installDebianPackages(['libnm0']) // This also updates the lists of packages.
+  const failure = thisMachine.install(['libnm0']) // This also updates the lists of packages.
   if (failure !== undefined) return failure
   mkdirSync(UNPACKED, { recursive: true })
   run('sh', ['-ec', 'cd "$0"; apt-get download network-manager; dpkg --extract ./*.deb .; rm ./*.deb', UNPACKED])
-  return installDebianPackages(run('apt-cache', ['depends', 'network-manager']).match(/(?<=Depends: )lib\S+/g) ?? [])
+  return thisMachine.install(run('apt-cache', ['depends', 'network-manager']).match(/(?<=Depends: )lib\S+/g) ?? [])
 }
 
 const OWN_FILES = [

@@ -59,7 +59,7 @@ export function ensure(
   return missing.every(isThere) ? undefined : sentence
 }
 
-const thisMachine: TestMachine = {
+export const thisMachine: TestMachine = {
   has: (command) => succeeds('sh', ['-c', `command -v ${command}`]),
   helpOf(command) {
     const { stdout, stderr } = spawnSync(command, ['--help'], { encoding: 'utf8', env: SYSTEM_ENV, timeout: 10_000 })
