@@ -22,7 +22,6 @@ export const PORT = 7
 export const START_WITHIN = { within: 180_000 }
 /** keepalived repeats its announcements after 5 s. */
 const SETTLE_MS = 7_000
-const QUEUE_PACKETS = 500
 
 export type Queue = 'pfifo_fast' | 'fq_codel'
 
@@ -104,9 +103,16 @@ export class Site {
 
 const tc = ({ ns }: Host, words: string): string => run('tc', ['-n', ns, ...words.split(' ')])
 
-/** The burst must hold the largest packet that the node forwards. */
-export function limitNic(node: Host, queue: Queue, mbits: number, burstBytes: number): void {
-  ipBatch(node.ns, [`link set eth0 txqueuelen ${QUEUE_PACKETS}`])
+interface Nic {
+  readonly mbits: number
+  /** The length of pfifo_fast. */
+  readonly packets: number
+  /** The burst must hold the largest packet that the node forwards. */
+  readonly burstBytes: number
+}
+
+export function limitNic(node: Host, queue: Queue, { mbits, packets, burstBytes }: Nic): void {
+  ipBatch(node.ns, [`link set eth0 txqueuelen ${packets}`])
   tc(node, `qdisc add dev eth0 root handle 1: tbf rate ${mbits}mbit burst ${burstBytes} limit 1`)
   tc(node, `qdisc add dev eth0 parent 1:1 ${queue}`)
 }

@@ -11,8 +11,9 @@ import { ipBatch } from '@clarion/lab/machine/run'
 import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import { limitNic, POD_IP, PORT, type Queue, readQueue, SERVICE_IP, type Site, START_WITHIN, stallNic } from './site.ts'
 
-const DOWNLOADS = { rounds: 5, atOnce: 12, bytes: 900_000, mbits: 10 }
-const FLOOD = { mbits: 5, datagramsPerSecond: 750 }
+/** The NICs are slow, so that little CPU fills their queues for a second or more. */
+const DOWNLOADS = { rounds: 5, atOnce: 12, bytes: 900_000, mbits: 10, packets: 500, burstBytes: 80_000 }
+const FLOOD = { datagramsPerSecond: 150, mbits: 1, packets: 100, burstBytes: 3_000 }
 const STALLS_MS = [800, 1_500, 3_000, 8_000]
 const AFTER_STALL_MS = 3_000
 const PROXY_HEALTH_PORT = 10_256
@@ -62,7 +63,7 @@ async function startWithPeer({ site: { lan, lifetime }, start }: Trial): Promise
 async function measureDownloads(trial: Trial): Promise<string> {
   const { site, queue } = trial
   const { rounds, atOnce, bytes, mbits } = DOWNLOADS
-  for (const node of site.lan.nodes) limitNic(node, queue, mbits, 80_000)
+  for (const node of site.lan.nodes) limitNic(node, queue, DOWNLOADS)
   await site.startTraffic(site.pod, 'files', POD_IP, bytes)
   const client = await site.startTraffic(site.router.client, 'downloads', SERVICE_IP)
   const countRouteChanges = trial.speaksBgp ? await startWithPeer(trial) : await trial.start()
@@ -102,7 +103,7 @@ async function measureStalls({ site, start }: Trial): Promise<string> {
 }
 
 async function measureDeath({ site, queue, start }: Trial): Promise<string> {
-  for (const node of site.lan.nodes) limitNic(node, queue, FLOOD.mbits, 10_000)
+  for (const node of site.lan.nodes) limitNic(node, queue, FLOOD)
   await start()
   const { standbys } = await site.waitForOwner()
   const sinks = [site.lan.client, site.lan.watcher]

@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline'
 const DOWNLOAD_WITHIN_MS = 20_000
 const TALKERS = 3
 const TALK_EVERY_MS = 2
-const FLOOD_EVERY_MS = 1
-/** The buffer of one socket is full long before the queue is. */
-const FLOOD_SOCKETS = 16
+const FLOOD_EVERY_MS = 5
+/** The buffer of one socket is full before the queue is. */
+const FLOOD_SOCKETS = 3
 /** With its headers, such a datagram has 10,000 bits. */
 const DATAGRAM = Buffer.alloc(1_208)
 

@@ -36,7 +36,7 @@ export function prepareCluster(nodes: readonly Host[], lifetime: Lifetime): Prog
 }
 
 export async function waitForMembers(speakers: readonly Program[]): Promise<void> {
-  const wait = { what: 'all members', within: 60_000 }
+  const wait = { what: 'all members', within: 180_000 }
   for (const { log } of speakers)
     await log.waitFor(({ fields: { members } }) => Array.isArray(members) && members.length === speakers.length, wait)
 }
