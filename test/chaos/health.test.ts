@@ -79,6 +79,17 @@ describe('a sick node', () => {
     expect(await play(5_000, `end crash ${first}`)).not.toContain(first)
   })
 
+  test.each([
+    ['proxy-down', 0],
+    ['forwarding-off', 20_000],
+  ])('with %s gets no traffic back while the proxy of the healthy one restarts', async (fault, longerMs) => {
+    const { play, first, second, lowered } = await begin(2, 'bgp')
+    await play(100_000, `${fault} ${first}`)
+    const restarting = await play(25_000, `proxy-down ${second}`)
+    expect(lowered()).toEqual([first])
+    expect([...restarting, ...(await play(longerMs))]).not.toContain(first)
+  })
+
   test('keeps its IP beside a node whose network is unavailable', async () => {
     const { play, first, second } = await begin(2)
     expect(await play(10_000, `network-unavailable ${second}`, `forwarding-off ${first}`)).toEqual([])

@@ -66,10 +66,10 @@ test('one passed check ends the verdict, and the next failure gets the whole pat
   }
 })
 
-test('a pause of the better node changes nothing, and after its own failure the patience begins again', () => {
+test('a restart of the better node changes nothing, and after its own failure the patience begins again', () => {
   const play = watch(failing())
   const effectAfter = (ms: number, other: object) => play(ms, [FORWARDING], other).split(' ')[1]
-  const effects = [effectAfter(7_000, failing()), effectAfter(4_000, {}), effectAfter(1_000, {}), effectAfter(6_000, failing())]
+  const effects = [effectAfter(7_000, failing()), effectAfter(34_000, {}), effectAfter(1_000, {}), effectAfter(6_000, failing())]
   expect([...effects, effectAfter(100, failing())]).toEqual([
     'RanksLast',
     'RanksLast',
@@ -87,4 +87,11 @@ test('a node that only reports keeps its failback', () => {
 test('a reason that ranks the node last hides one that does not', () => {
   const health = Object.assign(failing(), { bootWait: 'WaitsForProxy' as const })
   expect([health.judge('NoBetterNode', 0)?.reason, health.judge('RanksLast', 0)?.reason]).toEqual(['WaitsForProxy', 'Isolated'])
+})
+
+test('before the verdict, a better node counts only for five seconds', () => {
+  const play = watch(failing())
+  play(20_000, [PROXY], failing())
+  play(5_000, [PROXY], {})
+  expect(play(20_000, [PROXY], failing())).toBe('ProxyUnhealthy NoBetterNode')
 })

@@ -32,11 +32,16 @@ const MOVING_BITS = sumBits(CHECKS.filter(({ moves }) => moves))
 
 type Checked = Pick<Heartbeat, 'passes'>
 
-/** Whether the first speaker passes all checks that the second one passes, and a further one that is worth a move. */
-export const isHealthier = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
-  better !== undefined && worse !== undefined && (better & worse) === worse && (better & ~worse & MOVING_BITS) !== 0
+/** Whether the first speaker passes a check that the second one fails, and that is worth a move. */
+export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
+  better !== undefined && worse !== undefined && (better & ~worse & MOVING_BITS) !== 0
+
+/** Whether it also passes every check that the second one passes. */
+export const isHealthier = (better: Checked, worse: Checked): boolean =>
+  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0)) === 0
 
 interface Failure {
+  readonly patienceMs: number
   readonly since: number
   /** Better nodes that pass this check were heard during this time. */
   worse: { readonly since: number; readonly until: number } | undefined
@@ -64,7 +69,9 @@ export class Health {
     this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
     this.#expected |= this.passes
     for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
-    for (const check of failed) if (!this.#failures.has(check)) this.#failures.set(check, { since: now, worse: undefined })
+    for (const { check, patienceMs } of CHECKS)
+      if (failed.includes(check) && !this.#failures.has(check))
+        this.#failures.set(check, { patienceMs, since: now, worse: undefined })
   }
 
   /** Compares this node with the sender of a heartbeat. */
@@ -96,8 +103,7 @@ export class Health {
       if (failure === undefined) continue
       const worse = moves ? presentWorse(failure, now) : undefined
       const isNews = (this.#expected & CHECK_BITS[reason]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
-      if (worse !== undefined && worse.until - worse.since >= patienceMs)
-        verdicts.push({ reason, effect: this.#mayMove ? 'RanksLast' : 'ReportOnly' })
+      if (worse !== undefined && hasLasted(failure)) verdicts.push({ reason, effect: this.#mayMove ? 'RanksLast' : 'ReportOnly' })
       else if (isNews) verdicts.push({ reason, effect: moves ? 'NoBetterNode' : 'ReportOnly' })
     }
     return verdicts
@@ -105,5 +111,10 @@ export class Health {
 }
 
 const ranksLast = ({ effect }: HealthVerdict): boolean => effect === 'RanksLast'
-const presentWorse = ({ worse }: Failure, now: number): Failure['worse'] =>
-  worse !== undefined && now - worse.until < BETTER_NODE_COUNTS_MS ? worse : undefined
+const hasLasted = ({ worse, patienceMs }: Failure): boolean => worse !== undefined && worse.until - worse.since >= patienceMs
+
+/** A sick node has the same patience with the better one, whose proxy or speaker may only be restarting. */
+function presentWorse(failure: Failure, now: number): Failure['worse'] {
+  const countsMs = BETTER_NODE_COUNTS_MS + (hasLasted(failure) ? PROXY_PATIENCE_MS : 0)
+  return failure.worse !== undefined && now - failure.worse.until < countsMs ? failure.worse : undefined
+}

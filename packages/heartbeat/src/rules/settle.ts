@@ -6,7 +6,7 @@
 import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { Contest, Speaker, Step, TakeCause } from './contest.ts'
-import { isHealthier } from './health.ts'
+import { isHealthier, passesMore } from './health.ts'
 import type { LinkMember } from './member.ts'
 import {
   betterCandidatesMs,
@@ -98,7 +98,7 @@ const relieves = (contest: Contest, { beat }: LinkMember): boolean =>
  */
 function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): boolean {
   const { me, entry, options } = contest
-  const isWorse = options.movesWhenUnhealthy !== false && isHealthier(beat, me)
+  const isWorse = options.movesWhenUnhealthy !== false && passesMore(beat, me)
   if (!isWorse && !(beat.sick && !me.sick)) return false
   if (handicapOf(entry, beat) > handicapOf(entry, me)) return false
   return isWanted(contest, node) ? holds.get(entry.address)?.declined !== true : isWorse && dislikeOf(contest, node) === CORDONED
