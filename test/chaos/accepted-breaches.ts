@@ -17,12 +17,10 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
 const ACCEPTED: readonly AcceptedBreach[] = [
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
-  movesIn(640, '192.0.2.166'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
-  // The cut of a group of nodes ends while they repeat their announcements. It lasts 5 s in 1246, and the others have a hundred Services.
-  movesIn(258, ...[85, 87, 89, 94, 101, 104, 110, 113, 114, 123].map((last) => `192.0.2.${last}`)),
-  movesIn(1246, '192.0.2.155'),
+  // The cut of a group of nodes ends while they repeat their announcements. Both have a hundred Services.
+  movesIn(258, ...[90, 92, 93, 104, 106, 110, 113, 114].map((last) => `192.0.2.${last}`)),
   movesIn(1331, '192.0.2.42'),
 ].flat()
 
