@@ -29,3 +29,16 @@ test.each([
 test('an answer that never ends fails the checks', async () => {
   expect(await check((_, response) => response.write('{'))).toEqual([false, false])
 })
+
+test('a proxy that comes back on another address is found again', async () => {
+  const server = createServer((_, response) => response.end('ok')).listen(0, NODE_ADDRESS)
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const checks = proxyChecks(NODE_ADDRESS, port)
+  const before = await checks.isSynced()
+  await once(server.close(), 'close')
+  await once(server.listen(port, '127.0.0.1'), 'listening')
+  const after = [await checks.isSynced(), await checks.isSynced()]
+  server.close()
+  expect([before, after]).toEqual([true, [false, true]])
+})

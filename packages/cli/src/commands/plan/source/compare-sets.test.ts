@@ -121,6 +121,7 @@ test('a missing controller stays missing, and so do its webhooks', () => {
 test.each([
   [false, undefined],
   [true, 'lb'],
+  [undefined, 'lb'],
 ])('a Kustomization with prune: %s has the source %s', async (prune, name) => {
   const request = async ({ path }: ApiRequest): Promise<ApiAnswer> => ({
     ok: true,
