@@ -133,6 +133,8 @@ export class Reception implements OwnLink {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false
+    const hasNeverReachedGateway = this.#link.facts.hasGateway === true && this.#gateway.answeredAt === LONG_AGO
+    if (hasNeverReachedGateway) return false // A speaker that has started inside a cut-off group misses nobody.
     if (!this.isIsland(now)) return true
     const [missing = [], ...further] = members.byOtherNode()
     const mayBeMute = missing.some((member) => arrives(member, now))
