@@ -1,5 +1,6 @@
 /** The rows of the table. Each causes its fault in the same way for all programs, and returns the text of one cell. */
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { bgpAdvertisement, bgpPeer } from '@clarion/lab/bgp/objects'
 import { startRouter } from '@clarion/lab/bgp/routers'
@@ -113,11 +114,16 @@ async function measureDeath({ site, queue, start }: Trial): Promise<string> {
     await site.startTraffic(site.pod, 'flood', ip, FLOOD.datagramsPerSecond)
   }
   await eventually('the queues to overflow', async () => standbys.every((node) => readQueue(node).drops > 0))
+  // A guest needs long to start a program, which must not count. This one ends with its input.
+  const { stdin: toSwitch } = spawn('ip', ['-n', site.lan.switchNs, '-batch', '-'], { stdio: ['pipe', 'ignore', 'inherit'] })
   await sleep(3_000 + 1_000 * Math.random())
   const owner = site.listMoves().at(-1)?.to
-  if (owner === undefined || standbys.includes(owner)) return 'the IP moved before the fault'
+  if (owner === undefined || standbys.includes(owner)) {
+    toSwitch.end()
+    return 'the IP moved before the fault'
+  }
   const since = epoch()
-  ipBatch(site.lan.switchNs, [`link set ${owner.port} nomaster`]) // The carrier stays.
+  toSwitch.end(`link set ${owner.port} nomaster\n`) // The carrier stays.
   await comesTrue(() => site.listMoves(since).length > 0, PATIENCE_MS)
   const [move] = site.listMoves(since)
   return move === undefined ? `over ${PATIENCE_MS / 1_000} s` : formatSeconds(move.at - since)

@@ -65,7 +65,7 @@ ARP entry. All programs have their default settings, so keepalived has no script
 
 - **Downloads:** twelve of 0.9 MB begin together, five times, through a NIC of 10 Mbit/s. The brackets have the longest queue that was seen. A BIRD counts the changes of BGP routes.
 - **Stalls:** each standby stalls for 0.8, 1.5, 3 and 8 s, while the client keeps three connections busy.
-- **Death:** each survivor forwards 1.5 Mbit/s of UDP to a NIC of 1 Mbit/s. The time runs from the start of the command that cuts the owner off until the first move.
+- **Death:** each survivor forwards 1.5 Mbit/s of UDP to a NIC of 1 Mbit/s. The time runs from the command that cuts the owner off until the first move.
 - **Sick owners:** the time is the longest gap among the answers to 20 datagrams a second. iptables and a web server on port 10256 play kube-proxy.
 
 \`pfifo_fast\` holds a second of traffic or more. If the machine's kernel lacks \`fq_codel\`, those rows run in User-Mode Linux, where all nodes share one slow CPU.
