@@ -95,3 +95,10 @@ test('before the verdict, a better node counts only for five seconds', () => {
   play(5_000, [PROXY], {})
   expect(play(20_000, [PROXY], failing())).toBe('ProxyUnhealthy NoBetterNode')
 })
+
+test('a node that stops its checks has no verdict, and reports no result', () => {
+  const health = failing()
+  watch(health)(7_000, [FORWARDING], failing())
+  health.setFailed(undefined, 7_000)
+  expect([health.judge(undefined, 7_000), health.passes]).toEqual([undefined, undefined])
+})
