@@ -23,8 +23,10 @@ export const CRDS: readonly PlainObject[] = [...crdFiles().values()]
 export const CONFIGURATION: readonly PlainObject[] = [
   object('metallb.io/v1beta1', 'IPAddressPool', 'lan', { spec: { addresses: ['192.0.2.128/28'] } }),
   object('metallb.io/v1beta1', 'L2Advertisement', 'all', { spec: {} }),
-  object('metallb.io/v1beta2', 'BGPPeer', 'tor', { spec: { myASN: 64_512, peerASN: 64_513, peerAddress: '192.0.2.1' } }),
-  object('v1', 'Secret', 'tor', { data: { password: btoa('hidden') } }),
+  object('metallb.io/v1beta2', 'BGPPeer', 'tor', {
+    spec: { myASN: 64_512, peerASN: 64_513, peerAddress: '192.0.2.1', passwordSecret: { name: 'tor' } },
+  }),
+  object('v1', 'Secret', 'tor', { type: 'kubernetes.io/basic-auth', data: { password: btoa('hidden') } }),
 ]
 
 export function formerWorkload(role: 'controller' | 'speaker', from: 'manifest' | 'chart'): PlainObject {

@@ -124,7 +124,13 @@ describe('the steps of clarion plan', { skip: whyNoKubectl() ?? false, timeout: 
         const refusal = await folder.run(
           `helm upgrade ${RELEASE} ${CHART} -n ${NAMESPACE} --reset-values --set crds.enabled=false,crds.clarion=true`,
         )
-        assert.match(refusal.printed, /would delete.*annotate ipaddresspool.metallb.io\/lan bgppeer/s)
+        assert.match(refusal.printed, /would delete.*annotate ipaddresspool.metallb.io\/lan bgppeer\S+ secret\//s)
+      }
+      const upgrade = migration.steps.flatMap(({ commands }) => commands).find((command) => /helm .* upgrade /.test(command))
+      for (const stale of upgrade === undefined ? [] : ['', 'loadBalancerClass: other\n']) {
+        desk.write('metallb-values.yaml', stale)
+        assert.match(await desk.shell(`${upgrade}\nrm metallb-values.yaml`), /EOF|differ/)
+        assert.deepEqual(await readTemplates(), templates)
       }
 
       await follow(migration.steps, form, invariants)

@@ -63,7 +63,11 @@ function compare(marks: PlainObject, setting: Setting = {}): SourceChange {
   ])
   const compared = compareInstalled(live, base, [], 128)
   const workload = anyObject.parse(findLeading(live)?.object)
-  const usual = { chart: { metadata: { name: 'former', version: '1.0.0' } }, manifest: rendered('former', 'DaemonSet', name) }
+  const usual = {
+    version: 7,
+    chart: { metadata: { name: 'former', version: '1.0.0' } },
+    manifest: rendered('former', 'DaemonSet', name),
+  }
   const helm = isChart ? viewHelmRelease(pack(mergePatch(usual, record)), workload) : undefined
   const source = compared.owner && findSource(workload, compared.owner.manager)
   return compareSets(compared, { source, helm, objects: objects.map((one) => anyObject.parse(one)), unread }, running)
@@ -165,6 +169,11 @@ describe('the values of a release', () => {
       /--kube-context=edge .*yaml --set-json metallb\.speaker\.moveOnCordon=false "\$\{PARENT_CHART/,
     )
   })
+
+  test('are compared with the saved file before the upgrade', () =>
+    expect(commandsOf(compare(HELM))).toMatch(
+      /get values lb --revision=7 -o yaml \| cmp - metallb-values.yaml && helm .* upgrade lb /,
+    ))
 
   test('that cannot be read lead to no upgrade command', () =>
     expect(commandsOf(compare(HELM, { record: { manifest: 7 } }))).not.toContain('helm'))

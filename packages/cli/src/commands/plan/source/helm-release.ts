@@ -6,6 +6,7 @@ import * as z from 'zod'
 import { type AnyObject, nameOf } from '../installed/objects.ts'
 
 export interface HelmRelease {
+  readonly revision: number
   readonly chart: { readonly name: string; readonly version: string }
   /** The keys below which the release's values configure MetalLB. It is empty unless MetalLB is a dependency. */
   readonly dependency: readonly string[]
@@ -19,6 +20,7 @@ const MOST_BYTES = 64 * 2 ** 20
 
 const values = z.custom<PlainObject>(isPlainObject).nullish()
 const record = z.object({
+  version: z.int(),
   chart: z.object({ metadata: z.object({ name: z.string(), version: z.string() }), values }),
   config: values,
   manifest: z.string(),
@@ -35,13 +37,14 @@ export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelea
   }
 }
 
-function viewRecord({ chart, config, manifest }: z.output<typeof record>, workload: AnyObject): HelmRelease | undefined {
+function viewRecord({ version, chart, config, manifest }: z.output<typeof record>, workload: AnyObject): HelmRelease | undefined {
   const rendered = manifest.split(/^---$/m).map(viewDocument)
   const dependency = rendered.find(({ name }) => name === nameOf(workload))?.charts
   if (dependency === undefined) return undefined
   const ofParent = rendered.filter(({ charts }) => charts !== undefined && dependency.some((key, i) => charts[i] !== key))
   const defaults = dependency.length > 0 ? chart.values : undefined
   return {
+    revision: version,
     chart: chart.metadata,
     dependency,
     values: at(mergePatch(defaults ?? {}, config ?? {}), ...dependency),

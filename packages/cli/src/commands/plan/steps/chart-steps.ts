@@ -35,10 +35,13 @@ const nestValues = ({ values, helm }: SourceChange): HelmValues =>
 function listHelmSteps(
   change: SourceChange,
   name: string,
-  { chart, dependency, ofParent }: HelmRelease,
+  { revision, chart, dependency, ofParent }: HelmRelease,
   commands: Commands,
 ): Steps {
   const upgrade = (...args: readonly string[]) => commands.helm('upgrade', name, '--reset-values', '--values', VALUES, ...args)
+  // A failed upgrade adds a revision with other values, and its repetition must still pass the comparison.
+  const getValues = commands.helm('get', 'values', name, `--revision=${revision}`, '-o', 'yaml')
+  const ifSaved = (command: string) => `${getValues} | cmp - ${VALUES} && ${command}`
   const settings = Object.entries(nestValues(change)).flatMap(([path, value]) => [
     '--set-json',
     `${path}=${JSON.stringify(value)}`,
@@ -52,7 +55,7 @@ function listHelmSteps(
       ? [
           step(
             `In Clarion's checkout, upgrade to the chart that npm run release has built. Never uninstall first, because that can delete all pools. ${notes}`,
-            upgrade(...settings, `release/charts/metallb-${VERSION}.tgz`),
+            ifSaved(upgrade(...settings, `release/charts/metallb-${VERSION}.tgz`)),
           ),
           step(
             `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${conflicts}`,
@@ -62,7 +65,7 @@ function listHelmSteps(
       : [
           step(
             `MetalLB is a dependency of your chart ${show(chart.name)}. In Chart.yaml, change only the dependency ${show(dependency.join('/'))} to ${CHART}. Replacing the whole chart would lose ${someOf(['its values', ...ofParent])}. Set PARENT_CHART to its folder, and upgrade. ${notes}`,
-            upgradeParent(...settings),
+            ifSaved(upgradeParent(...settings)),
           ),
           step(`Revert the change of the dependency, and upgrade. ${conflicts}`, upgradeParent()),
         ]
@@ -71,8 +74,8 @@ function listHelmSteps(
   return {
     steps: [
       step(
-        "Save the release's values. Do not continue if this fails, because the upgrade trusts the file. Keep it out of Git, because it can contain passwords.",
-        save(commands.helm('get', 'values', name, '-o', 'yaml'), VALUES),
+        "Save the release's values. If an older file is in the way, rename it, because the upgrade does not start with other values. Keep the file out of Git, because it can contain passwords.",
+        save(getValues, VALUES),
       ),
       ...commands.clearWay,
       there,
