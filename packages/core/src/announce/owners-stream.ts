@@ -1,3 +1,9 @@
+/**
+ * `/owners` of a speaker: an answer without end, one JSON object per line. The first lines say everything, later ones only what has changed.
+ * It names the addresses of the speaker's own node and the moves to it, and with `?all` those of every node on its links.
+ *
+ * Speakers before 0.3.0 answer 404. As in speaker-state.ts, fields and values are only added. Times are RFC 3339.
+ */
 import type { AddressState, LinkState, SpeakerState, STATE_VERSION } from './speaker-state.ts'
 
 /** A line comes at least so often, so that a client notices a dead speaker. */
