@@ -1,6 +1,6 @@
 /** What the commands of the README do to a machine. */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -37,3 +37,24 @@ test('apt-get may remove nothing, and only the service of a new package is stopp
     'update-rc.d bird disable',
   ])
 })
+
+test('a finished installation is not repeated, but a repair that has failed at its end is', () => {
+  const copy = mkdtempSync(join(tmpdir(), 'clarion-setup-'))
+  for (const file of ['scripts/setup.mjs', 'scripts/refuse.mjs', 'packages/lab/src/machine/apt.mjs'])
+    cpSync(join(ROOT, file), join(copy, file))
+  for (const file of ['package.json', 'scripts/package.json', 'pnpm-workspace.yaml', 'pnpm-lock.yaml'])
+    writeFileSync(join(copy, file), '{}')
+  const node = `node_modules/node-{,bin-}${process.platform}-${process.arch}`
+  const install = `mkdir -p node_modules/.bin ${node}; touch node_modules/.bin/{biome,jest,tsc} ${node}/package.json`
+  const installs = (exitCode: number) => {
+    writeFileSync(join(copy, 'npx'), `#!/usr/bin/env bash\n${install}; exit ${exitCode}\n`, { mode: 0o755 })
+    const options = { cwd: copy, env: { PATH: `${copy}:${process.env.PATH}` } }
+    const { stderr } = spawnSync(process.execPath, ['-e', "(await import('./scripts/setup.mjs')).setUp()"], options)
+    return stderr.includes('Installing packages')
+  }
+  const first = [installs(0), installs(0)]
+  rmSync(join(copy, 'node_modules/.bin/jest'))
+  const repair = [installs(1), installs(0), installs(0)]
+  rmSync(copy, { recursive: true })
+  expect({ first, repair }).toEqual({ first: [true, false], repair: [true, true, false] })
+}, 30_000)
