@@ -152,6 +152,11 @@ describe('a NIC that stops sending', () => {
     const { play, first, second } = await begin(2, GATEWAY)
     expect(await play(ms, `deaf ${first}`, ...faults)).toContain(second)
   })
+
+  test('is not assumed if both other nodes are deaf', async () => {
+    const { play, nodes } = await begin(3, 'chatter')
+    expect(await play(800, `deaf ${nodes[0]}`, `deaf ${nodes[1]}`)).toContain(nodes[2])
+  })
 })
 
 describe('a node that has taken an IP blindly', () => {

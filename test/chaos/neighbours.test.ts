@@ -71,6 +71,14 @@ describe('the statuses of a former owner', () => {
     expect(deletions()).toEqual(['n2: n1,n3'])
   })
 
+  test('stay until the gateway has answered for the first time', async () => {
+    const { play, nodes, deletions } = await begin(3, GATEWAY, 'silent-gateway')
+    await play(3_000, `power-off ${nodes[0]}`)
+    expect(deletions()).toEqual([])
+    await play(62_000, 'end silent-gateway')
+    expect(new Set(deletions())).toEqual(new Set([`${nodes[1]}: ${nodes[0]}`]))
+  })
+
   test.each([
     [GATEWAY, 'uplink-cut n2 lan'],
     ['two-networks', 'split lan n2'],

@@ -192,7 +192,10 @@ export class Reception implements OwnLink {
     if (this.#isMute(now)) this.muteAt = now
   }
 
-  /** All nodes that we receive leave us out, and no probe has had an answer since. One node may be deaf, so it takes two, or a gateway. */
+  /**
+   * All nodes that we receive leave us out, and no probe has had an answer since. They may all be deaf, so one of them must hear another, or a
+   * gateway must have answered lately.
+   */
   #isMute(now: number): boolean {
     const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAt)
     const missing: LinkMember[] = []
@@ -203,7 +206,7 @@ export class Reception implements OwnLink {
     }
     const hadGateway = now - this.#gateway.answeredAt < 2 * CHECK_GATEWAY_EVERY_MS
     const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // Otherwise the takeover from a deaf holder would wait.
-    return haveProbesHadTime && (hadGateway || missing.some(({ node }) => node !== missing[0]?.node))
+    return haveProbesHadTime && (hadGateway || hearEachOther(missing))
   }
 
   /** `isAwaited`: a decision about an address waits for news of the link. */
@@ -282,4 +285,11 @@ export class Reception implements OwnLink {
   get #unansweredMs(): number {
     return UNANSWERED_INTERVALS * unhurried(Math.max(this.#link.intervalMs, this.#paceMs ?? 0))
   }
+}
+
+function hearEachOther(members: readonly LinkMember[]): boolean {
+  const nodes = new Set(members.map(({ node }) => node))
+  return members.some(({ node, beat }) =>
+    beat.reports.some((other) => other.arrives && other.node !== node && nodes.has(other.node)),
+  )
 }
