@@ -51,6 +51,8 @@ test.each<[string, string, Parameters<typeof examine>[1], RegExp]>([
   ['Local with an owner', '+', { isLocal: true }, /^1 Works (?!.*missed)/],
   ['Local by BGP', '+', { isLocal: true, owner: null }, /^8 Works/],
   ['SSH', '+', { port: { port: 22 } }, /^1 Works .*1 connection is too few/],
+  ['VNC', '+', { port: { port: 5900 } }, /^1 Works/],
+  ['VNC on another port', '+', { port: { port: 6000, name: 'vnc' } }, /^1 Works/],
   ['silence', 's', {}, /^8 CannotTell warning: .*stateful router.*PROXY.*MTU/],
   ['one silent pod', '+s+', {}, /^8 CannotTell warning: .*nothing comes back \(1 of 8/],
   ['a server that hangs up', 'h', {}, /^8 CannotTell note: .*PROXY/],
