@@ -28,7 +28,7 @@ function describeRoutes(written: Partial<BgpObjects>, over: SampleFacts): string
   const routed = routeService(routedFacts(written, over), KEY, over.nodes?.[0] ?? node('a'))
   if ('why' in routed) return routed.why
   const texts = routed.offers.map(({ prefix, peers, lowered, bandwidthMbps }) =>
-    [prefix, 'to', ...peers, lowered && 'lowered', bandwidthMbps].filter(Boolean).join(' '),
+    [prefix, 'to', ...peers, ['', 'lowered', 'lowered twice'][lowered], bandwidthMbps].filter(Boolean).join(' '),
   )
   return texts.join(', ')
 }
@@ -65,6 +65,12 @@ test.each<[string, Partial<BgpObjects>, SampleFacts, string]>([
     {},
     { nodes: ['a', 'b'].map((name) => node(name, { networkUnavailable: true })) },
     HOST,
+  ],
+  [
+    'a cordon and ill health add up',
+    {},
+    { nodes: [node('a', { unschedulable: true, mayNotForward: true })] },
+    `${HOST} lowered twice`,
   ],
   ['a cordon lowers policy Cluster', {}, CORDONED, `${HOST} lowered`],
   ['a cordon leaves policy Local alone', {}, { ...LOCAL, ...CORDONED }, HOST],

@@ -26,8 +26,8 @@ export interface Offer {
   readonly family: Family
   readonly advertisement: BgpAdvertisementView
   readonly peers: readonly string[]
-  /** Routers shall use the route only if no other node has it. */
-  readonly lowered: boolean
+  /** Routers shall use the route only if no other node has it. This counts the reasons, and two weigh more than one. */
+  readonly lowered: number
   readonly bandwidthMbps: number | undefined
 }
 
@@ -81,7 +81,7 @@ export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: 
   if (onlyLocalEndpoints && ready === undefined) return { service, why: 'NoLocalEndpoints' }
 
   // A cordon begins a drain. Policy Local follows its pods instead, which serve until they terminate.
-  const lowered = node.mayNotForward === true || (onlyLocalEndpoints ? ready === 0 : node.unschedulable)
+  const lowered = Number(node.mayNotForward === true) + Number(onlyLocalEndpoints ? ready === 0 : node.unschedulable)
   const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready, lowered }
   const offers = selecting.flatMap((advertisement) => ips.flatMap((ip) => offerAddress(ip, advertisement, here)))
   if (offers.length === 0) return { service, why: 'NoPeer' }
@@ -121,7 +121,7 @@ interface OnNode {
   readonly peers: readonly BgpPeerView[]
   /** The number of ready endpoints on the node. Policy Cluster has none. */
   readonly ready: number | undefined
-  readonly lowered: boolean
+  readonly lowered: number
 }
 
 function offerAddress(ip: Ip, advertisement: BgpAdvertisementView, { peers: all, ready, lowered }: OnNode): readonly Offer[] {

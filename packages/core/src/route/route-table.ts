@@ -82,6 +82,6 @@ function mergeOffers(peer: string, all: readonly Offer[]): PeerRoute {
     med: highest(({ advertisement }) => advertisement.med),
     prepend: highest(({ advertisement }) => advertisement.prepend),
     bandwidthMbps: highest(({ bandwidthMbps }) => bandwidthMbps) || undefined,
-    lowered: offers.every(({ lowered }) => lowered),
+    lowered: offers.every(({ lowered }) => lowered > 0),
   }
 }

@@ -119,7 +119,7 @@ function rateRoute({ offers: all }: Routed, peer: BgpPeerView): readonly number[
   const highest = (field: 'localPref' | 'prepend' | 'med') =>
     Math.max(...offers.map(({ advertisement }) => advertisement[field] ?? 0))
   const ofPath = isInternal(peer) ? -(highest('localPref') || DEFAULT_LOCAL_PREF) : highest('prepend')
-  return [fewest, Number(offers.every(({ lowered }) => lowered)), ofPath, highest('med')]
+  return [fewest, Math.min(...offers.map(({ lowered }) => lowered)), ofPath, highest('med')]
 }
 
 const compareCosts = (a: readonly number[], b: readonly number[]): number =>

@@ -96,7 +96,7 @@ function routesOf(
   return routed.peers.map((peer) => {
     const offers = routed.offers.filter(({ peers }) => peers.includes(peer))
     const why = whyNotSent(routed, peer, node, sessions)
-    const standing = why ?? (offers.every(({ lowered }) => lowered) ? 'SentLowered' : 'Sent')
+    const standing = why ?? (offers.every(({ lowered }) => lowered > 0) ? 'SentLowered' : 'Sent')
     const prefixes = [...new Set(offers.map(({ prefix }) => prefix))]
     const gateways = sessions.get(node.name)?.find((report) => report.peer === peer)?.gateways
     return {

@@ -82,6 +82,13 @@ test('the pieces of one change share an UPDATE', async () => {
   expect([neighbor.received.length - before, neighbor.routes.size]).toEqual([1, 4])
 })
 
+test('an unhealthy node that leaves falls behind the other unhealthy ones', async () => {
+  const { announcer, medAfter } = await startAnnouncer()
+  announcer.setLowered(true)
+  void announcer.leave()
+  expect(await medAfter(5)).toBe(LOWERED_MED + 1)
+})
+
 test('an isolated node lowers its routes', async () => {
   const { announcer, medAfter } = await startAnnouncer()
   announcer.setLowered(true)

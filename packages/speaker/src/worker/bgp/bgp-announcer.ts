@@ -99,7 +99,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
 
   /** Routers shall prefer other nodes while the verdict on its health ranks this one last. */
   setLowered(isLowered: boolean): void {
-    if (this.#phase === 'serving') this.#setMode(isLowered ? 'lowered' : 'normal')
+    if (this.#phase === 'serving') this.#setMode(isLowered ? 1 : 0)
   }
 
   async leave(): Promise<void> {
@@ -126,7 +126,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   async #endSessions(peers: readonly Peer[]): Promise<void> {
     const { clock, node } = this.#options
     const wait = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve))
-    this.#setMode('lowered')
+    this.#setMode(this.#table.mode === 0 ? 1 : 2)
     if (peers.some(({ status }) => status.routesSent > 0)) await wait(LOWERED_MS)
     this.#setMode('withdrawn')
     await wait(WITHDRAWN_MS)

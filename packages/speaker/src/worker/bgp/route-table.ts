@@ -1,17 +1,15 @@
 /** The routes that the main thread wants, as each peer shall get them. */
-import type { WantedRoutes } from '@clarion/bgp'
+import type { RouteAttributes, WantedRoutes } from '@clarion/bgp'
 import type { AttributeSet, RouteDelta } from '../../bgp-protocol.ts'
 
-interface Variants {
-  readonly normal: AttributeSet
-  readonly lowered: AttributeSet
-}
+/** A set as it is wanted, lowered once, and lowered twice. */
+type Variants = readonly AttributeSet[]
 
 const MOST_SHARED_SETS = 1_000
 
 export class RouteTable {
-  /** An unhealthy or leaving node lowers or withdraws all its routes. */
-  mode: 'normal' | 'lowered' | 'withdrawn' = 'normal'
+  /** All routes are lowered this many times: once on an unhealthy node, and once more before it leaves. */
+  mode: 0 | 1 | 2 | 'withdrawn' = 0
   readonly #routes = new Map<string, Variants>()
   readonly #shared = new Map<string, Variants>()
 
@@ -27,7 +25,7 @@ export class RouteTable {
   routesFor(peer: string): WantedRoutes {
     return {
       keys: () => this.#routes.keys(),
-      get: (prefix) => (this.mode === 'withdrawn' ? undefined : this.#routes.get(prefix)?.[this.mode].get(peer)),
+      get: (prefix) => (this.mode === 'withdrawn' ? undefined : this.#routes.get(prefix)?.[this.mode]?.get(peer)),
     }
   }
 
@@ -36,9 +34,15 @@ export class RouteTable {
     const key = JSON.stringify([...normal])
     const known = this.#shared.get(key)
     if (known !== undefined) return known
-    const variants = { normal, lowered: new Map([...normal].map(([peer, route]) => [peer, { ...route, lowered: true }])) }
+    const variants = [normal, lower(normal), lower(lower(normal))]
     if (this.#shared.size >= MOST_SHARED_SETS) this.#shared.clear()
     this.#shared.set(key, variants)
     return variants
   }
 }
+
+/** A route that is lowered already loses one step more, so that traffic still leaves a cordoned node while all its rivals are unhealthy too. */
+const lowerRoute = (route: RouteAttributes): RouteAttributes =>
+  route.lowered ? { ...route, prepend: route.prepend + 1, med: route.med + 1 } : { ...route, lowered: true }
+
+const lower = (set: AttributeSet): AttributeSet => new Map(Array.from(set, ([peer, route]) => [peer, lowerRoute(route)]))
