@@ -5,12 +5,13 @@ import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { clusterFacts, servedService } from '../testing/sample-facts.ts'
 import { watchNode } from './checks.ts'
 
-function begin(address = '192.0.2.40', family: 'ipv4' | 'ipv6' = 'ipv4') {
+function begin(address = '192.0.2.40', family: 'ipv4' | 'ipv6' = 'ipv4', isDualStack = false) {
+  const self = { labels: new Map(), networks: [{ family }, ...(isDualStack ? [{ family: 'ipv6' }] : [])] }
   const clock = virtualClock()
   const node = { ipv4: true, ipv6: true, proxy: Promise.resolve(true), stale: [] as readonly Partial<StaleKind>[] }
   const service = servedService('web', ip(address))
   const cluster = {
-    facts: clusterFacts({ services: new Map([[service.key, service]]) }),
+    facts: clusterFacts({ services: new Map([[service.key, service]]), nodes: new Map([['n1', self as never]]) }),
     health: () => node,
   } as unknown as Cluster
   const sent: string[] = []
@@ -55,10 +56,9 @@ test.each([
   ['ipv4', '192.0.2.40', true, ''],
   ['ipv6', '192.0.2.40', false, 'ForwardingOff'],
 ] as const)(
-  'on a node of %s with the Service %s, IPv6 is not forwarded, and was before: %s',
-  async (family, address, ipv6, failed) => {
-    const { play } = begin(address, family)
-    expect([...(await play({ ipv6 })), ...(await play({ ipv6: false }))].at(-1)).toBe(failed)
+  'on a node of %s with the Service %s, IPv6 is not forwarded, and the Node is dual-stack: %s',
+  async (family, address, isDualStack, failed) => {
+    expect(await begin(address, family, isDualStack).play({ ipv6: false })).toEqual([failed])
   },
 )
 

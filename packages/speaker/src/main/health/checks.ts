@@ -37,26 +37,21 @@ export function readForwarding(family: Family): boolean {
 /** Returns a function that ends the checks. */
 export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, clock, send }: WatchOptions): () => void {
   const otherFamily = checks.family === 'ipv4' ? 'ipv6' : 'ipv4'
-  let hasForwardedOther = false
   let isProxyHealthy: boolean | undefined
   let sent: string | undefined
   let isStopped = false
 
   /** Healthy nodes differ in the family that the cluster does not need, and some have no IPv6 at all. */
-  const hasLostOtherFamily = (): boolean => {
-    const forwards = checks.forwards(otherFamily)
-    hasForwardedOther ||= forwards
-    const isUsed = (): boolean =>
-      cluster.facts.services.values().some(({ ips }) => ips.some((ip) => familyOf(ip) === otherFamily))
-    return !forwards && hasForwardedOther && isUsed()
-  }
+  const needsOtherFamily = (): boolean =>
+    cluster.facts.nodes.get(node)?.networks?.some(({ family }) => family === otherFamily) === true &&
+    cluster.facts.services.values().some(({ ips }) => ips.some((ip) => familyOf(ip) === otherFamily))
 
   /** A node that announces nothing, such as a control plane, must not count as better than the others. */
   const listFailed = (): readonly Check[] | undefined => {
     const self = cluster.facts.nodes.get(node)
     if (self !== undefined && whyUnfit(self, ignoreExcludeLB) === 'NodeLabeledExcludeBalancers') return undefined
     const failed: Check[] = []
-    if (!checks.forwards(checks.family) || hasLostOtherFamily()) failed.push('ForwardingOff')
+    if (!checks.forwards(checks.family) || (!checks.forwards(otherFamily) && needsOtherFamily())) failed.push('ForwardingOff')
     if (!isProxyHealthy) failed.push('ProxyUnhealthy')
     if (isViewStale(cluster)) failed.push('ClusterViewStale')
     return failed
