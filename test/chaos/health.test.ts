@@ -15,9 +15,9 @@ async function begin(count: number, ...setting: readonly string[]) {
     },
   })
   const [first = '', second = '', third = ''] = cluster.nodes
-  const lowered = () => {
+  const lowered = (beyond = 1) => {
     const paths = cluster.stage.readPaths('router', `${VIP}/32`) as readonly { nextHop: string; pathLength: number }[]
-    return paths.filter(({ pathLength }) => pathLength > 1).map(({ nextHop }) => `n${nextHop.at(-1)}`)
+    return paths.filter(({ pathLength }) => pathLength > beyond).map(({ nextHop }) => `n${nextHop.at(-1)}`)
   }
   return { ...cluster, first, second, third, states, lowered, events: () => events.splice(0).sort() }
 }
@@ -79,15 +79,29 @@ describe('a sick node', () => {
     expect(await play(5_000, `end crash ${first}`)).not.toContain(first)
   })
 
-  test.each([
-    ['proxy-down', 0],
-    ['forwarding-off', 20_000],
-  ])('with %s gets no traffic back while the proxy of the healthy one restarts', async (fault, longerMs) => {
-    const { play, first, second, lowered } = await begin(2, 'bgp')
-    await play(100_000, `${fault} ${first}`)
-    const restarting = await play(25_000, `proxy-down ${second}`)
-    expect(lowered()).toEqual([first])
-    expect([...restarting, ...(await play(longerMs))]).not.toContain(first)
+  test.each(['proxy-down', 'forwarding-off'])(
+    'with %s gets no traffic back while the proxy of the healthy one restarts',
+    async (fault) => {
+      const { play, first, second, lowered } = await begin(2, 'bgp')
+      await play(100_000, `${fault} ${first}`)
+      const restarting = await play(25_000, `proxy-down ${second}`)
+      expect(lowered()).toEqual([first])
+      expect([...restarting, ...(await play(20_000))]).not.toContain(first)
+    },
+  )
+
+  test('that only lacks the health port takes the IP from one that does not forward, and keeps it', async () => {
+    const { play, first, second } = await begin(2)
+    await play(40_000, `proxy-down ${second}`)
+    expect(await play(9_000, `forwarding-off ${first}`)).toEqual([second])
+    expect(await play(100_000)).not.toContain(first)
+  })
+
+  test('whose pods terminate has a worse route than another sick one', async () => {
+    const { play, lowered } = await begin(3, 'bgp')
+    await play(40_000, 'local s1 n2,n3', 'proxy-down n2', 'proxy-down n3')
+    await play(1_000, 'terminating s1 n2')
+    expect([lowered().sort(), lowered(12)]).toEqual([['n2', 'n3'], ['n2']])
   })
 
   test('keeps its IP beside a node whose network is unavailable', async () => {
@@ -120,6 +134,20 @@ test('an owner whose gossip waits in a long queue keeps its IP', async () => {
   const { play, first, events } = await begin(3)
   const others = (await play(20_000, `long-queue ${first}`)).filter((node) => node !== first)
   expect([others, events()]).toEqual([[], []])
+})
+
+describe('a spare NIC without an address', () => {
+  test('takes nothing from a paused owner', async () => {
+    const { play, first } = await begin(2, GATEWAY, 'spare-card n2')
+    expect([...(await play(1_500, `pause ${first}`)), ...(await play(3_000, `end pause ${first}`))]).not.toContain('n2')
+  })
+
+  test('takes no answer on another NIC for a sign that its own cut has ended', async () => {
+    const { play } = await begin(3, GATEWAY, 'spare-card n2')
+    await play(4_000, 'spare-cut n2')
+    await play(1_800, 'pause n1')
+    expect(await play(5_000, 'end spare-cut n2', 'end pause n1')).not.toContain('n2')
+  })
 })
 
 describe('a NIC that stops sending', () => {

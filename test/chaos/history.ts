@@ -71,6 +71,7 @@ const CHANGES = [
   'cable-out NODE NETWORK',
   'tunnel-down NODE', // No gossip passes. A simulated device also loses its carrier.
   'uplink-cut NODE NETWORK', // The carrier stays, and no frame passes.
+  'spare-cut NODE', // The same hits only the spare card. Only written histories have this line.
   'deaf NODE', // The node sends on the LAN, and receives nothing there.
   'stalled NODE', // The simulated node receives on the LAN, and its frames wait in its queue until the end.
   'long-queue NODE', // The simulated node's heartbeats leave 150 ms late and its gossip a second, as behind a shaper without priorities.

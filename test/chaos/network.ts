@@ -97,7 +97,9 @@ export const isTunnelDown = (facts: Facts, node: string): boolean => facts.has('
 /** Whether a frame that one card sends arrives at the other. */
 export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'other'): boolean {
   const { network } = from
-  const isConnected = (card: Card) => hasCarrier(facts, card) && !facts.has('uplink-cut', card.machine, network)
+  const isCut = ({ machine, name }: Card) =>
+    facts.has('uplink-cut', machine, network) || (name === 'spare' && facts.has('spare-cut', machine))
+  const isConnected = (card: Card) => hasCarrier(facts, card) && !isCut(card)
   if (to.network !== network || !isConnected(from) || !isConnected(to)) return false
   const [a, b] = [from.machine, to.machine]
   if (network === 'lan' && (facts.has('stalled', a) || facts.has('deaf', b) || facts.has('deaf-client', b))) return false

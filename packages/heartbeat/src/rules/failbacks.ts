@@ -7,7 +7,7 @@ const RETURNS_AT_ONCE = 25
 export class Failbacks {
   /** Since when this node is an uncordoned candidate for each address, and has not lost it to another holder. */
   readonly candidateSince = new Map<Ip, number>()
-  /** The last time at which this node was isolated, or recovered from a check that another node passed. */
+  /** The last time at which this node was isolated, or stopped being less healthy than another. */
   unhealthyAt = LONG_AGO
   #portion = { at: LONG_AGO, count: 0 }
 

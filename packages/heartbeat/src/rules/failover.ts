@@ -116,7 +116,6 @@ export class Failover {
 
   /** The next tick tells the others. Without a list, this node makes no checks. */
   failedChecks(failed: readonly Check[] | undefined, now: number): void {
-    if (this.#health.isWorse(now)) this.#common.failbacks.unhealthyAt = now
     this.#health.setFailed(failed, now)
   }
 
@@ -203,7 +202,7 @@ export class Failover {
 
   /** `source` is the Ethernet source of the answer. */
   kernelAnswered(link: number, ip: Ip, source: Mac, at: number, now = at): void {
-    this.#links.get(link)?.hearKernel(ip, source, at, now)
+    for (const rules of this.#links.values()) rules.hearKernel(link, ip, source, at, now)
   }
 
   switchTested(link: number, test: SwitchTest, mac: Mac, now: number): void {
@@ -226,7 +225,7 @@ export class Failover {
       sick: this.#health.isSick(now) || undefined,
       gossips: this.#members.isAloneWith?.(this.#common.self.node) === false,
     })
-    if (this.#common.self.isolated) this.#common.failbacks.unhealthyAt = now
+    if (this.#health.hasCaughtUp(now) || this.#common.self.isolated) this.#common.failbacks.unhealthyAt = now
     for (const link of this.#links.values()) link.tick(now)
     this.standIns.tick(now)
     return this.#done()

@@ -37,6 +37,7 @@ test.each([
   [[FORWARDING], [], 'ForwardingOff RanksLast'],
   [[FORWARDING, PROXY], [PROXY], 'ForwardingOff RanksLast'],
   [[FORWARDING, PROXY], [FORWARDING], 'ProxyUnhealthy RanksLast'],
+  [[FORWARDING], [PROXY], 'ForwardingOff RanksLast'],
   [[PROXY, VIEW], [], 'ProxyUnhealthy RanksLast'],
   [[PROXY], [FORWARDING], 'ProxyUnhealthy NoBetterNode'],
   [[PROXY], [VIEW], 'ProxyUnhealthy NoBetterNode'],
@@ -46,7 +47,9 @@ test.each([
 ] as const)('a node that fails %j beside one that fails %j: %s', (ours, theirs, verdict) => {
   const health = failing()
   expect(watch(health)(40_000, ours, failing(...theirs))).toBe(verdict)
-  expect([health.isSick(40_000), health.isWorse(40_000)]).toEqual(Array(2).fill(verdict.endsWith('RanksLast')))
+  const isSick = verdict.endsWith('RanksLast')
+  expect(health.isSick(40_000)).toBe(isSick)
+  expect([40_000, 80_000, 81_000].map((at) => health.hasCaughtUp(at))).toEqual([false, isSick, false])
 })
 
 test('a check that has never passed here counts only beside a node that passes it', () => {
@@ -81,7 +84,8 @@ test('a restart of the better node changes nothing, and after its own failure th
 
 test('a node that only reports keeps its failback', () => {
   const health = new Health(false)
-  expect([watch(health)(7_000, [FORWARDING], failing()), health.isWorse(7_000)]).toEqual(['ForwardingOff ReportOnly', false])
+  expect(watch(health)(7_000, [FORWARDING], failing())).toBe('ForwardingOff ReportOnly')
+  expect([health.hasCaughtUp(7_000), health.hasCaughtUp(80_000)]).toEqual([false, false])
 })
 
 test('a reason that ranks the node last hides one that does not', () => {

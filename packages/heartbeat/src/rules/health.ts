@@ -1,6 +1,6 @@
 /**
  * The one verdict on this node's health. A check that fails everywhere is no reason to move anything, and many clusters have no port 10256
- * at all. So a failed check counts only beside a better node: one that passes it, and also every check that this node passes.
+ * at all. So a failed check counts only beside a better node: one that passes it, and has no fault that weighs more.
  *
  *     passes ── a better node is heard ──▶ worse ── the check's patience ──▶ sick: it ranks last, and a better node takes its addresses
  *
@@ -28,17 +28,20 @@ const CHECKS: readonly { readonly check: Check; readonly patienceMs: number; rea
   { check: 'ClusterViewStale', patienceMs: PROXY_PATIENCE_MS, moves: false },
 ]
 const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) => bits | CHECK_BITS[check], 0)
-const MOVING_BITS = sumBits(CHECKS.filter(({ moves }) => moves))
 
 type Checked = Pick<Heartbeat, 'passes'>
 
-/** Whether the first speaker passes a check that the second one fails, and that is worth a move. */
-export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
-  better !== undefined && worse !== undefined && (better & ~worse & MOVING_BITS) !== 0
+/** A node without forwarding serves nobody. The rules of a dead proxy still serve, and a missing port may mean only that another proxy runs. */
+const gradeOf = (passes: number): number =>
+  (passes & CHECK_BITS.ForwardingOff ? 2 : 0) + (passes & CHECK_BITS.ProxyUnhealthy ? 1 : 0)
 
-/** Whether it also passes every check that the second one passes. */
+/** Whether the first speaker does better in the checks that are worth a move. */
+export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
+  better !== undefined && worse !== undefined && gradeOf(better) > gradeOf(worse)
+
+/** Whether its view of the cluster is also as fresh. */
 export const isHealthier = (better: Checked, worse: Checked): boolean =>
-  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0)) === 0
+  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & CHECK_BITS.ClusterViewStale) === 0
 
 interface Failure {
   readonly patienceMs: number
@@ -55,6 +58,7 @@ export class Health {
   readonly #failures = new Map<Check, Failure>()
   /** A failure of these checks is news, also if all nodes have it. */
   #expected: number = CHECK_BITS.ClusterViewStale
+  #wasWorse = false
 
   constructor(mayMove: boolean) {
     this.#mayMove = mayMove
@@ -83,8 +87,12 @@ export class Health {
     }
   }
 
-  /** The wait for a failback begins when such a node recovers. */
-  isWorse = (now: number): boolean => this.#mayMove && this.#failures.values().some((failure) => presentWorse(failure, now))
+  /** Whether this node has stopped being worse than another since the last call. The wait for a failback begins then. */
+  hasCaughtUp(now: number): boolean {
+    const wasWorse = this.#wasWorse
+    this.#wasWorse = this.#mayMove && this.#failures.values().some((failure) => presentWorse(failure, now))
+    return wasWorse && !this.#wasWorse
+  }
 
   isSick = (now: number): boolean => this.#judgeChecks(now).some(ranksLast)
 

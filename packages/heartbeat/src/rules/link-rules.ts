@@ -22,7 +22,7 @@ import { HoldReader } from './hold-reader.ts'
 import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
-import { Kernels } from './kernels.ts'
+import { canAsk, Kernels } from './kernels.ts'
 import { hasDeadKernel, isInDoubt, type LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
@@ -199,8 +199,11 @@ export class LinkRules implements LinkView {
     if (now >= this.reception.listeningUntil) this.#apply('ClientAnswered', address)
   }
 
-  hearKernel(ip: Ip, source: Mac, at: number, now: number): void {
-    if (this.#kernels.hearAnswer(ip, source, at)) this.reception.kernelAnswered(at, now)
+  /** A spare NIC cannot ask, and would take a paused node for dead. It uses the answers on other links, which prove nothing about its own. */
+  hearKernel(onLink: number, ip: Ip, source: Mac, at: number, now: number): void {
+    const isHere = onLink === this.index
+    if (!isHere && canAsk(this.facts, ip)) return
+    if (this.#kernels.hearAnswer(ip, source, at) && isHere) this.reception.kernelAnswered(at, now)
   }
 
   /** Another link of this node is gone, or has no carrier. */

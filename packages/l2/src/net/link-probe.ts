@@ -81,10 +81,6 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     asked.unanswered = 0
     onGateway(index, at)
   }
-  /** A spare NIC without an address cannot ask. It would take a paused node for dead, so it gets the answers of the other links. */
-  const hearNode = (index: number, ip: Ip, source: Mac, at: number): void => {
-    for (const { link } of probed.values()) if (link.index === index || !canAsk(link, ip)) onNode(link.index, ip, source, at)
-  }
   const start = (link: Link) => {
     try {
       const gateway = gatewayOf(link)
@@ -164,7 +160,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       tests.abort()
       try {
         const neighbour =
-          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => hearNode(index, ip, source, at), isAnonymous)
+          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), isAnonymous)
         nodes.get(ip)?.cancelIdle()
         nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
         neighbour.ask(link, mac)
