@@ -137,9 +137,9 @@ test('an owner whose gossip waits in a long queue keeps its IP', async () => {
 })
 
 describe('a spare NIC without an address', () => {
-  test('takes nothing from a paused owner', async () => {
-    const { play, first } = await begin(2, GATEWAY, 'spare-card n2')
-    expect([...(await play(1_500, `pause ${first}`)), ...(await play(3_000, `end pause ${first}`))]).not.toContain('n2')
+  test('takes nothing from an owner whose heartbeats are filtered', async () => {
+    const { play, second } = await begin(3, GATEWAY, 'spare-card n1')
+    expect([second, await play(5_000, 'filter heartbeats all <> all')]).toEqual(['n1', expect.not.arrayContaining(['n1'])])
   })
 
   test('takes no answer on another NIC for a sign that its own cut has ended', async () => {
