@@ -15,7 +15,7 @@ export function findAffectedTests(paths: readonly string[]): readonly string[] {
   return findQuickUnitTests().filter((test) => importing.has(test) || packages.has(packageOf(test)))
 }
 
-/** Of these tests, those in the innermost folder around the file that has any. */
+/** Returns the tests in the innermost folder around the file that has any. */
 export function selectNearestTests(path: string, tests: readonly string[]): readonly string[] {
   const folder = dirname(path)
   if (folder === '.') return tests

@@ -23,7 +23,7 @@ export interface NodeHealth {
 
 export type HealthByNode = ReadonlyMap<string, NodeHealth>
 
-/** The speaker waits for another program after a boot. That is normal, so it raises no alarm. */
+/** The speaker waits for another program after a boot. Such a wait is normal, so it raises no alarm. */
 export type BootWait = Extract<HealthReason, `WaitsFor${string}`>
 
 export const isBootWait = (reason: string | undefined): reason is BootWait =>

@@ -6,7 +6,7 @@ export const MOST_MOVES = 5_000
 const MOST_LOST = 1_000
 /** An address that was without an owner for longer has not moved: it is announced anew. */
 const LONGEST_VACANCY_MS = 30_000
-/** The best candidate has 3 s to take a new address from a quicker node, and may hear of it a little earlier. That is no move. */
+/** The best candidate has 3 s to take a new address from a quicker node, and may hear of it a little earlier. Such a correction is no move. */
 const PLACED_WITHIN_MS = 5_000
 /** To a speaker that has just started, every address looks new. */
 const LEARNS_ADDRESSES_WITHIN_MS = 10_000

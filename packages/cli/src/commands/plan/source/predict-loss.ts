@@ -1,4 +1,4 @@
-/** What the deletion of objects would do to Services. */
+/** Predicts the effect that the deletion of objects has on Services. */
 import type { ConfigObjects } from '@clarion/core'
 import type { Reason } from '@clarion/diagnosis'
 import type { AnyObject } from '../installed/objects.ts'
