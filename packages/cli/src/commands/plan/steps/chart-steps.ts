@@ -47,7 +47,7 @@ function listHelmSteps(
     `${path}=${JSON.stringify(value)}`,
   ])
   const notes = `Keep the values of --set-json for later upgrades. ${CORDON}${tellObsolete(change)}`
-  const conflicts = 'If Helm 4 reports a conflict, add --force-conflicts.'
+  const cautions = `Make sure that ${VALUES} is the file of this cluster. If Helm 4 reports a conflict, add --force-conflicts.`
   const upgradeParent = (...args: readonly string[]) =>
     `helm dependency update ${expand('PARENT_CHART')} && ${upgrade(...args)} ${expand('PARENT_CHART')}`
   const [there, back] =
@@ -58,7 +58,7 @@ function listHelmSteps(
             ifSaved(upgrade(...settings, `release/charts/metallb-${VERSION}.tgz`)),
           ),
           step(
-            `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${conflicts}`,
+            `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${cautions}`,
             `${upgrade(`--version=${chart.version}`)} ${expand('FORMER_CHART')}`,
           ),
         ]
@@ -67,7 +67,7 @@ function listHelmSteps(
             `MetalLB is a dependency of your chart ${show(chart.name)}. In Chart.yaml, change only the dependency ${show(dependency.join('/'))} to ${CHART}. Replacing the whole chart would lose ${someOf(['its values', ...ofParent])}. Set PARENT_CHART to its folder, and upgrade. ${notes}`,
             ifSaved(upgradeParent(...settings)),
           ),
-          step(`Revert the change of the dependency, and upgrade. ${conflicts}`, upgradeParent()),
+          step(`Revert the change of the dependency, and upgrade. ${cautions}`, upgradeParent()),
         ]
   const kinds = CONFIGURATION_KINDS.map((kind) => `${kind}.metallb.io`).join()
   const ofClarion = ['-l', 'app.kubernetes.io/part-of=clarion']
