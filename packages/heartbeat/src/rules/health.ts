@@ -14,26 +14,37 @@ export type Check = keyof typeof CHECK_BITS
 type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
 
 export interface HealthVerdict {
-  readonly reason: Check | BootWait | 'Isolated'
+  readonly reason: Exclude<Check, 'OtherFamilyOff'> | BootWait | 'Isolated'
   readonly effect: 'RanksLast' | 'NoBetterNode' | 'ReportOnly'
 }
 
+interface CheckRow {
+  readonly check: Check
+  readonly reason: HealthVerdict['reason']
+  readonly patienceMs: number
+  /** A failure weighs more than all lighter ones together. With 0 it moves nothing. */
+  readonly weight: number
+}
+
 /**
+ * A node without forwarding serves nobody. The rules of a dead proxy serve until pods change, and a missing port may mean only that another
+ * proxy runs. A dual-stack node that forwards only its own family serves that one for good.
+ *
  * A stale view moves nothing. Kubernetes soon calls the pods of such a node unready, so the others would drop the address of a Service whose
  * only pod runs there. This node would take it again, and one fault would move it four times.
  */
-const CHECKS: readonly { readonly check: Check; readonly patienceMs: number; readonly moves: boolean }[] = [
-  { check: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, moves: true },
-  { check: 'ProxyUnhealthy', patienceMs: PROXY_PATIENCE_MS, moves: true },
-  { check: 'ClusterViewStale', patienceMs: PROXY_PATIENCE_MS, moves: false },
+const CHECKS: readonly CheckRow[] = [
+  { check: 'ForwardingOff', reason: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, weight: 4 },
+  { check: 'ProxyUnhealthy', reason: 'ProxyUnhealthy', patienceMs: PROXY_PATIENCE_MS, weight: 2 },
+  { check: 'OtherFamilyOff', reason: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, weight: 1 },
+  { check: 'ClusterViewStale', reason: 'ClusterViewStale', patienceMs: PROXY_PATIENCE_MS, weight: 0 },
 ]
 const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) => bits | CHECK_BITS[check], 0)
 
 type Checked = Pick<Heartbeat, 'passes'>
 
-/** A node without forwarding serves nobody. The rules of a dead proxy still serve, and a missing port may mean only that another proxy runs. */
 const gradeOf = (passes: number): number =>
-  (passes & CHECK_BITS.ForwardingOff ? 2 : 0) + (passes & CHECK_BITS.ProxyUnhealthy ? 1 : 0)
+  CHECKS.reduce((sum, { check, weight }) => (passes & CHECK_BITS[check] ? sum + weight : sum), 0)
 
 /** Whether the first speaker does better in the checks that are worth a move. */
 export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
@@ -106,13 +117,13 @@ export class Health {
 
   #judgeChecks(now: number): HealthVerdict[] {
     const verdicts: HealthVerdict[] = []
-    for (const { check: reason, patienceMs, moves } of CHECKS) {
-      const failure = this.#failures.get(reason)
+    for (const { check, reason, patienceMs, weight } of CHECKS) {
+      const failure = this.#failures.get(check)
       if (failure === undefined) continue
-      const worse = moves ? presentWorse(failure, now) : undefined
-      const isNews = (this.#expected & CHECK_BITS[reason]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
+      const worse = weight > 0 ? presentWorse(failure, now) : undefined
+      const isNews = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
       if (worse !== undefined && hasLasted(failure)) verdicts.push({ reason, effect: this.#mayMove ? 'RanksLast' : 'ReportOnly' })
-      else if (isNews) verdicts.push({ reason, effect: moves ? 'NoBetterNode' : 'ReportOnly' })
+      else if (isNews) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
     }
     return verdicts
   }

@@ -13,7 +13,7 @@ export type BootId = string
 export type HeartbeatKind = 'beat' | 'ask' | 'echo' | 'list'
 
 /** The health checks of a node, each by the name of its failure. */
-export const CHECK_BITS = { ForwardingOff: 1, ProxyUnhealthy: 2, ClusterViewStale: 4 } as const
+export const CHECK_BITS = { ForwardingOff: 1, ProxyUnhealthy: 2, ClusterViewStale: 4, OtherFamilyOff: 8 } as const
 
 /** The state of a speaker and of the sending link. The sender is a link of a node, not the node. */
 export interface Heartbeat {

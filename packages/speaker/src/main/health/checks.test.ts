@@ -51,7 +51,7 @@ test('there is no result before the proxy was asked', async () =>
   expect(await begin().play({ proxy: new Promise(() => {}) })).toEqual([]))
 
 test.each([
-  ['ipv4', '2001:db8::40', true, 'ForwardingOff'],
+  ['ipv4', '2001:db8::40', true, 'OtherFamilyOff'],
   ['ipv4', '2001:db8::40', false, ''],
   ['ipv4', '192.0.2.40', true, ''],
   ['ipv6', '192.0.2.40', false, 'ForwardingOff'],

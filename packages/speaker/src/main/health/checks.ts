@@ -51,7 +51,8 @@ export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, 
     const self = cluster.facts.nodes.get(node)
     if (self !== undefined && whyUnfit(self, ignoreExcludeLB) === 'NodeLabeledExcludeBalancers') return undefined
     const failed: Check[] = []
-    if (!checks.forwards(checks.family) || (!checks.forwards(otherFamily) && needsOtherFamily())) failed.push('ForwardingOff')
+    if (!checks.forwards(checks.family)) failed.push('ForwardingOff')
+    if (!checks.forwards(otherFamily) && needsOtherFamily()) failed.push('OtherFamilyOff')
     if (!isProxyHealthy) failed.push('ProxyUnhealthy')
     if (isViewStale(cluster)) failed.push('ClusterViewStale')
     return failed
