@@ -1,9 +1,11 @@
 /** The ServiceL2Status of a former owner, with whole speakers. They reach the API server also while the LAN is cut. */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '@clarion/lab/cluster/election'
+import { ipBatch } from '@clarion/lab/machine/run'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host } from '@clarion/lab/network/topology'
@@ -24,6 +26,8 @@ async function begin(t: TestContext) {
   const advertisement = { apiVersion: 'metallb.io/v1beta1', kind: 'L2Advertisement', metadata: { name: 'all' } }
   await lane.admin('POST', `${METALLB_AT}/l2advertisements`, advertisement)
   const lan = buildLan({ prefix: 'clarion-own', nodes: 2, lifetime })
+  // On a silent LAN without a gateway, the heir could not tell the owner's death from its own cut.
+  for (const { ns } of lan.nodes) ipBatch(ns, [`route add default via ${lan.client.ip}`])
   for (const node of lan.nodes) await makeNode(lane, node)
   await makeReachable(Number(new URL(lane.proxy.url).port), lan.nodes, join(lane.server.folder, 'reach'), lifetime)
   await programs.controller({ args: ['--ml-secret-name', 'memberlist'] })
