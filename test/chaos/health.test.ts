@@ -162,6 +162,20 @@ describe('a NIC that stops sending', () => {
     }
   })
 
+  test('leaves the IP of a cordoned owner to the next node', async () => {
+    const { play, first, second, third } = await begin(3)
+    await play(1_000, `stalled ${second}`)
+    expect(await play(3_000, `cordon ${first}`)).toContain(third)
+    expect(await play(3_000, `end stalled ${second}`)).not.toContain(second)
+  })
+
+  test('takes the IP of a cordoned owner once it sends again', async () => {
+    const { play, first, second } = await begin(2, GATEWAY)
+    await play(1_000, `stalled ${second}`)
+    await play(3_000, `cordon ${first}`)
+    expect(await play(2_000, `end stalled ${second}`)).toContain(second)
+  })
+
   test('on the owner moves the IP once', async () => {
     const { play, first, second } = await begin(2, GATEWAY)
     expect([await play(3_000, `stalled ${first}`), await play(3_000, `end stalled ${first}`)]).toEqual([[second], [second]])
