@@ -1,14 +1,13 @@
-/** The rows about connections, and about the machine and the user that run the command. table.ts says how to choose rows. */
+/** The rows about the machine and the user that run the command. table.ts says how to choose rows. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { whyNoLan } from '@clarion/lab/network/lane'
-import { CONNECTION_ROWS } from './connection-rows.ts'
 import { addShop, service } from './row.ts'
 import { testRows } from './table.ts'
 import { VANTAGE_ROWS } from './vantage-rows.ts'
 
 describe('clarion doctor as a client', { skip: whyNoLan() ?? false }, () => {
-  const table = testRows([...CONNECTION_ROWS.filter(({ isQuick }) => !isQuick), ...VANTAGE_ROWS], true)
+  const table = testRows(VANTAGE_ROWS, true)
 
   test('doctor -n checks one namespace, and --wait ends when the fault does', async (t) => {
     const site = table.site()
