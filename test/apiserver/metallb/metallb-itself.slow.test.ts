@@ -198,7 +198,7 @@ function testMigration(version: MetalLBModule['version']): void {
   test('clarion plan compares MetalLB’s CRDs with ours, and finds nothing to drop', async () => {
     const { code, printed, complained } = await clarion(['plan'], { KUBECONFIG: lane.server.kubeconfig('admin') })
     assert.equal(code, 0, printed + complained)
-    assert.doesNotMatch(printed, /CRDs|this kind/)
+    assert.doesNotMatch(printed, /(?<!quotas go with Clarion's )CRDs|this kind/) // The way back always has that sentence.
   })
 
   test('applied over it: Clarion’s controller takes over all addresses, and writes only conditions', async () => {
