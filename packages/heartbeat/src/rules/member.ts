@@ -165,12 +165,14 @@ export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[]
 
 /**
  * This node hears the member, while nobody hears or answers this node. Its own NIC has probably stopped sending, and an announcement would
- * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it soon doubts its own holds.
+ * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it doubts its own holds
+ * after the grace. An earlier doubt proves nothing, because a hold that was just taken has one too.
  */
 function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
   const { beat, holds, intervalMs } = member
   const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After the stall, the member needs a moment to report us again.
   if (!wasMute || !arrives(member, now) || now >= aliveAt(member) + LONGEST_MUTE_MS) return false
+  if (now < aliveAt(member) + GRACE_MS) return true
   const isConfirmed = (address: Ip): boolean => standingOf(holds.get(address)?.term ?? 0) === 'Confirmed'
   return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
 }
@@ -190,7 +192,9 @@ function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], lin
   if (said.has('Denies')) return 'Lost'
   if (said.has('Pending')) return 'AwaitsWitness'
   // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
-  const lastSignAt = Math.max(aliveAt(member), now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt)
+  // The same holds for heartbeats that arrived while we were mute, and have stopped since.
+  const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)
+  const lastSignAt = Math.max(aliveAt(member), believedAt, now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt)
   const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
   if (link.arrivedAt >= provenFrom) return 'Lost'
   const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
