@@ -195,6 +195,12 @@ describe('a NIC that stops sending', () => {
     expect(await play(ms, `deaf ${first}`, ...faults)).toContain(second)
   })
 
+  test('does not delay the takeover from an owner that leaves', async () => {
+    const { play, first, second } = await begin(2, GATEWAY)
+    await play(700, 'silent-gateway', `deaf ${first}`)
+    expect(await play(500, `stop ${first}`)).toContain(second)
+  })
+
   test('is not assumed if both other nodes are deaf', async () => {
     const { play, nodes } = await begin(3, 'chatter')
     expect(await play(800, `deaf ${nodes[0]}`, `deaf ${nodes[1]}`)).toContain(nodes[2])

@@ -50,9 +50,12 @@ const gradeOf = (passes: number): number =>
 export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
   better !== undefined && worse !== undefined && gradeOf(better) > gradeOf(worse)
 
-/** Whether its view of the cluster is also as fresh. */
+/** A node that alone fails one of these could break addresses that the other one still serves. */
+const NEEDED_BITS = CHECK_BITS.ClusterViewStale | CHECK_BITS.OtherFamilyOff
+
+/** Whether it can also serve all that the second one serves. */
 export const isHealthier = (better: Checked, worse: Checked): boolean =>
-  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & CHECK_BITS.ClusterViewStale) === 0
+  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & NEEDED_BITS) === 0
 
 interface Failure {
   readonly patienceMs: number

@@ -73,8 +73,8 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   const { node, beat, holds } = holder
   const absent = holds.get(entry.address)?.standsInFor
   if (absent === me.node) return 'SpeakerBack'
-  if (holder.verdict === 'MissesUs') return undefined // Our announcement would wait in the queue, while another node takes the address.
   if (!isServing(beat)) return 'HolderLeaving'
+  if (holder.verdict === 'MissesUs') return undefined // Our announcement would wait in the queue, while another node takes the address.
   if (absent !== undefined) return undefined // No client uses the stand-in's node, and the stand-in itself judges the absent one.
   const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
   if (options.awaitsProxy?.(entry.address) || (servesWorse && entry.candidates.includes(node))) return undefined
