@@ -14,7 +14,8 @@ export async function followOwners(setting: readonly string[], taps: Taps = {}) 
     world = nextWorld({ ...world, facts: changes.reduce((all, line) => all.with(line), world.facts) }, ms)
     await stage.become(world)
     await stage.pass(ms)
-    return [...new Set(stage.takeClaims('c1').map(({ mac }) => world.facts.nodes.find((node) => [macOf(node, 0), macOf(node, 2)].includes(mac))))]
+    const nodeOf = (mac: string) => world.facts.nodes.find((node) => [macOf(node, 0), macOf(node, 2)].includes(mac))
+    return [...new Set(stage.takeClaims('c1').map(({ mac }) => nodeOf(mac)))]
   }
   return { play, stage }
 }
