@@ -317,6 +317,21 @@ describe('a host that may give its address up', () => {
     expect(new Set(aims(on, 'sample'))).toEqual(new Set([aim]))
   })
 
+  test('is asked as by a client during each check for rivals, and not after it', () => {
+    const on = Object.assign(stage('warn', []), { candidates: ['a', 'd'], hasStrangers: true })
+    on.add([VIP], OLD)
+    for (const _ of ['first takeover', 'second takeover']) {
+      on.take(VIP)
+      on.pass(250)
+      expect(new Set(aims(on, 'rival', 'sample'))).toEqual(new Set(['all']))
+      on.pass(1_000)
+      on.sent.length = 0
+      on.pass(2_000)
+      expect(new Set(aims(on, 'rival', 'sample'))).toEqual(new Set([undefined]))
+      on.sent.length = 0
+    }
+  })
+
   test.each([
     [[], 3],
     [[{ address: VIP, mac: PRINTER }], 0],

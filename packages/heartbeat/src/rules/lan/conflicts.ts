@@ -71,13 +71,18 @@ export class ConflictCheck {
     return conflict?.node === undefined ? conflict?.policy : undefined
   }
 
-  /** Says where the probes go for addresses that another machine may have. A search for rivals must still reach them while this node answers. */
+  /**
+   * Says where the probes go for addresses that another machine may have. That includes each address that is being checked for rivals,
+   * because nobody may have announced it yet. A search for rivals must still reach them while this node answers.
+   */
   aim({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
+    const { silences, links } = this.#parts
     const ofHosts = new Map<Ip, Mac | 'all'>()
     for (const address of addresses) {
-      const isForHost = scope === 'all' || this.#parts.silences.in('all').has(address)
+      const isForHost = scope === 'all' || silences.in('all').has(address)
+      const isUnannounced = silences.in(scope).get(address)?.why === 'BeingChecked'
       if (isForHost) ofHosts.set(address, this.#findHost(address, now) ?? 'all')
-      else if (this.#conflicts.has(address) || this.#parts.links.isGateway(address)) ofHosts.set(address, 'all')
+      else if (isUnannounced || this.#conflicts.has(address) || links.isGateway(address)) ofHosts.set(address, 'all')
     }
     return ofHosts
   }
