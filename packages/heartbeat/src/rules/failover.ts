@@ -294,10 +294,12 @@ export class Failover {
   switchOn = (link: number, now: number): SwitchKind => this.#links.get(link)?.switchCache.kindAt(now) ?? 'Unknown'
 
   /** The links on which clients are known to reach this node. On all others its takeovers may have been blind. */
-  sureLinks = (now: number): readonly number[] =>
-    [...this.#links.values()]
-      .filter(({ index, reception }) => reception.isSure(index === this.#way, now))
-      .map(({ index }) => index)
+  sureLinks(now: number): readonly number[] {
+    const links = [...this.#links.values()]
+    const lacksNetwork = links.some(({ facts }) => !facts.carrier && facts.address !== undefined)
+    const sure = links.filter(({ index, reception }) => reception.isSure({ isWay: index === this.#way, lacksNetwork }, now))
+    return sure.map(({ index }) => index)
+  }
 
   requestedOn = (link: number): LinkRules['requested'] | undefined => this.#links.get(link)?.requested
 

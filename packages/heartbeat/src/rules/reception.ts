@@ -127,18 +127,19 @@ export class Reception implements OwnLink {
 
   /**
    * Clients are known to reach this link. Without another node or the gateway, arriving frames show that only if one node at most is missing.
-   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isWay`.
+   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isWay`. Nor do they while
+   * this node `lacksNetwork`: the missing node may serve the clients there.
    */
-  isSure(isWay: boolean, now: number): boolean {
+  isSure({ isWay, lacksNetwork }: Readonly<Record<'isWay' | 'lacksNetwork', boolean>>, now: number): boolean {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false
-    const hasNeverReachedGateway = this.#link.facts.hasGateway === true && this.#gateway.answeredAt === LONG_AGO
-    if (hasNeverReachedGateway) return false // A speaker that has started inside a cut-off group misses nobody.
+    const missesGateway = this.#link.facts.hasGateway === true && !this.#gateway.isReliable
+    if (missesGateway) return false // Nothing else shows a group of nodes that it is cut off.
     if (!this.isIsland(now)) return true
     const [missing = [], ...further] = members.byOtherNode()
     const mayBeMute = missing.some((member) => arrives(member, now))
-    return !mayBeMute && further.length === 0 && (isWay || members.heardAt !== LONG_AGO)
+    return !mayBeMute && !lacksNetwork && further.length === 0 && (isWay || members.heardAt !== LONG_AGO)
   }
 
   // Events

@@ -1,0 +1,54 @@
+/** When a node is sure that clients reach it. Only then does it delete the statuses of former owners. */
+import type { Ip, Mac } from '@clarion/inet'
+import { expect, test } from '@jest/globals'
+import type { Heartbeat } from '../wire/heartbeat.ts'
+import type { FailoverLink } from './common.ts'
+import { Failover } from './failover.ts'
+import { CHECK_GATEWAY_EVERY_MS } from './timing.ts'
+
+const WAY = { index: 1, carrier: true, address: '192.0.2.11' as Ip }
+const OTHER = { index: 2, carrier: true, address: '198.51.100.11' as Ip }
+const BEAT: Heartbeat = {
+  ...{ kind: 'beat', ready: true, leaving: false, isolated: false, cluster: '', node: 'b', linkIndex: 1, boot: 'b' },
+  ...{ sequence: 0, intervalMs: 100, revision: 0n, holdCount: 0, holdDigest: 0, nonce: undefined, holds: [] },
+  reports: [{ node: 'a', linkIndex: WAY.index, ageMs: 10, arrives: true, heard: true, suspect: false }],
+}
+
+/** Frames arrive on the way to the pods all the time. The returned function passes time, and says whether that link is sure. */
+function stage() {
+  const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
+  const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: String })
+  const [address, candidates] = ['192.0.2.40' as Ip, ['a', 'b']]
+  const entry = { address, candidates, uncordoned: candidates, rankedBy: address, links: new Set([WAY.index]) }
+  rules.speaker({ ready: true })
+  rules.table([{ do: 'set', entry }], 0)
+  let now = 0
+  return (ms: number, links: readonly FailoverLink[], ...heard: readonly ('b' | 'gateway')[]) => {
+    rules.links(links, WAY.index, now)
+    for (const until = now + ms; now < until; now += 100) {
+      rules.arrived(WAY.index, now)
+      if (heard.includes('b')) rules.heartbeat(WAY.index, BEAT, '02:00:00:00:00:02' as Mac, now, now)
+      const isProbed = rules.tick(now).some((effect) => effect.do === 'probe-gateway')
+      if (isProbed && heard.includes('gateway')) rules.gatewayAnswered(WAY.index, now, now)
+    }
+    return rules.sureLinks(now).includes(WAY.index)
+  }
+}
+
+test('a link with a gateway is sure only while the last check of the gateway had an answer', () => {
+  const isSureAfter = stage()
+  const links = [{ ...WAY, hasGateway: true }]
+  for (const _ of ['first time', 'second time']) {
+    expect(isSureAfter(CHECK_GATEWAY_EVERY_MS, links, 'b', 'gateway')).toBe(true)
+    expect(isSureAfter(CHECK_GATEWAY_EVERY_MS, links, 'b')).toBe(false)
+  }
+})
+
+test('a node that hears nobody is not sure while it lacks one of its networks', () => {
+  const isSureAfter = stage()
+  const unplugged = { ...OTHER, carrier: false }
+  expect(isSureAfter(5_000, [WAY, unplugged])).toBe(false)
+  expect(isSureAfter(100, [WAY, OTHER])).toBe(true)
+  expect(isSureAfter(100, [WAY, { ...unplugged, address: undefined }])).toBe(true)
+  expect(isSureAfter(5_000, [WAY, unplugged], 'b')).toBe(true)
+})
