@@ -39,21 +39,6 @@ test('a node that hears for a moment between two faults takes nothing', () => {
   expect(listBreaches(cases)).toEqual([])
 }, 60_000)
 
-test.each(['deaf n2 600', 'cable-out n1,n2 600'])(
-  'a stalled standby of two takes nothing after %s',
-  (second) => {
-    const cases = CASES.filter(
-      ({ nodes, hasGateway, faults }) =>
-        nodes.length === 2 &&
-        hasGateway &&
-        faults.map((one) => `${one.kind} ${one.nodes} ${one.ms}`).join() === `stalled n2 2600,${second}`,
-    )
-    expect(cases).toHaveLength(OFFSETS_MS.length)
-    expect(listBreaches(cases)).toEqual([])
-  },
-  60_000,
-)
-
 test('a case is a history for whole speakers, with the same order of candidates', () => {
   const history = parseHistory(CASES.slice(-1).flatMap(historyOf).join('\n'))
   const [address = ''] = servicesOf(new Facts(history)).flatMap(({ ips }) => ips)

@@ -7,6 +7,7 @@ import type { Ip, Mac } from '@clarion/inet'
 import type { Common } from './common.ts'
 import type { HoldSet } from './holds.ts'
 import type { Members } from './members.ts'
+import { standingOf } from './standing.ts'
 import {
   AFTER_SILENCE_EVERY_MS,
   AFTER_SILENCE_MS_PER_ADDRESS,
@@ -47,12 +48,16 @@ export class Announcements {
     this.#link = link
   }
 
-  /** Another MAC claims the address. A heartbeat may still explain that, unless it is a member's that is known not to hear us. */
+  /**
+   * Another MAC claims the address. A heartbeat may still explain that, unless it is a member's that is known not to hear us. A hold that no
+   * client uses always waits, because its announcement could follow that of the real holder.
+   */
   heard(address: Ip, by: Mac, at: number): void {
     const { holds, members } = this.#link
-    if (!holds.has(address)) return
+    const hold = holds.get(address)
+    if (hold === undefined) return
     const isDeaf = members.withMac(by)?.leftOutSince !== undefined
-    const isCorrected = isDeaf && this.#defend(address, { by, at }, at)
+    const isCorrected = isDeaf && standingOf(hold.term) !== 'Unused' && this.#defend(address, { by, at }, at)
     if (!isCorrected) this.#announced.set(address, { by, at })
   }
 

@@ -80,7 +80,7 @@ export interface LinkMember {
   lostSince: number | undefined
   /** It is lost only because the deadline has passed, so it is judged again when frames arrive. */
   isPresumedLost: boolean
-  /** This speaker has listened again since this time. It counts only while no heartbeat has come. */
+  /** An interruption of this speaker's listening or sending lasted until this time. It counts only until the two hear each other again. */
   awaitedSince: number
   verdict: Verdict
   /** It is out of reach, but another member hears it and reports its holds; until then. */

@@ -243,6 +243,7 @@ export class Members {
   }
 
   #judge(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
+    if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt) // Our stall must not use up its grace.
     if (verdict === member.verdict) return undefined
     member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'
     member.verdict = verdict
