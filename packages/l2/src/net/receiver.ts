@@ -116,7 +116,7 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.cards().has(targetMac))
     if (isReplyToUs && acknowledge(link.name, senderIp, targetIp)) return
     const claim = claimed({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
-    const signature = signatureOf(query.arp)
+    const signature = signatureOf(query)
     const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
     replyWhenDue(socket, targetIp, (on) => {
       const answer = on.link.carrier ? answerArp(query, on.link, table, state.cards()) : drop('arp-link-without-carrier')

@@ -1,8 +1,8 @@
 /** The frames that request the owner of an address. */
 import { BROADCAST_MAC, cidrContains, cidrOf, familyOf, type Ip, ipToInt, type Mac } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
-import { ARP_REQUEST, type Arp } from '../wire/arp.ts'
-import { encodeArpFrame } from '../wire/arp-frame.ts'
+import { ARP_REQUEST } from '../wire/arp.ts'
+import { type ArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
 import { encodeNdpFrame } from '../wire/ndp.ts'
 import { putMac } from '../wire/put-mac.ts'
 import { ndpProbe } from './answer-ndp.ts'
@@ -29,7 +29,7 @@ export function requestFrom(source: Ip, mac: Mac, address: Ip): Uint8Array {
 
 /**
  * Hosts answer an IPv6 probe to all nodes, which would send clients to them; a question from an address is answered to this speaker alone.
- * Hosts ignore the `signature`: it is the nonce of a solicitation, or the target MAC of a probe (RFC 5227 §2.1.1).
+ * Hosts ignore the `signature`: it is the nonce of a solicitation, or the target MAC of a request (RFC 826, RFC 5227 §2.1.1).
  */
 export function quietQuestionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip, signature?: Mac): Uint8Array {
   if (familyOf(address) === 'ipv4') return arpRequest(address, mac, NO_IP, signature)
@@ -51,13 +51,15 @@ export function quietQuestionTo(to: Mac, link: Pick<Link, 'mac' | 'addresses'>, 
 /** A client's request for an address that a host may defend. Only a link without an address in that subnet must send it from 0.0.0.0. */
 export function questionToHost(to: Mac | 'all', link: Pick<Link, 'mac' | 'addresses'>, address: Ip, signature?: Mac): Uint8Array {
   const source = familyOf(address) === 'ipv4' ? ownAddress(link.addresses, address) : undefined
-  const frame = source === undefined ? quietQuestionOf(link, address, signature) : requestFrom(source, link.mac, address)
+  const frame =
+    source === undefined ? quietQuestionOf(link, address, signature) : arpRequest(address, link.mac, source, signature)
   if (to !== 'all') putMac(frame, 0, to)
   return frame
 }
 
-export const signatureOf = ({ senderIp, targetMac }: Arp): Mac | undefined =>
-  senderIp === NO_IP && targetMac !== NO_MAC ? targetMac : undefined
+/** A client leaves the target MAC empty, or repeats the destination of its frame there. */
+export const signatureOf = ({ destination, arp: { op, targetMac } }: ArpFrame): Mac | undefined =>
+  op === ARP_REQUEST && targetMac !== NO_MAC && targetMac !== destination ? targetMac : undefined
 
 /**
  * From the same network, or the first of the family: an IPv6 link always has one that begins with fe80. Never the requested address itself,
