@@ -19,7 +19,7 @@ test.each([
 
 test.each([
   ['a request with an empty target MAC', BROADCAST_MAC, ARP_REQUEST, '00:00:00:00:00:00' as Mac],
-  ['a request that names the broadcast address', BROADCAST_MAC, ARP_REQUEST, BROADCAST_MAC],
+  ['a request that names the broadcast address', OWNER, ARP_REQUEST, BROADCAST_MAC],
   ['a refresh that names the owner', OWNER, ARP_REQUEST, OWNER],
   ['a reply', BROADCAST_MAC, ARP_REPLY, OWNER],
 ])('%s has no signature', (_, destination, op, targetMac) => {

@@ -57,9 +57,9 @@ export function questionToHost(to: Mac | 'all', link: Pick<Link, 'mac' | 'addres
   return frame
 }
 
-/** A client leaves the target MAC empty, or repeats the destination of its frame there. */
+/** A signature begins with 02. A client leaves the target MAC empty, or puts the broadcast address or its frame's destination there. */
 export const signatureOf = ({ destination, arp: { op, targetMac } }: ArpFrame): Mac | undefined =>
-  op === ARP_REQUEST && targetMac !== NO_MAC && targetMac !== destination ? targetMac : undefined
+  op === ARP_REQUEST && targetMac.startsWith('02:') && targetMac !== destination ? targetMac : undefined
 
 /**
  * From the same network, or the first of the family: an IPv6 link always has one that begins with fe80. Never the requested address itself,
