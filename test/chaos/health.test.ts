@@ -201,6 +201,13 @@ describe('a NIC that stops sending', () => {
     expect(await play(500, `stop ${first}`)).toContain(second)
   })
 
+  test('leaves the IP of an owner that leaves to the third node', async () => {
+    const { play, first, second, third } = await begin(3, GATEWAY)
+    await play(1_000, `stalled ${second}`)
+    expect(await play(4_000, `stop ${first}`)).toEqual([third])
+    expect(await play(5_000, `end stalled ${second}`)).toEqual([third])
+  })
+
   test('is not assumed if both other nodes are deaf', async () => {
     const { play, nodes } = await begin(3, 'chatter')
     expect(await play(800, `deaf ${nodes[0]}`, `deaf ${nodes[1]}`)).toContain(nodes[2])

@@ -73,8 +73,9 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   const { node, beat, holds } = holder
   const absent = holds.get(entry.address)?.standsInFor
   if (absent === me.node) return 'SpeakerBack'
+  // Our announcement would wait in the queue, while another node has the address.
+  if (holder.verdict === 'MissesUs' && (isServing(beat) || hearsSuccessor(contest, holder))) return undefined
   if (!isServing(beat)) return 'HolderLeaving'
-  if (holder.verdict === 'MissesUs') return undefined // Our announcement would wait in the queue, while another node takes the address.
   if (absent !== undefined) return undefined // No client uses the stand-in's node, and the stand-in itself judges the absent one.
   const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
   if (options.awaitsProxy?.(entry.address) || (servesWorse && entry.candidates.includes(node))) return undefined
@@ -85,6 +86,12 @@ function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefin
   const staysForNow = entry.unavailable?.includes(node)
   const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
   return !staysForNow && isBest && me.revision >= beat.revision ? 'BetterCandidate' : undefined
+}
+
+function hearsSuccessor({ entry, link }: Contest, holder: LinkMember): boolean {
+  const canTake = (node: NodeId): boolean =>
+    entry.candidates.includes(node) && link.heardOf(node).some(({ beat }) => isServing(beat))
+  return holder.beat.reports.some(({ node, heard }) => heard && canTake(node))
 }
 
 const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
