@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { Meter } from './score.ts'
+import { Meter, NO_OUTAGE } from './score.ts'
+import { Scoreboard, THIS_CODE } from './scoreboard.ts'
 
 /** Each word is a second: the nodes that could serve, those of them that answer, and what the client is told. */
 function score(seconds: string) {
@@ -26,3 +27,10 @@ test.each([
   ['a wrong announcement of a node that cannot serve', 'a/a/a a/a/b a/a/a', [1, 1, 0]],
   ['a wrong announcement of one that can, however short', 'ab/a/a ab/a/ba', [0, 0, 2]],
 ])('the unserved seconds, longest outage and moves of %s', (_, seconds, expected) => expect(score(seconds)).toEqual(expected))
+
+test('the scoreboard adds up more cases than the whole search has', () => {
+  const board = new Scoreboard()
+  for (let ms = 1; ms <= 200_000; ms++)
+    board.add('case', new Map([[THIS_CODE, { unservedS: 1, moves: 2, longest: { ...NO_OUTAGE, ms } }]]), [])
+  expect([...board.lines()][1]).toMatch(/1\.000 s +2\.000 +200\.00 s/)
+})

@@ -29,7 +29,7 @@ export class Scoreboard {
     for (const player of players) {
       const scores = this.#rows.flatMap((row) => row.scores.get(player) ?? [])
       const mean = (of: (score: Score) => number) => (scores.reduce((sum, one) => sum + of(one), 0) / scores.length).toFixed(3)
-      const longest = formatSeconds(Math.max(...scores.map((score) => score.longest.ms)))
+      const longest = formatSeconds(scores.reduce((most, score) => Math.max(most, score.longest.ms), 0))
       yield `${player.padEnd(30)}${mean((one) => one.unservedS).padStart(6)} s${mean((one) => one.moves).padStart(9)}${longest.padStart(16)}  ${formatArpPeaks(scores)}`
     }
     for (const player of players.filter((one) => one !== THIS_CODE)) yield `worst beside ${player}: ${this.#listWorst(player)}`
