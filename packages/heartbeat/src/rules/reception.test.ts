@@ -14,8 +14,8 @@ const BEAT: Heartbeat = {
   reports: [{ node: 'a', linkIndex: WAY.index, ageMs: 10, arrives: true, heard: true, suspect: false }],
 }
 
-/** Frames arrive on the way to the pods all the time. The returned function passes time, and says whether that link is sure. */
-function stage() {
+/** Frames arrive on the first link all the time. The returned function passes time, and says whether that link is sure. */
+function stage(way = WAY.index) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: String })
   const [address, candidates] = ['192.0.2.40' as Ip, ['a', 'b']]
@@ -23,11 +23,12 @@ function stage() {
   rules.speaker({ ready: true })
   rules.table([{ do: 'set', entry }], 0)
   let now = 0
-  return (ms: number, links: readonly FailoverLink[], ...heard: readonly ('b' | 'gateway')[]) => {
-    rules.links(links, WAY.index, now)
+  return (ms: number, links: readonly FailoverLink[], ...heard: readonly ('b' | 'c' | 'gateway')[]) => {
+    rules.links(links, way, now)
     for (const until = now + ms; now < until; now += 100) {
       rules.arrived(WAY.index, now)
       if (heard.includes('b')) rules.heartbeat(WAY.index, BEAT, '02:00:00:00:00:02' as Mac, now, now)
+      if (heard.includes('c')) rules.heartbeat(WAY.index, { ...BEAT, node: 'c' }, '02:00:00:00:00:03' as Mac, now, now)
       const isProbed = rules.tick(now).some((effect) => effect.do === 'probe-gateway')
       if (isProbed && heard.includes('gateway')) rules.gatewayAnswered(WAY.index, now, now)
     }
@@ -51,4 +52,14 @@ test('a node that hears nobody is not sure while it lacks one of its networks', 
   expect(isSureAfter(100, [WAY, OTHER])).toBe(true)
   expect(isSureAfter(100, [WAY, { ...unplugged, address: undefined }])).toBe(true)
   expect(isSureAfter(5_000, [WAY, unplugged], 'b')).toBe(true)
+})
+
+test.each([
+  [[], false],
+  [['b'], true],
+  [['b', 'c'], false],
+] as const)('a link that is not the way to the pods has lost the nodes %j; it is sure: %s', (nodes, isSure) => {
+  const isSureAfter = stage(OTHER.index)
+  isSureAfter(5_000, [WAY, OTHER], ...nodes)
+  expect(isSureAfter(5_000, [WAY, OTHER])).toBe(isSure)
 })

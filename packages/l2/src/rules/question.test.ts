@@ -10,6 +10,7 @@ const LINK = { mac: '02:00:00:00:00:11', addresses: [{ ip: '192.0.2.11', prefixL
 
 test.each([
   ['a probe', '0.0.0.0', quietQuestionOf(LINK, VIP, SIGNATURE)],
+  ['a request without an own address', '0.0.0.0', questionToHost('all', { ...LINK, addresses: [] }, VIP, SIGNATURE)],
   ['a request to all', '192.0.2.11', questionToHost('all', LINK, VIP, SIGNATURE)],
   ['a request to one MAC', '192.0.2.11', questionToHost(OWNER, LINK, VIP, SIGNATURE)],
 ])('%s comes from %s and carries the signature', (_, sender, bytes) => {

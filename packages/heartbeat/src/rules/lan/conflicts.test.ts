@@ -281,8 +281,8 @@ describe('a host that may give its address up', () => {
   const aims = (on: LanStage, ...purposes: readonly string[]) =>
     on.sent.filter(({ purpose }) => purposes.includes(purpose)).map(({ ofHosts }) => ofHosts?.get(VIP))
 
-  test('is watched by unicast, and looked for at all MACs once it is missed', () => {
-    const on = stage('yield')
+  test.each(['yield', 'warn'] as const)('with %s, is watched by unicast, and looked for at all MACs once missed', (policy) => {
+    const on = stage(policy)
     on.add([VIP])
     on.take(VIP)
     on.pass(6_000)
