@@ -4,7 +4,7 @@ import { parseAllDocuments } from 'yaml'
 import { ROOT } from '../tools.ts'
 import { renderManifest } from './manifests.ts'
 
-export const BASE_OBJECTS = join(ROOT, 'packages/cli/src/commands/plan/installed/base.generated.ts')
+export const BASE_OBJECTS = join(ROOT, 'packages/cli/src/commands/plan/migration/installed/base.generated.ts')
 
 /** The plan needs only the names and labels of other kinds. */
 const COMPARED_KINDS = [

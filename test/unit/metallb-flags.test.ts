@@ -1,7 +1,7 @@
 /** Every flag and variable of MetalLB's programs starts ours: it works, or a warning explains why it does nothing. */
 import { describe, expect, test } from '@jest/globals'
-import { CARRIED_FLAGS, compareFlags } from '../../packages/cli/src/commands/plan/installed/compare-flags.ts'
-import { viewBase } from '../../packages/cli/src/commands/plan/installed/installed.ts'
+import { CARRIED_FLAGS, compareFlags } from '../../packages/cli/src/commands/plan/migration/installed/compare-flags.ts'
+import { viewBase } from '../../packages/cli/src/commands/plan/migration/installed/installed.ts'
 import { controllerFlags } from '../../packages/controller/src/flags.ts'
 import { speakerFlags } from '../../packages/speaker/src/flags.ts'
 

@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
-import { isNewerThanTested, TESTED_METALLB } from '../../../packages/cli/src/commands/plan/move/migration.ts'
+import { isNewerThanTested, TESTED_METALLB } from '../../../packages/cli/src/commands/plan/migration/migration.ts'
 import { buildGo, downloadGoModule } from '../support/build-go.ts'
 
 const MODULE = 'go.universe.tf/metallb'

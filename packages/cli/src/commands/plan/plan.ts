@@ -1,7 +1,7 @@
 /**
  * `clarion plan`: the manifests that an API server would accept are laid over the cluster (overlay.ts), the controller is rehearsed on the
  * result (predict/), and each Service is compared with its present state (compare.ts). Without manifests the change is the move from
- * MetalLB (move/), whose installation is compared with Clarion's manifest (installed/), as is the set of its objects (source/).
+ * MetalLB (migration/), whose workloads and set of objects are compared with Clarion's.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,14 +23,14 @@ import {
 } from './caveats.ts'
 import { compareClusters } from './compare.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
-import { buildKustomization, buildSnapshot, toYaml } from './installed/files.ts'
-import { checkBgpMode } from './move/bgp-modes.ts'
-import { checkDroppedFields } from './move/dropped-fields.ts'
-import { checkLeftovers } from './move/leftovers.ts'
-import { compareForFiles, findMigration, warnOfPreferredNodes } from './move/migration.ts'
+import { checkBgpMode } from './migration/bgp-modes.ts'
+import { checkDroppedFields } from './migration/dropped-fields.ts'
+import { buildKustomization, buildSnapshot, toYaml } from './migration/installed/files.ts'
+import { checkLeftovers } from './migration/leftovers.ts'
+import { compareForFiles, findMigration, warnOfPreferredNodes } from './migration/migration.ts'
+import { countLoss, removeLost } from './migration/source/predict-loss.ts'
 import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
-import { countLoss, removeLost } from './source/predict-loss.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
 
 export interface PlanOptions extends CommonOptions {

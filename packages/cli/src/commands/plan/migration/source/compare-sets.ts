@@ -8,11 +8,12 @@
  *
  * For example, a release holds a pool, and Clarion's chart has none. The result has a difference whose fix annotates the pool first.
  */
+
+import { someOf } from '../../render.ts'
 import type { Comparison } from '../installed/compare-installed.ts'
 import { type Difference, type HelmValues, type KubectlCall, show, showValues } from '../installed/difference.ts'
 import { findNamesake, findWorkload, type Role } from '../installed/installed.ts'
 import { type AnyObject, nameForKubectl, nameOf } from '../installed/objects.ts'
-import { someOf } from '../render.ts'
 import { compareValues, isInValues, listValues } from './compare-values.ts'
 import { listNextObjects } from './next-objects.ts'
 import { CONFIGURATION_KINDS, type Inventory } from './read-inventory.ts'

@@ -1,10 +1,10 @@
 /** The parts from which the steps are made. Each word from the cluster is quoted for the shell. */
 import { leaseName } from '@clarion/core'
-import type { CommonOptions } from '../../../options.ts'
+import type { CommonOptions } from '../../../../options.ts'
+import type { Migration, Step } from '../../report.ts'
 import { type KubectlCall, toCommand } from '../installed/difference.ts'
 import { pairWorkloads } from '../installed/installed.ts'
 import { nameForKubectl, nameOf } from '../installed/objects.ts'
-import type { Migration, Step } from '../report.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 
 export interface StepOptions extends Partial<Pick<CommonOptions, 'kubeconfig' | 'context' | 'lbClass'>> {

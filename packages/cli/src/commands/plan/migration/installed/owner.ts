@@ -1,6 +1,6 @@
 /** Finds the tool that would put MetalLB back. The rule is the same for all: change the source there, and never uninstall. */
 import { at, textAt } from '@clarion/kinds'
-import type { Manager } from '../report.ts'
+import type { Manager } from '../../report.ts'
 import { type Difference, show } from './difference.ts'
 import { type Installed, releaseOf, type Workload } from './installed.ts'
 import { type AnyObject, nameOf } from './objects.ts'

@@ -1,8 +1,8 @@
 /** Predicts the effect that the deletion of objects has on Services. */
 import type { ConfigObjects } from '@clarion/core'
 import type { Reason } from '@clarion/diagnosis'
+import type { PlanReport } from '../../report.ts'
 import type { AnyObject } from '../installed/objects.ts'
-import type { PlanReport } from '../report.ts'
 
 const DELETED: Reason = {
   why: 'ObjectsDeleted',

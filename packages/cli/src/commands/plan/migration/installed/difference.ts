@@ -1,7 +1,7 @@
 /** A difference carries its own fix, so that the warnings, the steps and the kustomization cannot disagree. */
 import { printable } from '@clarion/program/printable'
-import { quoteForShell } from '../../../output/shell.ts'
-import type { ReportedDifference } from '../report.ts'
+import { quoteForShell } from '../../../../output/shell.ts'
+import type { ReportedDifference } from '../../report.ts'
 import type { Workload } from './installed.ts'
 import type { AnyObject } from './objects.ts'
 

@@ -1,10 +1,11 @@
 /** The steps of a migration and of the way back. */
+
+import type { Step } from '../../report.ts'
 import { OLD_METRICS_PORT } from '../installed/compare-flags.ts'
 import { imageOf } from '../installed/files.ts'
 import { findWorkload } from '../installed/installed.ts'
 import { nameOf } from '../installed/objects.ts'
 import { NEVER_UNINSTALL } from '../installed/owner.ts'
-import type { Step } from '../report.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import { listChartSteps } from './chart-steps.ts'
 import {

@@ -5,7 +5,7 @@
  */
 
 import { textAt } from '@clarion/kinds'
-import { REDACTED, redact } from '../../diagnose/redact.ts'
+import { REDACTED, redact } from '../../../diagnose/redact.ts'
 import {
   compareAdditions,
   compareEnvironment,

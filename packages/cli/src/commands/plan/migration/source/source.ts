@@ -2,9 +2,10 @@
  * A source is a set of objects that a tool applies together, and from which it deletes what the next version lacks: a Helm release, a
  * Kustomization of Flux, an Application of Argo CD. Each tool marks its objects. `kubectl apply` deletes nothing, so it has no source.
  */
+
+import type { Manager } from '../../report.ts'
 import { RELEASE_LABEL } from '../installed/installed.ts'
 import type { AnyObject } from '../installed/objects.ts'
-import type { Manager } from '../report.ts'
 
 export interface Tool {
   readonly name: Manager

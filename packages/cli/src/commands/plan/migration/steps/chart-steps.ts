@@ -1,0 +1,93 @@
+/** The steps for a MetalLB that comes from a chart. */
+import { VERSION } from '@clarion/program'
+import { someOf } from '../../render.ts'
+import type { Step } from '../../report.ts'
+import { type HelmValues, show, showValues } from '../installed/difference.ts'
+import { NEVER_UNINSTALL } from '../installed/owner.ts'
+import type { SourceChange } from '../source/compare-sets.ts'
+import type { HelmRelease } from '../source/helm-release.ts'
+import { CONFIGURATION_KINDS } from '../source/read-inventory.ts'
+import { type Commands, revertSource, type Steps, save, step, tellObsolete } from './commands.ts'
+
+const VALUES = 'metallb-values.yaml'
+const CHART = `Clarion's chart metallb ${VERSION}`
+const CORDON = 'With moveOnCordon=false, IPs stay on a cordoned node as they do today.'
+const CAUTIONS = `Make sure that ${VALUES} is the file of this cluster. If Helm 4 reports a conflict, add --force-conflicts.`
+
+type Upgrade = (...args: readonly string[]) => string
+type Upgrades = Readonly<Record<'there' | 'back', Step>>
+
+/** The cluster does not know where a chart came from. The shell refuses the command while the variable is unset. */
+const expand = (variable: string): string => `"\${${variable}:?}"`
+
+export function listChartSteps(change: SourceChange, commands: Commands): Steps {
+  const { owner, source, helm } = change
+  if (owner?.manager === 'Helm' && source && helm) return listHelmSteps(change, source.name, helm, commands)
+  const place =
+    owner?.manager === 'Helm' || owner?.name === undefined ? 'Where you render or install the chart' : `In ${owner.name}`
+  const text = [
+    `${place}, replace MetalLB's chart with ${CHART}, and keep the release name ${change.release}; ${NEVER_UNINSTALL}.`,
+    ...(helm?.dependency.length === 0 ? [] : ['If MetalLB is a dependency of your chart, change only that dependency.']),
+    `Keep your values, and set ${showValues(nestValues(change))}. ${CORDON}`,
+    ...(helm ? [] : ['Remove controller.image and speaker.image. If you have crds.enabled=false, set crds.clarion=true.']),
+  ]
+  return { steps: [...commands.clearWay, step(text.join(' ') + tellObsolete(change))], stepsBack: revertSource(commands) }
+}
+
+const nestValues = ({ values, helm }: SourceChange): HelmValues =>
+  Object.fromEntries(Object.entries(values).map(([path, value]) => [[...(helm?.dependency ?? []), path].join('.'), value]))
+
+function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, commands: Commands): Steps {
+  const upgrade: Upgrade = (...args) => commands.helm('upgrade', name, '--reset-values', '--values', VALUES, ...args)
+  // A failed upgrade adds a revision with other values, and its repetition must still pass the comparison.
+  const getValues = commands.helm('get', 'values', name, `--revision=${helm.revision}`, '-o', 'yaml')
+  const ifSaved = (command: string) => `${getValues} | cmp - ${VALUES} && ${command}`
+  const settings = Object.entries(nestValues(change)).flatMap(([path, value]) => [
+    '--set-json',
+    `${path}=${JSON.stringify(value)}`,
+  ])
+  const { there, back } = (helm.dependency.length === 0 ? upgradeRelease : upgradeParentChart)(helm, upgrade, settings)
+  const notes = `Keep the values of --set-json for later upgrades. ${CORDON}${tellObsolete(change)}`
+  const saveValues = step(
+    "Save the release's values. If an older file is in the way, rename it, because the upgrade does not start with other values. Keep the file out of Git, because it can contain passwords.",
+    save(getValues, VALUES),
+  )
+  return {
+    steps: [saveValues, ...commands.clearWay, step(`${there.text} ${notes}`, ...there.commands.map(ifSaved))],
+    stepsBack: [keepConfiguration(change, commands), back, commands.awaitRollout, commands.leave],
+  }
+}
+
+function upgradeRelease({ chart }: HelmRelease, upgrade: Upgrade, settings: readonly string[]): Upgrades {
+  return {
+    there: step(
+      "In Clarion's checkout, upgrade to the chart that npm run release has built. Never uninstall first, because that can delete all pools.",
+      upgrade(...settings, `release/charts/metallb-${VERSION}.tgz`),
+    ),
+    back: step(
+      `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${CAUTIONS}`,
+      `${upgrade(`--version=${chart.version}`)} ${expand('FORMER_CHART')}`,
+    ),
+  }
+}
+
+function upgradeParentChart({ chart, dependency, ofParent }: HelmRelease, run: Upgrade, settings: readonly string[]): Upgrades {
+  const folder = expand('PARENT_CHART')
+  const upgrade: Upgrade = (...args) => `helm dependency update ${folder} && ${run(...args)} ${folder}`
+  return {
+    there: step(
+      `MetalLB is a dependency of your chart ${show(chart.name)}. In Chart.yaml, change only the dependency ${show(dependency.join('/'))} to ${CHART}. Replacing the whole chart would lose ${someOf(['its values', ...ofParent])}. Set PARENT_CHART to its folder, and upgrade.`,
+      upgrade(...settings),
+    ),
+    back: step(`Revert the change of the dependency, and upgrade. ${CAUTIONS}`, upgrade()),
+  }
+}
+
+function keepConfiguration({ live }: SourceChange, { kubectl }: Commands): Step {
+  const kinds = CONFIGURATION_KINDS.map((kind) => `${kind}.metallb.io`).join()
+  const ofClarion = ['-l', 'app.kubernetes.io/part-of=clarion']
+  return step(
+    "Keep any pools, advertisements and peers that you have added to Clarion's values.",
+    kubectl('-n', live.namespace, 'annotate', '--overwrite', kinds, ...ofClarion, 'helm.sh/resource-policy=keep'),
+  )
+}
