@@ -15,9 +15,18 @@ import { describeSite } from '../prediction/site.ts'
 import { compareNodes } from './compare-nodes.ts'
 
 const NODES = ['n1', 'n2', 'n3']
+const BY_BGP = `---
+{apiVersion: metallb.io/v1beta1, kind: BGPAdvertisement, metadata: {name: all, namespace: metallb-system}}
+---
+{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
+  spec: {myASN: 64512, peerASN: 64513, peerAddress: 192.0.2.1}}
+`
 
 /** `ends` has a sign for the node port of the owner, of its successor, and of the third node. */
-async function compare(ends: string, { off = '', ignoreExcludeLB = false, unschedulable = false }): Promise<string> {
+async function compare(
+  ends: string,
+  { off = '', ignoreExcludeLB = false, unschedulable = false, advertised = advertisementYaml('all'), spec = '' },
+): Promise<string> {
   const programs = NODES.map((node) => ({
     node,
     role: 'speaker',
@@ -25,9 +34,8 @@ async function compare(ends: string, { off = '', ignoreExcludeLB = false, unsche
     flags: new Map([[off, 'false']]),
     env: new Map(),
   }))
-  const web = serviceYaml('web', { ip: '192.0.2.128' }) + endpointsYaml('web', 'n1')
-  const manifests =
-    poolYaml('lan', '192.0.2.128/30') + advertisementYaml('all') + NODES.map((name) => nodeYaml(name)).join('') + web
+  const web = serviceYaml('web', { ip: '192.0.2.128', spec }) + endpointsYaml('web', ...NODES)
+  const manifests = poolYaml('lan', '192.0.2.128/30') + advertised + NODES.map((name) => nodeYaml(name)).join('') + web
   const cluster = await testCluster(manifests, {
     installation: { programs } as never,
     settings: { ...SETTINGS, ignoreExcludeLB },
@@ -52,3 +60,10 @@ test.each<[string, Parameters<typeof compare>[1], RegExp]>([
   ['---', {}, /^alike/],
   ['+-+', {}, /^alike/],
 ])('node ports %s with %j', async (ends, setting, expected) => expect(await compare(ends, setting)).toMatch(expected))
+
+test.each([
+  ['Cluster', 'kubectl cordon'],
+  ['Local', 'kubectl label'],
+])('with BGP and the policy %s, the first aid is %s', async (policy, aid) =>
+  expect(await compare('-++', { advertised: BY_BGP, spec: `, externalTrafficPolicy: ${policy}` })).toContain(aid),
+)

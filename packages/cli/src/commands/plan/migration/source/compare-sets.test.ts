@@ -170,6 +170,15 @@ describe('the values of a release', () => {
     )
   })
 
+  test('override the defaults of a parent chart', () => {
+    const record = {
+      manifest: rendered('parent/charts/metallb', 'DaemonSet', 'lb-metallb-speaker'),
+      chart: { values: { metallb: { loadBalancerClass: 'default', speaker: pod } } },
+      config: { metallb: { loadBalancerClass: 'lan' } },
+    }
+    expect(compare(HELM, { record }).helm?.values).toEqual({ loadBalancerClass: 'lan', speaker: pod })
+  })
+
   test('are compared with the saved file before the upgrade', () =>
     expect(commandsOf(compare(HELM))).toMatch(
       /get values lb --revision=7 -o yaml \| cmp - metallb-values.yaml && helm .* upgrade lb /,
