@@ -8,6 +8,7 @@ import { earlierRelease, RELEASED, whyNoRelease } from '@clarion/lab/cluster/rel
 import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../../scripts/build.ts'
 import { compareWithAccepted } from './accepted-breaches.ts'
+import { digestHistory } from './digest.ts'
 import { addNetwork, addRollouts, drawHistory, drawMixedHistory, drawUnwellHistory } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
@@ -34,6 +35,8 @@ const { values, positionals: files } = parseArgs({
     rollouts: { type: 'boolean', default: false },
     networks: { type: 'boolean', default: false },
     unwell: { type: 'boolean', default: false },
+    gossip: { type: 'boolean', default: false },
+    digest: { type: 'boolean', default: false },
     beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
     dist: { type: 'string' },
     log: { type: 'boolean', default: false },
@@ -43,8 +46,16 @@ const { values, positionals: files } = parseArgs({
 /** The commits of the releases that play each history too. */
 const releases = values.beside.split(',').filter((commit) => commit !== '')
 
+/** Each of these flags changes the drawn histories. */
+const ADDITIONS = [
+  ['rollouts', addRollouts],
+  ['networks', addNetwork],
+  ['gossip', (history: History): History => ['without-heartbeats', ...history]],
+] as const
+const additions = ADDITIONS.flatMap(([flag, add]) => (values[flag] ? add : []))
+
 /** The accepted breaches are those of the plain seeds in the simulation. */
-const hasAccepted = !values.mixed && !values.rollouts && !values.networks && !values.unwell && !values.namespaces
+const hasAccepted = !values.mixed && additions.length === 0 && !values.unwell && !values.namespaces
 
 type NamedHistory = readonly [name: string, history: History, seed?: number]
 
@@ -60,11 +71,13 @@ function* drawHistories(): Iterable<NamedHistory> {
   const [first = 1, minutes] = [readNumber('seed'), readNumber('minutes')]
   const count = readNumber('count') ?? (minutes === undefined ? 1 : Infinity)
   const drawFaults = values.unwell ? drawUnwellHistory : values.mixed ? drawMixedHistory : drawHistory
-  const additions = [...(values.rollouts ? [addRollouts] : []), ...(values.networks ? [addNetwork] : [])]
   const draw = (seed: number): History => additions.reduce((history, add) => add(history, seed), drawFaults(seed))
   const until = performance.now() + 60_000 * (minutes ?? Infinity)
   for (let seed = first; seed < first + count && performance.now() < until; seed++) yield [`seed ${seed}`, draw(seed), seed]
 }
+
+const listHistories = (): Iterable<NamedHistory> =>
+  files.length > 0 ? files.map((file) => [file, parseHistory(readFileSync(file, 'utf8'))]) : drawHistories()
 
 /** An exception of a simulated speaker would end the real one, so it is a breach too. */
 async function judge(history: History, open?: OpenStage, notes?: Notes): Promise<readonly Breach[]> {
@@ -113,12 +126,11 @@ async function printShrunk(history: History, breach: Breach): Promise<void> {
 }
 
 async function playAll(open: OpenStage): Promise<number> {
-  const written = files.map((file): NamedHistory => [file, parseHistory(readFileSync(file, 'utf8'))])
   const mostShrunk = readNumber('shrink') ?? 0
   const failed = new Map<string, number>()
   const scoreboard = new Scoreboard()
   let [played, excused, withAccepted] = [0, 0, 0]
-  for (const [name, history, seed] of written.length > 0 ? written : drawHistories()) {
+  for (const [name, history, seed] of listHistories()) {
     const notes = new Notes()
     const found = await judge(history, open, notes)
     scoreboard.add(name, await compare(history, notes), notes.excuses)
@@ -152,7 +164,11 @@ async function prepareNamespaces(): Promise<void> {
 }
 
 const { namespaces, dist, log } = values
-if (namespaces) await continueIsolated(prepareNamespaces)
-process.exitCode = await playAll((setting) =>
-  namespaces ? openNamespaceStage(setting, dist ?? DIST, log) : openMemoryStage(setting, log),
-)
+if (values.digest) {
+  for (const [name, history] of listHistories()) console.log(`${name}: ${await digestHistory(history)}`)
+} else {
+  if (namespaces) await continueIsolated(prepareNamespaces)
+  process.exitCode = await playAll((setting) =>
+    namespaces ? openNamespaceStage(setting, dist ?? DIST, log) : openMemoryStage(setting, log),
+  )
+}

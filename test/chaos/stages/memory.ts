@@ -29,16 +29,17 @@ const ANSWERS_WITHIN_MS = 20
 const STARTS_WITHIN_MS = 40
 const MOST_LATE_MS = 40
 
-/** A test can watch what the machines send, and what the speakers write. */
+/** A test can watch what the machines send, and what the speakers write and log. */
 export interface Taps {
   readonly onFrame?: MemoryNetwork['onFrame']
   readonly onEffect?: ((node: string, effect: Effect) => void) | undefined
+  readonly onLog?: Trace
 }
 
-export async function openMemoryStage(setting: Facts, isTraced = false, { onFrame, onEffect }: Taps = {}): Promise<Stage> {
+export async function openMemoryStage(setting: Facts, isTraced = false, { onFrame, onEffect, onLog }: Taps = {}): Promise<Stage> {
   const clock = virtualClock()
   const random = dice(Number(setting.all('seed')[0] ?? 1))
-  const trace: Trace | undefined = isTraced ? (source, text) => printTrace(clock.now(), source, text) : undefined
+  const trace: Trace | undefined = isTraced ? (source, text) => printTrace(clock.now(), source, text) : onLog
   const network = new MemoryNetwork(setting, clock, random)
   network.onFrame = onFrame
   const routers = new MemoryRouters(setting, clock)
