@@ -23,6 +23,7 @@ import type {
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { PasswordRead, WatchedKind } from '@clarion/kinds'
+import type { Refusals } from './refusals.ts'
 
 /** The present facts. The maps are live: a reader that needs two of them at the same moment reads them in one turn of the event loop. */
 export interface ClusterFacts {
@@ -167,7 +168,9 @@ export interface Cluster {
   checkConnection?(): void
   /** Whether the pod of this program has a deletionTimestamp. It is false if the pod cannot be read. */
   isOwnPodDeleted?(): Promise<boolean>
-  /** Does one effect, or returns why not; never throws. */
+  /** The writes that RBAC or admission refuses, which wait for their next try. A folder has neither. */
+  readonly refusals?: Refusals | undefined
+  /** Does one effect, or returns why not; never throws. An API cluster repeats a failed report by itself. */
   perform(effect: Effect): Promise<Outcome>
   close(): Promise<void>
 }

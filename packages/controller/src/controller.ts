@@ -1,6 +1,6 @@
 /** The controller: the cluster's facts in, addresses out. Only wiring. */
 import { createHash, randomBytes } from 'node:crypto'
-import { staleKinds } from '@clarion/cluster'
+import { isRefusal, staleKinds } from '@clarion/cluster'
 import { type Configuration, type Effect, isLeftToOthers, readConfig, readUnanswered } from '@clarion/core'
 import { createLog, lastingLog, namespaceOr, openMetrics, serveHealth, systemClock, VERSION } from '@clarion/program'
 import { type Allocator, startAllocator } from './allocation/allocator.ts'
@@ -36,7 +36,8 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   if (client === undefined && marksPods) throw new Error('a folder has no pods to mark: --mark-pods-of-lost-nodes')
   const perform = async (effect: Effect) => {
     const outcome = await cluster.perform(effect)
-    if (!outcome.done) lasting.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
+    if (!outcome.done && !isRefusal(outcome))
+      lasting.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
 
   const refused = new RefusedWrites(cluster, systemClock)
@@ -93,8 +94,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     ...(await openMetrics({ flags, review, render, name: 'controller.metallb', refused: metrics.metricsRefused, log })),
   ]
   const secret = { name: flags['ml-secret-name'], deployment: flags.deployment || undefined, bytes: () => randomBytes(16) }
-  const stopMaking =
-    secret.name === '' ? () => {} : makeGossipSecret({ ...secret, cluster, clock: systemClock, random: Math.random, log })
+  const stopMaking = secret.name === '' ? () => {} : makeGossipSecret({ ...secret, cluster, clock: systemClock, log })
   const poolStatus = createPoolStatus(systemClock, leads, (effect) => void perform(effect))
   const aborted = new Promise<void>((resolve) => stop.addEventListener('abort', () => resolve(), { once: true }))
   await Promise.race([cluster.synced, aborted])
@@ -112,7 +112,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
       for (const key of keys) announced?.decided(key)
     })
     const shares = {
-      cluster: { ...cluster, perform: refused.perform },
+      cluster,
       lbClass: flags['lb-class'] || undefined,
       clock: systemClock,
       random: Math.random,
@@ -124,7 +124,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
       leads,
       atRest: () => allocator?.atRest() === true,
       decision: (key) => allocator?.decisions().get(key),
-      refusedWrite: (key) => refused.reasonOf(key),
+      refusedWrite: (key) => refused.reasons().get(key),
       undone: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
       // One line reports all Services of a pool without announcement, see `report`.
       unanswered({ service, message }, alone) {

@@ -19,7 +19,6 @@ function start(...answers: readonly Outcome[]) {
       perform: async (effect) => answers[asked.push(effect) - 1] ?? { done: true },
     },
     clock,
-    random: () => 1,
     log: { debug: say, info: say, warn: say, error: say },
   })
   const passMinutes = async (minutes: number) => {
@@ -55,10 +54,10 @@ describe('the gossip Secret', () => {
     expect([asked.length, said]).toEqual([2, ['gossip secret created']])
   })
 
-  test('is tried again while the server is unavailable, but not if it is forbidden', async () => {
-    const [away, forbidden] = [start(no('Unavailable'), no('Unavailable')), start(no('Forbidden'))]
-    await Promise.all([away.passMinutes(5), forbidden.passMinutes(5)])
-    expect([away.asked.length, forbidden.asked.length]).toEqual([3, 1])
-    expect(forbidden.said).toEqual(['write failed'])
+  test('is requested again for a speaker, also after a failure', async () => {
+    const { said, reports, passMinutes } = start(no('Unavailable'))
+    reports.add('n1')
+    await passMinutes(1)
+    expect(said).toEqual(['write failed', 'gossip secret created'])
   })
 })

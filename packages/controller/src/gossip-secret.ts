@@ -1,7 +1,6 @@
 /** The Secret from which speakers take their gossip key: created unless it exists. An existing one may be MetalLB's. */
-import type { Cluster, ClusterFacts } from '@clarion/cluster'
+import { type Cluster, type ClusterFacts, isRefusal } from '@clarion/cluster'
 import type { Clock, Log } from '@clarion/program'
-import { createBackoff } from './backoff.ts'
 
 export interface GossipSecretOptions {
   readonly name: string
@@ -9,9 +8,8 @@ export interface GossipSecretOptions {
   readonly deployment: string | undefined
   /** 16 random bytes. They are new each time, because an operator deletes the Secret to replace a leaked key. */
   readonly bytes: () => Uint8Array
-  readonly cluster: Pick<Cluster, 'perform'> & { readonly facts: Pick<ClusterFacts, 'nodesWithoutGossipSecret'> }
+  readonly cluster: Pick<Cluster, 'perform' | 'refusals'> & { readonly facts: Pick<ClusterFacts, 'nodesWithoutGossipSecret'> }
   readonly clock: Clock
-  readonly random: () => number
   readonly log: Log
 }
 
@@ -21,9 +19,8 @@ export interface GossipSecretOptions {
  */
 export const MAKE_AGAIN_MS = 60_000
 
-/** Tries until it exists or is refused, and again while a speaker misses it. Returns a function that stops it. */
-export function makeGossipSecret({ name, deployment, bytes, cluster, clock, random, log }: GossipSecretOptions): () => void {
-  const backoff = createBackoff<string>(clock, random)
+/** Requests it at the start, and again while a speaker misses it. The cluster repeats a failed request. Returns a function that stops it. */
+export function makeGossipSecret({ name, deployment, bytes, cluster, clock, log }: GossipSecretOptions): () => void {
   let cancel = () => {}
   let isStopped = false
   const awaitReport = () => {
@@ -33,17 +30,14 @@ export function makeGossipSecret({ name, deployment, bytes, cluster, clock, rand
     const secret = Buffer.from(bytes()).toString('base64').replace(/=+$/, '')
     const outcome = await cluster.perform({ do: 'make-gossip-secret', name, secret, deployment })
     if (isStopped) return
-    if (outcome.done || outcome.why === 'AlreadyExists') awaitReport()
+    awaitReport()
     if (outcome.done) log.info('gossip secret created', { op: 'memberDiscovery', secret: name })
-    else if (outcome.why !== 'AlreadyExists') {
+    else if (outcome.why !== 'AlreadyExists' && !(cluster.refusals && isRefusal(outcome)))
       log.warn('write failed', { effect: 'make-gossip-secret', reason: outcome.why, error: outcome.message })
-      if (outcome.why === 'Unavailable') backoff.failed(name, () => void make())
-    }
   }
   void make()
   return () => {
     isStopped = true
     cancel()
-    backoff.stop()
   }
 }

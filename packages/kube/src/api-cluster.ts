@@ -196,6 +196,7 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
         facts.beginSessions(),
       )
     },
+    refusals: writes.refusals,
     checkConnection: () => client.ping(),
     isOwnPodDeleted: writes.isOwnPodDeleted,
     async perform(effect: Effect): Promise<Outcome> {

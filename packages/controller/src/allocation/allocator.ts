@@ -11,6 +11,7 @@ import {
   type Effect,
   type Intent,
   nextEndOfWait,
+  type Outcome,
   plan,
   planOrder,
   type ServiceKey,
@@ -77,7 +78,7 @@ export interface Allocator {
 /** Must be called when the cluster is synced. */
 export function startAllocator(options: AllocatorOptions): Allocator {
   const { cluster, lbClass, clock, wallNow, random, hash, releaseDelayMs, lead, report } = options
-  const { facts } = cluster
+  const { facts, refusals } = cluster
   const index = new AddressIndex(lbClass)
   const decisions = new Decisions(report.decided)
   const limiter = createLimiter(WRITES_IN_FLIGHT)
@@ -97,6 +98,8 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   })
   const mark = (keys: Iterable<ServiceKey>) => planning.mark(keys)
   const markAll = () => mark(allKeys(facts))
+  // The repetition of a refused write may hang at a webhook, so no other work waits for it.
+  const atRest = () => planning.isIdleExcept((key) => refusals?.has(addressesOf(key)) === true)
   const guard = createReleaseGuard({ facts, index, lbClass, clock, hash, releaseDelayMs, report, changed: markAll })
   const foreign = createForeignWrites({ index, lbClass, clock, report, changed: markAll })
   const runner = createEffectRunner({
@@ -113,7 +116,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     report.counted(index)
     return outcome
   }
-  const surroundings = { facts, index, clock, wallNow, leads, report, perform }
+  const surroundings = { facts, index, clock, wallNow, leads, report, perform, refusals }
   const reserving = createReserving({ ...surroundings, chose: () => mark(index.waiting), expired: markAll })
   const resting = createRestTimer({
     ...surroundings,
@@ -125,7 +128,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   const completion = createClaimCompletion({
     ...surroundings,
     claims: facts.claims,
-    atRest: () => planning.idle,
+    atRest,
     record: (event) => void perform(event),
     undone: report.undone,
   })
@@ -177,6 +180,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
       const todo = overwritten.admit(planned.effects.get(key) ?? [])
       if (todo === undefined) {
         index.noteUndone(key)
+        refusals?.end(addressesOf(key))
         continue
       }
       foreign.planned(key, decision, todo)
@@ -202,17 +206,25 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   const withhold = (intent: Intent) =>
     whyWithheld(intent, { factsComplete: facts.complete, otherAllocatorActive: foreign.active, guard: guard.now })
 
+  const retry = (key: ServiceKey, effect: Effect, outcome: Outcome) => {
+    const write = { object: addressesOf(key), effect: effect.do, service: key }
+    const again = () => (leads() ? mark([key]) : refusals?.end(write.object))
+    if (!refusals?.note(write, outcome, again)) backoff.failed(key, again)
+  }
+
   const carryOut = async (key: ServiceKey, decision: Decision, todo: readonly Effect[], freed: boolean) => {
     planning.begin(key)
-    const done = todo.length === 0 || (await limiter(() => runner.performAll(key, todo)))
+    const result = todo.length === 0 ? 'done' : await limiter(() => runner.performAll(key, todo))
     if (planning.end(key)) guard.judge()
-    if (done) {
+    if (typeof result === 'object') retry(key, result.effect, result.outcome)
+    else refusals?.end(addressesOf(key))
+    if (result === 'done') {
       backoff.succeeded(key)
       foreign.done(key)
       overwritten.done(todo)
       decisions.note(key, decision)
       if (freed && todo.length > 0) mark(index.waiting)
-    } else backoff.failed(key, () => mark([key]))
+    }
     startedIfIdle()
     counted()
     planning.goOn()
@@ -243,7 +255,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     started: started.promise,
     index,
     decisions: () => decisions.all,
-    atRest: () => planning.idle,
+    atRest,
     stop() {
       stopped = true
       backoff.stop()
@@ -257,6 +269,8 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     },
   }
 }
+
+const addressesOf = (key: ServiceKey): string => `addresses of ${key}`
 
 /** The last decision for each existing Service; reported if it differs for a reader of the log. */
 export class Decisions {

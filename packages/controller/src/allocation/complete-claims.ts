@@ -3,6 +3,7 @@
  * Nothing depends on it, so all other writes
  * come first: it happens while no assignment is open, few claims at a time.
  */
+import type { Refusals } from '@clarion/cluster'
 import type { ClaimView, CompleteClaim, Effect, Outcome, RecordOperatorEvent } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { overwrittenEvent, Repairs } from '@clarion/kube'
@@ -17,6 +18,7 @@ const AT_ONCE = 128 // per look, so per second
 export interface ClaimCompletionOptions {
   readonly claims: ReadonlyMap<Ip, ClaimView>
   readonly clock: Clock
+  readonly refusals?: Refusals | undefined
   readonly leads: () => boolean
   /** No assignment is open. */
   readonly atRest: () => boolean
@@ -34,7 +36,7 @@ export interface ClaimCompletion {
 }
 
 export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCompletion {
-  const { claims, clock, leads, atRest, perform, record, undone } = options
+  const { claims, clock, leads, atRest, perform, record, undone, refusals } = options
   const incomplete = new Set<Ip>()
   const limiter = createLimiter(IN_FLIGHT)
   const repairs = new Repairs(clock)
@@ -68,6 +70,13 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     if (repairs.holdsBack(repair)) return true
     const effect: CompleteClaim = { do: 'complete-claim', address }
     const outcome = await perform(effect)
+    const write = {
+      object: `details of the claim of ${address}`,
+      effect: effect.do,
+      service: claims.get(address)?.holders[0]?.service,
+    }
+    const again = () => (leads() ? void complete(address).then(() => lookIn(RETRY_MS)) : refusals?.end(write.object))
+    if (refusals?.note(write, outcome, again)) return true
     if (outcome.done) repairs.done(repair)
     if (outcome.done || outcome.why === 'NotFound' || outcome.why === 'Conflict') return true
     incomplete.add(address)
@@ -81,10 +90,14 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     lookIn(GATHER_MS)
   }
 
-  for (const address of claims.keys()) note(address)
+  const noteAll = () => {
+    for (const address of claims.keys()) note(address)
+  }
+
+  noteAll()
   return {
     note,
-    lead: () => lookIn(GATHER_MS),
+    lead: noteAll,
     stop() {
       stopped = true
       cancel?.()

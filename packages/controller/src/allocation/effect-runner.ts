@@ -17,8 +17,11 @@ export interface EffectRunnerOptions {
 
 export interface EffectRunner {
   perform(effect: Effect): Promise<Outcome>
-  /** False: one was not done, and none after it. */
-  performAll(key: ServiceKey, effects: readonly Effect[]): Promise<boolean>
+  /** Ends at the first effect that is not done, and returns it. `stopped`: this controller may write no more. */
+  performAll(
+    key: ServiceKey,
+    effects: readonly Effect[],
+  ): Promise<'done' | 'stopped' | { readonly effect: Effect; readonly outcome: Outcome }>
 }
 
 export function createEffectRunner({
@@ -52,10 +55,10 @@ export function createEffectRunner({
     perform,
     async performAll(key, effects) {
       for (const effect of effects) {
-        if (isStopped()) return false
+        if (isStopped()) return 'stopped'
         if (!leads()) {
           index.noteUndone(key)
-          return false
+          return 'stopped'
         }
         const outcome = await perform(effect)
         if (outcome.done) continue
@@ -64,9 +67,9 @@ export function createEffectRunner({
         if (taken !== undefined && facts.claims.has(taken) && noteDone(effect)) freed()
         index.noteUndone(key, taken)
         report.undone(effect, outcome.why, outcome.message)
-        return false
+        return { effect, outcome }
       }
-      return true
+      return 'done'
     },
   }
 }

@@ -36,6 +36,11 @@ export class Planning {
     return this.#marked.size === 0 && this.#underWay.size === 0
   }
 
+  /** Whether nothing is marked, and only these Services have open effects. */
+  isIdleExcept(isExcepted: (key: ServiceKey) => boolean): boolean {
+    return this.#marked.size === 0 && this.#underWay.keys().every(isExcepted)
+  }
+
   mark(keys: Iterable<ServiceKey>): void {
     for (const key of keys) if (!this.#underWay.defers(key)) this.#marked.add(key)
     this.goOn()
@@ -96,6 +101,10 @@ export class UnderWay {
 
   get size(): number {
     return this.#busy.size
+  }
+
+  keys(): SetIterator<ServiceKey> {
+    return this.#busy.keys()
   }
 
   /** Whether the Service must be planned later; `end` returns when. */

@@ -113,7 +113,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     const outcome = await perform(effect)
     if (outcome.done) return
     if (outcome.why !== 'NotFound') report.undone(effect, outcome.why, outcome.message)
-    if (outcome.why === 'Unavailable') return // it is repeated until a newer one is written
+    if (outcome.why !== 'NotFound' && outcome.why !== 'Conflict') return // it is repeated until a newer one is written
     written.delete(id) // if another controller chose, its choice arrives as an event
   }
 

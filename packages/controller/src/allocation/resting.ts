@@ -1,4 +1,5 @@
 /** Ends rests: at their time, and a moment after their pool was deleted or lost its cool-down. One timer for all. */
+import type { Refusals } from '@clarion/cluster'
 import {
   type AddressIndex,
   DELIBERATE_MS,
@@ -18,6 +19,7 @@ const IN_FLIGHT = 8
 export interface RestTimerOptions {
   readonly index: AddressIndex
   readonly clock: Clock
+  readonly refusals?: Refusals | undefined
   /** Milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
@@ -37,7 +39,7 @@ export interface RestTimer {
 }
 
 export function createRestTimer(options: RestTimerOptions): RestTimer {
-  const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone } = options
+  const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone, refusals } = options
   let poolsAt = clock.now()
   let cancel: (() => void) | undefined
   let wakesAt = 0
@@ -52,16 +54,21 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
     cancel = clock.after(at - clock.now(), look)
   }
 
+  const findEnded = () => {
+    const inDoubt = clock.now() < poolsAt + releaseDelayMs || index.pools?.size === 0 || isHeld()
+    return restsToEnd(index, wallNow(), inDoubt)
+  }
+
   const look = () => {
     cancel = undefined
     cancelNextEnd?.()
     if (!leads() || ending || index.pools === undefined) return
     const young = poolsAt + releaseDelayMs - clock.now()
-    const inDoubt = young > 0 || index.pools.size === 0 || isHeld()
-    const { ended, nextAt } = restsToEnd(index, wallNow(), inDoubt)
+    const { ended, nextAt } = findEnded()
     if (nextAt !== undefined) cancelNextEnd = atDate(options, nextAt, () => lookIn(0))
     if (young > 0 && index.resting.size > 0) lookIn(young)
-    if (ended.length > 0) void end(ended)
+    const untried = ended.filter((rest) => !refusals?.has(nameRest(rest)))
+    if (untried.length > 0) void end(untried)
   }
 
   /** In their order: addresses are given again in the same order. */
@@ -76,11 +83,18 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
     lookIn(allDone ? BATCH_MS : RETRY_MS)
   }
 
-  const endOne = async ({ claim: { address, uid: claimUid, resourceVersion } }: RestingAddress): Promise<boolean> => {
+  const endOne = async (rest: RestingAddress): Promise<boolean> => {
+    const { address, uid: claimUid, resourceVersion } = rest.claim
     const effect: EndRest = { do: 'end-rest', address, claimUid, resourceVersion }
     const outcome = await perform(effect)
     if (!outcome.done && outcome.why !== 'NotFound' && outcome.why !== 'Conflict') undone(effect, outcome.why, outcome.message)
-    return outcome.done
+    return refusals?.note({ object: nameRest(rest), effect: effect.do }, outcome, () => repeat(rest)) || outcome.done
+  }
+
+  const repeat = (refused: RestingAddress) => {
+    const rest = leads() ? findEnded().ended.find(({ claim }) => claim.address === refused.claim.address) : undefined
+    if (rest === undefined) refusals?.end(nameRest(refused))
+    else void endOne(rest).then(changed)
   }
 
   const changed = () => {
@@ -99,3 +113,5 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
     },
   }
 }
+
+const nameRest = ({ claim }: RestingAddress): string => `rest of ${claim.address}`

@@ -82,6 +82,7 @@ export function startConfigKeeping({ cluster, clock, leads, former, perform, onC
       if (!now) arm()
     },
     lead() {
+      hasListed = false
       listDormantPeers()
       arm()
     },

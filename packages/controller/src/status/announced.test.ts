@@ -139,16 +139,16 @@ test('a standby writes nothing; a new leader checks everything', async () => {
   expect(world.written.sort()).toEqual(['False shop/s1', 'True shop/s0'])
 })
 
-test('a forbidden write is tried rarely and for few Services, reported, and done when it is permitted', async () => {
-  const { world, advance } = announcedStage(1_000)
+test('forbidden writes are repeated once a second, and all are done when they are permitted', async () => {
+  const { world, advance, services } = announcedStage(1_000)
   world.refuse = refusal('Forbidden')
-  await advance(600_000)
-  expect(world.written.length).toBeLessThan(200) // 1,000 Services in ten minutes
-  expect(world.undone.length).toBeLessThan(50)
-  expect(world.undone[0]).toMatch(/^Forbidden shop\/s/)
+  await advance(20_000)
+  expect(new Set(world.written.splice(0)).size).toBe(1_000)
+  await advance(100_000)
+  expect(world.written).toHaveLength(100)
   world.refuse = undefined
-  await advance(60_000)
-  expect(new Set(world.written).size).toBe(1_000)
+  await advance(2_000)
+  expect([...services.values()].filter((view) => view.announcedCondition === undefined)).toEqual([])
 })
 
 test('an unavailable server is asked at the same low rate, and at once when it is back', async () => {

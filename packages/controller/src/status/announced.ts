@@ -5,6 +5,7 @@
  * a moment before it is written: a speaker's report comes a little after the address, and a planned move is over by then.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { type Change, type Cluster, staleKinds } from '@clarion/cluster'
 import {
   ANNOUNCED,
@@ -23,7 +24,7 @@ import {
   stoppedSpeakers,
   type WriteCondition,
 } from '@clarion/core'
-import { isFromAdmission, type Repair, Repairs } from '@clarion/kube'
+import { type Repair, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import { statusOverwritten } from '../allocation/overwritten.ts'
 import { createBackoff, createLimiter } from '../backoff.ts'
@@ -76,7 +77,7 @@ export interface AnnouncedConditions {
 /** Must be called when the cluster is synced. */
 export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   const { cluster, lbClass, clock, random, leads, atRest, undone } = options
-  const { facts } = cluster
+  const { facts, refusals } = cluster
   /** Services that may need a write, and since when their state lasts. */
   const marked = new Map<ServiceKey, number>()
   const reaches = createReaches(cluster, lbClass)
@@ -89,7 +90,7 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   let unchecked = new Set(facts.services.keys())
   let cancel: (() => void) | undefined
   let writing = false
-  let refused = false
+  let isPaused = false
   let stopped = false
 
   const mark = (key: ServiceKey, since = marked.get(key) ?? clock.now()) => {
@@ -142,7 +143,7 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
 
   const look = async () => {
     if (!leads()) return marked.clear() // everything is marked when it leads again
-    if (refused || !atRest()) return arm(GATHER_MS)
+    if (isPaused || !atRest()) return arm(GATHER_MS)
     writing = true
     const began = clock.now()
     const steps = due()
@@ -163,7 +164,10 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
       const ripe = wanted.filter((step) => isRipe(step, since) && (current || step.type !== ANNOUNCED))
       if (wanted.length > 0 && ripe.length === 0) continue
       marked.delete(key)
-      if (wanted.length === 0) singly.succeeded(key)
+      if (wanted.length === 0) {
+        singly.succeeded(key)
+        refusals?.end(conditionsOf(key))
+      }
       const step = ripe.find((one) => !repairs.holdsBack(repairOf(one)))
       if (step !== undefined) steps.push(step) // another write follows when this one is done
     }
@@ -197,9 +201,10 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
 
   const carryOut = async (step: WriteCondition | RemoveCondition) => {
     const { service: key } = step
-    if (stopped || refused || !leads()) return void marked.set(key, clock.now())
+    if (stopped || isPaused || !leads()) return void marked.set(key, clock.now())
     const before = shownCondition(facts.services.get(key), step.type)
     const outcome = await cluster.perform(step)
+    if (refusals?.note({ object: conditionsOf(key), effect: step.do, service: key }, outcome, () => repeat(step))) return
     if (outcome.done) {
       repairs.done(repairOf(step))
       if ('backsUp' in step) unchecked.delete(key)
@@ -215,11 +220,21 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
       return
     }
     if (outcome.why === 'NotFound') return // it is deleted, and the watch will report it
-    const isOfServer = outcome.why === 'Forbidden' || outcome.why === 'Unavailable'
-    if (isOfServer && !isFromAdmission(outcome.message)) {
+    if (outcome.why === 'Unavailable') {
       marked.set(key, clock.now()) // the others would fail too
-      if (!refused) pause(step, outcome.why, outcome.message)
+      if (!isPaused) pause(step, outcome.why, outcome.message)
     } else singly.failed(key, () => mark(key))
+  }
+
+  /** Repeats a refused write beside the first tries, which would otherwise wait for it. If another one is wanted now, that is a first try. */
+  const repeat = (step: WriteCondition | RemoveCondition) => {
+    const { service: key } = step
+    const wanted = leads() ? stepsOf(key).find(({ type }) => type === step.type) : undefined
+    if (wanted !== undefined && (!marked.has(key) || isDeepStrictEqual(wanted, step))) void carryOut(wanted)
+    else if (wanted === undefined) {
+      refusals?.end(conditionsOf(key))
+      mark(key)
+    }
   }
 
   /** Once for each occurrence: the condition remembers it, also for the next controller. */
@@ -231,10 +246,10 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
   }
 
   const pause = (step: WriteCondition | RemoveCondition, why: string, message: string) => {
-    refused = true
+    isPaused = true
     undone(step, why, message)
     together.failed('server', () => {
-      refused = false
+      isPaused = false
       arm(0)
     })
   }
@@ -282,6 +297,8 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
     },
   }
 }
+
+const conditionsOf = (key: ServiceKey): string => `conditions of ${key}`
 
 /** How long it must have lasted. A speaker's reason has lasted already; for a missing report the wait covers the time in which one would come. */
 const settling = (step: WriteCondition | RemoveCondition, shown: ConditionView['status'] | undefined): number => {

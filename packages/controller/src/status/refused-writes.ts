@@ -4,53 +4,32 @@
  */
 
 import type { Cluster } from '@clarion/cluster'
-import { type Effect, type Outcome, refusedWriteSentence, type ServiceKey } from '@clarion/core'
-import { isFromAdmission } from '@clarion/kube'
+import { refusedWriteSentence, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
 const GATHER_MS = 1_000
-/** A refused write is tried at least every 30 s, so after this time it is not wanted any more. */
-const FORGET_AFTER_MS = 45_000
 /** The API server deletes an event after an hour. */
 const TELL_AGAIN_MS = 1_800_000
-
-interface Refused {
-  readonly effect: Effect['do']
-  /** The first reason stays, because later ones may differ only in a port or a request's number. */
-  readonly message: string
-  at: number
-  toldAt: number
-}
+const MOST_TOLD_AGAIN = 100
 
 export class RefusedWrites {
-  readonly #cluster: Pick<Cluster, 'facts' | 'perform'>
+  readonly #cluster: Pick<Cluster, 'facts' | 'perform' | 'refusals'>
   readonly #clock: Clock
-  readonly #refused = new Map<ServiceKey, Refused>()
-  readonly #changed = new Set<ServiceKey>()
+  #reasons: ReadonlyMap<ServiceKey, string> = new Map()
+  #toldAt = 0
   #onChange: (keys: readonly ServiceKey[]) => void = () => {}
-  #cancelLook: (() => void) | undefined
+  #cancelUpdate: (() => void) | undefined
 
-  constructor(cluster: Pick<Cluster, 'facts' | 'perform'>, clock: Clock) {
+  constructor(cluster: Pick<Cluster, 'facts' | 'perform' | 'refusals'>, clock: Clock) {
     this.#cluster = cluster
     this.#clock = clock
-  }
-
-  /** Does the effect, and notes its outcome. */
-  perform = async (effect: Effect): Promise<Outcome> => {
-    const outcome = await this.#cluster.perform(effect)
-    const key = serviceOf(effect)
-    if (key === undefined) return outcome
-    if (outcome.done) this.#noteDone(key, effect.do)
-    else if (isRefusal(outcome)) this.#noteRefused(key, effect.do, outcome.message)
-    return outcome
-  }
-
-  reasonOf(key: ServiceKey): string | undefined {
-    return this.#refused.get(key)?.message
+    cluster.refusals?.onChange(() => {
+      this.#cancelUpdate ??= clock.after(GATHER_MS, () => this.#update())
+    })
   }
 
   reasons(): ReadonlyMap<ServiceKey, string> {
-    return new Map(Array.from(this.#refused, ([key, { message }]) => [key, message]))
+    return this.#reasons
   }
 
   /** The listener gets the Services whose refusal has begun or ended. */
@@ -59,51 +38,36 @@ export class RefusedWrites {
   }
 
   stop(): void {
-    this.#cancelLook?.()
+    this.#cluster.refusals?.onChange(() => {})
+    this.#cancelUpdate?.()
   }
 
-  #noteDone(key: ServiceKey, effect: Effect['do']): void {
-    const isOver = effect === 'write-status' || this.#refused.get(key)?.effect === effect
-    if (isOver && this.#refused.delete(key)) this.#changed.add(key)
+  #update(): void {
+    this.#cancelUpdate = undefined
+    const { facts, refusals } = this.#cluster
+    const before = this.#reasons
+    const reasons = new Map<ServiceKey, string>()
+    for (const { service, message } of refusals?.list() ?? []) {
+      if (service === undefined || !facts.services.has(service)) continue
+      // Several writes of a Service may be refused. The reason that users see stays as long as it holds.
+      if (!reasons.has(service) || message === before.get(service)) reasons.set(service, message)
+    }
+    this.#reasons = reasons
+    const begun = [...reasons.keys()].filter((key) => reasons.get(key) !== before.get(key))
+    const ended = [...before.keys()].filter((key) => !reasons.has(key))
+    for (const key of begun) this.#recordEvent(key)
+    if (before.size === 0 || this.#clock.now() - this.#toldAt >= TELL_AGAIN_MS) {
+      this.#toldAt = this.#clock.now()
+      for (const key of before.keys().take(MOST_TOLD_AGAIN)) this.#recordEvent(key)
+    }
+    if (begun.length + ended.length > 0) this.#onChange([...begun, ...ended])
   }
 
-  #noteRefused(key: ServiceKey, effect: Effect['do'], message: string): void {
-    const now = this.#clock.now()
-    if (!this.#refused.has(key)) this.#changed.add(key)
-    const refused = this.#refused.get(key) ?? { effect, message, at: now, toldAt: Number.NEGATIVE_INFINITY }
-    this.#refused.set(key, refused)
-    refused.at = now
-    this.#lookLater()
-    const uid = this.#cluster.facts.services.get(key)?.uid
-    if (uid === undefined || now - refused.toldAt < TELL_AGAIN_MS) return
-    refused.toldAt = now
-    const event = { type: 'Warning', reason: 'WriteRefused', message: refusedWriteSentence(refused.message) } as const
-    void this.#cluster.perform({ do: 'record-event', service: key, uid, ...event })
+  #recordEvent(service: ServiceKey): void {
+    const uid = this.#cluster.facts.services.get(service)?.uid
+    const reason = this.#reasons.get(service)
+    if (uid === undefined || reason === undefined) return
+    const message = refusedWriteSentence(reason)
+    void this.#cluster.perform({ do: 'record-event', service, uid, type: 'Warning', reason: 'WriteRefused', message })
   }
-
-  #lookLater(): void {
-    this.#cancelLook ??= this.#clock.after(GATHER_MS, () => {
-      this.#cancelLook = undefined
-      for (const [key, { at }] of this.#refused) {
-        if (this.#clock.now() - at < FORGET_AFTER_MS && this.#cluster.facts.services.has(key)) continue
-        this.#refused.delete(key)
-        this.#changed.add(key)
-      }
-      const keys = [...this.#changed]
-      this.#changed.clear()
-      if (keys.length > 0) this.#onChange(keys)
-      if (this.#refused.size > 0) this.#lookLater()
-    })
-  }
-}
-
-/** Events are only queued, so their outcome says nothing. */
-function serviceOf(effect: Effect): ServiceKey | undefined {
-  if (effect.do === 'record-event') return undefined
-  if ('service' in effect) return effect.service
-  return 'onlyIfAt' in effect ? effect.onlyIfAt?.key : undefined
-}
-
-function isRefusal({ why, message }: Extract<Outcome, { done: false }>): boolean {
-  return why === 'Forbidden' || why === 'Invalid' || isFromAdmission(message)
 }

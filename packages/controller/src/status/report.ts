@@ -1,4 +1,5 @@
 /** Decisions, faults and failures as log lines, metrics and ConfigurationState, on change only. */
+import { isRefusal } from '@clarion/cluster'
 import {
   BLOCKED_NODE_MESSAGE,
   BLOCKED_NODE_REMEDY,
@@ -180,7 +181,8 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     },
     undone(effect, why, message) {
       metrics.updateErrors.inc()
-      lasting.warn('write failed, will retry', { effect: effect.do, reason: why, error: message })
+      if (!isRefusal({ why, message }))
+        lasting.warn('write failed, will retry', { effect: effect.do, reason: why, error: message })
     },
     reserving: standingFaults((fault) => log.error('reservation or quota refused', { ...fault, error: fault.message })),
     unreserved(reservation, held) {

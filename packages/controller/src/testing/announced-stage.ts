@@ -1,5 +1,5 @@
 import type { ClusterFacts, StaleKind } from '@clarion/cluster'
-import { DONE } from '@clarion/cluster'
+import { DONE, Refusals } from '@clarion/cluster'
 import {
   ANNOUNCED,
   type AnnouncingNode,
@@ -74,6 +74,7 @@ export function announcedStage(count: number, more: Partial<ServiceView> = {}) {
       facts,
       health: () => ({ stale: world.stale, emptied: [] }),
       perform,
+      refusals: new Refusals({ clock, random: () => 0, log() {} }),
     },
     lbClass: undefined,
     clock,

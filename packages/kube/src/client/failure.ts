@@ -53,11 +53,6 @@ export function refusalOf({ status, reason, fields }: ApiFailure): EffectRefusal
   return 'Invalid'
 }
 
-/** Whether the message is the server's report that a webhook or a policy refused the write or failed. The server itself works then. */
-export function isFromAdmission(message: string): boolean {
-  return /admission webhook|failed calling webhook|ValidatingAdmissionPolicy/.test(message)
-}
-
 export function outcomeOf(failure: ApiFailure): Outcome {
   return { done: false, why: refusalOf(failure), message: failure.message }
 }

@@ -8,12 +8,14 @@
  *
  * A GOAWAY is no failure: the watches stay on their connection, and later requests get a new one. Nor is the 5xx for a foreign webhook.
  */
+
 import type { Agent } from 'node:http'
+import { isFromAdmission } from '@clarion/cluster'
 import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '@clarion/program/error-of'
 import { pause, retryAfter } from './backoff.ts'
 import { type Dialled, dial } from './dial.ts'
-import { type ApiFailure, answered, isFromAdmission, isOutage, noAnswer } from './failure.ts'
+import { type ApiFailure, answered, isOutage, noAnswer } from './failure.ts'
 import { Http1Link } from './http1.ts'
 import { type Http2Events, Http2Link } from './http2.ts'
 import { parseAnswer } from './json.ts'

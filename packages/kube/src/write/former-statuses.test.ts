@@ -20,11 +20,15 @@ function begin(services = ['x/s0', 'x/s1']) {
     node: 'n1',
     hash: (text) => text,
     list: async (selector) => (server.selectors.push(selector) && server.fails === 'list' ? FAILED : items),
-    remove: async (name) => (server.fails !== 'remove' && removed.push(name) ? DONE : FAILED),
+    async remove(item, isLeft) {
+      server.meanwhile()
+      if (isLeft()) removed.push((item as (typeof items)[0]).metadata.name)
+      return DONE
+    },
   })
   for (const service of services) former.noteAnswering(service, true)
   const remove = async () => {
-    const { done } = await former.remove({ pace: (write) => Promise.resolve(server.meanwhile()).then(write) })
+    const { done } = await former.remove()
     return done ? removed.splice(0) : 'failed'
   }
   return { former, server, remove }
@@ -49,10 +53,10 @@ test.each([
   expect(server.selectors).toEqual(selectors.map((part) => expect.stringContaining(part)))
 })
 
-test.each(['list', 'remove'])('after a failed %s the next try removes the status', async (step) => {
+test('after a failed list the next try removes the status', async () => {
   const { former, remove, server } = begin()
   former.note({ nodes: ['n2'], services: ['x/s0'] })
-  server.fails = step
+  server.fails = 'list'
   expect(await remove()).toBe('failed')
   server.fails = ''
   expect(await remove()).toEqual(['x/s0 on n2'])

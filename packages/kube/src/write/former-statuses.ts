@@ -1,7 +1,6 @@
 import { DONE } from '@clarion/cluster'
 import type { Outcome, ServiceKey } from '@clarion/core'
 import { labelValue, textAt } from '@clarion/kinds'
-import type { Latest } from './order.ts'
 
 /** A selector with so many names fits into the 8 kB that proxies commonly permit for a URL. */
 const NAMES_IN_SELECTOR = 100
@@ -10,7 +9,8 @@ interface FormerStatusesOptions {
   readonly node: string
   readonly hash: (text: string) => string
   readonly list: (labelSelector: string) => Promise<readonly unknown[] | Outcome>
-  readonly remove: (name: string) => Promise<Outcome>
+  /** Returns the outcome of the first try, and repeats the deletion while the object is left. */
+  readonly remove: (item: unknown, isLeft: () => boolean) => Promise<Outcome>
 }
 
 interface Left {
@@ -21,8 +21,10 @@ interface Left {
 export class FormerStatuses {
   readonly #options: FormerStatusesOptions
   readonly #answered = new Set<ServiceKey>()
-  /** The labels of the nodes that may have left a status, for each Service. An entry stays until its removal has succeeded. */
+  /** The labels of the nodes that may have left a status, for each Service. */
   readonly #leftBy = new Map<ServiceKey, ReadonlySet<string>>()
+  /** The entries of `#leftBy` whose statuses were not listed yet. */
+  readonly #unlisted = new Map<ServiceKey, ReadonlySet<string>>()
 
   constructor(options: FormerStatusesOptions) {
     this.#options = options
@@ -33,39 +35,39 @@ export class FormerStatuses {
     if (answers) return void this.#answered.add(service)
     this.#answered.delete(service)
     this.#leftBy.delete(service)
+    this.#unlisted.delete(service)
   }
 
   /** The newest list of nodes counts, because an earlier one may have come back. */
   note({ nodes, services }: Left): void {
     const labels = new Set(Array.from(nodes, (node) => labelValue(node, this.#options.hash)))
-    for (const service of services) if (this.#answered.has(service)) this.#leftBy.set(service, labels)
+    for (const service of services) {
+      if (!this.#answered.has(service)) continue
+      this.#leftBy.set(service, labels)
+      this.#unlisted.set(service, labels)
+    }
   }
 
   /** The deletions queue behind our own writes, and each goes only if this node still answers by then. */
-  async remove(latest: Pick<Latest, 'pace'>): Promise<Outcome> {
+  async remove(): Promise<Outcome> {
     const { list, remove } = this.#options
-    const due = [...this.#leftBy]
+    const due = new Map(this.#unlisted)
     const isLeft = (item: unknown): boolean => this.#leftBy.get(serviceOf(item))?.has(labelOf(item, 'node')) === true
-    const removeIfLeft = async (item: unknown): Promise<Outcome> => {
-      const name = textAt(item, 'metadata', 'name')
-      return name !== undefined && isLeft(item) ? remove(name) : DONE
-    }
     for (const selector of this.#listSelectors()) {
       const items = await list(selector)
       if ('done' in items) return items
-      const outcomes = await Promise.all(items.filter(isLeft).map((item) => latest.pace(() => removeIfLeft(item))))
-      const failure = outcomes.find(({ done }) => !done)
-      if (failure !== undefined) return failure
+      const left = items.filter((item) => due.has(serviceOf(item)) && isLeft(item))
+      await Promise.all(left.map((item) => remove(item, () => isLeft(item))))
     }
-    for (const [service, nodes] of due) if (this.#leftBy.get(service) === nodes) this.#leftBy.delete(service)
+    for (const [service, nodes] of due) if (this.#unlisted.get(service) === nodes) this.#unlisted.delete(service)
     return DONE
   }
 
   /** Selects by the nodes or by the Services, whichever are fewer. So absent nodes never cost more than one request for a hundred Services. */
   #listSelectors(): readonly string[] {
     const { node: self, hash } = this.#options
-    const nodes = new Set([...new Set(this.#leftBy.values())].flatMap((labels) => [...labels]))
-    const services = new Set(this.#leftBy.keys().map((service) => service.slice(service.indexOf('/') + 1)))
+    const nodes = new Set([...new Set(this.#unlisted.values())].flatMap((labels) => [...labels]))
+    const services = new Set(this.#unlisted.keys().map((service) => service.slice(service.indexOf('/') + 1)))
     const [label, names] = nodes.size <= services.size ? ['node', [...nodes]] : ['service-name', [...services]]
     const selectors: string[] = []
     while (names.length > 0)
@@ -77,4 +79,5 @@ export class FormerStatuses {
 const labelOf = (object: unknown, label: string): string => textAt(object, 'metadata', 'labels', `metallb.io/${label}`) ?? ''
 
 /** An object gets its status in a second write, so a node that died in between has left only the labels. */
-const serviceOf = (object: unknown): ServiceKey => `${labelOf(object, 'service-namespace')}/${labelOf(object, 'service-name')}`
+export const serviceOf = (object: unknown): ServiceKey =>
+  `${labelOf(object, 'service-namespace')}/${labelOf(object, 'service-name')}`

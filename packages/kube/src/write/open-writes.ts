@@ -1,6 +1,6 @@
 /** Puts together the writers of one program: of its events, of its status objects, and of what only a leader may write. */
 import { createHash } from 'node:crypto'
-import { Serial } from '@clarion/cluster'
+import { Refusals, Serial } from '@clarion/cluster'
 import { type Kind, pathOf } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
 import type { ApiClient, ApiRequest } from '../client/client.ts'
@@ -13,6 +13,9 @@ import { writeWithLease } from './performing.ts'
 import { overwrittenEvent } from './repairs.ts'
 import { Restorer } from './restorer.ts'
 import { BGP_STATUS, L2_STATUS, ServiceStatuses, selectNode } from './service-statuses.ts'
+
+/** All speakers together repeat at most 50 refused writes a second. */
+const REFUSAL_GAP_PER_NODE_MS = 20
 
 export interface WriterOptions {
   /** Shared with other users of the server; it outlives the cluster. */
@@ -35,6 +38,7 @@ export interface ApiLog {
   readonly level: 'info' | 'warn'
   readonly msg: string
   readonly kind?: string
+  readonly effect?: string
   readonly reason?: string
   readonly error?: string
 }
@@ -49,6 +53,7 @@ interface Surroundings {
 
 interface Writes {
   readonly performing: Performing
+  readonly refusals: Refusals
   readonly isOwnPodDeleted: () => Promise<boolean>
   /** Looks for the statuses that a former speaker of this node has left. */
   begin(): void
@@ -75,12 +80,17 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
       eventTrouble = reason
     },
   })
-  const latest = new Latest(clock, random)
   const node = writer.startsWith('speaker-') ? writer.slice('speaker-'.length) : undefined
+  const gapMs = () => (node === undefined ? 0 : facts.nodes.size * REFUSAL_GAP_PER_NODE_MS)
+  const refusals = new Refusals({ clock, random, log, gapMs })
+  const latest = new Latest(clock, random, refusals)
   const follower = { client, clock, random }
   const openRestorer = (kind: Kind, query: Readonly<Record<string, string>>) =>
-    new Restorer(follower, { path: pathOf(kind, namespace), query }, (other) =>
-      events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, other)),
+    new Restorer(
+      follower,
+      { path: pathOf(kind, namespace), query },
+      (other) => events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, other)),
+      () => mayWrite() === undefined,
     )
   const restorers = {
     state: openRestorer('ConfigurationState', { fieldSelector: `metadata.name=${writer}` }),
@@ -88,7 +98,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
     l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }
-  const ofSpeaker = node === undefined ? undefined : { client, namespace, node, instance, owner, hash }
+  const ofSpeaker = node === undefined ? undefined : { client, namespace, node, instance, owner, hash, latest }
   const l2Statuses = ofSpeaker && new ServiceStatuses(L2_STATUS, { ...ofSpeaker, restorer: restorers.l2 })
   const bgpStatuses = ofSpeaker && new ServiceStatuses(BGP_STATUS, { ...ofSpeaker, restorer: restorers.bgp })
   const leading = { request: (request: ApiRequest) => writeWithLease(request, { client, mayWrite, writeWithin }) }
@@ -112,14 +122,17 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
 
   return {
     performing,
+    refusals,
     isOwnPodDeleted: () => owner.isDeleted(),
     begin() {
-      if (l2Statuses !== undefined) void latest.run('ServiceL2Status', () => l2Statuses.begin())
+      if (l2Statuses !== undefined)
+        void latest.run({ object: 'ServiceL2Status', effect: 'delete-l2-status' }, () => l2Statuses.begin())
     },
     close() {
       for (const restorer of Object.values(restorers)) restorer.close()
       events.close()
       latest.close()
+      refusals.close()
     },
   }
 }

@@ -40,7 +40,8 @@ export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Perfo
     lastLook: on.mayWrite,
     within: on.writeWithin,
   })
-  if (!answer.ok) return outcomeOf(answer)
+  // An edit since our read may change no fact, so nothing but a repetition would write the status.
+  if (!answer.ok) return answer.status === 409 ? refuse('Unavailable', answer.message) : outcomeOf(answer)
   on.facts.stores[kind].put(answer.body)
   return effect.do === 'write-reservation-status' ? backUpChoice(answer.body, on) : DONE
 }

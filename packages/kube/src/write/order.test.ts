@@ -1,4 +1,4 @@
-import { DONE, refuse } from '@clarion/cluster'
+import { DONE, Refusals, refuse } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
@@ -6,10 +6,12 @@ import { Latest } from './order.ts'
 
 const AWAY = refuse('Unavailable', 'away')
 
+const of = (object: string) => ({ object, effect: 'write-pool-status' }) as const
+
 function latest() {
   const clock = virtualClock()
   const tried: string[] = []
-  const one = new Latest(clock, () => 1)
+  const one = new Latest(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} }))
   const attempt =
     (name: string, ...outcomes: (Outcome | Promise<Outcome>)[]) =>
     async () => {
@@ -22,7 +24,7 @@ function latest() {
 describe('writes of a state', () => {
   test('return the result of the first try, and are repeated until they are done', async () => {
     const { clock, tried, one, attempt } = latest()
-    expect(await one.run('a', attempt('1', AWAY, AWAY, AWAY, DONE))).toEqual(AWAY)
+    expect(await one.run(of('a'), attempt('1', AWAY, AWAY, AWAY, DONE))).toEqual(AWAY)
     await clock.pass(60_000)
     expect(tried).toEqual(['1', '1', '1', '1'])
     expect(clock.waiting()).toBe(0)
@@ -37,24 +39,36 @@ describe('writes of a state', () => {
       return outcome
     }
     const backAt = clock.now() + 10_000
-    for (let i = 0; i < 1_000; i++) void one.run(`status ${i}`, () => one.pace(write))
-    expect(await one.run('lost nodes', attempt('urgent'))).toEqual(DONE)
+    for (let i = 0; i < 1_000; i++) void one.run(of(`status ${i}`), () => one.pace(write))
+    expect(await one.run(of('lost nodes'), attempt('urgent'))).toEqual(DONE)
     await clock.pass(12_000)
     expect(outcomes.filter(({ done }) => !done)).toHaveLength(240)
     expect(outcomes.filter(({ done }) => done)).toHaveLength(1_000)
     expect(clock.waiting()).toBe(0)
   })
 
-  test('are not repeated if that would not help', async () => {
-    const { clock, one, attempt } = latest()
-    expect(await one.run('a', attempt('1', refuse('Forbidden', 'no')))).toMatchObject({ why: 'Forbidden' })
-    expect(clock.waiting()).toBe(0)
+  test.each(['Forbidden', 'Invalid', 'NotFound', 'AlreadyExists'] as const)(
+    'are repeated after %s, also across outages',
+    async (why) => {
+      const { clock, tried, one, attempt } = latest()
+      await one.run(of('a'), attempt('old', refuse(why, 'no')))
+      await one.run(of('a'), attempt('new', AWAY, refuse(why, 'no'), AWAY, DONE))
+      await clock.pass(60_000)
+      expect([tried, clock.waiting()]).toEqual([['old', 'new', 'new', 'new', 'new'], 0])
+    },
+  )
+
+  test.each([{ endsWith: ['NotFound'] as const }, { isWanted: () => false }])('end if they are not needed: %j', async (more) => {
+    const { clock, tried, one, attempt } = latest()
+    await one.run({ ...of('a'), ...more }, attempt('1', refuse('NotFound', 'no')))
+    await clock.pass(60_000)
+    expect([tried, clock.waiting()]).toEqual([['1'], 0])
   })
 
   test('are replaced by newer ones, also while they wait for another try', async () => {
     const { clock, tried, one, attempt } = latest()
-    await one.run('a', attempt('old', AWAY))
-    expect(await one.run('a', attempt('new'))).toEqual(DONE)
+    await one.run(of('a'), attempt('old', AWAY))
+    expect(await one.run(of('a'), attempt('new'))).toEqual(DONE)
     await clock.pass(60_000)
     expect(tried).toEqual(['old', 'new'])
   })
@@ -63,10 +77,10 @@ describe('writes of a state', () => {
     const { tried, one, attempt } = latest()
     const gate = Promise.withResolvers<Outcome>()
     const outcomes = [
-      one.run('a', attempt('1', gate.promise)),
-      one.run('a', attempt('2')),
-      one.run('a', attempt('3')),
-      one.run('b', attempt('other')),
+      one.run(of('a'), attempt('1', gate.promise)),
+      one.run(of('a'), attempt('2')),
+      one.run(of('a'), attempt('3')),
+      one.run(of('b'), attempt('other')),
     ]
     expect(await outcomes[3]).toEqual(DONE)
     expect(tried).toEqual(['1', 'other'])
@@ -77,16 +91,16 @@ describe('writes of a state', () => {
 
   test('that were replaced fail if their replacement does', async () => {
     const { one, attempt } = latest()
-    const outcomes = [one.run('a', attempt('1')), one.run('a', attempt('2')), one.run('a', attempt('3', AWAY))]
+    const outcomes = [one.run(of('a'), attempt('1')), one.run(of('a'), attempt('2')), one.run(of('a'), attempt('3', AWAY))]
     expect(await Promise.all(outcomes)).toEqual([DONE, AWAY, AWAY])
   })
 
   test('that come during another try are next', async () => {
     const { clock, tried, one, attempt } = latest()
     const gate = Promise.withResolvers<Outcome>()
-    await one.run('a', attempt('old', AWAY, gate.promise))
+    await one.run(of('a'), attempt('old', AWAY, gate.promise))
     await clock.pass(1_500)
-    const newer = one.run('a', attempt('new'))
+    const newer = one.run(of('a'), attempt('new'))
     expect(tried).toEqual(['old', 'old'])
     gate.resolve(AWAY)
     expect(await newer).toEqual(DONE)
@@ -96,9 +110,9 @@ describe('writes of a state', () => {
 
   test('end when the writer is closed', async () => {
     const { clock, tried, one, attempt } = latest()
-    await one.run('a', attempt('1', AWAY))
+    await one.run(of('a'), attempt('1', AWAY))
     one.close()
-    expect(await one.run('b', attempt('2'))).toMatchObject({ why: 'Unavailable' })
+    expect(await one.run(of('b'), attempt('2'))).toMatchObject({ why: 'Unavailable' })
     await clock.pass(60_000)
     expect(tried).toEqual(['1'])
   })

@@ -1,5 +1,5 @@
-import { refuse } from '@clarion/cluster'
-import type { Outcome } from '@clarion/core'
+import { isRefusal, type Refusals, refuse, type WantedWrite } from '@clarion/cluster'
+import type { EffectRefusal, Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
 import { type Spacing, waitAfter } from '../client/backoff.ts'
 import { MOST, Slots } from '../client/window.ts'
@@ -9,7 +9,16 @@ const PAUSE_AFTER_FAILURE_MS = 1_000
 
 type Attempt = () => Promise<Outcome>
 
+export interface Report extends WantedWrite {
+  /** The failures which show that the write is not needed. */
+  readonly endsWith?: readonly EffectRefusal[]
+  /** Asked before each repetition. */
+  readonly isWanted?: () => boolean
+}
+
 interface Entry {
+  report: Report
+  outages: number
   running: boolean
   next: { readonly attempt: Attempt; readonly result: PromiseWithResolvers<Outcome> } | undefined
   cancelRetry: () => void
@@ -17,34 +26,43 @@ interface Entry {
 
 /**
  * Writes of a state: only the last one of each object counts, and it is repeated until it is done. The caller gets the result of the first
- * try; if the server was unavailable, the write is tried again until a newer one replaces it.
+ * try; after an outage the write is repeated within seconds, and after any other failure at its turn among the `Refusals`.
  */
 export class Latest {
   readonly #clock: Clock
   readonly #random: () => number
+  readonly #refusals: Refusals
   readonly #entries = new Map<string, Entry>()
   readonly #slots = new Slots(() => MOST)
   #closed = false
 
-  constructor(clock: Clock, random: () => number) {
+  constructor(clock: Clock, random: () => number, refusals: Refusals) {
+    this.#refusals = refusals
     this.#clock = clock
     this.#random = random
   }
 
   /** Attempts of one object never run in parallel. One that is replaced before it begins gets the outcome of its replacement. */
-  run(object: string, attempt: Attempt): Promise<Outcome> {
-    const entry = this.#entries.get(object) ?? { running: false, next: undefined, cancelRetry: () => {} }
-    this.#entries.set(object, entry)
+  run(report: Report, attempt: Attempt): Promise<Outcome> {
+    const entry = this.#entries.get(report.object) ?? {
+      report,
+      outages: 0,
+      running: false,
+      next: undefined,
+      cancelRetry: () => {},
+    }
+    this.#entries.set(report.object, entry)
+    entry.report = report
     entry.cancelRetry()
     const result = entry.next?.result ?? Promise.withResolvers<Outcome>()
     entry.next = { attempt, result }
-    if (!entry.running) void this.#go(object, entry)
+    if (!entry.running) void this.#tryNewest(entry)
     return result.promise
   }
 
   /** Repeats a former write, unless a write of the object is under way: that one is newer. */
-  repeat(object: string, attempt: Attempt): void {
-    if (!this.#entries.has(object)) void this.run(object, attempt)
+  repeat(report: Report, attempt: Attempt): void {
+    if (!this.#entries.has(report.object)) void this.run(report, attempt)
   }
 
   /**
@@ -56,7 +74,8 @@ export class Latest {
       const runAndPause = async (): Promise<void> => {
         const outcome = await attempt()
         resolve(outcome)
-        if (mayHelp(outcome) && !this.#closed) await new Promise<void>((end) => this.#clock.after(PAUSE_AFTER_FAILURE_MS, end))
+        if (isServerAway(outcome) && !this.#closed)
+          await new Promise<void>((end) => this.#clock.after(PAUSE_AFTER_FAILURE_MS, end))
       }
       this.#slots.run(runAndPause).catch(reject)
     })
@@ -67,33 +86,37 @@ export class Latest {
     for (const { cancelRetry } of this.#entries.values()) cancelRetry()
   }
 
-  async #go(object: string, entry: Entry): Promise<void> {
+  async #tryNewest(entry: Entry): Promise<void> {
     entry.running = true
-    let last: { readonly attempt: Attempt; readonly outcome: Outcome } | undefined
     while (entry.next !== undefined) {
       const { attempt, result } = entry.next
       entry.next = undefined
       const outcome = this.#closed ? refuse('Unavailable', 'closed') : await attempt()
-      last = { attempt, outcome }
       result.resolve(outcome)
+      if (entry.next === undefined) this.#noteOutcome(entry, attempt, outcome)
     }
     entry.running = false
-    if (last !== undefined && mayHelp(last.outcome) && !this.#closed) this.#retry(object, entry, last.attempt, 1)
-    else this.#entries.delete(object)
   }
 
-  #retry(object: string, entry: Entry, attempt: Attempt, failures: number): void {
-    entry.cancelRetry = this.#clock.after(waitAfter(failures, AGAIN, this.#random), async () => {
-      entry.running = true
-      const outcome = await attempt()
-      entry.running = false
-      if (entry.next !== undefined) void this.#go(object, entry)
-      else if (mayHelp(outcome) && !this.#closed) this.#retry(object, entry, attempt, failures + 1)
-      else this.#entries.delete(object)
-    })
+  #noteOutcome(entry: Entry, attempt: Attempt, outcome: Outcome): void {
+    const { report } = entry
+    const again = () => {
+      if (entry.running) return // A newer write is under way, and its outcome counts.
+      if (report.isWanted?.() === false) this.#end(report)
+      else void this.run(report, attempt)
+    }
+    if (this.#closed || outcome.done || report.endsWith?.includes(outcome.why)) this.#end(report)
+    else if (!isServerAway(outcome)) this.#refusals.add(report, outcome, again)
+    else if (!this.#refusals.note(report, outcome, again))
+      entry.cancelRetry = this.#clock.after(waitAfter(++entry.outages, AGAIN, this.#random), again)
+  }
+
+  #end({ object }: Report): void {
+    this.#entries.delete(object)
+    this.#refusals.end(object)
   }
 }
 
-function mayHelp(outcome: Outcome): boolean {
-  return !outcome.done && outcome.why === 'Unavailable'
+function isServerAway(outcome: Outcome): boolean {
+  return !outcome.done && outcome.why === 'Unavailable' && !isRefusal(outcome)
 }

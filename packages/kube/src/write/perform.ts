@@ -30,10 +30,18 @@ import { holds, performClaim } from './claims.ts'
 import { writeConfigurationState } from './configuration-state.ts'
 import { listDormantPeers, writeKeptConfig } from './kept-configuration.ts'
 import { writeOperatorStatus } from './operator-status.ts'
+import type { Report } from './order.ts'
 import { known, type Performing, writeWithLease } from './performing.ts'
 
 /** Does one effect at the API server. The server's answer is known at once, before the watch reports it. */
 export async function perform(effect: Effect, on: Performing): Promise<Outcome> {
+  // A former leader drops its reports, because the next leader writes all of them anew.
+  const report = (object: string, more?: Partial<Report>): Report => ({
+    object,
+    effect: effect.do,
+    isWanted: () => on.mayWrite() === undefined,
+    ...more,
+  })
   switch (effect.do) {
     case 'claim-address':
     case 'join-claim':
@@ -55,17 +63,19 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
     case 'record-operator-event':
       return on.events.record(effect)
     case 'make-gossip-secret':
-      return createGossipSecret(effect, on)
+      return on.latest.run({ object: 'gossip Secret', effect: effect.do, endsWith: ['AlreadyExists'] }, () =>
+        createGossipSecret(effect, on),
+      )
     case 'keep-config':
-      return on.latest.run('kept configuration', () => writeKeptConfig(effect, on))
+      return on.latest.run(report('kept configuration'), () => writeKeptConfig(effect, on))
     case 'list-dormant-peers':
-      return on.latest.run('dormant peers', () => listDormantPeers(effect, on))
+      return on.latest.run(report('dormant peers'), () => listDormantPeers(effect, on))
     case 'write-l2-status':
     case 'delete-l2-status': {
       const { l2Statuses } = on
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.noteAnswering(effect.service, effect.do === 'write-l2-status')
-      return writeReport(`ServiceL2Status ${effect.service}`, on, (writeAgain) =>
+      return writeReport(report(`ServiceL2Status ${effect.service}`, { service: effect.service }), on, (writeAgain) =>
         on.latest.pace(() =>
           effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
         ),
@@ -75,25 +85,29 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
       const { l2Statuses, latest } = on
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.note(effect)
-      return latest.run('ServiceL2Status of former owners', () => l2Statuses.former.remove(latest))
+      return latest.run(report('ServiceL2Status of former owners'), () => l2Statuses.former.remove())
     }
     case 'write-bgp-status':
     case 'delete-bgp-status': {
       const { bgpStatuses } = on
       if (bgpStatuses === undefined) return refuse('Forbidden', 'only a speaker says what it routes')
-      return writeReport(`ServiceBGPStatus ${effect.service}`, on, (writeAgain) =>
+      return writeReport(report(`ServiceBGPStatus ${effect.service}`, { service: effect.service }), on, (writeAgain) =>
         on.latest.pace(() =>
           effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect),
         ),
       )
     }
     case 'write-pool-status':
-      return writeReport(`IPAddressPool ${effect.pool}`, on, (writeAgain) => writePoolStatus(effect, on, writeAgain))
+      return writeReport(report(`IPAddressPool ${effect.pool}`, { endsWith: ['NotFound'] }), on, (writeAgain) =>
+        writePoolStatus(effect, on, writeAgain),
+      )
     case 'write-reservation-status':
     case 'write-quota-status':
-      return on.latest.run(`${effect.do} ${effect.name}`, () => writeOperatorStatus(effect, on))
+      return on.latest.run(report(`${effect.do} ${effect.name}`, { endsWith: ['NotFound', 'Conflict'] }), () =>
+        writeOperatorStatus(effect, on),
+      )
     case 'write-configuration-state':
-      return writeReport(`ConfigurationState ${effect.name}`, on, (writeAgain) =>
+      return writeReport(report(`ConfigurationState ${effect.name}`), on, (writeAgain) =>
         writeConfigurationState(effect, on.states, writeAgain),
       )
   }
@@ -101,12 +115,12 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
 
 /** Writes a report of this program. The writer calls `writeAgain` when somebody has deleted or overwritten it. */
 function writeReport(
-  object: string,
+  report: Report,
   { latest }: Performing,
   write: (writeAgain: () => void) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const attempt = (): Promise<Outcome> => write(() => latest.repeat(object, attempt))
-  return latest.run(object, attempt)
+  const attempt = (): Promise<Outcome> => write(() => latest.repeat(report, attempt))
+  return latest.run(report, attempt)
 }
 
 async function writeStatus(effect: WriteStatus, on: Performing): Promise<Outcome> {
@@ -137,9 +151,7 @@ async function writePoolStatus(effect: WritePoolStatus, on: Performing, writeAga
   const path = `${pathOf('IPAddressPool', on.namespace)}/${effect.pool}/status`
   const answer = await writeWithLease({ method: 'PATCH', path, patch: 'merge', body: poolStatusPatch(effect) }, on)
   if (!answer.ok) return outcomeOf(answer)
-  on.poolRestorer.keep(effect.pool, answer.body, () => {
-    if (on.mayWrite() === undefined) writeAgain() // Otherwise the next leader has written.
-  })
+  on.poolRestorer.keep(effect.pool, answer.body, writeAgain)
   return DONE
 }
 

@@ -22,6 +22,7 @@ export class Restorer {
   readonly #reflector: Reflector
   readonly #repairs: Repairs
   readonly #report: (writer: string | undefined) => void
+  readonly #leads: () => boolean
   readonly #kept = new Map<string, Kept>()
   readonly #gone = new Set<string>()
   /** The last version of objects that did not look intact. It may be a step of our own writes, so it is judged again after the pause. */
@@ -29,8 +30,14 @@ export class Restorer {
   #isWatching = false
   #cancelRestore: (() => void) | undefined
 
-  /** `report` is called if somebody undoes each repair. */
-  constructor(follower: Follower, collection: Collection, report: (writer: string | undefined) => void = () => {}) {
+  /** `report` is called if somebody undoes each repair. A program that does not lead forgets a changed object, because its successor has written it. */
+  constructor(
+    follower: Follower,
+    collection: Collection,
+    report: (writer: string | undefined) => void = () => {},
+    leads = () => true,
+  ) {
+    this.#leads = leads
     this.#follower = follower
     this.#repairs = new Repairs(follower.clock)
     this.#report = report
@@ -101,6 +108,7 @@ export class Restorer {
   }
 
   #restore(name: string, writer: string | undefined): void {
+    if (!this.#leads()) this.forget(name)
     const kept = this.#kept.get(name)
     const repair = { object: name, content: '', again: () => this.#restore(name, writer), report: () => this.#report(writer) }
     if (kept === undefined || this.#repairs.holdsBack(repair)) return

@@ -1,8 +1,11 @@
+import { Refusals } from '@clarion/cluster'
 import type { WriteL2Status } from '@clarion/core'
 import { textAt } from '@clarion/kinds'
 import { expect, test } from '@jest/globals'
+import { virtualClock } from 'memberlist-ts'
 import type { ApiAnswer, ApiRequest } from '../client/client.ts'
-import { noAnswer } from '../client/failure.ts'
+import { answered, noAnswer } from '../client/failure.ts'
+import { Latest } from './order.ts'
 import { Owner } from './owner.ts'
 import { L2_STATUS, ServiceStatuses } from './service-statuses.ts'
 
@@ -13,6 +16,8 @@ const status: WriteL2Status = { do: 'write-l2-status', ...about, interfaces: ['e
 function server(losesAnswer = false) {
   const objects = new Set<string>()
   const writes: string[] = []
+  const clock = virtualClock()
+  const failing = new Map<string, ApiAnswer>()
   let isLost = losesAnswer
   let reads: Promise<unknown> = Promise.resolve()
   const client = {
@@ -24,6 +29,8 @@ function server(losesAnswer = false) {
         return { ok: true, body: { items: Array.from(objects, (name) => ({ metadata: { name } })) } }
       }
       writes.push(method === 'PATCH' ? JSON.stringify(body) : method)
+      const failure = failing.get(method)
+      if (failure !== undefined) return failure
       if (method === 'POST') {
         objects.add(textAt(body, 'metadata', 'name') ?? `l2-${objects.size}`)
         if (isLost) {
@@ -41,12 +48,15 @@ function server(losesAnswer = false) {
   return {
     objects,
     writes,
+    clock,
+    failing,
     statuses: new ServiceStatuses(L2_STATUS, {
       client,
       namespace: 'x',
       node: 'n1',
       instance: 'speaker-1',
       owner,
+      latest: new Latest(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} })),
       hash,
       restorer,
     }),
@@ -81,4 +91,24 @@ test('annotations change in place', async () => {
   writes.length = 0
   await statuses.write({ ...status, lastMove: 'MemberLost n2' })
   expect(writes).toEqual(['{"metadata":{"annotations":{"clarion.dev/unanswered":null,"clarion.dev/last-move":"MemberLost n2"}}}'])
+})
+
+test('a former status that may not be deleted holds up no new one, and goes when it may', async () => {
+  const { objects, statuses, failing, clock } = server()
+  objects.add('l2-old')
+  failing.set('DELETE', answered(403, {}, undefined))
+  expect(await statuses.write(status)).toEqual({ done: true })
+  failing.clear()
+  await clock.pass(2_000)
+  expect([objects.size, objects.has('l2-old')]).toEqual([1, false])
+})
+
+test('an annotation whose write had no answer is removed when it no longer holds', async () => {
+  const { writes, statuses, failing } = server()
+  await statuses.write(status)
+  failing.set('PATCH', noAnswer('Unreachable', 'the answer broke off'))
+  await statuses.write({ ...status, unanswered: 'a conflict' })
+  failing.clear()
+  await statuses.write(status)
+  expect(writes.at(-1)).toBe('{"metadata":{"annotations":{"clarion.dev/unanswered":null}}}')
 })

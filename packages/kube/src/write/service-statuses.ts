@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DONE, refuse } from '@clarion/cluster'
+import { DONE, isFromAdmission, refuse } from '@clarion/cluster'
 import type { Outcome, ServiceKey, WriteBgpStatus, WriteL2Status } from '@clarion/core'
 import {
   at,
@@ -14,7 +14,8 @@ import {
 } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
 import { outcomeOf, refusalOf } from '../client/failure.ts'
-import { FormerStatuses } from './former-statuses.ts'
+import { FormerStatuses, serviceOf } from './former-statuses.ts'
+import type { Latest } from './order.ts'
 import type { Owner } from './owner.ts'
 import type { Restorer } from './restorer.ts'
 
@@ -25,6 +26,7 @@ export interface StatusesOptions {
   /** A text that no other pod has: a new speaker may begin before the former one of its node has ended. */
   readonly instance: string
   readonly owner: Owner
+  readonly latest: Latest
   readonly restorer: Pick<Restorer, 'keep' | 'forget'>
   readonly hash: (text: string) => string
 }
@@ -49,7 +51,7 @@ interface AboutService {
 
 export interface StatusKind<Write> {
   readonly kind: 'ServiceL2Status' | 'ServiceBGPStatus'
-  readonly namePrefix: string
+  readonly namePrefix: 'l2' | 'bgp'
   readonly render: (effect: Write, place: Pick<StatusesOptions, 'namespace' | 'hash'> & { readonly name: string }) => PlainObject
 }
 
@@ -83,7 +85,8 @@ export class ServiceStatuses<Write extends AboutService> {
     this.former = new FormerStatuses({
       ...options,
       list: (labelSelector) => this.#list({ labelSelector }),
-      remove: (name) => this.#remove(name),
+      remove: (item, isLeft) =>
+        this.#removeLeft(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE))),
     })
   }
 
@@ -100,11 +103,20 @@ export class ServiceStatuses<Write extends AboutService> {
     const items = await this.#list(selectNode(this.#options.node, this.#options.hash))
     if ('done' in items) return items
     for (const item of items) {
-      const name = textAt(item, 'metadata', 'name')
-      const removed = name === undefined ? DONE : await this.#remove(name)
-      if (!removed.done) return removed
+      // A restarted container uses the same names, so by the time of a repetition the object may be ours.
+      const isOurs = (name: string) => this.#written.get(serviceOf(item))?.name === name
+      await this.#removeLeft(item, async (name) => (isOurs(name) ? DONE : this.#remove(name)))
     }
     return DONE
+  }
+
+  /** Each deletion of another process's object is repeated by itself, so that a refused one holds up no other write. */
+  async #removeLeft(item: unknown, remove: (name: string) => Promise<Outcome>): Promise<Outcome> {
+    const name = textAt(item, 'metadata', 'name')
+    if (name === undefined) return DONE
+    const { kind, namePrefix } = this.#kind
+    const report = { object: `left ${kind} ${name}`, effect: `delete-${namePrefix}-status`, service: serviceOf(item) } as const
+    return this.#options.latest.run(report, () => remove(name))
   }
 
   async #list(query: Readonly<Record<string, string>>): Promise<readonly unknown[] | Outcome> {
@@ -157,7 +169,8 @@ export class ServiceStatuses<Write extends AboutService> {
     const answer = await client.request({ method: 'POST', path: this.#path, body })
     if (!answer.ok) {
       const why = refusalOf(answer)
-      if (why !== 'Unavailable' && why !== 'AlreadyExists') return outcomeOf(answer)
+      const mayExist = why === 'AlreadyExists' || (why === 'Unavailable' && !isFromAdmission(answer.message))
+      if (!mayExist) return outcomeOf(answer)
       this.#written.set(effect.service, { name, annotations: undefined, status: undefined }) // the next write removes it first
       return refuse('Unavailable', answer.message)
     }
@@ -179,7 +192,11 @@ export class ServiceStatuses<Write extends AboutService> {
       patch: 'merge',
       body,
     })
-    if (!answer.ok) return outcomeOf(answer)
+    if (!answer.ok) {
+      // The patch may have been applied, so the next write must set or remove each of these annotations.
+      known.annotations = Object.fromEntries(Object.keys(body.metadata.annotations).map((name) => [name, null]))
+      return outcomeOf(answer)
+    }
     known.annotations = wanted
     return DONE
   }

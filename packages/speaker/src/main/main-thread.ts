@@ -3,7 +3,7 @@
  * be late without harm. The same in the program and in simulations.
  */
 
-import { type Change, type ObjectFault, staleKinds } from '@clarion/cluster'
+import { type Change, isRefusal, type ObjectFault, staleKinds } from '@clarion/cluster'
 import type { ConfigObjects, Effect, ServiceKey, Unanswered } from '@clarion/core'
 import { isBgpKind } from '@clarion/kinds'
 import { createConfigKeeper } from '@clarion/kube'
@@ -75,7 +75,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     const outcome = await cluster.perform(effect)
     if (outcome.done) return
     metrics.updateErrors.inc()
-    lasting.error('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
+    if (!isRefusal(outcome)) lasting.error('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
   const reportFaults = standingFaults<ObjectFault>(({ fault, where, message }) =>
     log.error('object refused', { fault, where, error: message }),
