@@ -41,6 +41,8 @@ async function compare(
     settings: { ...SETTINGS, ignoreExcludeLB },
   })
   for (const node of cluster.facts.nodes.values()) Object.assign(node, { unschedulable })
+  const session = { peer: 'tor', established: true, reason: 'Established', families: ['ipv4'], detail: '' }
+  Object.assign(cluster.facts, { sessions: new Map(NODES.map((node) => [node, [session]])) })
   const site = describeSite(cluster, decideCluster(cluster).config as Configuration, assumeBackends(cluster.facts))
   const asked: string[] = []
   const found = await compareNodes(site, cluster.facts.services.get('shop/web') as ServiceView, async (node) => {
