@@ -33,6 +33,12 @@ describe('endpoints', () => {
     expect(await get(port, '/other')).toEqual([404, ''])
   })
 
+  test('a program that needs a restart fails both probes', async () => {
+    const [readiness, liveness] = [() => [], () => ['WorkerSilent']]
+    const port = await keep(serveHealth('127.0.0.1', 0, readiness, systemClock, never, {}, liveness)).listening
+    for (const path of ['/healthz', '/readyz']) expect(await get(port, path)).toEqual([503, 'WorkerSilent\n'])
+  })
+
   test('pages of the program are made for each request, and read only', async () => {
     const pages = {
       '/state': (query: URLSearchParams) => ({ status: 200, body: { asked: query.get('for') } }),

@@ -83,8 +83,8 @@ function sendPage(response: ServerResponse, { status, body }: PageAnswer): void 
 }
 
 /**
- * `/healthz` answers while the event loop runs; `/readyz` names the reasons why it is not ready. `pages`, by path, are only for the
- * loopback address.
+ * `/healthz` names the reasons why the program needs a restart, and `/readyz` also those why it is not ready. `pages`, by path, are only
+ * for the loopback address.
  */
 export function serveHealth(
   host: string | undefined,
@@ -93,6 +93,7 @@ export function serveHealth(
   clock: Clock,
   onFault: (why: string) => void,
   pages: Readonly<Record<string, Page>> = {},
+  liveness: () => readonly string[] = () => [],
 ): HttpEndpoint {
   const handler: RequestListener = (request, response) => {
     const asked = request.method === 'GET' ? URL.parse(request.url ?? '', 'http://host') : null
@@ -107,7 +108,7 @@ export function serveHealth(
       return
     }
     const path = pathOf(request)
-    const missing = path === '/readyz' ? readiness() : []
+    const missing = path === '/readyz' ? [...liveness(), ...readiness()] : liveness()
     if (path !== '/healthz' && path !== '/readyz') response.writeHead(404).end()
     else
       response

@@ -1,0 +1,44 @@
+/** Notices a fast worker that hangs, so that the liveness probe fails and the kubelet restarts the speaker. */
+import type { Clock, Log } from '@clarion/program'
+
+/** The worker reports its counters every second, also without an API server. */
+const MOST_SILENT_MS = 60_000
+const CHECK_EVERY_MS = 5_000
+/** A later check shows that this thread did not run either. A restart would not help a paused or starved node, so that time does not count. */
+const MOST_LATE_MS = 1_000
+
+export interface WorkerLiveness {
+  /** Any message of the worker shows that it runs. */
+  noteMessage(): void
+  /** The reasons why the speaker is not live. */
+  faults(): readonly string[]
+  stop(): void
+}
+
+export function watchWorkerLiveness(clock: Clock, log: Log): WorkerLiveness {
+  let wasHeard = false
+  let silentMs = 0
+  let checkedAt = clock.now()
+
+  const check = (): void => {
+    const isOnTime = clock.now() - checkedAt <= CHECK_EVERY_MS + MOST_LATE_MS
+    if (!wasHeard && isOnTime) {
+      silentMs += CHECK_EVERY_MS
+      if (silentMs === MOST_SILENT_MS)
+        log.error('fast worker hangs: the liveness probe fails', { reason: 'WorkerSilent', silentMs })
+    }
+    wasHeard = false
+    checkedAt = clock.now()
+    cancel = clock.after(CHECK_EVERY_MS, check)
+  }
+  let cancel = clock.after(CHECK_EVERY_MS, check)
+
+  return {
+    noteMessage() {
+      wasHeard = true
+      silentMs = 0
+    },
+    faults: () => (silentMs >= MOST_SILENT_MS ? ['WorkerSilent'] : []),
+    stop: () => cancel(),
+  }
+}
