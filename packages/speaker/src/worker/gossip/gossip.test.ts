@@ -121,6 +121,18 @@ describe('the address of this host changes', () => {
     expect(reachable).toEqual([])
   })
 
+  test.each(['10.0.0.1', '10.0.0.51'])('gossip returns to the address of its flag; the pod has %s', async (pod) => {
+    const { gossip, has, joined, other, pass } = stage()
+    const b = await other('b', '10.0.0.2')
+    gossip.podAddress(ipOf(pod))
+    await joined('10.0.0.2')
+    for (const addresses of [['10.0.0.51', '10.0.0.1'], ['10.0.0.51'], ['10.0.0.51', '10.0.0.1']]) {
+      has(...addresses.map((address) => on('eth0', address)))
+      await pass(1_000)
+      expect(placeOf(b, 'a')).toBe(addresses.at(-1))
+    }
+  })
+
   test('it is gone: when the others take over this node lets go, and it comes back with the next address', async () => {
     const { has, joined, other, pass, reachable } = stage()
     const b = await other('b', '10.0.0.2')

@@ -152,9 +152,8 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
 
   /** The address under which the others should reach us; undefined: none. */
   const wanted = (): HostAddress | undefined => {
-    const podHere = here?.find(({ ip }) => ip === pod)
-    const still = here?.find(({ ip }) => ip === home?.ip)
-    return (isWildcard ? podHere : undefined) ?? still ?? podHere ?? successor(home, here ?? [])
+    const find = (address: string | undefined) => here?.find(({ ip }) => ip === address)
+    return find(bindAddress) ?? find(pod) ?? find(home?.ip) ?? successor(home, here ?? [])
   }
 
   const look = async () => {
