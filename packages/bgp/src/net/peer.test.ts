@@ -300,6 +300,7 @@ describe('dialling', () => {
     [false, { timers: { hold: 90_000, keepalive: 1_000, connect: 5_000 }, takeOver: true }, 1, []],
     [false, { password: 'new' }, 2, ['6/6']],
     [true, { password: 'new' }, 2, []],
+    [true, { bothFamilies: true }, 2, []],
     [true, { sourceAddress: ip('192.0.2.12') }, 2, ['6/6']],
   ])('graceful restart: %s; a change to %j', async (gracefulRestart, change, dials, sent) => {
     const { clock, peer, neighbor, notifications } = startPeer({ gracefulRestart })
@@ -307,5 +308,13 @@ describe('dialling', () => {
     peer.configure({ ...PEER, gracefulRestart, ...change })
     await clock.pass(10)
     expect([neighbor.dialledAt.length, notifications(), peer.status.state]).toEqual([dials, sent, 'Established'])
+  })
+
+  test('a session that drops a family ends with a Cease, despite graceful restart', async () => {
+    const { clock, peer, notifications } = startPeer({ gracefulRestart: true, bothFamilies: true })
+    await clock.pass(10)
+    peer.configure({ ...PEER, gracefulRestart: true, bothFamilies: false })
+    await clock.pass(10)
+    expect([notifications(), peer.status.state]).toEqual([['6/6'], 'Established'])
   })
 })

@@ -43,7 +43,6 @@ export class RouteTable {
   /** Replaces offers, and returns the routes that differ afterwards. */
   change(removed: ReadonlySet<Offer>, added: readonly Offer[]): readonly RouteChange[] {
     const addedAt = Map.groupBy(added, ({ prefix }) => prefix)
-    // Announcements come before withdrawals, so that an address has a route while its aggregation length changes.
     const touched = new Set([...addedAt.keys(), ...Array.from(removed, ({ prefix }) => prefix), ...this.#inherited])
     this.#inherited = []
     const shared = new Map<string, Route>()
