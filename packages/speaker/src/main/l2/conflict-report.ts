@@ -53,8 +53,7 @@ export function createConflictReport(options: ConflictReportOptions): ConflictRe
       }
       const { address, machine, policy } = message
       metrics.conflicts(observed.conflicts())
-      const services = having(address)
-      for (const service of services) changed(service)
+      for (const { key, ips } of facts.services.values()) if (ips.includes(address)) changed(key)
       if (machine === undefined) return log.info('address conflict over', { ip: address })
       const { mac, link, node: other } = machine
       log.warn('address conflict', { ip: address, mac, ...(other && { node: other }), interface: link, policy })
@@ -63,7 +62,7 @@ export function createConflictReport(options: ConflictReportOptions): ConflictRe
           ? `another machine (${mac}) answers for "${address}" on interface "${link}" of node "${node}"`
           : `node "${other}" (${mac}) answers for "${address}" beside node "${node}" on interface "${link}"`
       const sentence = `${what}: ${WHAT_FOLLOWS[policy]}`
-      for (const service of services) {
+      for (const service of having(address)) {
         const uid = facts.services.get(service)?.uid
         if (uid !== undefined)
           void perform({ do: 'record-event', service, uid, type: 'Warning', reason: 'addressConflict', message: sentence })

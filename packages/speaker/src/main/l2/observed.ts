@@ -64,8 +64,8 @@ export function createObserved(wallNow: () => number): Observed {
     const { address, owner } = change
     const known = owners.get(address)
     if (known !== undefined && known.owner === owner && known.standsInFor === change.standsInFor) {
-      const { since, because, member } = known
-      return void owners.set(address, { ...change, since, because, member })
+      const { since, because, member, before } = known
+      return void owners.set(address, { ...change, since, because, member, before })
     }
     const [there, gone] = owner === undefined ? [lost, owners] : [owners, lost]
     there.set(address, { ...change, since: wallNow() })

@@ -35,7 +35,7 @@ export interface Reporter {
   /** The reason why no node answers for it changed. */
   unanswered(service: ServiceKey): void
   /** The decisions changed: an address may be announced for other Services. */
-  decided(decisions: Iterable<AnnouncementDecision>): void
+  decided(decisions: readonly AnnouncementDecision[]): void
   /** Deletes this node's ServiceL2Status objects and reasons: it answers for nothing any more. */
   end(): Promise<void>
   other(message: Exclude<FromWorker, { type: 'owners' | 'answering' | 'left' }>): void
@@ -199,11 +199,17 @@ export function createReporter({
     void perform({ do: 'write-l2-status', service, node, interfaces, unanswered: why, lastMove: move })
   }
 
+  /** A node that stays the owner has a move only if its stand-in ends, or if it replaces a silent node on another LAN. */
+  const isMove = ({ address, owner, before, standsInFor, silentMs }: OwnerChange): boolean => {
+    if (owner !== before) return owner === node || before === node
+    return owner === node && (silentMs !== undefined || (standingIn.has(address) && standsInFor === undefined))
+  }
+
   metrics.announced(answeredFor)
   return {
     owners(changes) {
       for (const change of changes) {
-        if (change.owner === node || change.before === node) metrics.moved(change.because, change.silentMs)
+        if (isMove(change)) metrics.moved(change.because, change.silentMs)
         const isAnswered = change.owner === node && change.silent === undefined
         const stoodIn = standingIn.delete(change.address)
         if (isAnswered && change.standsInFor !== undefined) standingIn.add(change.address)
@@ -233,7 +239,7 @@ export function createReporter({
     unanswered: (service) => writeStatuses([service]),
     decided(those) {
       for (const decision of those) here.note(decision)
-      writeStatuses(settle())
+      writeStatuses(new Set([...settle(), ...those.map(({ service }) => service)]))
     },
     async end() {
       const services = [...statuses.keys()]

@@ -1,0 +1,45 @@
+import { expect, test } from '@jest/globals'
+import { ip } from '../../../../inet/src/testing/addresses.ts'
+import type { OwnerChange } from '../../protocol.ts'
+import { bgpStage } from '../testing/bgp-stage.ts'
+import { WHOLE } from '../testing/sample-facts.ts'
+
+const VIP = ip('192.0.2.40')
+
+function serving() {
+  const stage = bgpStage('unread')
+  stage.facts.config = { ...WHOLE, bgp: undefined }
+  stage.main.serve(undefined)
+  return stage
+}
+
+test.each<[string, Partial<OwnerChange>, Partial<OwnerChange>, number, string | undefined]>([
+  ['a new interface', {}, {}, 1, undefined],
+  ['a new interface after a takeover', { before: 'n2' }, {}, 1, 'Vacant n2'],
+  ['a takeover on a second LAN', {}, { silentMs: 300 }, 2, undefined],
+  ['the end of a stand-in', { standsInFor: 'n2' }, { member: 'n2' }, 2, 'Vacant n2'],
+])('the count of moves and the last move after %s', async (_, first, second, moves, lastMove) => {
+  const { main, web, effects, metrics } = serving()
+  const change = { address: VIP, service: web.key, owner: 'n1', because: 'Vacant', member: undefined } as const
+  main.receive({ type: 'owners', changes: [{ ...change, before: undefined, ...first }] })
+  main.receive({ type: 'owners', changes: [{ ...change, before: 'n1', ...second }] })
+  main.receive({ type: 'answering', addresses: new Map([[VIP, ['eth0', 'eth1']]]) })
+  expect(await metrics()).toMatch(new RegExp(`failover_moves_total.*Vacant.* ${moves}\n`))
+  expect(effects.at(-1)).toMatchObject({ do: 'write-l2-status', lastMove })
+})
+
+test.each(['services', 'endpoints'] as const)(
+  'a conflict is not reported after its end, although %s went first',
+  async (kind) => {
+    const { main, facts, web, effects, change, sent } = serving()
+    const reasonsAfter = async (machine?: { mac: string; link: string }) => {
+      main.receive({ type: 'conflict', address: VIP, machine, policy: 'yield' })
+      await sent(10)
+      return effects.findLast((effect) => effect.do === 'write-configuration-state')?.unanswered?.size
+    }
+    expect(await reasonsAfter({ mac: '02:00:00:00:00:99', link: 'eth0' })).toBe(1)
+    facts[kind].clear()
+    change({ kind: 'service', key: web.key })
+    expect(await reasonsAfter()).toBe(0)
+  },
+)
