@@ -59,7 +59,6 @@ export {
 export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
 export { nextEndOfWait } from './allocate/restore.ts'
 export { type Announcement, announce, interfacesOn, listWanted, type NotAnnounced, withCordons } from './announce/announce.ts'
-export { keepsServing } from './announce/announceable.ts'
 export { anybodyServes, isSameForElections, NETWORK_RESTART_MS } from './announce/candidates.ts'
 export { type Coverage, coverage, isLeftToOthers } from './announce/coverage.ts'
 export { elect, inElectionOrder } from './announce/elect.ts'

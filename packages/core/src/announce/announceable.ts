@@ -33,15 +33,3 @@ export function checkService(facts: AnnounceFacts, key: ServiceKey): Announceabl
   if (!anybodyServes(facts.endpoints.get(key) ?? [])) return { service: key, why: 'NoEndpoints' }
   return { service, first, pool }
 }
-
-/** A decision of either protocol. It has `why` if the Service is not announced. */
-interface Decided {
-  readonly why?: string
-  readonly ips?: readonly Ip[]
-}
-
-/** The pool of an announced address was deleted: the address is served until the controller has moved the Service. */
-export function keepsServing(before: Decided | undefined, now: Decided): boolean {
-  if (before === undefined || before.why !== undefined) return false
-  return now.why === 'IPNotAllowed' && now.ips?.join() === before.ips?.join()
-}

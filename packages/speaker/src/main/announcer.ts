@@ -28,6 +28,8 @@ export interface AnnouncerOptions {
 export interface AnnouncerHost {
   /** The last valid configuration, if there was one. */
   config(): Configuration | undefined
+  /** If the pool of a Service's IPs is gone: the last configuration that had it. */
+  configWithFormerPool(service: ServiceKey): Configuration | undefined
   /** Whether the present BGP objects have faults. */
   isBgpRefused(): boolean
   /** Writes the sessions into this speaker's ConfigurationState. */

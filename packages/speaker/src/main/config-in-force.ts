@@ -1,5 +1,6 @@
 /** The configuration in force. A refused one leaves the last valid one in force, and is reported in log, metrics and ConfigurationState. */
 import { isDeepStrictEqual } from 'node:util'
+import type { ClusterFacts } from '@clarion/cluster'
 import {
   type ConfigFault,
   type ConfigObjects,
@@ -16,11 +17,12 @@ import {
   type WriteConfigurationState,
 } from '@clarion/core'
 import { type Log, standingFaults } from '@clarion/program'
+import { FormerPools } from './former-pools.ts'
 import type { SpeakerMetrics } from './metrics.ts'
 
 interface ConfigContext {
   readonly node: string
-  readonly nodes: ReadonlyMap<string, NodeView>
+  readonly facts: Pick<ClusterFacts, 'nodes' | 'services'>
   /** Whether the speaker reads BGP objects. */
   readonly bgp: boolean
   readonly log: Log
@@ -40,6 +42,7 @@ interface ConfigVerdict {
 export interface ConfigInForce {
   /** undefined until a configuration is valid. One without pools is valid. */
   now(): Configuration | undefined
+  withFormerPool(service: ServiceKey): Configuration | undefined
   take(objects: ConfigObjects): ConfigVerdict
   isBgpRefused(): boolean
   /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
@@ -53,7 +56,9 @@ export interface ConfigInForce {
   reportGossipSecret(isMissing: boolean): void
 }
 
-export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
+export function createConfigInForce({ node, facts, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
+  const { nodes } = facts
+  const formerPools = new FormerPools(facts)
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
   let judgedLabels: NodeView['labels'] | undefined
@@ -88,6 +93,7 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
     const read = readConfig(bgp ? objects : { ...objects, bgp: undefined }, { nodes: labelled, node, before: config })
     bgpFaults = read.bgpFaults
     if ('faults' in read) return { faults: read.faults, warnings: [] }
+    if (config !== undefined) formerPools.noteChange(config, read.config)
     // Refused BGP objects without a valid predecessor leave BGP unknown, so routes from kept facts stay.
     config = read.config.bgp === NO_BGP ? { ...read.config, bgp: undefined } : read.config
     return { faults: [], warnings: read.warnings.filter(({ fault }) => !LEFT_TO_CONTROLLER.includes(fault)) }
@@ -110,6 +116,7 @@ export function createConfigInForce({ node, nodes, bgp, log, metrics, perform }:
 
   return {
     now: () => config,
+    withFormerPool: formerPools.configOf,
     take,
     isBgpRefused: () => bgpFaults.length > 0,
     hasOtherLabels(objects) {

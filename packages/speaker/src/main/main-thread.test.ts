@@ -137,6 +137,17 @@ test('facts are kept soon after a change, and each hour', async () => {
   expect(kept).toHaveLength(2)
 })
 
+test('a change just before an outage of the API server is kept soon after it', () => {
+  const { clock, main, now, kept, losePods } = stage()
+  main.serve(undefined)
+  losePods('Unavailable')
+  clock.advance(60_000)
+  expect(kept).toEqual([])
+  now.health = WELL
+  clock.advance(10_000)
+  expect(kept).toHaveLength(1)
+})
+
 test('begun with kept facts, it corrects them when the cluster answers', () => {
   const { main, sent } = stage()
   const entry = { service: 'x/old', candidates: ['n1'], rankedBy: GONE, interfaces: 'all' } as const

@@ -80,7 +80,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const reportFaults = standingFaults<ObjectFault>(({ fault, where, message }) =>
     log.error('object refused', { fault, where, error: message }),
   )
-  const config = createConfigInForce({ node, nodes: cluster.facts.nodes, bgp: hasBgp, log, metrics, perform })
+  const config = createConfigInForce({ node, facts: cluster.facts, bgp: hasBgp, log, metrics, perform })
   const keeper = createConfigKeeper(cluster, clock, () => look([{ kind: 'config' }]))
 
   /** A role without the BGP kinds does not stop layer 2. */
@@ -88,13 +88,14 @@ export function createMainThread(options: MainThreadOptions): MainThread {
 
   let cancelKeep = () => {}
   let keepsSoon = false
-  const keepIn = (ms: number) => {
+  const keepIn = (ms: number): void => {
     if (options.keep === undefined || keepsSoon) return
     keepsSoon = ms === KEEP_MS
     cancelKeep()
     cancelKeep = clock.after(ms, () => {
       keepsSoon = false
-      if (findStale().length === 0) options.keep?.({ ...l2.kept(), ...bgp?.kept() })
+      if (findStale().length > 0) return keepIn(KEEP_MS)
+      options.keep?.({ ...l2.kept(), ...bgp?.kept() })
       keepIn(KEEP_AGAIN_MS)
     })
   }
@@ -106,6 +107,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const healthReport = new HealthReport({ ...options, perform, writeState: (health) => config.reportNode({ health }) })
   const host: AnnouncerHost = {
     config: config.now,
+    configWithFormerPool: config.withFormerPool,
     isBgpRefused: config.isBgpRefused,
     reportSessions: config.reportSessions,
     reportSecretFaults: config.reportSecretFaults,

@@ -436,3 +436,12 @@ test('an unnumbered peer does not miss a family that no pool has', async () => {
   await stage.sent()
   expect(stage.conditions()).toEqual(['tor Established ipv4'])
 })
+
+test('a ServiceBGPStatus goes with the last dialled peer, and comes back with it', async () => {
+  const stage = await serving()
+  const last = () => stage.effects.findLast((effect) => effect.do.endsWith('-bgp-status'))?.do
+  stage.write({ peers: [peerObject('tor', { passwordSecret: { name: 'missing' } })] })
+  expect(last()).toBe('delete-bgp-status')
+  stage.write({})
+  expect(last()).toBe('write-bgp-status')
+})

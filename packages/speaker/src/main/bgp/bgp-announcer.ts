@@ -232,7 +232,9 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const waiting = this.#host.proxy.waitsFor()
     for (const key of keys) {
       const mayBegin = hasPeers && !waiting.has(key)
-      if (mayBegin || this.#routes.byService.has(key)) this.#routes.decide(facts, key, self)
+      if (!mayBegin && !this.#routes.byService.has(key)) continue
+      const former = this.#host.configWithFormerPool(key)
+      this.#routes.decide(former === undefined ? facts : { ...facts, config: withPeersOf(config, former) }, key, self)
     }
   }
 
@@ -246,7 +248,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     if (this.#config !== undefined && (this.#running.length > 0 || !peers.every(this.#waitsForProxy))) {
       const { services, changes } = this.#routes.takeChanges()
       this.#sendToWorker(changes, peers)
-      this.#serviceReports.update(services)
+      this.#serviceReports.update(services, this.#running.length > 0)
     }
     this.#report()
   }
@@ -297,3 +299,9 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     }
   }
 }
+
+/** A former configuration gives only pools and advertisements, because routes go to the present peers. */
+const withPeersOf = ({ bgp }: Configuration, former: Configuration): Configuration => ({
+  ...former,
+  bgp: bgp && { ...bgp, advertisements: former.bgp?.advertisements ?? [] },
+})

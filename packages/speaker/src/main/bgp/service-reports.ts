@@ -15,7 +15,8 @@ export interface ServiceReportsOptions {
 }
 
 export interface ServiceReports {
-  update(services: Iterable<ServiceKey>): void
+  /** A node that dials no peer has no objects. */
+  update(services: Iterable<ServiceKey>, isDialling: boolean): void
   /** Deletes the objects of this node. */
   end(): Promise<void>
 }
@@ -45,9 +46,9 @@ export function createServiceReports({ node, facts, routed, perform }: ServiceRe
   }
 
   return {
-    update(services) {
+    update(services, isDialling) {
       const wasWriting = isWriting
-      isWriting = facts.nodes.size * facts.services.size <= (wasWriting ? DELETE_ABOVE_PAIRS : WRITE_UP_TO_PAIRS)
+      isWriting = isDialling && facts.nodes.size * facts.services.size <= (wasWriting ? DELETE_ABOVE_PAIRS : WRITE_UP_TO_PAIRS)
       for (const service of isWriting === wasWriting ? services : [...written.keys(), ...routed.keys()]) void report(service)
     },
     async end() {

@@ -11,7 +11,7 @@ const NAMES = [...'abcdefgh']
 const SELECTING = advertisement({ name: 'edge', nodeSelectors: [selector({ edge: '' })], interfaces: ['eth1'] })
 const PREFERRING = advertisement({ preferences: [{ weight: 5, selector: selector({ fast: '' }) }], interfaces: ['eth0'] })
 
-function stage(names: readonly string[], advertisements: readonly AdvertisementView[]) {
+function stage(names: readonly string[], advertisements: readonly AdvertisementView[], isPoolGone = false) {
   const local = service({ name: 'local', ips: [ip('192.0.2.99')], onlyLocalEndpoints: true })
   const sample = sampleFacts({ services: [service(), local], advertisements })
   const [nodes, services] = [new Map(names.map((name) => [name, node(name)])), new Map(sample.services)]
@@ -19,7 +19,9 @@ function stage(names: readonly string[], advertisements: readonly AdvertisementV
   const counts = { ranked: 0 }
   const startDecider = () => {
     const decider = createDecider({
-      ...{ node: 'a', lbClass: undefined, ignoreExcludeLB: false, withoutGossip: true, config: () => sample.config },
+      ...{ node: 'a', lbClass: undefined, ignoreExcludeLB: false, withoutGossip: true },
+      config: () => (isPoolGone ? { pools: [], l2Advertisements: [], bgp: undefined } : sample.config),
+      configWithFormerPool: () => (isPoolGone ? sample.config : undefined),
       rank(name, address) {
         counts.ranked++
         return rank(name, address)
@@ -43,7 +45,7 @@ function stage(names: readonly string[], advertisements: readonly AdvertisementV
   return { decider, startDecider, changeNode, moveService, counts }
 }
 
-test('after any changes, the decisions and the table are those of a fresh election', () => {
+test.each([false, true])('after any changes, decisions and table are those of a fresh election; pool gone: %s', (isPoolGone) => {
   const change = fc.oneof(
     fc.constant(null),
     fc.record({ unschedulable: fc.boolean() }),
@@ -55,7 +57,7 @@ test('after any changes, the decisions and the table are those of a fresh electi
   const steps = fc.array(fc.oneof({ weight: 8, arbitrary: ofNode }, fc.nat(9)), { minLength: 20 })
   fc.assert(
     fc.property(fc.subarray([SELECTING, PREFERRING, advertisement({ name: 'all' })]), steps, (advertisements, all) => {
-      const { decider, startDecider, changeNode, moveService } = stage(NAMES, advertisements)
+      const { decider, startDecider, changeNode, moveService } = stage(NAMES, advertisements, isPoolGone)
       for (const step of all) {
         if (typeof step === 'number') moveService(step)
         else changeNode(...step)

@@ -9,7 +9,6 @@ import {
   announce,
   type Configuration,
   isSameForElections,
-  keepsServing,
   LiveTable,
   type NodeView,
   type NotAnnounced,
@@ -30,6 +29,7 @@ export interface DeciderOptions {
   readonly withoutGossip: boolean
   readonly rank: Rank
   readonly config: () => Configuration | undefined
+  readonly configWithFormerPool: (service: ServiceKey) => Configuration | undefined
 }
 
 export type AnnouncementDecision = Announcement | NotAnnounced
@@ -48,10 +48,11 @@ export interface Decider {
   table(): ReadonlyMap<Ip, TableEntry>
 }
 
-export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config }: DeciderOptions): Decider {
+export function createDecider(options: DeciderOptions): Decider {
+  const { node, lbClass, ignoreExcludeLB, withoutGossip, rank, config, configWithFormerPool } = options
   const decisions = new Map<ServiceKey, AnnouncementDecision>()
-  /** Services whose pool is gone. They keep their last decision. */
-  const frozen = new Set<ServiceKey>()
+  /** The configurations that have decided since all Services were last decided. Their selectors say which labels of nodes matter. */
+  const usedConfigs = new Set<Configuration>()
   const table = new LiveTable()
   /** The nodes as they were when all Services were last decided. */
   let decidedNodes: ReadonlyMap<string, NodeView> = new Map()
@@ -62,14 +63,9 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
   ): { now: AnnouncementDecision; before: AnnouncementDecision | undefined } | undefined => {
     const { services, endpoints, nodes } = facts
     const before = decisions.get(key)
-    const now = announce(
-      { services, endpoints, nodes, config: config() ?? NO_CONFIG, lbClass, ignoreExcludeLB, withoutGossip },
-      key,
-      rank,
-      before,
-    )
-    if (keepsServing(before, now)) return void frozen.add(key)
-    frozen.delete(key)
+    const used = configWithFormerPool(key) ?? config() ?? NO_CONFIG
+    usedConfigs.add(used)
+    const now = announce({ services, endpoints, nodes, config: used, lbClass, ignoreExcludeLB, withoutGossip }, key, rank, before)
     if ('why' in now && (now.why === 'ServiceDeleted' || now.why === 'NotLoadBalancer')) decisions.delete(key)
     else decisions.set(key, now)
     return before !== undefined && sameDecision(before, now) ? undefined : { now, before }
@@ -78,7 +74,7 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
   const applyCordons = ({ nodes }: ClusterFacts): Pass['decided'] => {
     const cordoned = new Set(nodes.values().flatMap(({ name, unschedulable }) => (unschedulable ? [name] : [])))
     return [...decisions].flatMap(([key, before]) => {
-      if ('why' in before || frozen.has(key)) return []
+      if ('why' in before) return []
       const now = withCordons(before, cordoned)
       decisions.set(key, now)
       return sameNames(before.lasting, now.lasting) ? [] : { now, before }
@@ -87,7 +83,7 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
 
   return {
     pass(facts, changes, isConfigNew) {
-      const { l2Advertisements } = config() ?? NO_CONFIG
+      const l2Advertisements = [...usedConfigs.add(config() ?? NO_CONFIG)].flatMap((used) => used.l2Advertisements)
       const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
       const matters = (name: string) =>
         !isSameForElections(uncordon(decidedNodes.get(name)), uncordon(facts.nodes.get(name)), l2Advertisements)
@@ -96,6 +92,7 @@ export function createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, r
       )
       const affectsAll = changes === undefined || isConfigNew || changedNodes.some(matters)
       if (affectsAll || hasOtherCordons) decidedNodes = new Map(facts.nodes)
+      if (affectsAll) usedConfigs.clear()
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
       const elected = [...keys].flatMap((key) => decide(facts, key) ?? [])
       const decided = hasOtherCordons ? [...elected, ...applyCordons(facts)] : elected

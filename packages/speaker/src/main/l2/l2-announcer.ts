@@ -50,8 +50,9 @@ const TOUCHES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'o
 export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2Announcer {
   const { node, ownAddresses, join, lbClass, ignoreExcludeLB, rank, cluster, clock, log, metrics, observed, send } = options
   const { facts } = cluster
-  const { config, perform } = host
-  const decider = createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip: ownAddresses === undefined, rank, config })
+  const { config, configWithFormerPool, perform } = host
+  const withoutGossip = ownAddresses === undefined
+  const decider = createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config, configWithFormerPool })
   const state = { serves: false, links: 0, joined: false, hasPod: false, otherKey: [] as readonly string[] }
 
   const reporter = createReporter({
@@ -82,7 +83,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     decisions: decider.decisions,
     configLoaded: () => config() !== undefined,
     isLeftToBgp(key, pool) {
-      const [service, inForce] = [facts.services.get(key), config()]
+      const [service, inForce] = [facts.services.get(key), configWithFormerPool(key) ?? config()]
       return service !== undefined && inForce !== undefined && coverage(service, pool, inForce)?.by === 'OnlyBGP'
     },
     observed,

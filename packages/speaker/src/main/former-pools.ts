@@ -1,0 +1,29 @@
+/**
+ * The Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long if a mass release is held.
+ * Meanwhile speakers decide about it with the last configuration that had its pool, and with the present pods and nodes.
+ */
+import { type Configuration, poolOfAll, type ServiceKey, type ServiceView, sameNames } from '@clarion/core'
+
+export class FormerPools {
+  readonly #facts: { readonly services: ReadonlyMap<ServiceKey, ServiceView> }
+  readonly #kept = new Map<ServiceKey, { readonly ips: ServiceView['ips']; readonly config: Configuration }>()
+
+  constructor(facts: { readonly services: ReadonlyMap<ServiceKey, ServiceView> }) {
+    this.#facts = facts
+  }
+
+  noteChange(before: Configuration, now: Configuration): void {
+    for (const [key, service] of this.#facts.services) {
+      if (service.ips.length === 0 || poolOfAll(service, now.pools)) this.#kept.delete(key)
+      else if (poolOfAll(service, before.pools)) this.#kept.set(key, { ips: service.ips, config: before })
+    }
+  }
+
+  /** undefined: the present configuration applies. A Service that has lost those IPs is forgotten. */
+  configOf = (key: ServiceKey): Configuration | undefined => {
+    const kept = this.#kept.get(key)
+    if (kept === undefined || sameNames(kept.ips, this.#facts.services.get(key)?.ips)) return kept?.config
+    this.#kept.delete(key)
+    return undefined
+  }
+}
