@@ -143,3 +143,13 @@ test('a scanner that marks silent addresses as deprecated uses none up, and star
   await release()
   expect([netbox.recordsOf(SECOND)[0]?.status, await site.create('next')]).toEqual(['active', [FIRST]])
 })
+
+test('a refused write is a conflict of its own pool only', async () => {
+  site.pool('lan', ['192.0.2.128/29'], TAGGED)
+  site.pool('other', ['192.0.2.136/29'], TAGGED)
+  netbox.trouble = 'no-delete'
+  await release()
+  await passDaysLater()
+  const { reservations } = site.sim.folder.facts
+  expect(['lan', 'other'].map((pool) => reservations.get(`netbox-${pool}`)?.netbox?.conflictCount)).toEqual([1, 0])
+})

@@ -6,6 +6,7 @@
 import { type ClusterFacts, indexedFacts } from '@clarion/cluster'
 import {
   exclusionNameOf,
+  joinSpans,
   NETBOX_REFRESH_MS,
   NETBOX_TAG,
   type NetBoxReport,
@@ -17,6 +18,8 @@ import {
   readConfig,
   rebuildAddressIndex,
   type Span,
+  spanOf,
+  spansWithin,
   spanText,
   subtractSpans,
 } from '@clarion/core'
@@ -163,7 +166,9 @@ async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, 
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
       result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also excludes ${lost} available addresses.`)
-    if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refused], otherClusters, pass)
+    const elsewhere = joinSpans(pools.flatMap((other) => (other === one ? [] : other.pool.ranges)))
+    const refusedHere = refused.filter(({ address }) => spansWithin(elsewhere, spanOf(address)).length === 0)
+    if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refusedHere], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)
   for (const [id, held] of otherClusters) {
