@@ -3,7 +3,7 @@ import { virtualClock } from 'memberlist-ts'
 import type { ApiAnswer, ApiRequest } from '../client/client.ts'
 import { answered } from '../client/failure.ts'
 import { ApiFacts } from './api-facts.ts'
-import { LookUps } from './look-ups.ts'
+import { LookUps, SliceLookUps } from './look-ups.ts'
 
 test('a Service is gone when the API server says so, not when a proxy without a server behind it does', async () => {
   const clock = virtualClock()
@@ -87,4 +87,21 @@ test('a restored server has an older form of the Service, which is no load balan
   store.end('1000')
   await lookUps.done()
   expect(facts.services.get('shop/a')?.isLoadBalancer).toBe(false)
+})
+
+test('a look-up of slices that fails after the end leaves no timer', async () => {
+  const clock = virtualClock()
+  const request = async () => {
+    slices.close()
+    return answered(503, {}, undefined)
+  }
+  const slices: SliceLookUps = new SliceLookUps({
+    client: { request },
+    clock,
+    relist() {},
+    store: () => ({ put() {}, duringLookUp: (look) => look() }),
+  })
+  slices.look('shop/web')
+  await clock.pass(10_000)
+  expect(clock.waiting()).toBe(0)
 })

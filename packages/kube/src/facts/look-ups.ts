@@ -91,6 +91,7 @@ export class SliceLookUps {
   readonly #wanted = new Set<ServiceKey>()
   #cancel: (() => void) | undefined
   #notBefore = 0
+  #isClosed = false
 
   constructor(options: SliceLookUpOptions) {
     this.#options = options
@@ -103,11 +104,11 @@ export class SliceLookUps {
 
   close(): void {
     this.#cancel?.()
-    this.#wanted.clear()
+    this.#isClosed = true
   }
 
   #schedule(): void {
-    if (this.#cancel !== undefined || this.#wanted.size === 0) return
+    if (this.#cancel !== undefined || this.#isClosed) return
     const { clock } = this.#options
     this.#cancel = clock.after(Math.max(GATHER, this.#notBefore - clock.now()), () => {
       this.#cancel = undefined

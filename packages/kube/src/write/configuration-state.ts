@@ -53,7 +53,6 @@ export async function writeConfigurationState(
     there = await client.request({ method: 'POST', path: objects, body })
   }
   if (!there.ok) return outcomeOf(there)
-  restorer.keep(effect.name, there.body, writeAgain, (object) => hasVerdict(object, effect.name))
   await adoptObject(path, there.body, options)
   const { apiVersion, kind } = { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState' }
   const applied = await client.request({
@@ -64,6 +63,7 @@ export async function writeConfigurationState(
     body: { apiVersion, kind, metadata: { name: effect.name, namespace }, status: { conditions: conditionsOf(wanted) } },
   })
   if (!applied.ok) return outcomeOf(applied)
+  restorer.keep(effect.name, applied.body, writeAgain, (object) => hasVerdict(object, effect.name))
   if (showsSum(applied.body)) return DONE
   const sum = sumOf(conditionsOf(applied.body))
   const written = await client.request({ method: 'PATCH', path: `${path}/status`, patch: 'merge', body: { status: sum } })

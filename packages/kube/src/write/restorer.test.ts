@@ -54,3 +54,25 @@ test('a status that somebody has overwritten is restored, and the steps of our o
   clock.advance(60_000)
   expect(restored).toEqual(['overwritten'])
 })
+
+test.each([
+  [true, ['undone']],
+  [false, []],
+])('a write that a restore of etcd has undone is repeated if the program leads: %s', async (leads, expected) => {
+  const clock = virtualClock()
+  const at = (name: string, version: number) => ({
+    metadata: { name, uid: name, resourceVersion: `${version}` },
+    status: version,
+  })
+  const items = [at('undone', 3), at('intact', 4), at('written-since', 5)]
+  const client: Follower['client'] = {
+    request: async () => ({ ok: true, body: { metadata: { resourceVersion: '1000' }, items } }),
+    watch: () => new Promise(() => {}),
+  }
+  const restorer = new Restorer({ clock, random: () => 0, client }, { path: '/reports', query: {} }, undefined, () => leads)
+  const restored: string[] = []
+  for (const kept of [at('undone', 9), at('intact', 4), at('written-since', 1_001)])
+    restorer.keep(kept.metadata.name, kept, () => restored.push(kept.metadata.name))
+  await clock.pass(60_000)
+  expect(restored).toEqual(expected)
+})

@@ -71,10 +71,14 @@ export class Restorer {
         listed = new Set()
         isRewound = rewound
       },
-      put: (object) => {
+      put: (object, listVersion) => {
         listed?.add(uidOf(object))
         const name = nameOf(object)
-        if (this.#kept.get(name)?.isIntact(object) !== false) return void this.#doubted.delete(name)
+        const kept = this.#kept.get(name)
+        // A list that should have our write, and has an older version, comes from a restored etcd.
+        const mustBeListed = kept !== undefined && listVersion !== undefined && (isRewound || !isNewer(kept.version, listVersion))
+        if (mustBeListed && isNewer(kept.version, versionOf(object))) this.#noteGone(name)
+        if (kept?.isIntact(object) !== false) return void this.#doubted.delete(name)
         this.#doubted.set(name, object)
         this.#restoreSoon()
       },
