@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { Changes, type Cluster, type ClusterFacts, DONE, Serial } from '@clarion/cluster'
 import type { Effect, Outcome } from '@clarion/core'
 import { type Clock, systemClock } from '@clarion/program/clock'
-import { messageOf } from '@clarion/program/error-of'
+import { messageOf, StartRefused } from '@clarion/program/error-of'
 import { FolderFacts } from './folder-facts.ts'
 import type { FolderLog, FolderOptions } from './folder-options.ts'
 import type { ManifestFilter } from './manifests/read-manifest.ts'
@@ -26,7 +26,7 @@ const WRITER = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))*)$/
  */
 export async function openFolder(options: FolderOptions): Promise<Cluster> {
   const { path: root, writer, onLog: log = () => {}, clock = systemClock, wallNow = Date.now } = options
-  if (!WRITER.test(writer)) throw new Error(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
+  if (!WRITER.test(writer)) throw new StartRefused(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
   const reading = readingOf(options)
   await mustBeDirectory(root)
   const own = join(root, STATE, writer)
@@ -45,9 +45,9 @@ export async function openFolder(options: FolderOptions): Promise<Cluster> {
 
 async function mustBeDirectory(path: string): Promise<void> {
   const stats = await stat(path).catch((error: unknown) => {
-    throw new Error(`${path} cannot be opened: ${messageOf(error)}`)
+    throw new StartRefused(`${path} cannot be opened: ${messageOf(error)}`)
   })
-  if (!stats.isDirectory()) throw new Error(`${path} is not a directory`)
+  if (!stats.isDirectory()) throw new StartRefused(`${path} is not a directory`)
 }
 
 /** Removes half-written files of a crash, and a speaker's statuses: they describe a running program, and this one announces nothing yet. */

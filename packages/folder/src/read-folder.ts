@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import type { ClusterFacts } from '@clarion/cluster'
 import { matches } from '@clarion/core'
 import { type ParsedYaml, type Plain, parseYaml, textAt } from '@clarion/kinds'
-import { messageOf } from '@clarion/program/error-of'
+import { messageOf, StartRefused } from '@clarion/program/error-of'
 import { decodeText } from '@clarion/program/text-of'
 import { LARGEST, readFileText } from './files.ts'
 import { FolderFacts } from './folder-facts.ts'
@@ -38,7 +38,7 @@ export function readingOf({ namespace, speakerSelector }: Pick<FolderOptions, 'n
   const hash = (text: string) => createHash('sha256').update(text).digest('hex')
   if (speakerSelector === undefined || speakerSelector === '') return { namespace, hash, isSpeaker: () => false }
   const selector = parseSelectorText(speakerSelector)
-  if ('fault' in selector) throw new Error(`label selector of the speakers: ${selector.message}`)
+  if ('fault' in selector) throw new StartRefused(`label selector of the speakers: ${selector.message}`)
   return { namespace, hash, isSpeaker: (labels) => matches(selector, labels) }
 }
 

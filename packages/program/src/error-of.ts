@@ -15,3 +15,13 @@ export function messageOf(error: unknown): string {
   if (Array.isArray(causes) && causes.length > 0) return causes.map(messageOf).join(', ')
   return typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : String(error)
 }
+
+/** A program cannot start with these flags or files. The message is one sentence for the operator. */
+export class StartRefused extends Error {}
+
+/** A refusal is one sentence, also one of the operating system about a file. Any other error is a bug, whose report needs the stack. */
+export function describeFatal(error: unknown): string {
+  if (typeof error !== 'object' || error === null) return String(error)
+  const isRefusal = error instanceof StartRefused || ('syscall' in error && 'path' in error)
+  return !isRefusal && 'stack' in error ? String(error.stack) : messageOf(error)
+}

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { link, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
-import { codeOf, isAbsence } from '@clarion/program/error-of'
+import { codeOf, isAbsence, StartRefused } from '@clarion/program/error-of'
 
 /** The right to write in a directory, held by one process at a time. */
 export interface Lock {
@@ -14,7 +14,7 @@ export interface Lock {
 }
 
 /** Another process writes there. The message is for the person who started the program. */
-export class LockedError extends Error {}
+export class LockedError extends StartRefused {}
 
 interface Holder {
   readonly host: string

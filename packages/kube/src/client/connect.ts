@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { systemClock } from '@clarion/program/clock'
-import { codeOf, isAbsence } from '@clarion/program/error-of'
+import { codeOf, isAbsence, StartRefused } from '@clarion/program/error-of'
 import { decodeText } from '@clarion/program/text-of'
 import { ApiClient } from './client.ts'
 import type { Connection } from './kubeconfig/connection.ts'
@@ -25,7 +25,7 @@ export interface ConnectOptions {
 }
 
 /** Nothing says where a cluster is, and the message has no remedy. */
-export class NoKubeconfig extends Error {}
+export class NoKubeconfig extends StartRefused {}
 
 /** A client for the API server that kubectl, or a pod, would use. Rejects with a sentence if there is none; sends no request yet. */
 export async function connectApi({ userAgent, isPatient, ...options }: ConnectOptions): Promise<ApiClient> {
@@ -58,7 +58,8 @@ export async function findConnection(options: ConnectionOptions): Promise<Connec
   const pod = await inCluster(env, now)
   if (pod !== undefined) return pod
   const other = interactive ? ofDistributions.find(existsSync) : undefined
-  if (other !== undefined) throw new Error(`there is no kubeconfig of yours, but one of the cluster: add --kubeconfig ${other}`)
+  if (other !== undefined)
+    throw new StartRefused(`there is no kubeconfig of yours, but one of the cluster: add --kubeconfig ${other}`)
   if (own === undefined) throw new NoKubeconfig('there is no kubeconfig, and this is not a pod')
   return fromFiles([own], options)
 }
@@ -83,7 +84,7 @@ async function readContext(paths: readonly string[], name: string | undefined): 
     paths.map(async (path) => {
       const bytes = await readFile(path).catch((error: unknown) => {
         if (isAbsence(error)) return undefined // some of several files may be missing
-        throw new Error(`the kubeconfig ${path} cannot be read: ${codeOf(error)}`)
+        throw new StartRefused(`the kubeconfig ${path} cannot be read: ${codeOf(error)}`)
       })
       return bytes === undefined ? [] : [{ path, folder: dirname(resolve(path)), text: decodeText(bytes) }]
     }),

@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../clock.ts'
+import { StartRefused } from '../error-of.ts'
 
 export interface KeyPair {
   /** PEM, both. */
@@ -30,7 +31,9 @@ export async function readKeyPair(folder: string): Promise<KeyPair> {
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
       throw new Error('the key belongs to another certificate')
   } catch (error) {
-    throw new Error(`tls.crt and tls.key are not a certificate with its key: ${error instanceof Error ? error.message : error}`)
+    throw new StartRefused(
+      `tls.crt and tls.key are not a certificate with its key: ${error instanceof Error ? error.message : error}`,
+    )
   }
   return { cert, key }
 }

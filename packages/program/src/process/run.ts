@@ -1,6 +1,7 @@
-/** How a program starts and ends: refusals print one sentence, SIGTERM and SIGINT stop it, a fault ends it with code 1. */
+/** How a program starts and ends: refusals print one sentence, SIGTERM and SIGINT stop it, a bug prints its stack. */
 
 import { systemClock } from '../clock.ts'
+import { describeFatal } from '../error-of.ts'
 import { collectWhenCalm, mainHeap } from './calm.ts'
 import type { ParsedValues } from './flags.ts'
 
@@ -21,7 +22,7 @@ export async function runProgram<V>(
     await run(parsed.values, parsed.warnings, stop.signal)
     process.exit(0)
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`)
+    process.stderr.write(`${describeFatal(error)}\n`)
     process.exit(1)
   }
 }

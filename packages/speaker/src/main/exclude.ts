@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { DEFAULT_EXCLUDE } from '@clarion/link/rules'
 import { decodeText } from '@clarion/program'
+import { StartRefused } from '@clarion/program/error-of'
 import { parseAllDocuments } from 'yaml'
 import * as z from 'zod'
 import { compileGoPattern } from '../go-pattern.ts'
@@ -25,7 +26,7 @@ export async function readExcluded(path: string): Promise<readonly string[]> {
   const found = patternsIn(decodeText(bytes), path)
   for (const pattern of found) {
     await compileGoPattern(pattern).catch(({ message }: Error) => {
-      throw new Error(`${path}: ${JSON.stringify(pattern)} is not a regular expression of Go: ${message}`)
+      throw new StartRefused(`${path}: ${JSON.stringify(pattern)} is not a regular expression of Go: ${message}`)
     })
   }
   return found
@@ -41,6 +42,6 @@ function patternsIn(text: string, path: string): readonly string[] {
     return patterns.parse(entries.findLast(([key]) => key.toLowerCase() === KEY.toLowerCase())?.[1])
   } catch (error) {
     const why = error instanceof z.ZodError ? `${KEY} must be a list of regular expressions` : String(error)
-    throw new Error(`${path}: ${why}`, { cause: error })
+    throw new StartRefused(`${path}: ${why}`, { cause: error })
   }
 }

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { parseDuration } from '@clarion/core'
 import { decodeText, type Log } from '@clarion/program'
+import { StartRefused } from '@clarion/program/error-of'
 import { type Config, lanConfig } from 'memberlist-ts'
 import * as z from 'zod'
 
@@ -48,7 +49,7 @@ export async function readGossipConfig(path: string, log: Log): Promise<Config |
   })
   if (bytes === undefined) return undefined
   const read = SETTINGS.loose().safeParse(parsed(decodeText(bytes), path))
-  if (!read.success) throw new Error(`${path}: ${z.prettifyError(read.error)}`)
+  if (!read.success) throw new StartRefused(`${path}: ${z.prettifyError(read.error)}`)
   const settings = Object.entries(read.data).filter(([key]) => key in SETTINGS.shape)
   const unknown = Object.keys(read.data).filter((key) => !(key in SETTINGS.shape))
   if (unknown.length > 0) log.warn('unknown gossip settings', { file: path, keys: unknown })
@@ -59,7 +60,7 @@ function parsed(text: string, path: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw new Error(`${path}: ${error instanceof Error ? error.message : error}`, { cause: error })
+    throw new StartRefused(`${path}: ${error instanceof Error ? error.message : error}`, { cause: error })
   }
 }
 

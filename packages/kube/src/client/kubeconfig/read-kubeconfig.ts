@@ -4,6 +4,7 @@
  */
 import { basename, resolve } from 'node:path'
 import { at, base64, isPlainObject, parseAs, parseYaml, stringMap, textAt } from '@clarion/kinds'
+import { StartRefused } from '@clarion/program/error-of'
 import * as z from 'zod'
 
 const cluster = z.object({
@@ -71,7 +72,7 @@ export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string 
   const all = files.map((file) => ({ ...file, config: configOf(file) }))
   const where = files.map(({ path }) => path).join(', ')
   const name = wanted ?? all.map(({ config }) => textAt(config, 'current-context')).find(Boolean)
-  if (name === undefined) throw new Error(`${where} has no current-context`)
+  if (name === undefined) throw new StartRefused(`${where} has no current-context`)
 
   const find = <S extends z.ZodType>(kind: 'context' | 'cluster' | 'user', key: string, schema: S) => {
     for (const { config, path, folder } of all) {
@@ -79,10 +80,10 @@ export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string 
       const entry = Array.isArray(list) ? list.find((one: unknown) => textAt(one, 'name') === key) : undefined
       if (entry === undefined) continue
       const read = parseAs(schema, whatIsSet(at(entry, kind)))
-      if ('invalid' in read) throw new Error(`${path}: ${kind} ${JSON.stringify(key)}: ${read.invalid}`)
+      if ('invalid' in read) throw new StartRefused(`${path}: ${kind} ${JSON.stringify(key)}: ${read.invalid}`)
       return { entry: read.object, folder }
     }
-    throw new Error(`${where} has no ${kind} ${JSON.stringify(key)}`)
+    throw new StartRefused(`${where} has no ${kind} ${JSON.stringify(key)}`)
   }
   const { entry: chosen } = find('context', name, context)
   const home = find('cluster', chosen.cluster, cluster)
@@ -103,10 +104,11 @@ export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string 
 
 function configOf({ path, text }: KubeconfigFile): unknown {
   const parsed = parseYaml(text)
-  if ('problems' in parsed) throw new Error(`${path}:${parsed.problems[0]?.line}: is not YAML: ${parsed.problems[0]?.message}`)
+  if ('problems' in parsed)
+    throw new StartRefused(`${path}:${parsed.problems[0]?.line}: is not YAML: ${parsed.problems[0]?.message}`)
   const { line, value, broken } = parsed.objects[0] ?? { line: 1, value: {} }
-  if (broken !== undefined) throw new Error(`${path}:${line}: ${broken}`)
-  if (!isPlainObject(value)) throw new Error(`${path} is not a kubeconfig`)
+  if (broken !== undefined) throw new StartRefused(`${path}:${line}: ${broken}`)
+  if (!isPlainObject(value)) throw new StartRefused(`${path} is not a kubeconfig`)
   return value
 }
 
