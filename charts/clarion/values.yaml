@@ -203,6 +203,7 @@ controller:
   # One of `all`, `debug`, `info`, `warn`, `error` and `none`.
   logLevel: info
   # `enabled` serves the webhooks, `disabled` does not, and `onlywebhook` serves them but assigns no IPs.
+  # After a change from `disabled`, delete the old controller pod that leads: a new pod gets its certificate, and becomes ready, only when it leads.
   webhookMode: enabled
   # Only in Clarion. Keep each Service's IP in its annotation `status.clarion.dev/backup`, for backup tools. With `false` it is not read either.
   backupAnnotation: true

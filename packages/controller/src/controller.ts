@@ -1,12 +1,13 @@
 /** The controller: the cluster's facts in, addresses out. Only wiring. */
 import { createHash, randomBytes } from 'node:crypto'
+import { aborted as whenAborted } from 'node:util'
 import { isRefusal, staleKinds } from '@clarion/cluster'
-import { type Configuration, type Effect, isLeftToOthers, readConfig, readUnanswered } from '@clarion/core'
+import { type Effect, isLeftToOthers, readUnanswered } from '@clarion/core'
 import { createLog, lastingLog, namespaceOr, openMetrics, serveHealth, systemClock, VERSION } from '@clarion/program'
+import { StartRefused } from '@clarion/program/error-of'
 import { type Allocator, startAllocator } from './allocation/allocator.ts'
 import { connectCluster } from './cluster.ts'
-import { networksIn } from './configuration/in-force.ts'
-import { type ConfigKeeping, startConfigKeeping } from './configuration/keeping.ts'
+import { ConfigInForce, networksIn } from './configuration/in-force.ts'
 import type { ControllerFlags } from './flags.ts'
 import { makeGossipSecret } from './gossip-secret.ts'
 import { startMarking } from './marking/start-marking.ts'
@@ -31,9 +32,10 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   const { cluster, leader, review, settled, trouble, client, wallNow } = await connectCluster(flags, namespace, log)
   const leads = () => leader?.leads() !== false
   const mode = flags['webhook-mode']
-  if (client === undefined && mode === 'onlywebhook') throw new Error('a folder has no webhooks: --webhook-mode onlywebhook')
+  if (client === undefined && mode === 'onlywebhook')
+    throw new StartRefused('a folder has no webhooks: --webhook-mode onlywebhook')
   const marksPods = flags['mark-pods-of-lost-nodes']
-  if (client === undefined && marksPods) throw new Error('a folder has no pods to mark: --mark-pods-of-lost-nodes')
+  if (client === undefined && marksPods) throw new StartRefused('a folder has no pods to mark: --mark-pods-of-lost-nodes')
   const perform = async (effect: Effect) => {
     const outcome = await cluster.perform(effect)
     if (!outcome.done && !isRefusal(outcome))
@@ -43,7 +45,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   const refused = new RefusedWrites(cluster, systemClock)
   let allocator: Allocator | undefined
   let announced: AnnouncedConditions | undefined
-  let keeping: ConfigKeeping | undefined
+  let config: ConfigInForce | undefined
   let started = mode === 'onlywebhook'
   let synced = false
   const webhooks =
@@ -84,7 +86,12 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
     if (allocator !== undefined) metrics.count(allocator.index)
     if (announced !== undefined) metrics.notAdvertised(announced.uncovered())
     metrics.notAnnounced(announced?.silent())
-    metrics.decisions(leads() ? [...(allocator?.decisions().values() ?? [])] : [])
+    const unwritten = [...refused.reasons().keys()].filter((key) => {
+      const view = cluster.facts.services.get(key)
+      return view?.isLoadBalancer === true && view.ips.length === 0
+    })
+    if (allocator !== undefined && leads()) metrics.decisions(allocator.decisions(), new Set(unwritten))
+    else metrics.decisions(new Map(), new Set())
     metrics.stale([...staleKinds(cluster).map(({ kind }) => kind), ...(marking?.staleKinds() ?? [])])
     return metrics.registry.metrics()
   }
@@ -96,8 +103,8 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   const secret = { name: flags['ml-secret-name'], deployment: flags.deployment || undefined, bytes: () => randomBytes(16) }
   const stopMaking = secret.name === '' ? () => {} : makeGossipSecret({ ...secret, cluster, clock: systemClock, log })
   const poolStatus = createPoolStatus(systemClock, leads, (effect) => void perform(effect))
-  const aborted = new Promise<void>((resolve) => stop.addEventListener('abort', () => resolve(), { once: true }))
-  await Promise.race([cluster.synced, aborted])
+  const aborted = whenAborted(stop, cluster) // It also sees a signal that came during the start.
+  const copy = await Promise.race([cluster.synced.then(cluster.keptConfig), aborted.then(() => undefined)])
   synced = !stop.aborted
   leader?.onChange(() => webhooks?.look())
   if (synced && mode === 'onlywebhook') {
@@ -132,53 +139,31 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
         log[alone ? 'info' : 'debug']('no node answers', { event: 'notAnnounced', service, reason, error, remedy })
       },
     })
-    let inForce: Configuration | undefined
-    const kept = await cluster.keptConfig?.()
-    if (kept !== undefined && 'unread' in kept) log.warn('kept configuration not read', { op: 'startup', error: kept.unread })
-    keeping = startConfigKeeping({
-      cluster,
-      clock: systemClock,
-      leads,
-      former: kept !== undefined && 'objects' in kept ? kept.objects : undefined,
-      perform: (effect) => void perform(effect),
-      onChange(kept) {
-        report.kept(kept)
-        const read = readConfig(kept.objects, { ...networksIn(cluster.facts), before: inForce })
-        if ('faults' in read) return
-        inForce = read.config
-        announced?.use(inForce)
-      },
+    if (copy !== undefined && 'unread' in copy) log.warn('kept configuration not read', { op: 'startup', error: copy.unread })
+    config = new ConfigInForce({ cluster, clock: systemClock, lead: leader, copy, perform, isLeftToOthers: lacksSpeakers })
+    config.onAnnouncing((kept, inForce) => {
+      report.kept(kept)
+      if (inForce !== undefined) announced?.use(inForce)
     })
-    cluster.onChange((changes) => {
-      announced?.changed(changes)
-      keeping?.changed(changes)
-    })
+    cluster.onChange(announced.changed)
     leader?.onChange((now) => {
       log.info(now ? 'leading' : 'standing by', { op: 'leaderElection' })
       report.leads(now)
       if (!now) return
       announced?.lead()
-      keeping?.lead()
     })
     allocator = startAllocator({
       ...shares,
       wallNow,
+      config,
       hash: (text) => createHash('sha256').update(text).digest('hex'),
       releaseDelayMs: flags['release-delay-seconds'] * 1_000,
       lead: leader,
       report: {
         ...report,
-        config(verdict) {
-          const warnings = verdict.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !lacksSpeakers())
-          report.config({ ...verdict, warnings })
-        },
         decided(key, decision) {
           report.decided(key, decision)
           announced?.decided(key)
-        },
-        releaseBlocked(blocked) {
-          report.releaseBlocked(blocked)
-          keeping?.releaseBlocked(blocked !== undefined)
         },
       },
     })
@@ -191,7 +176,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
   const left = webhooks?.leave() // the one that began first
   allocator?.stop()
   announced?.stop()
-  keeping?.stop()
+  config?.stop()
   refused.stop()
   marking?.stop()
   stopMaking()

@@ -9,10 +9,9 @@ export {
   type Allocator,
   type AllocatorOptions,
   type AllocatorReport,
-  type LeaderView,
   startAllocator,
 } from './allocation/allocator.ts'
-export type { ConfigVerdict } from './configuration/in-force.ts'
+export { ConfigInForce } from './configuration/in-force.ts'
 export { type ControllerMetrics, controllerMetrics } from './metrics.ts'
 export { createPoolStatus } from './status/pool-status.ts'
 export { createReport } from './status/report.ts'

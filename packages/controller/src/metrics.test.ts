@@ -36,9 +36,12 @@ test('a controller that does not lead any more counts no Services', async () => 
   const { decisions, registry } = controllerMetrics('test')
   const ip = parseIp('192.0.2.1')
   const counted = async () => /^metallb_allocator_services_allocated_total (\d+)$/m.exec(await registry.metrics())?.[1]
-  decisions([{ decision: 'Kept', ips: ip === undefined ? [] : [ip], pool: 'lan', additional: undefined }])
+  decisions(
+    new Map([['shop/web', { decision: 'Kept', ips: ip === undefined ? [] : [ip], pool: 'lan', additional: undefined }]]),
+    new Set(),
+  )
   expect(await counted()).toBe('1')
-  decisions([])
+  decisions(new Map(), new Set())
   expect(await counted()).toBe('0')
 })
 
@@ -63,4 +66,11 @@ test('only pools that follow NetBox have its series, and each stale one names it
     '{pool="new",reason="NoPassYet"}',
     '{pool="old",reason="PassOverdue"}',
   ])
+})
+
+test('a Service whose writes are refused is pending, and only for that reason', async () => {
+  const { decisions, registry } = controllerMetrics('test')
+  const before = { decision: 'Refused', pool: undefined, lost: undefined, refusal: { why: 'NoPools' }, ips: [] } as const
+  decisions(new Map([['shop/old', before]]), new Set(['shop/old', 'shop/new']))
+  expect((await registry.metrics()).match(/(?<=^clarion_services_pending).*/gm)).toEqual(['{reason="WriteRefused"} 2'])
 })

@@ -8,6 +8,7 @@ import {
   type Pool,
   planAddresses,
   poolCounters,
+  type ServiceKey,
   whyNetBoxStale,
 } from '@clarion/core'
 import { type CommonMetrics, commonMetrics } from '@clarion/program'
@@ -16,8 +17,8 @@ import { Counter, Gauge } from 'prom-client'
 export interface ControllerMetrics extends CommonMetrics {
   /** Reads the counters of all pools. */
   count(index: AddressIndex): void
-  /** Counts Services with an address, and those without one by reason. */
-  decisions(all: readonly Decision[]): void
+  /** Counts Services with an address, and those without one by reason. The `unwritten` have none because their writes are refused. */
+  decisions(last: ReadonlyMap<ServiceKey, Decision>, unwritten: ReadonlySet<ServiceKey>): void
   /** Services with an address that nothing announces, by reason. */
   notAdvertised(byReason: Readonly<Record<string, number>>): void
   /** Services that a speaker should announce, and none reports; undefined while the reports are not known. */
@@ -123,9 +124,11 @@ export function controllerMetrics(version: string): ControllerMetrics {
       registers,
     }),
     webhookCertificate: (notAfter) => certificateEnd.set(notAfter / 1_000),
-    decisions(all) {
+    decisions(last, unwritten) {
+      const all = [...last].flatMap(([key, decision]) => (unwritten.has(key) ? [] : decision))
       services.set(all.filter((decision) => 'ips' in decision && decision.ips.length > 0).length)
       pending.reset()
+      if (unwritten.size > 0) pending.set({ reason: 'WriteRefused' }, unwritten.size)
       for (const [reason, count] of pendingByReason(all)) pending.set({ reason }, count)
     },
     notAnnounced(count) {

@@ -19,7 +19,8 @@ import {
 } from '@clarion/core'
 import { atDate, type Clock } from '@clarion/program'
 import { createBackoff, createLimiter } from '../backoff.ts'
-import { type ConfigVerdict, createConfigInForce } from '../configuration/in-force.ts'
+import type { ConfigInForce, ConfigVerdict } from '../configuration/in-force.ts'
+import type { LeaderView } from '../leader/leader.ts'
 import { createClaimCompletion } from './complete-claims.ts'
 import { createEffectRunner } from './effect-runner.ts'
 import { followChanges } from './follow-changes.ts'
@@ -34,6 +35,7 @@ const WRITES_IN_FLIGHT = 16
 
 export interface AllocatorOptions {
   readonly cluster: Cluster
+  readonly config: ConfigInForce
   readonly lbClass: string | undefined
   readonly clock: Clock
   /** Milliseconds since the epoch. */
@@ -46,12 +48,6 @@ export interface AllocatorOptions {
   /** Decides whether this controller may write; without it, it may. */
   readonly lead?: LeaderView | undefined
   readonly report: AllocatorReport
-}
-
-/** Several controllers read; one of them plans and writes. */
-export interface LeaderView {
-  leads(): boolean
-  onChange(listener: (leads: boolean) => void): () => void
 }
 
 /** The callbacks of the loop. */
@@ -77,7 +73,7 @@ export interface Allocator {
 
 /** Must be called when the cluster is synced. */
 export function startAllocator(options: AllocatorOptions): Allocator {
-  const { cluster, lbClass, clock, wallNow, random, hash, releaseDelayMs, lead, report } = options
+  const { cluster, config, lbClass, clock, wallNow, random, hash, releaseDelayMs, lead, report } = options
   const { facts, refusals } = cluster
   const index = new AddressIndex(lbClass)
   const decisions = new Decisions(report.decided)
@@ -100,7 +96,7 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   const markAll = () => mark(allKeys(facts))
   // The repetition of a refused write may hang at a webhook, so no other work waits for it.
   const atRest = () => planning.isIdleExcept((key) => refusals?.has(addressesOf(key)) === true)
-  const guard = createReleaseGuard({ facts, index, lbClass, clock, hash, releaseDelayMs, report, changed: markAll })
+  const guard = createReleaseGuard({ facts, config, index, lbClass, clock, hash, releaseDelayMs, report, changed: markAll })
   const foreign = createForeignWrites({ index, lbClass, clock, report, changed: markAll })
   const runner = createEffectRunner({
     cluster,
@@ -140,18 +136,16 @@ export function startAllocator(options: AllocatorOptions): Allocator {
     mark([...keys, ...unjudged])
   }
 
-  const config = createConfigInForce({
-    facts,
-    report: report.config,
-    changed: (taken) => {
-      const isFirst = index.pools === undefined
-      const concerned = index.usePools(taken)
-      reserving.changed()
-      resting.poolsChanged()
-      report.counted(index)
-      markJudged(isFirst ? allKeys(facts) : concerned)
-    },
-  })
+  const useConfig = (verdict: ConfigVerdict) => {
+    report.config(verdict)
+    if (verdict.taken === undefined) return
+    const isFirst = index.pools === undefined
+    const concerned = index.usePools(verdict.taken)
+    reserving.changed()
+    resting.poolsChanged()
+    report.counted(index)
+    markJudged(isFirst ? allKeys(facts) : concerned)
+  }
 
   const counted = () => {
     report.counted(index)
@@ -238,10 +232,10 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   }
   reserving.take('quotas')
   reserving.take('reservations')
-  config.take()
+  config.onVerdict(useConfig)
   if (index.pools === undefined) markAll() // the configuration was refused, and waiting Services get that reason
   report.faults(facts.faults)
-  const parts = { config, guard, foreign, reserving, completion, backoff }
+  const parts = { guard, foreign, reserving, completion, backoff }
   cluster.onChange(followChanges({ cluster, index, leads, report, mark, markAll, markJudged, ...parts }))
   lead?.onChange((now) => {
     if (!now) return

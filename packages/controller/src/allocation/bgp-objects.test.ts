@@ -3,6 +3,7 @@ import type { BgpObjects, Effect, WriteConfigurationState } from '@clarion/core'
 import { createLog } from '@clarion/program'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
+import { ConfigInForce } from '../configuration/in-force.ts'
 import { controllerMetrics } from '../metrics.ts'
 import { createReport } from '../status/report.ts'
 import { fakeCluster, poolsOf, service } from '../testing/fake-cluster.ts'
@@ -50,6 +51,7 @@ async function stage() {
     },
   })
   const allocator = startAllocator({
+    config: new ConfigInForce({ cluster, clock }),
     cluster,
     lbClass: undefined,
     clock,

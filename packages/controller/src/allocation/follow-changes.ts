@@ -2,7 +2,6 @@
 import type { Change, Cluster, ObjectFault } from '@clarion/cluster'
 import type { AddressIndex, ServiceKey } from '@clarion/core'
 import type { createBackoff } from '../backoff.ts'
-import type { createConfigInForce } from '../configuration/in-force.ts'
 import type { createClaimCompletion } from './complete-claims.ts'
 import type { createReleaseGuard } from './mass-release.ts'
 import type { createForeignWrites } from './other-allocator.ts'
@@ -11,7 +10,6 @@ import type { createReserving } from './reserving.ts'
 interface AllocatorParts {
   readonly cluster: Cluster
   readonly index: AddressIndex
-  readonly config: ReturnType<typeof createConfigInForce>
   readonly guard: ReturnType<typeof createReleaseGuard>
   readonly foreign: ReturnType<typeof createForeignWrites>
   readonly reserving: ReturnType<typeof createReserving>
@@ -26,13 +24,12 @@ interface AllocatorParts {
 }
 
 export function followChanges(parts: AllocatorParts): (changes: readonly Change[]) => void {
-  const { cluster, index, config, guard, foreign, reserving, completion, backoff } = parts
+  const { cluster, index, guard, foreign, reserving, completion, backoff } = parts
   const { report, leads, mark, markAll, markJudged } = parts
   const { facts } = cluster
 
   const note = (change: Change): void => {
-    if (change.kind === 'config') config.take()
-    else if (change.kind === 'confirmed-release') guard.judge()
+    if (change.kind === 'confirmed-release') guard.judge()
     else if (change.kind === 'reservations' || change.kind === 'quotas') {
       reserving.take(change.kind)
       report.counted(index)
@@ -76,15 +73,6 @@ export function followChanges(parts: AllocatorParts): (changes: readonly Change[
     return ips.some((ip) => !index.concerned(ip).has(change.key))
   }
 
-  /** A Service moves none, unless externalIPs concern it, or it has or had a cluster IP in a pool. */
-  const movesNetworks = (change: Change): boolean => {
-    if (change.kind !== 'service') return change.kind === 'node' || change.kind === 'service-cidrs'
-    if (config.concernsExternalIps(change.key)) return true
-    const view = facts.services.get(change.key)
-    if (view === undefined) return index.pools?.usesClusterAddresses === true
-    return view.clusterIps?.some((ip) => index.poolAt(ip) !== undefined) === true
-  }
-
   return (changes) => {
     let mustJudge = false
     for (const change of changes) {
@@ -93,6 +81,5 @@ export function followChanges(parts: AllocatorParts): (changes: readonly Change[
     }
     planNamespaces(changes)
     if (mustJudge) guard.judge()
-    if (changes.some(movesNetworks)) config.noteNetworks()
   }
 }

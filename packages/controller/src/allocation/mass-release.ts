@@ -11,6 +11,7 @@ import {
   type ServiceKey,
 } from '@clarion/core'
 import type { Clock } from '@clarion/program'
+import type { ConfigInForce } from '../configuration/in-force.ts'
 
 export interface GuardReport {
   /** The number of Services in a blocked release; 0: there is none any more. */
@@ -19,6 +20,7 @@ export interface GuardReport {
 
 export interface ReleaseGuardOptions {
   readonly facts: Pick<ClusterFacts, 'services' | 'confirmedRelease'>
+  readonly config: Pick<ConfigInForce, 'noteHeldRelease'>
   readonly index: AddressIndex
   readonly lbClass: string | undefined
   readonly clock: Clock
@@ -41,7 +43,7 @@ export interface ReleaseGuard {
 }
 
 export function createReleaseGuard(options: ReleaseGuardOptions): ReleaseGuard {
-  const { facts, index, lbClass, clock, hash, releaseDelayMs: delayMs, report, changed } = options
+  const { facts, config, index, lbClass, clock, hash, releaseDelayMs: delayMs, report, changed } = options
   let guard = NOTHING_BLOCKED
   let cancel = () => {}
   let cancelRecount: (() => void) | undefined
@@ -60,7 +62,10 @@ export function createReleaseGuard(options: ReleaseGuardOptions): ReleaseGuard {
       cancel()
       const until = Math.min(...[...guard.waiting.values()].map((one) => one.until))
       cancel = guard.waiting.size === 0 ? () => {} : clock.after(Math.max(0, until - clock.now()), release.judge)
-      if (guard.blocked?.token !== before) report.releaseBlocked(guard.blocked)
+      if (guard.blocked?.token !== before) {
+        report.releaseBlocked(guard.blocked)
+        config.noteHeldRelease(guard.blocked !== undefined)
+      }
       if (guard.blocked?.token !== before || [...guard.waiting.keys()].join() !== waited) changed()
     },
     noteService(key) {

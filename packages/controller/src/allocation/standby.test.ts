@@ -5,6 +5,7 @@ import type { Effect, Outcome } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
+import { ConfigInForce } from '../configuration/in-force.ts'
 import { claim, fakeCluster, poolsOf, service } from '../testing/fake-cluster.ts'
 import { startAllocator } from './allocator.ts'
 
@@ -16,6 +17,7 @@ async function stage(leadsAtFirst: boolean) {
   let leads = leadsAtFirst
   let listener: (leads: boolean) => void = () => {}
   const allocator = startAllocator({
+    config: new ConfigInForce({ cluster, clock }),
     cluster,
     lbClass: undefined,
     clock,

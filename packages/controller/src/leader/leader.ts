@@ -43,6 +43,9 @@ export interface Leader {
   stop(settled: () => Promise<boolean>): Promise<void>
 }
 
+/** Several controllers read; one of them plans and writes. */
+export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
+
 export function startLeader({ requestLease, me, clock, random, times = LEAD_TIMES, seen = () => {} }: LeaderOptions): Leader {
   let lead: Lead = startLead(me, times, clock.now(), false)
   const listeners = new Set<(leads: boolean) => void>()

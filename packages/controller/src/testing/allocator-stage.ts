@@ -2,9 +2,10 @@
 
 import { DONE } from '@clarion/cluster'
 import type { Effect, Outcome } from '@clarion/core'
+import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { type Allocator, startAllocator } from '../allocation/allocator.ts'
-import type { ConfigVerdict } from '../configuration/in-force.ts'
+import { ConfigInForce, type ConfigVerdict } from '../configuration/in-force.ts'
 import { claim, type FakeCluster, fakeCluster, service } from './fake-cluster.ts'
 
 export interface Stage {
@@ -28,6 +29,7 @@ export function stage(pools: readonly string[], prepare: (cluster: FakeCluster) 
   const timers: (() => void)[] = []
   const rest = () => new Promise<void>((resolve) => setImmediate(resolve))
   const allocator = startAllocator({
+    config: new ConfigInForce({ cluster, clock: virtualClock() }),
     cluster,
     lbClass: undefined,
     wallNow: () => 0,

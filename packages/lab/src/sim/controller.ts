@@ -2,7 +2,14 @@
 
 import { createHash } from 'node:crypto'
 import type { Cluster } from '@clarion/cluster'
-import { type ControllerMetrics, controllerMetrics, createPoolStatus, createReport, startAllocator } from '@clarion/controller'
+import {
+  ConfigInForce,
+  type ControllerMetrics,
+  controllerMetrics,
+  createPoolStatus,
+  createReport,
+  startAllocator,
+} from '@clarion/controller'
 import type { Decision, Effect, ServiceKey } from '@clarion/core'
 import { type Log, VERSION } from '@clarion/program'
 import type { Leash } from './leash.ts'
@@ -39,7 +46,8 @@ export function startController({ cluster, lbClass, clock, random, log }: Contro
     poolStatus,
     perform: (effect) => void perform(effect),
   })
-  const allocator = startAllocator({ cluster, lbClass, clock, wallNow: clock.now, random, hash, report })
+  const config = new ConfigInForce({ cluster, clock })
+  const allocator = startAllocator({ cluster, config, lbClass, clock, wallNow: clock.now, random, hash, report })
   return {
     decisions: allocator.decisions,
     stop() {

@@ -5,7 +5,7 @@ import { virtualClock } from 'memberlist-ts'
 import { bgpObjects, peerObject } from '../../../core/src/config/testing/objects.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { fakeCluster, poolsOf, service } from '../testing/fake-cluster.ts'
-import { startConfigKeeping } from './keeping.ts'
+import { ConfigInForce } from './in-force.ts'
 
 const AD = {
   name: 'all',
@@ -21,7 +21,10 @@ const MISSING: ClusterHealth = {
   emptied: [],
 }
 
-async function stage(config: ConfigObjects, { former, health = WELL }: { former?: ConfigObjects; health?: ClusterHealth } = {}) {
+async function stage(
+  config: ConfigObjects,
+  { former, health = WELL, isUnread = false }: { isUnread?: boolean; former?: ConfigObjects; health?: ClusterHealth } = {},
+) {
   const cluster = fakeCluster([])
   cluster.facts.services.set('shop/web', service('web', { ips: [ip('192.0.2.1')], allocatedFromPool: 'p0' }))
   cluster.facts.config = config
@@ -29,18 +32,35 @@ async function stage(config: ConfigObjects, { former, health = WELL }: { former?
   const written: ConfigObjects[] = []
   const listed: (readonly string[])[] = []
   const told: KeptConfig[] = []
-  const now = { leads: true, health }
-  const keeping = startConfigKeeping({
-    cluster: { ...cluster, facts: cluster.facts, health: () => now.health },
+  const now = { leads: true, health, isUnread, isLeftToOthers: false, onLead(_: boolean) {} }
+  const keptConfig = async () => (now.isUnread ? { unread: 'away' } : { objects: former })
+  const keeping = new ConfigInForce({
+    cluster: { ...cluster, facts: cluster.facts, health: () => now.health, keptConfig },
     clock,
-    leads: () => now.leads,
-    former,
+    lead: {
+      leads: () => now.leads,
+      onChange(listener) {
+        now.onLead = listener
+        return () => {}
+      },
+    },
+    copy: await keptConfig(),
+    isLeftToOthers: () => now.isLeftToOthers,
     perform: (effect) => (effect.do === 'keep-config' ? written.push(effect.objects) : listed.push(effect.peers)),
-    onChange: (kept) => told.push(kept),
+  })
+  const inForce = { peers: [] as string[], warnings: [] as string[] }
+  keeping.onAnnouncing((kept, config) => {
+    told.push(kept)
+    inForce.peers = config?.bgp?.peers.map(({ name }) => name) ?? []
+  })
+  keeping.onVerdict(({ warnings }) => {
+    inForce.warnings = warnings.map(({ fault }) => fault)
   })
   await clock.pass(2_000)
   return {
     keeping,
+    cluster,
+    inForce,
     clock,
     written,
     listed,
@@ -49,15 +69,15 @@ async function stage(config: ConfigObjects, { former, health = WELL }: { former?
     async become(next: ConfigObjects, health = now.health) {
       cluster.facts.config = next
       now.health = health
-      keeping.changed([{ kind: 'config' }])
+      cluster.tell({ kind: 'config' })
       await clock.pass(2_000)
     },
   }
 }
 
 test('the configuration in force is written once', async () => {
-  const { keeping, clock, written, become } = await stage(OLD)
-  keeping.changed([{ kind: 'health' }])
+  const { cluster, clock, written, become } = await stage(OLD)
+  cluster.tell({ kind: 'health' })
   await clock.pass(2_000)
   expect(written).toEqual([OLD])
   await become(NEW)
@@ -75,10 +95,10 @@ test.each([
 
 test('during a blocked release the written one stays', async () => {
   const { keeping, clock, written, become } = await stage(OLD)
-  keeping.releaseBlocked(true)
+  keeping.noteHeldRelease(true)
   await become(NEW)
   expect(written).toEqual([OLD])
-  keeping.releaseBlocked(false)
+  keeping.noteHeldRelease(false)
   await clock.pass(2_000)
   expect(written).toEqual([OLD, NEW])
 })
@@ -115,12 +135,12 @@ test('started after the last one was deleted: forgotten, as by a controller that
 })
 
 test('a standby writes nothing; a new leader writes again', async () => {
-  const { keeping, clock, written, now, become } = await stage(OLD)
+  const { clock, written, now, become } = await stage(OLD)
   now.leads = false
   await become(NEW)
   expect(written).toEqual([OLD])
   now.leads = true
-  keeping.lead()
+  now.onLead(true)
   await clock.pass(2_000)
   expect(written).toEqual([OLD, NEW])
 })
@@ -131,4 +151,59 @@ test('the peers are listed once, when they are known; refused BGP objects are no
   await become({ ...OLD, bgp })
   await become({ ...NEW, bgp: bgpObjects({ peers: [peerObject('wrong', { myASN: 0 })] }) })
   expect([listed, written.at(-1)]).toEqual([[['tor']], { ...NEW, bgp }])
+})
+
+const ROUTED = { ...OLD, bgp: bgpObjects({ peers: [peerObject('tor')] }) }
+const MISTYPED = { ...OLD, bgp: bgpObjects({ peers: [peerObject('tor', { bfdProfile: 'none' })] }) }
+
+test('a new leader keeps the last valid BGP objects that it saw as a standby', async () => {
+  const { clock, written, now, become } = await stage(OLD)
+  now.leads = false
+  await become(ROUTED)
+  await become(MISTYPED)
+  now.leads = true
+  now.onLead(true)
+  await clock.pass(2_000)
+  expect(written).toEqual([OLD, ROUTED])
+})
+
+test.each([false, true])('a start during a BGP fault goes on with the copy (unreadable at first: %s)', async (isUnread) => {
+  const { clock, written, now, inForce } = await stage(MISTYPED, { former: ROUTED, isUnread })
+  now.isUnread = false
+  await clock.pass(15_000)
+  expect([inForce.peers, written]).toEqual([['tor'], [ROUTED]])
+})
+
+test('a valid configuration replaces a copy that cannot be read', async () => {
+  const { clock, written } = await stage(ROUTED, { isUnread: true })
+  expect([written, clock.waiting()]).toEqual([[ROUTED], 0])
+})
+
+test('a label of a node ends a BGP fault', async () => {
+  const { cluster, clock, written, inForce, become } = await stage(OLD)
+  const label = (name: string, ...keys: string[]) => {
+    const well = { networkUnavailable: false, notReady: false, outOfService: false, unschedulable: false }
+    cluster.facts.nodes.set(name, { ...well, name, labels: new Map(keys.map((key) => [key, 'yes'])) })
+    cluster.tell({ kind: 'node', name })
+  }
+  const peers = ['a', 'b'].map((name, i) =>
+    peerObject(name, { myASN: 64_600 + i, peerAddress: '192.0.2.254', nodeSelectors: [{ matchLabels: { [name]: 'yes' } }] }),
+  )
+  label('n1', 'a', 'b')
+  await become({ ...OLD, bgp: bgpObjects({ peers }) })
+  expect(written.at(-1)?.bgp).toBeUndefined()
+  label('n1', 'a')
+  label('n2', 'b')
+  await clock.pass(2_000)
+  expect([inForce.peers, written.at(-1)?.bgp?.peers]).toEqual([['a', 'b'], peers])
+})
+
+test('a pool without advertisement is warned of as long as there are speakers', async () => {
+  const { cluster, now, inForce } = await stage({ ...none, bgp: bgpObjects({}) })
+  const warnings = [true, false].map((isLeftToOthers) => {
+    now.isLeftToOthers = isLeftToOthers
+    cluster.tell({ kind: 'speakers' })
+    return inForce.warnings
+  })
+  expect(warnings).toEqual([[], ['PoolNotAdvertised']])
 })

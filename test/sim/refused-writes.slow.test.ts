@@ -1,0 +1,62 @@
+/** The controller's allocator and a speaker's statuses at an API server in memory, whose policy refuses the writes for two teams. */
+import { CONTROLLER_KINDS } from '@clarion/kinds'
+import { type ApiClient, type ApiRequest, openApiCluster, toJson } from '@clarion/kube'
+import { startController } from '@clarion/lab/sim/controller'
+import { dice } from '@clarion/lab/sim/dice'
+import { leash } from '@clarion/lab/sim/leash'
+import { simLog } from '@clarion/lab/sim/log'
+import { expect, test } from '@jest/globals'
+import { virtualClock } from 'memberlist-ts'
+import { answered } from '../../packages/kube/src/client/failure.ts'
+import { simApiServer } from './api-server.ts'
+
+test.each([
+  ['controller', 'addressclaims'],
+  ['speaker-n1', 'servicel2statuses'],
+])(
+  '5,000 refused Services cost %s one request a second, and hold up no other team',
+  async (writer, plural) => {
+    const [clock, random] = [virtualClock(), dice(1)]
+    const server = simApiServer(clock, random)
+    server.calm()
+    server.edit('ipaddresspools', 'x/web', () => ({
+      metadata: { name: 'web', namespace: 'x' },
+      spec: { addresses: ['198.18.0.0/16'] },
+    }))
+    let [refused, requests] = [/team-[ab]/, 0]
+    const request = async (asked: ApiRequest) => {
+      requests++
+      const isRefused = asked.path.includes(plural) && refused.test(toJson(asked.body ?? {}))
+      return isRefused
+        ? answered(422, { message: "ValidatingAdmissionPolicy 'teams' denied request" }, undefined)
+        : server.client.request(asked)
+    }
+    const client = { ...server.client, request } as ApiClient
+    const isController = writer === 'controller'
+    const cluster = openApiCluster({ client, kinds: isController ? CONTROLLER_KINDS : [], writer, namespace: 'x', clock, random })
+    await clock.pass(1_000)
+    if (isController)
+      startController({ cluster, lbClass: undefined, clock: leash(clock), random, log: simLog(writer, clock.now, () => {}) })
+    const add = (namespace: string, name: string) => {
+      const service = `${namespace}/${name}`
+      const spec = { type: 'LoadBalancer', clusterIP: '10.0.0.1', ports: [{ protocol: 'TCP', port: 80 }] }
+      if (isController) server.edit('services', service, () => ({ metadata: { name, namespace }, spec }))
+      else void cluster.perform({ do: 'write-l2-status', service, node: 'n1', interfaces: ['eth0'] })
+    }
+    for (let i = 0; i < 5_000; i++) add(i < 4_950 ? 'team-a' : 'team-b', `s${i}`)
+    await clock.pass(30_000)
+    requests = 0
+    await clock.pass(100_000)
+    expect(requests).toBe(100)
+
+    add('team-c', 'new')
+    await clock.pass(200)
+    expect(server.all(plural)).toHaveLength(1)
+    refused = /team-a/
+    await clock.pass(4_000)
+    expect(server.all(plural)).toHaveLength(51)
+    expect(requests).toBeLessThan(600)
+    await cluster.close()
+  },
+  60_000,
+)
