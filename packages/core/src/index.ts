@@ -102,7 +102,7 @@ export {
   type ShownConditions,
   shownCondition,
 } from './conditions.ts'
-export { asksToTakeOver, BGP_ANNOTATIONS } from './config/bgp/annotations.ts'
+export { asksToTakeOver, BGP_ANNOTATIONS, RESTART_SECONDS } from './config/bgp/annotations.ts'
 export {
   type BfdProfileView,
   type BgpAdvertisementView,

@@ -1,3 +1,4 @@
+import { RESTART_SECONDS } from '@clarion/core'
 import { cidrLast, ipFromInt, parseCidr } from '@clarion/inet'
 import * as z from 'zod'
 
@@ -13,9 +14,11 @@ export interface Conversion {
 export interface Converted {
   readonly apiVersion: 'metallb.io/v1beta1' | 'metallb.io/v1beta2'
   readonly kind: 'IPAddressPool' | 'L2Advertisement' | 'BGPAdvertisement' | 'BGPPeer' | 'BFDProfile' | 'Community'
-  readonly metadata: { readonly name: string; readonly namespace: string }
+  readonly metadata: { readonly name: string; readonly namespace: string; readonly annotations?: Annotations }
   readonly spec: Spec
 }
+
+type Annotations = Readonly<Record<string, string>>
 
 /** Undefined fields are left out of the result. */
 export type Spec = Readonly<Record<string, unknown>>
@@ -67,6 +70,7 @@ export interface Wish {
 /** An object of the result, without its namespace. */
 export interface Draft extends Pick<Converted, 'kind' | 'spec'> {
   readonly name: string
+  readonly annotations?: Annotations
 }
 
 export type Refused = Omit<ConversionRefusal, 'object'>
@@ -98,11 +102,27 @@ export const LISTENS: Refused = {
 /** Names inside of an object can have characters that the name of an object cannot. */
 export const toObjectName = (name: string): string => name.toLowerCase().replace(/[^a-z0-9.-]+/g, '-')
 
+/** The CRDs of other load balancers default to it too, so each export has it. */
+const USUAL_RESTART_SECONDS = 120
+
+/** Names the fields that have a value, but neither an equivalent nor an effect on who gets which IP. */
+export function noteLeftOut(object: string, fields: Spec): readonly Read[] {
+  const names = Object.keys(fields).filter((name) => [fields[name]].flat().some(Boolean))
+  return names.length === 0 ? [] : [{ note: `${object}: these settings are left out: ${names.join(', ')}` }]
+}
+
 /** A password is never printed: the peer names a Secret, which the operator creates. */
-export function draftPeer(name: string, spec: Spec, secret: string | undefined): readonly Read[] {
-  if (secret === undefined) return [{ kind: 'BGPPeer', name, spec }]
+export function draftPeer(name: string, spec: Spec, secret: string | undefined, restartSeconds?: number): readonly Read[] {
+  const hasOwnTime = Boolean(spec.enableGracefulRestart && restartSeconds) && restartSeconds !== USUAL_RESTART_SECONDS
+  const peer: Draft = {
+    kind: 'BGPPeer',
+    name,
+    spec,
+    ...(hasOwnTime && { annotations: { [RESTART_SECONDS]: `${restartSeconds}` } }),
+  }
+  if (secret === undefined) return [peer]
   const note = `BGPPeer/${name} needs the Secret ${secret} in its namespace, of type kubernetes.io/basic-auth with the key password`
-  return [{ kind: 'BGPPeer', name, spec: { ...spec, passwordSecret: { name: secret } } }, { note }]
+  return [{ ...peer, spec: { ...spec, passwordSecret: { name: secret } } }, { note }]
 }
 
 /** Why an object has an unknown form: the field, never its value. */

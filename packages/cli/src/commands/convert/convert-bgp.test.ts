@@ -91,6 +91,20 @@ BGPAdvertisement/far: {ipAddressPools: [far]}`),
     )
   })
 
+  test('the restart time is kept, and settings without an equivalent are named', () => {
+    const tuned = its(
+      'BgpPeer',
+      'tor',
+      `conf: {peerAs: 64501, neighborAddress: 192.0.2.1}, ebgpMultihop: {enabled: true, multihopTtl: 3},
+      gracefulRestart: {enabled: true, restartTime: 30, deferralTime: 9, helperOnly: false}, timers: {config: {minimumAdvertisementInterval: '5'}}`,
+    )
+    const { text, refused } = converted(tuned, its('BgpConf', 'default', 'as: 64500, routerId: 192.0.2.9, families: []'))
+    expect([refused, text.match(/(?<=left out: |restart-seconds: ).*/g)]).toEqual([
+      [],
+      ['deferralTime, multihopTtl, minimumAdvertisementInterval', 'routerId', '"30"'],
+    ])
+  })
+
   test.each([
     ['as: 64500, listenPort: 17900, policy: filters', ['ListeningPort', 'RoutingPolicy']],
     ['as: 64500, asPerRack: {a: 64502}', ['ReferenceMissing', 'FieldUnknown']],
@@ -118,6 +132,22 @@ describe('Cilium', () => {
   ]
   const advertising = (entry: string, to = 'tor') => its('BGPAdvertisement', 'web', `advertisements: [{${entry}}]`, { to })
   const SERVICES = 'advertisementType: Service, service: {addresses: [LoadBalancerIP]}'
+
+  test.each([
+    [true, 15, ['15']],
+    [true, 120, null],
+    [false, 15, null],
+  ])('an exported peer with graceful restart %s for %i s', (enabled, seconds, annotated) => {
+    const defaults =
+      'ebgpMultihop: 1, transport: {peerPort: 179}, timers: {connectRetryTimeSeconds: 120, holdTimeSeconds: 90, keepAliveTimeSeconds: 30}'
+    const config = its(
+      'BGPPeerConfig',
+      'tor',
+      `${defaults}, gracefulRestart: {enabled: ${enabled}, restartTimeSeconds: ${seconds}}`,
+    )
+    const { text } = converted(...sessions.slice(0, 1), config)
+    expect([text.match(/^#.*/gm), text.match(/(?<=graceful-restart-seconds: ")\d+/g)]).toEqual([null, annotated])
+  })
 
   test('an advertisement names the peers that selected it', () => {
     const communities = "{standard: ['64500:1', '65538'], wellKnown: [no-export], large: ['1:2:3']}"
@@ -172,6 +202,33 @@ describe('PureLB', () => {
       [`${by}Advertisement/default`]: { ipAddressPools: ['default'], ...spec },
     })
   })
+})
+
+test.each([
+  ['multiPool: false, balancePools: false, skipIPv6DAD: false', 'enforceNamespaces: false, namespaceDefault: false', []],
+  ['multiPool: true', '', ['FieldWithoutEquivalent']],
+  ['balancePools: true', '', ['FieldWithoutEquivalent']],
+  ['', 'namespaces: [shop]', ['PinnedOtherwise']],
+])('an exported ServiceGroup with {%s} and {%s}', (local, spec, refused) => {
+  const group = object('purelb.io/v2', 'ServiceGroup', 'lan', `local: {v4pool: {pool: 192.0.2.0/28}, ${local}}, ${spec}`)
+  expect(converted(group).refused).toEqual(refused)
+})
+
+test('an exported AddressPool keeps avoidBuggyIPs', () => {
+  const pool = object(
+    'metallb.io/v1beta1',
+    'AddressPool',
+    'lan',
+    'protocol: layer2, addresses: [192.0.2.0/24], autoAssign: true, avoidBuggyIPs: true',
+  )
+  expect(converted(pool).specs['IPAddressPool/lan']).toEqual({ addresses: ['192.0.2.0/24'], avoidBuggyIPs: true })
+})
+
+test('the keys of kube-vip that reach no pool are named', () => {
+  const data = { 'cidr-shop': '192.0.2.0/28', 'interface-shop': 'a', 'interface-global': 'b', 'interface-blog': 'c', later: 'd' }
+  expect(converted({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'kubevip' }, data }).text).toContain(
+    'left out: interface-blog, later\n',
+  )
 })
 
 test('the BGP variables of kube-vip are named, and no name can end the comment', () => {

@@ -114,9 +114,9 @@ function draftPool({
   return [{ kind: 'IPAddressPool', name, spec }, ...(byBgp ?? [onLan])]
 }
 
-function completeDraft({ kind, name, spec }: Draft, namespace: string): Converted {
+function completeDraft({ kind, name, annotations, spec }: Draft, namespace: string): Converted {
   const apiVersion = kind === 'BGPPeer' ? 'metallb.io/v1beta2' : 'metallb.io/v1beta1'
-  return { apiVersion, kind, metadata: { name, namespace }, spec }
+  return { apiVersion, kind, metadata: { name, namespace, ...(annotations && { annotations }) }, spec }
 }
 
 /** Returns the faults that the API server and the controller would find in the result. */

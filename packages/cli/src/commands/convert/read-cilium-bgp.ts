@@ -9,6 +9,7 @@ import {
   LISTENS,
   labelSelector,
   named,
+  noteLeftOut,
   type ObjectsOfKind,
   type Read,
   type Refused,
@@ -17,6 +18,8 @@ import {
   unreadable,
 } from './conversion.ts'
 import { MADE_UP } from './read-cilium.ts'
+
+const BGP_PORT = 179
 
 const number = z.number().optional()
 const texts = z.array(z.string()).default([])
@@ -40,7 +43,7 @@ const peerSettings = z.strictObject({
     .strictObject({ holdTimeSeconds: seconds, keepAliveTimeSeconds: seconds, connectRetryTimeSeconds: seconds })
     .optional(),
   authSecretRef: z.string().optional(),
-  gracefulRestart: z.object({ enabled: z.boolean() }).optional(),
+  gracefulRestart: z.strictObject({ enabled: z.boolean(), restartTimeSeconds: number }).optional(),
   ebgpMultihop: z.number().default(1),
   families: z
     .array(z.object({ afi: z.enum(['ipv4', 'ipv6']), safi: z.literal('unicast'), advertisements: labelSelector.optional() }))
@@ -107,7 +110,14 @@ function draftSession({ name, settings, ...ends }: Session, nodeSelector: object
     dualStackAddressFamily: families.some(({ afi, advertisements }) => afi === otherFamily && advertisements) || undefined,
     nodeSelectors: nodeSelector && [nodeSelector],
   }
-  return draftPeer(name, spec, authSecretRef)
+  const leftOut = {
+    'transport.localPort': transport?.localPort !== BGP_PORT && transport?.localPort,
+    'the TTL in ebgpMultihop': spec.ebgpMultiHop,
+  }
+  return [
+    ...draftPeer(name, spec, authSecretRef, gracefulRestart?.restartTimeSeconds),
+    ...noteLeftOut(`BGPPeer/${name}`, leftOut),
+  ]
 }
 
 /** The peers take its fields. */

@@ -1,6 +1,6 @@
 /** The ConfigMap of kube-vip's cloud provider: `cidr-NAMESPACE` or `range-NAMESPACE`, and `global` for all other namespaces. */
 import * as z from 'zod'
-import { type PoolRead, type Read, type Refused, withoutEnds } from './conversion.ts'
+import { noteLeftOut, type PoolRead, type Read, type Refused, withoutEnds } from './conversion.ts'
 
 const configMap = z.object({
   metadata: z.object({ name: z.string() }),
@@ -14,6 +14,7 @@ const configMap = z.object({
 })
 
 const POOL = /^(cidr|range)-(.+)$/
+const KNOWN_KEY = /^(cidr|range|interface|allow-share)-|^(search-order|skip-end-ips-in-cidr)$/
 const BY_DHCP = ['0.0.0.0/32', '::/128']
 
 /** Undefined for another ConfigMap; its name can be chosen. */
@@ -23,7 +24,12 @@ export function readKubeVip(object: unknown): readonly Read[] | undefined {
   const { metadata, data } = read
   if (metadata.name !== 'kubevip' && data['cidr-global'] === undefined && data['range-global'] === undefined) return undefined
   const shares = Object.keys(data).filter((key) => key.startsWith('allow-share-') && data[key] === 'true')
+  // An advertisement names the interfaces of a pool, and not those of a namespace.
+  const lacksPool = (key: string) =>
+    /^interface-(?!global$)/.test(key) && !['cidr', 'range'].some((type) => data[key.replace('interface', type)])
+  const leftOut = Object.entries(data).filter(([key]) => !KNOWN_KEY.test(key) || lacksPool(key))
   return [
+    ...noteLeftOut(`ConfigMap/${metadata.name}`, Object.fromEntries(leftOut)),
     ...Object.keys(data).flatMap((key) => {
       const [, type, namespace] = POOL.exec(key) ?? []
       return type === undefined || namespace === undefined ? [] : poolOf(key, type, namespace, data)

@@ -21,6 +21,7 @@ const addressPool = z.object({
     protocol: z.string(),
     addresses: z.array(z.string()),
     autoAssign: z.boolean().default(true),
+    avoidBuggyIPs: z.boolean().default(false),
     bgpAdvertisements: z
       .array(z.strictObject({ aggregationLength: number, aggregationLengthV6: number, localPref: number, communities }))
       .default([]),

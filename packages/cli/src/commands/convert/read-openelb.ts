@@ -6,6 +6,7 @@ import {
   LISTENS,
   labelSelector,
   named,
+  noteLeftOut,
   type ObjectsOfKind,
   type PoolRead,
   type Read,
@@ -40,7 +41,7 @@ export function readEip(object: unknown): PoolRead {
   }
   if (spec.disable) return { why: 'PoolDisabled', message: 'it is disabled, and an IPAddressPool cannot be' }
   if (spec.usingKnownIPs) return { why: 'KnownIPs', message: 'usingKnownIPs is set' }
-  if (spec.priority !== undefined || spec.namespaces.length > 0 || Object.keys(spec.namespaceSelector).length > 0) {
+  if (spec.priority || spec.namespaces.length > 0 || Object.keys(spec.namespaceSelector).length > 0) {
     const message = 'it prefers some namespaces, and an IPAddressPool can only be restricted to them'
     return { why: 'PinnedOtherwise', message }
   }
@@ -59,7 +60,8 @@ function whole(address: string): string {
   return ip === undefined ? address : `${ip}/${BITS[familyOf(ip)]}`
 }
 
-const feature = z.object({ enabled: z.boolean().optional() }).optional()
+const feature = z.looseObject({ enabled: z.boolean().optional() })
+const restart = feature.extend({ restartTime: z.number().optional() }).optional()
 const ignored = z.unknown().optional()
 
 const bgpConf = z.object({
@@ -69,7 +71,7 @@ const bgpConf = z.object({
     routerId: ignored,
     listenPort: z.number().default(0),
     policy: z.string().optional(),
-    gracefulRestart: feature,
+    gracefulRestart: restart,
     listenAddresses: ignored,
     families: ignored,
     useMultiplePaths: ignored,
@@ -87,25 +89,32 @@ const bgpPeer = z.object({
       authPassword: z.string().optional(),
       description: ignored,
     }),
-    timers: z.object({ config: z.object({ holdTime: seconds, keepaliveInterval: seconds, connectRetry: seconds }) }).optional(),
+    timers: z
+      .object({ config: z.looseObject({ holdTime: seconds, keepaliveInterval: seconds, connectRetry: seconds }).default({}) })
+      .optional(),
     transport: z.strictObject({ remotePort: z.number().optional(), passiveMode: z.boolean().optional() }).optional(),
     // OpenELB needs addPaths because one speaker sends the routes of all nodes. Here each node sends its own.
-    afiSafis: z.array(z.object({ config: z.object({ family: z.object({ afi: z.string() }) }).optional() })).default([]),
-    ebgpMultihop: feature,
-    gracefulRestart: feature,
+    afiSafis: z.array(z.looseObject({ config: z.object({ family: z.object({ afi: z.string() }) }).optional() })).default([]),
+    ebgpMultihop: feature.optional(),
+    gracefulRestart: restart,
     nodeSelector: labelSelector.optional(),
   }),
 })
 
 /** The peers take the other fields. */
-export function readBgpConf(object: unknown): readonly Refused[] {
+export function readBgpConf(object: unknown): readonly Read[] {
   const { data, error } = bgpConf.safeParse(object)
   if (error) return [unreadable(error)]
   const policy: Refused = {
     why: 'RoutingPolicy',
     message: 'spec.policy: set attributes in a BGPAdvertisement, and filter at the router',
   }
-  return [...(data.spec.listenPort > 0 ? [LISTENS] : []), ...(data.spec.policy ? [policy] : [])]
+  const { routerId, listenAddresses, families, useMultiplePaths } = data.spec
+  return [
+    ...noteLeftOut('BgpConf/default', { routerId, listenAddresses, families, useMultiplePaths }),
+    ...(data.spec.listenPort > 0 ? [LISTENS] : []),
+    ...(data.spec.policy ? [policy] : []),
+  ]
 }
 
 export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | readonly Read[] {
@@ -115,6 +124,9 @@ export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | read
   if (own === undefined) return { why: 'ReferenceMissing', message: 'its AS number is in BgpConf/default, which was not read' }
   const { name } = data.metadata
   const { conf, timers, transport, afiSafis, ebgpMultihop, gracefulRestart, nodeSelector } = data.spec
+  const { enabled: enableGracefulRestart, restartTime, ...ofRestart } = gracefulRestart ?? own.gracefulRestart ?? {}
+  const { enabled: ebgpMultiHop, ...ofMultihop } = ebgpMultihop ?? {}
+  const { holdTime, keepaliveInterval, connectRetry, ...ofTimers } = timers?.config ?? {}
   const otherFamily = conf.neighborAddress?.includes(':') ? 'AFI_IP' : 'AFI_IP6'
   const spec = {
     myASN: own.as,
@@ -123,16 +135,22 @@ export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | read
     peerAddress: conf.neighborAddress,
     interface: conf.neighborInterface,
     peerPort: transport?.remotePort,
-    holdTime: timers?.config.holdTime,
-    keepaliveTime: timers?.config.keepaliveInterval,
-    connectTime: timers?.config.connectRetry,
-    ebgpMultiHop: ebgpMultihop?.enabled,
-    enableGracefulRestart: (gracefulRestart ?? own.gracefulRestart)?.enabled,
+    holdTime,
+    keepaliveTime: keepaliveInterval,
+    connectTime: connectRetry,
+    ebgpMultiHop,
+    enableGracefulRestart,
     dualStackAddressFamily: afiSafis.some(({ config }) => config?.family.afi === otherFamily) || undefined,
     nodeSelectors: nodeSelector && [nodeSelector],
   }
   return [
-    ...draftPeer(name, spec, conf.authPassword ? `${name}-password` : undefined),
+    ...draftPeer(name, spec, conf.authPassword ? `${name}-password` : undefined, restartTime),
+    ...noteLeftOut(`BGPPeer/${name}`, {
+      ...ofRestart,
+      ...ofMultihop,
+      ...ofTimers,
+      mpGracefulRestart: afiSafis.map((one) => one.mpGracefulRestart),
+    }),
     { note: `the router of BGPPeer/${name} must accept a session from each selected node, which has its own router ID` },
     ...(transport?.passiveMode ? [LISTENS] : []),
   ]

@@ -7,6 +7,7 @@ import { named, type ObjectsOfKind, type Read, unreadable } from './conversion.t
 const DEFAULT_GROUP = 'default'
 
 const text = z.string().default('')
+const flag = z.boolean().optional()
 const range = z.strictObject({ pool: text, subnet: text, aggregation: text.transform((one) => (one === 'default' ? '' : one)) })
 type Range = z.output<typeof range>
 
@@ -17,17 +18,30 @@ const ranges = range
     v6pool: range.optional(),
     v4pools: z.array(range).default([]),
     v6pools: z.array(range).default([]),
-    skipIPv6DAD: z.boolean().optional(),
+    skipIPv6DAD: flag, // Clarion puts no IP on an interface, so the kernel never checks one for duplicates.
+    multiPool: flag,
+    balancePools: flag,
   })
-  .transform((all) =>
-    [all, all.v4pool, all.v6pool, ...all.v4pools, ...all.v6pools].flatMap((one): Range[] => (one?.pool ? [one] : [])),
-  )
+  .transform((group) => ({
+    ...group,
+    all: [group, group.v4pool, group.v6pool, ...group.v4pools, ...group.v6pools].flatMap((one): Range[] =>
+      one?.pool ? [one] : [],
+    ),
+  }))
   .optional()
 
 const serviceGroup = z.object({
   apiVersion: z.string(),
   metadata: named,
-  spec: z.strictObject({ local: ranges, remote: ranges, netbox: z.unknown().optional(), external: z.unknown().optional() }),
+  spec: z.strictObject({
+    local: ranges,
+    remote: ranges,
+    netbox: z.unknown().optional(),
+    external: z.unknown().optional(),
+    namespaces: z.array(z.string()).default([]),
+    enforceNamespaces: flag,
+    namespaceDefault: flag,
+  }),
 })
 
 const node = z.object({ status: z.object({ addresses: z.array(z.object({ address: z.string() })) }) })
@@ -35,13 +49,20 @@ const node = z.object({ status: z.object({ addresses: z.array(z.object({ address
 export function readServiceGroup(object: unknown, others: ObjectsOfKind): Read | readonly Read[] {
   const { data, error } = serviceGroup.safeParse(object)
   if (error) return unreadable(error)
-  const { local, remote, netbox, external } = data.spec
+  const { local, remote, netbox, external, namespaces, enforceNamespaces, namespaceDefault } = data.spec
   if ((netbox ?? external) !== undefined)
     return {
       why: 'ExternalIpam',
       message: 'another system gives its addresses; a pool can follow NetBox instead, see docs/netbox.md',
     }
-  const all = remote ?? local ?? []
+  if (namespaces.length > 0 || enforceNamespaces || namespaceDefault)
+    return {
+      why: 'PinnedOtherwise',
+      message: 'it is bound to namespaces: write a pool with serviceAllocation, whose rules differ',
+    }
+  const { all = [], multiPool, balancePools } = remote ?? local ?? {}
+  if (multiPool) return { why: 'FieldWithoutEquivalent', message: 'multiPool: a Service gets only one IP of each family' }
+  if (balancePools) return { why: 'FieldWithoutEquivalent', message: 'balancePools: a pool fills one range after another' }
   if (all.length === 0) return { why: 'NoAddresses', message: 'it names no addresses' }
   const { name } = data.metadata
   const wish = { name, addresses: [...new Set(all.map(({ pool }) => pool))], autoAssign: name === DEFAULT_GROUP, interfaces: [] }
