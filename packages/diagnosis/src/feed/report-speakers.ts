@@ -46,7 +46,7 @@ export function reportSpeakers(
       missing,
     }
   })
-  log.retract((move) => isMoveToIsland(move, heard, missed) || isFirstPlacement(move, connection))
+  log.retract((move) => isMoveToIsland(move, heard, missed) || isFirstPlacement(move, connection) || isDeletion(move, connection))
   const moves = log.list()
   const histories = all.flatMap(({ speaker }) => speaker.movesSince ?? [])
   return {
@@ -88,6 +88,14 @@ const PLACED_WITHIN_MS = 10_000
 function isFirstPlacement({ service, at, because }: AddressMove, { facts }: ClusterConnection): boolean {
   const ageMs = Date.parse(at) - (facts.services.get(service)?.created ?? 0)
   return because === 'BetterCandidate' && Math.abs(ageMs) < PLACED_WITHIN_MS
+}
+
+/** Moves for these reasons tell the history of a node, so they stay when their Service is gone. */
+const CAUSED_BY_NODE: ReadonlySet<string> = new Set(['MemberLost', 'MemberLeft', 'HolderUnhealthy'])
+
+/** If the owner is the first to learn that a Service is deleted, another node takes the IP for a moment. */
+function isDeletion({ service, because }: AddressMove, { facts, unread }: ClusterConnection): boolean {
+  return !unread.has('Service') && !facts.services.has(service) && !CAUSED_BY_NODE.has(because)
 }
 
 /** A node that is cut off takes all addresses. Nothing has moved if their holder is still among the others, and has never stopped. */

@@ -308,6 +308,21 @@ test('a Service that only BGP should announce gets the reason of BGP, and no adv
   expect(JSON.stringify(details.tables)).not.toContain('L2Advertisement')
 })
 
+test('the details of a Service give each reason once', async () => {
+  const nodes = [N1, { ...N1, name: 'n2', version: null, lost: { since: AT } }]
+  const status = { node: 'n1', interfaces: [] }
+  const lost = await survey(POOL + WEB + endpointsYaml('web', 'n1', 'n2'), { owners, nodes })
+  Object.defineProperty(lost.connection.facts, 'announced', { value: new Map([['shop/web', [status]]]) })
+  for (const [known, verdict, reason] of [
+    [{ ...lost, inspection: { ...NOT_INSPECTED, lifeless: new Set(['n2']) } }, 'is announced', /n2 is lost/g],
+    [await survey(POOL + serviceYaml('web', { spec: ', loadBalancerIP: 198.51.100.1' })), 'no external IP', /no pool offers/g],
+  ] as const) {
+    const details = await describeSubject({ kind: 'service', name: 'shop/web' }, known, [])
+    expect(details.notes[0]).toContain(verdict)
+    expect(JSON.stringify(details).match(reason)).toHaveLength(1)
+  }
+})
+
 test('the password of a BGPPeer stays in the command', async () => {
   const peer = `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
     spec: {myASN: 64512, peerASN: 64513, peerAddress: 192.0.2.254, password: hunter2, passwordSecret: {name: too}}}\n`

@@ -105,18 +105,20 @@ async function describeService(key: string, survey: Survey): Promise<Description
     tabulateBackends(view, survey),
   ])
   const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
+  const troubles = listReasons(explanation)
+  const notes = [...new Set([...explanation.notes, ...explanation.announcement.notes])]
+  const reasons = [...troubles.map(({ message }) => message), ...notes.flatMap((note) => note.split('. Fix: ', 1))]
   return {
-    notes: [
-      explanation.verdict.message,
-      ...(about === undefined ? [] : [about]),
-      ...explanation.notes,
-      ...explanation.announcement.notes,
-    ],
-    troubles: listReasons(explanation),
+    notes: [reasons.reduce(omitReason, explanation.verdict.message), ...(about === undefined ? [] : [about]), ...notes],
+    troubles,
     tables: tabulateExplanation(explanation, backends),
     command: ['explain', key, '--connect'],
   }
 }
+
+/** A verdict quotes its reason, which the details show beside it with the fix. */
+const omitReason = (verdict: string, reason: string): string =>
+  verdict.replace(`: ${reason}.`, '.').replace(`, but ${reason};`, ';')
 
 function listReasons({ addresses, decision, announcement, bgp }: Explanation): readonly Trouble[] {
   const parts = {
