@@ -137,11 +137,17 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
     [[lan(), holder(), web(SHARED)], { ...ANOTHER_ADDRESS, 'give it and shop/holder': [holder(SHARED), web(SHARED, HTTPS)] }],
     [
       [lan(), holder(SHARED, local('a')), web(SHARED, HTTPS)],
-      { 'with Local the same selector': [web(SHARED, { ...HTTPS, ...local('a') })] },
+      {
+        'externalTrafficPolicy: Cluster in it and in shop/holder': [holder(SHARED), web(SHARED, HTTPS)],
+        'select the same pods': [web(SHARED, { ...HTTPS, ...local('a') })],
+      },
     ],
     [
       [lan(), holder(SHARED, local('a')), web(SHARED, { ...HTTPS, ...local('b') })],
-      { 'same selector as shop/holder': [web(SHARED, { ...HTTPS, ...local('a') })] },
+      {
+        'externalTrafficPolicy: Cluster in it and in shop/holder': [holder(SHARED), web(SHARED, HTTPS)],
+        'select the same pods': [web(SHARED, { ...HTTPS, ...local('a') })],
+      },
     ],
   ],
   PortInUse: [[[lan(), holder(SHARED), web(SHARED)], { ...ANOTHER_ADDRESS, 'another port than TCP/80': [web(SHARED, HTTPS)] }]],

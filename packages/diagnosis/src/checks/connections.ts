@@ -5,8 +5,8 @@ import { nameSome } from '../cluster/speaker-answers.ts'
 import { OUTSIDE_SUBNETS, whyUnusable } from '../connect/find-cause.ts'
 import { judgeTrial } from '../connect/judge-trial.ts'
 import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
-import { type Evidence, MOST_TRIED } from '../evidence/evidence.ts'
-import { type Finding, type Level, skipped } from './finding.ts'
+import { type Evidence, MOST_TRIED, type Sample } from '../evidence/evidence.ts'
+import { type Finding, type Level, note, skipped } from './finding.ts'
 
 export function checkConnections({ sample }: Evidence): readonly Finding[] {
   if (isUnread(sample)) return [skipped(sample.failure)]
@@ -18,7 +18,13 @@ export function checkConnections({ sample }: Evidence): readonly Finding[] {
     return { level: levelOf(attempt), name, is: 'service', state, message, remedy, line: `${name}: ${message}`, likeness }
   })
   const rest = `doctor tries at most ${MOST_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
-  return sample.others.length === 0 ? findings : [...findings, skipped(rest)]
+  return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(rest)])]
+}
+
+function listSparedPorts({ trials }: Sample): readonly Finding[] {
+  const ports = trials.flatMap(({ service, sparedPorts = [] }) => sparedPorts.map(({ port }) => `${service.key}:${port}`))
+  const message = `these ports were not tested, because their servers may ban clients that do not log in: ${ports.join(', ')}`
+  return ports.length === 0 ? [] : [note(`${message}. To test one Service, run clarion explain with --connect`)]
 }
 
 function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attempt): string {

@@ -10,8 +10,6 @@ import type { Evidence } from '../evidence/evidence.ts'
 import { type Finding, isProblem, note, skipped } from './finding.ts'
 import { CHECKS, type CheckKind } from './table.ts'
 
-const MOST_LINES_OF_A_KIND = 10
-
 export interface Found extends Finding {
   readonly kind: CheckKind
   /** The problems that explain it. They have no cause themselves. */
@@ -77,17 +75,7 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
   readonly cause?: string
 }
 
-export function writeLines(found: readonly Found[]): readonly FindingLine[] {
-  return arrangeByCause(found).flatMap((group) => {
-    const all = groupAlike(group)
-    const cut = all.filter((alike) => alike.some((one) => isProblem(one) && one.causes.length === 0)).slice(MOST_LINES_OF_A_KIND)
-    const unlisted = new Set(cut.flat())
-    const lines = joinAlike(group.filter((one) => !unlisted.has(one)))
-    const [first] = unlisted
-    const rest = skipped(`${unlisted.size} more problems are not listed: clarion explain shows those of one Service`)
-    return first === undefined ? lines : [...lines, { check: CHECKS[first.kind].check, ...rest }]
-  })
-}
+export const writeLines = (found: readonly Found[]): readonly FindingLine[] => arrangeByCause(found).flatMap(joinAlike)
 
 function groupAlike(found: readonly Found[]): readonly (readonly Found[])[] {
   const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>

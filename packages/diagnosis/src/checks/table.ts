@@ -201,6 +201,7 @@ export const CHECKS = defineChecks({
   'other-class': {
     check: 'services',
     find: findOtherClass,
+    doubt: (names) => `Perhaps no load balancer announces ${names}.`,
     isDown: true,
     hasSection: true,
     headline: ['outage', counted('Service has no load balancer', 'Services have no load balancer')],

@@ -41,7 +41,8 @@ describe('the answer of a speaker', () => {
   })
 
   test('another version of the format, noise, or a page of another program gives a sentence', () => {
-    for (const body of [undefined, null, 'ok', [], {}, { apiVersion: 'clarion.dev/state/v2', kind: 'SpeakerState' }]) {
+    expect(readSpeakerState(undefined)).toEqual({ failure: 'it is not Clarion’s speaker' })
+    for (const body of [null, 'ok', [], {}, { apiVersion: 'clarion.dev/state/v2', kind: 'SpeakerState' }]) {
       expect(readSpeakerState(body)).toEqual({ failure: expect.stringMatching(/^its answer does not fit this version/) })
     }
     fc.assert(fc.property(fc.jsonValue(), (body) => void readServiceState(body)))

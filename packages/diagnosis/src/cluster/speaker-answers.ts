@@ -115,6 +115,7 @@ export const readServiceState = (body: unknown): Read<ServiceState> => read(serv
 export const readOwnersLine = (line: unknown): Read<OwnersLine> => read(ownersLine, line)
 
 function read<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
+  if (body === undefined) return { failure: 'it is not Clarion’s speaker' }
   const result = schema.safeParse(body)
   if (result.success) return { state: result.data }
   const [issue] = result.error.issues

@@ -20,6 +20,12 @@ test.each<[Partial<ServicePort>, string | undefined]>([
   [{ name: 'dns-over-tls' }, 'tls'],
   [{ name: 'pihole-dns-udp', protocol: 'UDP' }, 'dns'],
   [{ name: 'dns-metrics' }, 'none'],
+  [{ name: 'http' }, 'none'],
+  [{ name: 'http', port: 8080 }, 'http'],
+  [{ name: 'http', port: 443 }, 'tls'],
+  [{ name: 'http', appProtocol: 'http' }, 'http'],
+  [{ name: 'ssh', port: 443 }, 'none'],
+  [{ name: 'submission-tls', port: 587 }, 'none'],
   [{ name: 'webrtc' }, 'none'],
   [{ appProtocol: 'kubernetes.io/ws' }, 'http'],
   [{ appProtocol: 'HTTPS', name: 'http' }, 'tls'],
@@ -57,7 +63,12 @@ test.each<[string, () => Server, string, Reply]>([
 ])('%s', async (_, create, name, reply) => {
   const server = create().on('connection', (socket) => socket.on('error', () => {}))
   await once(server.listen(0, HERE), 'listening')
-  const seen = await exchange(HERE, (server.address() as AddressInfo).port, { ...PORT, name }, create === mute ? 300 : 10_000)
+  const seen = await exchange(
+    HERE,
+    (server.address() as AddressInfo).port,
+    { ...PORT, appProtocol: name },
+    create === mute ? 300 : 10_000,
+  )
   server.close()
   expect(seen).toEqual({ result: 'accepted', reply })
 })

@@ -24,10 +24,24 @@ const BY_NAME: readonly (readonly [RegExp, Request])[] = [
 ]
 const BY_NUMBER: Readonly<Record<number, Request>> = { 53: 'dns', 80: 'http', 443: 'tls', 8080: 'http', 8443: 'tls' }
 
+/** `helm create` gives this name to the port of every chart, so it says nothing about the protocol. */
+const DEFAULT_NAME = 'http'
+const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306, 5900, 5901]
+
+/** Servers of SSH, mail, MySQL and VNC often ban a client that connects several times without logging in. */
+export const isGuarded = ({ port, name }: Pick<ServicePort, 'port' | 'name'>): boolean =>
+  GUARDED_PORTS.includes(port) || /ssh|smtp|mysql|vnc/.test(name)
+
+const findByName = (name: string): Request | undefined => BY_NAME.find(([pattern]) => pattern.test(name.toLowerCase()))?.[1]
+
+function inferRequest(name: string, port: number): Request | undefined {
+  if (isGuarded({ name, port })) return undefined
+  return name === DEFAULT_NAME ? BY_NUMBER[port] : (findByName(name) ?? BY_NUMBER[port])
+}
+
 /** An `appProtocol` has the last word. The result is undefined for a port that cannot be tested. */
 export function chooseRequest({ protocol, appProtocol, name, port }: Omit<ServicePort, 'targetPort'>): Request | undefined {
-  const named = BY_NAME.find(([pattern]) => pattern.test((appProtocol ?? name).toLowerCase()))?.[1]
-  const request = named ?? (appProtocol === undefined ? BY_NUMBER[port] : undefined) ?? 'none'
+  const request = (appProtocol === undefined ? inferRequest(name, port) : findByName(appProtocol)) ?? 'none'
   return protocol === 'TCP' || (protocol === 'UDP' && request === 'dns') ? request : undefined
 }
 

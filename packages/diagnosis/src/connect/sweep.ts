@@ -72,7 +72,7 @@ function chooseWitnesses(
 ): readonly ServiceView[] {
   const hasWorked = (view: ServiceView): boolean => {
     const outcome = outcomes.get(view)
-    return outcome !== undefined && isTried(outcome) && outcome.ports.every(isOpen)
+    return outcome !== undefined && isTried(outcome) && outcome.ports.every(isOpen) && !outcome.hasOnlyGuardedPorts
   }
   const working = sample.filter(hasWorked)
   const flawless = working.filter((view) => !hasFailed(outcomes.get(view)))

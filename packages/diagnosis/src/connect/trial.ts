@@ -11,6 +11,10 @@ export interface Trial {
   readonly address: Ip
   readonly ports: readonly PortResult[]
   readonly untriedPorts: number
+  /** These ports got no connection, because their servers may ban clients. */
+  readonly sparedPorts?: readonly ServicePort[]
+  /** The Service must get no further connection, so it cannot serve as a control. */
+  readonly hasOnlyGuardedPorts?: boolean
   readonly own: readonly OwnAddress[]
   readonly vantage: Vantage
   /** The owner. A routed address has none, so this is a node with a pod of the Service. */
@@ -27,7 +31,7 @@ export interface Trial {
   readonly doubt?: string
 }
 
-export interface Untried {
+export interface Untried extends Pick<Trial, 'sparedPorts'> {
   readonly service: Pick<ServiceView, 'key'>
   readonly untried: string
 }

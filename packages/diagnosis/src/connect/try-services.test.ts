@@ -37,7 +37,12 @@ async function examine(ends: string, { port = {}, spec = {}, isLocal = false, ow
     reachNode: async () => true,
   }
   const owners = [{ address: '192.0.2.128', node: owner } as OwnerReport]
-  const trials = await tryServices([...cluster.facts.services.values()], cluster, { states: [], owners }, network)
+  const trials = await tryServices(
+    [...cluster.facts.services.values()],
+    cluster,
+    { states: [], owners, sample: ['shop/web'] },
+    network,
+  )
   const own = [{ ip: '192.0.2.9' as Ip, subnet: parseCidr('192.0.2.0/24') as Cidr }]
   const sample: Sample = { trials: trials.map((trial) => ({ ...trial, own, vantage: 'outside' })), others: [] }
   const found = checkConnections({ sample } as Evidence).map((one): Found => ({ ...one, kind: 'connect', causes: [] }))
@@ -66,3 +71,31 @@ test.each<[string, string, Parameters<typeof examine>[1], RegExp]>([
   ['silent DNS', '-', { port: { port: 53, protocol: 'UDP' } }, /^8 CannotTell warning: .*only certain clients/],
   ['other UDP', '+', { port: { protocol: 'UDP' } }, /^0 CannotTell skipped: .*"services":\["shop\/web"\]/],
 ])('%s', async (_, ends, setting, expected) => expect(await examine(ends, setting)).toMatch(expected))
+
+test.each([[[22]], [[22, 80]]])('of the ports %j, SSH gets one connection in the sample, and none beyond it', async (numbers) => {
+  const ips = Array.from({ length: 18 }, (_, i) => `192.0.2.${i + 100}`)
+  const service = { metadata: {}, spec: { ports: numbers.map((port) => ({ port, targetPort: port })) } }
+  const request = async ({ path }: { path: string }) => ({
+    ok: true,
+    body: { items: path.includes('/services?') ? [service] : [] },
+  })
+  const cluster = await testCluster(ips.map((ip, i) => serviceYaml(`s${i + 10}`, { ip })).join(''), {
+    client: { request } as never,
+  })
+  const visited: string[] = []
+  // The last Service fails, so it is tried again beside a control.
+  const exchange = async (ip: string, port: number) => {
+    if (port === 22) visited.push(ip)
+    return ENDS[ip === ips.at(-1) ? '-' : '+'] as Exchanged
+  }
+  const views = [...cluster.facts.services.values()]
+  const knowledge = { states: [], owners: [], sample: views.slice(0, 16).map(({ key }) => key) }
+  const network = { exchange, reachNode: async () => true }
+  const sample: Sample = { trials: await tryServices(views, cluster, knowledge, network), others: [] }
+  await tryServices(views.slice(16), cluster, knowledge, network) // A later round of --wait.
+  expect(visited.sort()).toEqual(ips.slice(0, 16))
+  expect(checkConnections({ sample } as Evidence).at(-1)).toMatchObject({
+    level: 'note',
+    message: expect.stringContaining(': shop/s26:22, shop/s27:22.'),
+  })
+})

@@ -17,15 +17,13 @@ import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
 import type { Site } from '../prediction/site.ts'
 import type { OwnerReport } from '../reports/owners.ts'
 import { compareNodes } from './compare-nodes.ts'
-import { chooseRequest, type Exchanged, exchange } from './exchange.ts'
+import { chooseRequest, type Exchanged, exchange, isGuarded } from './exchange.ts'
 import { countNeededDials, dialOften, stagger } from './shares.ts'
 import { type Depth, type OnProgress, SAMPLE_SIZE, sweepServices } from './sweep.ts'
 import { type Failure, isAccepted, isErratic, type Share, type Trial, type Untried } from './trial.ts'
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
 export const MOST_PORTS = 16
-/** Servers of SSH, mail, MySQL and VNC often ban a client that connects several times without logging in. */
-const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306, 5900, 5901]
 /** If only one port is tried, it is the one whose reply proves the most. */
 const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
@@ -33,6 +31,8 @@ const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only
 interface Knowledge {
   readonly states: readonly SpeakerState[]
   readonly owners: readonly OwnerReport[]
+  /** Ports whose servers ban clients are tried only for these Services, which are the same in each round of `doctor --wait`. */
+  readonly sample: readonly ServiceKey[]
   /** Only this port is tried. */
   readonly port?: number | undefined
   /** Without it, the nodes are not compared. */
@@ -46,7 +46,7 @@ type TriedPort = Share & { readonly port: ServicePort }
 export async function tryServices(
   views: readonly ServiceView[],
   { client, facts }: ClusterConnection,
-  { states, owners, port: only, site, onProgress }: Knowledge,
+  { states, owners, sample, port: only, site, onProgress }: Knowledge,
   network = { exchange, reachNode },
 ): Promise<readonly (Trial | Untried)[]> {
   if (client === undefined) return views.map((service) => ({ service, untried: 'a folder has no proxy' }))
@@ -75,9 +75,10 @@ export async function tryServices(
         : undefined
     const ofOwner = tryNodePort(node)
     const tryNode = (name: string) => (name === node?.name ? ofOwner : tryNodePort(findNode(name, address, facts)))
+    const mayCompare = depth === 'each node' && vantage === 'outside' && !isGuarded(port)
     const [atNodePort, comparison, lacksPort, policy] = await Promise.all([
       ofOwner,
-      site && depth === 'each node' && vantage === 'outside' ? compareNodes(site, view, tryNode) : undefined,
+      site && mayCompare ? compareNodes(site, view, tryNode) : undefined,
       endpointsLackPort(view, port, list),
       findPolicy(view, spec.selector, list),
     ])
@@ -91,8 +92,11 @@ export async function tryServices(
     const spec = await readSpec(view, list)
     if (spec === undefined) return leaveOut('the API server did not give its ports in time')
     const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
-    const ports = wanted.filter(chooseRequest)
-    if (ports.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
+    const testable = wanted.filter(chooseRequest)
+    if (testable.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
+    const sparedPorts = depth === 'each node' && sample.includes(view.key) ? [] : testable.filter(isGuarded)
+    const ports = testable.filter((port) => !sparedPorts.includes(port))
+    if (ports.length === 0) return { ...leaveOut('its server may ban clients that do not log in'), sparedPorts }
     const owner = owners.find((one) => one.address === address && one.node !== null)
     const pods = countPodsByNode(facts.endpoints.get(view.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
@@ -112,7 +116,9 @@ export async function tryServices(
       service: view,
       address,
       ports: tried.map(({ port: { port, protocol }, ...share }) => ({ port, protocol, ...share })),
-      untriedPorts: ports.length - tried.length,
+      untriedPorts: testable.length - tried.length,
+      sparedPorts,
+      hasOnlyGuardedPorts: ports.every(isGuarded),
       own,
       vantage,
       node,
@@ -126,10 +132,8 @@ export async function tryServices(
   return await sweepServices(views, tryService, onProgress)
 }
 
-const isGuarded = ({ port, name }: ServicePort): boolean => GUARDED_PORTS.includes(port) || /ssh|smtp|mysql|vnc/.test(name)
-
 const ratePort = (port: ServicePort): number =>
-  port.protocol === 'UDP' || isGuarded(port) ? BEST_REQUESTS.length : BEST_REQUESTS.indexOf(chooseRequest(port) ?? 'none')
+  port.protocol === 'UDP' ? BEST_REQUESTS.length : BEST_REQUESTS.indexOf(chooseRequest(port) ?? 'none')
 
 /** Each port gets one connection. Then the lowest port that worked and the lowest that failed get the others. */
 async function tryPorts(

@@ -18,7 +18,7 @@ import { type Neighbours, type Rival, readCalicoRouters, readNeighbours } from '
 import { ifRead, isUnread, type NotRead, type Reading } from '../cluster/reading.ts'
 import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
 import type { SpeakerStates } from '../cluster/speaker-answers.ts'
-import type { OnProgress } from '../connect/sweep.ts'
+import { type OnProgress, SAMPLE_SIZE } from '../connect/sweep.ts'
 import type { Trial, Untried } from '../connect/trial.ts'
 import { TrialMemory } from '../connect/trial-memory.ts'
 import { tryServices } from '../connect/try-services.ts'
@@ -177,8 +177,9 @@ export async function probeServices(
   // A node that has only lost the API server is not ready, and yet keeps its IPs.
   const living = new Set(connection.facts.nodes.keys().filter((node) => !deadNodes.has(node)))
   const site = config && { ...describeSite(connection, config, assumeBackends(connection.facts), living), health }
+  const sample = inTurn.slice(0, SAMPLE_SIZE).map(({ key }) => key)
   // A comparison of nodes reaches pods that work, so it is made only once.
-  const knowledge = { states, owners: speakers.owners, port, site: isLast ? site : undefined, onProgress }
+  const knowledge = { states, owners: speakers.owners, sample, port, site: isLast ? site : undefined, onProgress }
   const trials = await memory.tryDue(inTurn.slice(0, MOST_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
   return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }
 }

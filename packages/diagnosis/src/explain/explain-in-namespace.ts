@@ -47,7 +47,7 @@ export async function explainInNamespace(
   const [trial] =
     explanation.verdict.outcome === 'Fails'
       ? []
-      : await tryServices([view], connection, { states: [], owners: [], port: target?.port })
+      : await tryServices([view], connection, { states: [], owners: [], sample: [view.key], port: target?.port })
   return withConnection(explanation, trial && judgeTrial(trial))
 }
 

@@ -36,7 +36,7 @@ export function decisionPart(decision: Decision, view: ServiceView, index: Addre
       pool: answer.pool,
       says: answer.says,
       family: answer.family ?? null,
-      remedy: poolRemedy(answer),
+      remedy: poolRemedy(answer, Boolean(view.sharingKey)),
     })),
   }
 }

@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
-import { remedyFor } from './remedies.ts'
+import { poolRemedy, remedyFor } from './remedies.ts'
 
 const CORE = join(import.meta.dirname, '..', '..', '..', 'core', 'src')
 const wordsOf = (pattern: string, union: RegExp): readonly string[] =>
@@ -49,4 +49,11 @@ test('an unreadable request is advised by its fault', () => {
   expect(remedyFor({ why: 'RequestInvalid', message: 'invalid metallb.io/loadBalancerIPs: "192.0.2.1/32"' }, 'shop')).toContain(
     'no quotes',
   )
+})
+
+test('a full pool offers the policy Cluster to a Service that wants to share', () => {
+  expect([true, false].map((shares) => poolRemedy({ pool: 'lan', says: 'Full' }, shares).includes('Cluster'))).toEqual([
+    true,
+    false,
+  ])
 })

@@ -53,7 +53,7 @@ const REFUSALS: Remedies = {
   SharingDiffers: ({ by: [holder = 'its holders'], differs }) =>
     differs === undefined
       ? `request another address, or give it and ${holder} ${TO_SHARE}`
-      : `request another address, or give it the same ${differs} as ${holder}${differs === 'selector' ? '' : ', and with Local the same selector'}`,
+      : `request another address, or set externalTrafficPolicy: Cluster in it and in ${holder}, which hides the clients’ IPs. With Local, both must select the same pods`,
   PortInUse: ({ port, by }) => `use another port than ${port}, which ${by} has, or request another address`,
   TooManySharers: () => 'request another address',
   AddressReleasing: () => 'wait a moment: its claim is being released',
@@ -128,6 +128,7 @@ export function remedyFor(no: Refusal, namespace: string): string {
 }
 
 /** Empty for a pool with free addresses. */
-export function poolRemedy({ pool, says }: PoolAnswer): string {
+export function poolRemedy({ pool, says }: PoolAnswer, wantsToShare = false): string {
+  if (says === 'Full' && wantsToShare) return `${POOLS.Full(pool)}, or share one: both Services need ${TO_SHARE}`
   return POOLS[says](pool)
 }

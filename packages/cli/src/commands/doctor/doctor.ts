@@ -36,14 +36,15 @@ export function runDoctor(
     const examined = await examineInstallation(connection, { named, connects, memory, onProgress }).finally(connection.close)
     const scope = options.given.has('namespace') ? [{ check: 'cluster', ...note(describeScope(connection)) }] : []
     const result = { ...examined, findings: [...scope, ...examined.findings] }
-    return { result, obstacle: result.findings.find(isProblem)?.message ?? describeStarting(connection) }
+    return { result, obstacle: result.findings.find(isProblem)?.message ?? describeStarting(connection, examined) }
   })
 }
 
 /** A speaker that has just started is no problem, but the installation is not complete yet. */
-function describeStarting({ facts }: ClusterConnection): string | undefined {
+function describeStarting({ facts }: ClusterConnection, { findings }: Examination): string | undefined {
   const nodes = [...facts.speakers.values()].filter(({ state }) => state === 'starting').map(({ node }) => node)
-  return nodes.length === 0 ? undefined : `speakers are starting on ${nameSome(nodes)}`
+  if (nodes.length > 0) return `speakers are starting on ${nameSome(nodes)}`
+  return findings.find(({ check, level }) => check === 'heartbeats' && level === 'note')?.message
 }
 
 function describeScope({ facts, namespace, settings: { serviceNamespace: only } }: ClusterConnection): string {

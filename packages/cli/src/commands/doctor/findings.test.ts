@@ -43,7 +43,7 @@ const state = (name: string, members: readonly string[], held: readonly string[]
   node: name,
   version: '0.1.0',
   at: AT,
-  started: AT,
+  started: '2026-05-01T09:59:00.000Z',
   missing: [],
   members: { items: members, more: 0 },
   links: { items: [{ name: 'eth0', carrier: true, refused: null }], more: 0 },
@@ -123,6 +123,24 @@ describe('findings about the cluster', () => {
     expect(problems(await examine(more))).toEqual(expected.map((words) => expect.stringMatching(words)))
   })
 
+  test.each<[readonly object[], string]>([
+    [[{ ...deaf, started: AT }, { heartbeatsFrom: some('n1') }], 'note'],
+    [[deaf, { heartbeatsFrom: some('n1'), started: AT }], 'note'],
+    [[{ heartbeatsFrom: some('n2') }, { heartbeatsFrom: some('n1'), started: AT }], 'ok'],
+  ])('a speaker that has just started is no problem of heartbeats: %j', async (more, level) =>
+    expect(of(await examine(more), 'heartbeats')).toEqual([level]),
+  )
+
+  test.each([
+    ['192.0.2.129', ['warning']],
+    ['198.51.100.7', []],
+    ['', ['problem']],
+  ])('a Service of another class with the IP "%s" gives %j', async (ip, expected) => {
+    const cluster = await testCluster(LIVE + serviceYaml('gateway', { ip, spec: ', loadBalancerClass: example.com/other' }))
+    const evidence = { ...(await gatherEvidence(cluster, answers())), connection: { ...cluster, client: {} as never } }
+    expect(levels(runChecks(evidence).filter(({ name }) => name === 'shop/gateway'))).toEqual(expected)
+  })
+
   test('a check that cannot succeed is skipped, and names the check before it', async () => {
     const findings = await examine([{ missing: ['OtherGossipKey: 192.0.2.13'] }, {}])
     const skipped = { level: 'skipped', message: 'solve the problem of the check "speakers" first' }
@@ -191,10 +209,10 @@ describe('findings about the cluster', () => {
     expect(late).toEqual([])
   })
 
-  test('a flood of reasons is cut', async () => {
+  test('each of many reasons is listed', async () => {
     const waiting = Array.from({ length: 30 }, (_, i) => serviceYaml(`s${i}`, { annotations: `metallb.io/address-pool: p${i}` }))
     const findings = (await examine([{}, {}], LIVE + waiting.join(''))).filter(({ check }) => check === 'services')
-    expect([problems(findings).length, findings.at(-1)?.message]).toEqual([10, expect.stringMatching(/^20 more problems/)])
+    expect(problems(findings)).toHaveLength(30)
   })
 })
 

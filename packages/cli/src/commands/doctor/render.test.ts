@@ -1,5 +1,7 @@
-import type { Examination, FindingLine } from '@clarion/diagnosis'
+import type { Examination, FindingLine, Found } from '@clarion/diagnosis'
 import { expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { judgeInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderFindings } from './render.ts'
 
@@ -19,11 +21,42 @@ const EXAMINATION: Examination = {
   connections: [],
 }
 
-test('a terminal gets one screen with each failing check, and whole commands', () => {
-  const text = renderFindings(EXAMINATION, false, { ...PLAIN, columns: 80 })
+test('on a terminal, notes give way to fit one screen, and commands stay whole', () => {
+  const findings = [
+    ...Array.from({ length: 10 }, (): FindingLine => ({ ...failIn('services'), level: 'note' })),
+    failIn('limits'),
+  ]
+  const text = renderFindings({ ...EXAMINATION, findings }, false, { ...PLAIN, columns: 80 })
   expect(text.split('\n').length).toBeLessThanOrEqual(24)
   expect(text).not.toMatch(/.{81}/)
-  expect(text).toMatch(new RegExp(`PROBLEM +limits.*${COMMAND}.*7 more findings, with further problems`, 's'))
+  expect(text).toMatch(new RegExp(`PROBLEM +limits.*${COMMAND}.*7 more findings`, 's'))
+})
+
+test('every problem and warning is printed, and equal ones share a line', () => {
+  const finding = fc.record({
+    kind: fc.constantFrom('connect', 'waiting'),
+    level: fc.constantFrom('ok', 'note', 'warning', 'problem', 'skipped'),
+    fault: fc.nat(30),
+    hasCause: fc.boolean(),
+  })
+  const cause: Found = { kind: 'arp', level: 'problem', message: '<cause>', remedy: 'fix it', causes: [] }
+  fc.assert(
+    fc.property(fc.array(finding, { maxLength: 300, size: 'max' }), fc.integer({ min: 40, max: 200 }), (drawn, columns) => {
+      const found = drawn.map(
+        (one, i): Found => ({
+          ...cause,
+          ...one,
+          name: `s${i}`,
+          message: `<${Object.values(one)}>`,
+          causes: one.hasCause ? [cause] : [],
+        }),
+      )
+      const text = renderFindings(judgeInstallation([cause, ...found], [], []), false, { ...PLAIN, columns })
+      const faults = found.filter(({ level }) => level === 'problem' || level === 'warning')
+      expect(faults.filter(({ message }) => text.split(message).length !== 2)).toEqual([])
+    }),
+    { numRuns: 50 },
+  )
 })
 
 test('a pipe gets whole lines, and -o wide all of them', () => {

@@ -1,6 +1,6 @@
 /** The findings of `doctor` for a person. */
 
-import { type Attempt, type Examination, type FindingLine, isErratic, isProblem, nameSome } from '@clarion/diagnosis'
+import { type Attempt, type Examination, type FindingLine, isErratic, nameSome } from '@clarion/diagnosis'
 import { countOf } from '@clarion/ui'
 import type { Paint } from '../../output/paint.ts'
 import { wrapWords } from '../../output/wrap.ts'
@@ -16,15 +16,16 @@ const NARROWEST_TEXT = 30
 
 const isHarmless = ({ level, cause }: FindingLine): boolean => cause === undefined && (level === 'ok' || level === 'skipped')
 
-/** Each check shows its first finding of each level. The others get the rest of the screen, the worst first. */
+/** A finding with a cause is a problem too, although its level does not say so. */
+const isFault = ({ level, cause }: FindingLine): boolean => level === 'problem' || level === 'warning' || cause !== undefined
+
+/** Every fault is shown. Notes, and then the main checks that have passed, get the rest of the screen. */
 function shorten(findings: readonly FindingLine[], countLines: (finding: FindingLine) => number): readonly FindingLine[] {
-  const notable = findings.filter((one) => !isHarmless(one))
+  const notes = findings.filter((one) => !isFault(one) && !isHarmless(one))
   const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((one) => one.check === main && isHarmless(one)))
-  const alike = Map.groupBy(notable, ({ check, level, cause }) => `${check} ${level} ${cause}`)
-  const shown = new Set(alike.values().flatMap((some) => some.slice(0, 1)))
+  const shown = new Set(findings.filter(isFault))
   let lines = shown.values().reduce((sum, one) => sum + countLines(one), 0)
-  for (const one of [...notable.filter(isProblem), ...notable, ...harmless.slice(0, MOST_HARMLESS_LINES)]) {
-    if (shown.has(one)) continue
+  for (const one of [...notes, ...harmless.slice(0, MOST_HARMLESS_LINES)]) {
     lines += countLines(one)
     if (lines <= MOST_LINES) shown.add(one)
   }
@@ -50,7 +51,7 @@ export function renderFindings(examination: Examination, isWide: boolean, paint:
   const { findings } = examination
   const shown = isWide ? findings : shorten(findings, (one) => renderFinding(one, paint).length)
   const hidden = findings.filter((one) => !shown.includes(one))
-  const more = `-o wide shows ${countOf(hidden.length, 'more finding')}${hidden.some(isProblem) ? ', with further problems' : ''}.`
+  const more = `-o wide shows ${countOf(hidden.length, 'more finding')}.`
   return [
     ...shown.flatMap((one) => renderFinding(one, paint)),
     ...(hidden.length === 0 ? [] : [paint.dim(more)]),

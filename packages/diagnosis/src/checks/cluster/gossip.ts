@@ -3,7 +3,7 @@ import { describeLosses, SLOW_REMEDIES, type SpeakerState, UNSTEADY_REMEDY } fro
 import { gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
-import { type Finding, ok, problem, skipped } from '../finding.ts'
+import { type Finding, note, ok, problem, skipped } from '../finding.ts'
 import { findOutsiders, judgeNodes } from './speakers.ts'
 
 /** The speakers that answered, without those that are not ready or have no carrier. */
@@ -40,13 +40,25 @@ export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
     state: 'lost again and again',
   }))
 
+/** A new speaker may wait for the gossip key, and then needs a second to report whom it hears. */
+const HEARS_WITHIN_MS = 30_000
+
+const listSenders = (evidence: Evidence): readonly SpeakerState[] =>
+  listFitSpeakers(evidence).filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined)
+
+/** Returns the nodes that hear nobody, although another of these speakers sends heartbeats. */
+const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
+  senders.filter(({ heartbeatsFrom }) => senders.length > 1 && heartbeatsFrom?.items.length === 0).map(({ node }) => node)
+
 export function findUnheard(evidence: Evidence): readonly Finding[] {
   const fit = listFitSpeakers(evidence)
-  const hasSenders = fit.filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined).length > 1
+  const deaf = listDeafNodes(
+    listSenders(evidence).filter(({ at, started }) => Date.parse(at) - Date.parse(started) >= HEARS_WITHIN_MS),
+  )
   const troubled = new Set(judgeNodes(evidence).map(({ name }) => name))
-  return fit.flatMap(({ node: name, heartbeatsFrom, unheard: all }): readonly Finding[] => {
+  return fit.flatMap(({ node: name, unheard: all }): readonly Finding[] => {
     const unheard = all?.items.filter(({ node }) => !troubled.has(node)) ?? []
-    const hearsNobody = hasSenders && heartbeatsFrom?.items.length === 0
+    const hearsNobody = deaf.includes(name)
     if (!hearsNobody && unheard.length === 0) return []
     const links = nameSome([...new Set(unheard.map((one) => one.interface))])
     const whom = hearsNobody ? 'any other node' : `${nameSome([...new Set(unheard.map(({ node }) => node))])} on ${links}`
@@ -63,7 +75,10 @@ export function describeGossip(evidence: Evidence): readonly Finding[] {
 }
 
 export function describeHeartbeats(evidence: Evidence): readonly Finding[] {
-  const isTested = listFitSpeakers(evidence).filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined).length > 1
+  const senders = listSenders(evidence)
+  const deaf = listDeafNodes(senders)
+  if (deaf.length > 0) return [note(`speakers have just started, and no heartbeat has reached ${nameSome(deaf)} yet`)]
+  const isTested = senders.length > 1
   const found = isTested
     ? ok('all that were asked hear heartbeats')
     : skipped('fewer than two ready speakers with heartbeats answered')

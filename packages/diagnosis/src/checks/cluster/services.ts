@@ -1,6 +1,7 @@
 /** Finds the symptoms: the Services that clients cannot reach, each with its reason. */
 
 import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
+import { cidrContains, type Ip } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { ifRead } from '../../cluster/reading.ts'
@@ -14,7 +15,7 @@ import { bgpPart } from '../../reports/bgp-part.ts'
 import { type Reason, usesLayer2 } from '../../reports/explanation.ts'
 import { describeUnannounced } from '../../reports/unannounced.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
-import { type Finding, ok, skipped } from '../finding.ts'
+import { type Finding, ok, problem, skipped, warning } from '../finding.ts'
 
 /** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
 const MOST_ELECTIONS = 100
@@ -90,20 +91,26 @@ export function whyNotYet({ lease }: ClusterConnection): string {
   return `${given}, but the controller has not written it yet`
 }
 
-/** A pending Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */
-export function findOtherClass({ connection: { facts, client, settings } }: Evidence): readonly Finding[] {
+/** A Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */
+export function findOtherClass({ connection: { facts, client, settings }, allocation }: Evidence): readonly Finding[] {
   const { lbClass } = settings
-  const isOrphan = (view: ServiceView) =>
-    view.isLoadBalancer && !isOurs(view, lbClass) && view.ips.length === 0 && view.assignedCondition === undefined
+  const isForeign = (view: ServiceView) => view.isLoadBalancer && !isOurs(view, lbClass) && view.assignedCondition === undefined
+  const isInPool = (ip: Ip) => allocation.config?.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
   const wanted = lbClass === undefined ? 'without spec.loadBalancerClass' : `with spec.loadBalancerClass: ${lbClass}`
-  const words = {
-    state: 'no address',
-    why: 'OtherClass',
-    message: 'Clarion ignores it because of its class, and no other load balancer has given it an IP',
-    remedy: `recreate the Service ${wanted}, or start the load balancer of its class`,
-  }
-  const orphans = client === undefined ? [] : [...facts.services.values()].filter(isOrphan)
-  return orphans.map(({ key }) => ({ level: 'problem', name: key, is: 'service', ...words }))
+  const pending = problem(
+    'Clarion ignores it because of its class, and no other load balancer has given it an IP',
+    `recreate the Service ${wanted}, or start the load balancer of its class`,
+  )
+  const overlapping = warning(
+    'Clarion does not announce it because of its class, and may give its IP to another Service',
+    `recreate the Service ${wanted}. If another load balancer announces the IP, take that IP out of the pool`,
+  )
+  const foreign = client === undefined ? [] : [...facts.services.values()].filter(isForeign)
+  return foreign.flatMap(({ key, ips }) => {
+    const subject = { name: key, is: 'service', why: 'OtherClass' } as const
+    if (ips.length === 0) return { ...pending, ...subject, state: 'no address' }
+    return ips.some(isInPool) ? { ...overlapping, ...subject, state: 'shows an IP of a pool' } : []
+  })
 }
 
 /** A speaker's word comes first. The condition comes after the rules, because it is old while no controller leads. */
