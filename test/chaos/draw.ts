@@ -108,6 +108,12 @@ export function addNetwork(history: History, seed: number): History {
   return [new Dice(seed + 4).pick(NETWORKS), 'gateway ipv4', 'gateway ipv6', ...others]
 }
 
+/** Puts the clients into a VLAN with a gateway, where the nodes have no address. BGP would need one, and a spare card would be no worse. */
+export function removeAddresses(history: History): History {
+  const others = history.filter((line) => !/bgp|second-router|spare-card|without-ipv6|^gateway /.test(line))
+  return ['two-networks', 'lan-without-address', 'gateway ipv4', ...others]
+}
+
 /** The first Service gets the policy Local, and its pods terminate and return at the moments of other changes. */
 export function addRollouts(history: History, seed: number): History {
   const die = new Dice(seed + 3)
@@ -133,7 +139,7 @@ export function drawUnwellHistory(seed: number): History {
       [4, ['stalled', [die.pick(cast.nodes)], [0.3, 0.5, 0.8, 1.5, 3, 8, 12]]],
       [2, ['long-queue', die.some(cast.nodes), [3, 12, 20]]],
       [3, ['forwarding-off', die.some(cast.nodes), [3, 12, 12]]],
-      [1, ['proxy-down', die.some(cast.nodes), [20, 42]]],
+      [1, ['proxy-down', die.some(cast.nodes), [150, 192]]],
     ])
     const facts = nodes.map((node) => `${fault} ${node}`)
     lines.push(...facts, `after ${die.pick(lengthsS)}s`)

@@ -44,9 +44,19 @@ describe('a sick owner', () => {
     expect(await play(600, `power-off ${third}`)).toEqual([first])
   })
 
-  test('keeps its IP through a restart of its proxy, and loses it within 40 s of its death', async () => {
-    const { play, first, second } = await begin(2)
-    expect([await play(29_000, `proxy-down ${first}`), await play(7_000)]).toEqual([[], [second]])
+  test('reports a dead proxy after 30 s, and loses its IP after three minutes', async () => {
+    const { play, first, second, events, lowered } = await begin(2, 'bgp')
+    expect([await play(29_000, `proxy-down ${first}`), events()]).toEqual([[], []])
+    expect([await play(7_000), events()]).toEqual([[], [`${first} Warning ProxyUnhealthy`]])
+    expect([await play(143_000), lowered()]).toEqual([expect.not.arrayContaining([second]), []])
+    expect([await play(7_000), lowered()]).toEqual([expect.arrayContaining([second]), [first]])
+  })
+
+  test('keeps its IP if its speaker restarts together with its proxy', async () => {
+    const { play, first, second, states } = await begin(2)
+    await play(3_000, `proxy-down ${first}`, `replace ${first}`)
+    expect(await play(45_000, `end replace ${first}`)).not.toContain(second)
+    expect(states.get(first)).toEqual({ reason: 'ProxyUnhealthy', effect: 'ReportOnly' })
   })
 
   test.each([
@@ -83,8 +93,8 @@ describe('a sick node', () => {
     'with %s gets no traffic back while the proxy of the healthy one restarts',
     async (fault) => {
       const { play, first, second, lowered } = await begin(2, 'bgp')
-      await play(100_000, `${fault} ${first}`)
-      const restarting = await play(25_000, `proxy-down ${second}`)
+      await play(190_000, `${fault} ${first}`)
+      const restarting = await play(150_000, `proxy-down ${second}`)
       expect(lowered()).toEqual([first])
       expect([...restarting, ...(await play(20_000))]).not.toContain(first)
     },
@@ -92,14 +102,14 @@ describe('a sick node', () => {
 
   test('that only lacks the health port takes the IP from one that does not forward, and keeps it', async () => {
     const { play, first, second } = await begin(2)
-    await play(40_000, `proxy-down ${second}`)
+    await play(190_000, `proxy-down ${second}`)
     expect(await play(9_000, `forwarding-off ${first}`)).toEqual([second])
     expect(await play(100_000)).not.toContain(first)
   })
 
   test('whose pods terminate has a worse route than another sick one', async () => {
     const { play, lowered } = await begin(3, 'bgp')
-    await play(40_000, 'local s1 n2,n3', 'proxy-down n2', 'proxy-down n3')
+    await play(190_000, 'local s1 n2,n3', 'proxy-down n2', 'proxy-down n3')
     await play(1_000, 'terminating s1 n2')
     expect([lowered().sort(), lowered(12)]).toEqual([['n2', 'n3'], ['n2']])
   })
@@ -114,6 +124,17 @@ describe('a sick node', () => {
     await play(12_000, `exclude ${second}`, `forwarding-off ${first}`)
     expect(states.get(first)).toMatchObject({ effect: 'NoBetterNode' })
   })
+})
+
+test('a node that forwards only on its own interface is healthy', async () => {
+  const { play, events } = await begin(2, 'forwards-on-eth0 n1')
+  expect([await play(10_000), events()]).toEqual([[], []])
+})
+
+test('a booted node whose proxy never answers ranks last after 30 s', async () => {
+  const { play, states } = await begin(2, 'cilium-taint n1', 'proxy-down n1')
+  await play(26_000, 'end cilium-taint n1')
+  expect(states.get('n1')).toEqual({ reason: 'ProxyUnhealthy', effect: 'RanksLast' })
 })
 
 test('a wait after a boot lowers the routes, and is no warning', async () => {

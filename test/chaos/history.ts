@@ -21,6 +21,8 @@ const SETTING = [
   'hundred-services', // A hundred further Services have an IPv4 address each, so the holds do not fit into one heartbeat.
   'two-networks', // Gossip has a network of its own on eth0, and the LAN is on eth1.
   'off-lan NODE', // With two networks, the node has no card on the LAN.
+  'lan-without-address', // With two networks, the nodes have only link-local addresses on the LAN.
+  'forwards-on-eth0 NODE', // The simulated node has ip_forward=0, and forwards on this interface.
   'spare-card NODE', // The node has a second card on the LAN, without an address.
   'gateway (ipv4|ipv6)', // The default route leads to a router on the LAN.
   'router-drops-announcements', // The simulated router learns only from requests for its own address. The client c1 is behind it.

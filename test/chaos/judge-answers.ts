@@ -58,7 +58,7 @@ export function judgeAnswers(world: World, sight: Sight, excuses: string[]): Bre
   if (areHiddenFromEachOther(world, answers)) return void excuses.push('two answers behind isolated ports')
   if (answers.length > 1) return breach('AnsweredTwice')
   const isNoCardBetter = address.includes(':') && world.facts.has('without-ipv6', answer.machine)
-  if (named === undefined || (named.ips.length === 0 && !isNoCardBetter)) return breach('WrongCard')
+  if (named === undefined || (named.name === 'spare' && !isNoCardBetter)) return breach('WrongCard')
   if (named !== answer && !mayStandIn(world, sight, answer, named)) return breach('WrongStandIn')
   if (allowed.some((node) => shouldRelieve(world, node, named.machine, address))) return breach('ReadyPodUnused')
   const isAllowed = (node: string) => viewsOf(world).some((view) => mayAnswer(view, node, address))

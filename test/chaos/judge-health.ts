@@ -6,7 +6,7 @@ import type { World } from './stages/stage.ts'
 /** A shorter fault moves nothing, and a longer one has moved the address. The worse fault comes first. */
 export const SICKNESSES = [
   { fault: 'forwarding-off', leastMs: 5_000, mostMs: 10_000 },
-  { fault: 'proxy-down', leastMs: 25_000, mostMs: 40_000 },
+  { fault: 'proxy-down', leastMs: 175_000, mostMs: 190_000 },
 ] as const
 type Sickness = (typeof SICKNESSES)[number]
 

@@ -9,7 +9,7 @@ import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../../scripts/build.ts'
 import { compareWithAccepted } from './accepted-breaches.ts'
 import { digestHistory } from './digest.ts'
-import { addNetwork, addRollouts, drawHistory, drawMixedHistory, drawUnwellHistory } from './draw.ts'
+import { addNetwork, addRollouts, drawHistory, drawMixedHistory, drawUnwellHistory, removeAddresses } from './draw.ts'
 import { Facts, type History, parseHistory } from './history.ts'
 import type { Breach } from './judge-answers.ts'
 import { listBreaches, Notes, playByGossip, playByRelease } from './play.ts'
@@ -35,6 +35,7 @@ const { values, positionals: files } = parseArgs({
     rollouts: { type: 'boolean', default: false },
     networks: { type: 'boolean', default: false },
     unwell: { type: 'boolean', default: false },
+    'without-address': { type: 'boolean', default: false },
     gossip: { type: 'boolean', default: false },
     digest: { type: 'boolean', default: false },
     beside: { type: 'string', default: whyNoRelease() === undefined ? RELEASED : '' },
@@ -50,6 +51,7 @@ const releases = values.beside.split(',').filter((commit) => commit !== '')
 const ADDITIONS = [
   ['rollouts', addRollouts],
   ['networks', addNetwork],
+  ['without-address', removeAddresses],
   ['gossip', (history: History): History => ['without-heartbeats', ...history]],
 ] as const
 const additions = ADDITIONS.flatMap(([flag, add]) => (values[flag] ? add : []))

@@ -10,7 +10,7 @@ export interface Card {
   readonly name: string
   readonly network: Network
   readonly mac: string
-  /** An IPv4 address in a /24 and an IPv6 address in a /64. A spare card has none. */
+  /** An IPv4 address in a /24 and an IPv6 address in a /64. A spare card has none, and neither has one on a `lan-without-address`. */
   readonly ips: readonly string[]
 }
 
@@ -53,7 +53,10 @@ export const linkLocalOf = ({ mac }: Card): string => `fe80::ff:fe00:${mac.slice
 
 export const hostCard = (host: string): Card => cardOn('lan', host, 'eth0')
 export const lanInterface = (facts: Facts): string => (facts.has('two-networks') ? 'eth1' : 'eth0')
-export const lanCard = (facts: Facts, node: string): Card => cardOn('lan', node, lanInterface(facts))
+export const lanCard = (facts: Facts, node: string): Card => ({
+  ...cardOn('lan', node, lanInterface(facts)),
+  ...(facts.has('lan-without-address') && facts.has('two-networks') && { ips: [] }),
+})
 export const gossipCard = (facts: Facts, node: string): Card =>
   cardOn(facts.has('two-networks') ? 'cluster' : 'lan', node, 'eth0')
 
@@ -73,8 +76,8 @@ export const allCards = (facts: Facts): readonly Card[] => [
   ...[...routersOf(facts), ...CLIENTS, 'laptop'].map(hostCard),
 ]
 
-export function gatewaysOf(facts: Facts, { machine, network, ips }: Card): readonly string[] {
-  if (!isNode(machine) || network !== 'lan' || ips.length === 0) return []
+export function gatewaysOf(facts: Facts, { machine, network, name }: Card): readonly string[] {
+  if (!isNode(machine) || network !== 'lan' || name === 'spare') return []
   const hasFamily = (family: string) => family === 'ipv4' || !facts.has('without-ipv6', machine)
   return Object.entries(GATEWAY).flatMap(([family, ip]) => (facts.has('gateway', family) && hasFamily(family) ? [ip] : []))
 }

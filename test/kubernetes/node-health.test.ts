@@ -14,17 +14,19 @@ import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import { installWithPeer, startBird } from './bgp-peer.ts'
 import { curl, POOL_MANIFEST, waitForAddress } from './clarion.ts'
 import { type KubeCluster, type KubeNode, openCluster } from './cluster.ts'
+import { startTraffic } from './connections/traffic.ts'
 import { type EchoService, exposeEcho } from './echo.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const ROUTED_IP = '203.0.113.20'
 const FORWARDING_GOAL_MS = 10_000
-const PROXY_GOAL_MS = 40_000
-/** A proxy is away for so long that its speaker's check fails. */
-const RESTART_MS = 7_000
+const PROXY_REPORT_MS = 40_000
+const PROXY_GOAL_MS = 200_000
+/** A slow upgrade of K3s or an image pull keeps a proxy away for this long. */
+const RESTART_MS = 90_000
 const PATIENCE_MS = 90_000
-/** The failback takes 90 s, and in a quiet cluster up to a minute longer. */
-const FAILBACK_WITHIN_MS = 180_000
+/** A dead proxy keeps its IP for three minutes, which is longer than a failback takes. */
+const MOVE_WITHIN_MS = 240_000
 const skip = whyNoKubelets() ?? whyNoRouter('bird') ?? false
 
 let cluster: KubeCluster
@@ -55,13 +57,16 @@ const waitForOwner = (node: Host, since: number): Promise<{ readonly at: number 
   arp.waitFor(
     ({ ip, mac, at }) => ip === echo.address && mac === node.mac && at >= since,
     `${node.name} to answer`,
-    FAILBACK_WITHIN_MS,
+    MOVE_WITHIN_MS,
   )
 
 const waitForEvent = ({ name }: Host, event: string): Promise<string> =>
   cluster.kubectl.until(`${event} on ${name}`, ['describe', 'node', name], (text) => RegExp(event).test(text), PATIENCE_MS)
 const waitForEnd = (node: Host, reason: string): Promise<string> =>
   waitForEvent(node, `Normal +NodeHealthy .* ${reason} has ended`)
+
+const forgetEvents = (): Promise<string> =>
+  cluster.kubectl('delete events --all-namespaces --field-selector=involvedObject.kind=Node')
 
 async function startProxy(node: KubeNode): Promise<void> {
   cluster.startProxy(node)
@@ -92,7 +97,7 @@ async function assertTrafficLeaves(since: number, goalMs: number): Promise<void>
   assert.ok(servedMs < goalMs, times)
 }
 
-describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_200_000 }, () => {
+describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_000 }, () => {
   before(async () => {
     cluster = await openCluster('nftables', { hasDefaultTimers: true })
     const { kubectl, lan, lifetime } = cluster
@@ -100,7 +105,7 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_200_
     await kubectl.apply(`${POOL_MANIFEST}spec: {ipAddressPools: [lan]}\n`)
     const router = await startBird(cluster)
     echo = await exposeEcho(cluster)
-    await kubectl(`expose deployment echo --name=routed --type=LoadBalancer --port=80 --load-balancer-ip=${ROUTED_IP}`)
+    await kubectl(`expose service echo --name=routed --type=LoadBalancer --load-balancer-ip=${ROUTED_IP}`)
     await waitForAddress(kubectl, 'routed')
     await becomes(router.bfdUp, lan.nodes.length)
     await becomes(listNextHops, lan.nodes)
@@ -111,13 +116,19 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_200_
   })
   after(() => cluster?.end())
 
-  test('nothing moves when the proxies restart in turn', () =>
+  test('nothing moves and no connection breaks when the proxies restart slowly in turn, and each node reports it', () =>
     assertNothingMoves(async () => {
-      for (const node of cluster.nodes) {
-        await node.proxy.stop()
-        await sleep(RESTART_MS)
-        await startProxy(node)
+      const traffic = startTraffic(cluster, [echo.address, ROUTED_IP])
+      const restartAll = async (): Promise<void> => {
+        for (const node of cluster.nodes) {
+          await node.proxy.stop()
+          await sleep(RESTART_MS)
+          await startProxy(node)
+          await waitForEnd(node.host, 'ProxyUnhealthy')
+        }
       }
+      const { broken } = await traffic.measureHarm(restartAll).finally(traffic.stop)
+      assert.equal(broken, 0)
     }))
 
   test('nothing moves when the API server restarts', () => assertNothingMoves(() => cluster.restartApiServer()))
@@ -129,16 +140,17 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_200_
       await leadTo(81)
       for (const ip of [echo.address, ROUTED_IP])
         await eventually(`${ip} to fail`, async () => !(await isServed(ip)), PATIENCE_MS)
-      await sleep(PROXY_GOAL_MS)
+      await sleep(PROXY_REPORT_MS)
       await leadTo(80)
     }))
 
   test('nothing moves when all proxies end, and each node reports it', () =>
     assertNothingMoves(async () => {
+      await forgetEvents()
       // The owner's proxy returns last, so for a while the others are better.
       const nodes = [echo.owner, echo.next, echo.last].map(({ name }) => cluster.node(name))
       for (const { proxy } of nodes) await proxy.kill()
-      await sleep(PROXY_GOAL_MS)
+      await sleep(PROXY_REPORT_MS)
       for (const { host } of nodes) await waitForEvent(host, 'Warning +ProxyUnhealthy')
       for (const node of nodes.toReversed()) await startProxy(node)
       for (const { host } of nodes) await waitForEnd(host, 'ProxyUnhealthy')
@@ -181,7 +193,7 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_200_
   })
 
   test('traffic leaves an owner whose proxy is dead while the pod is replaced', async () => {
-    await cluster.kubectl('delete events --all-namespaces --field-selector=involvedObject.kind=Node')
+    await forgetEvents()
     const node = cluster.node(echo.owner.name)
     const since = epoch()
     await node.proxy.kill()

@@ -18,7 +18,14 @@ const CONTESTED = '192.0.2.129'
 const ROUTER_MAC = '02:00:00:00:00:01'
 const PATIENCE = { within: 60_000 }
 /** A plain LAN without BGP, where all nodes have addresses, needs none of these. So they excuse no frame here. */
-const ELSEWHERE = ['check without an address', 'probe behind a cache', 'BGP', 'BFD', 'discovery of a peer']
+const ELSEWHERE = [
+  'check without an address',
+  'probe of the gateway without an address',
+  'probe behind a cache',
+  'BGP',
+  'BFD',
+  'discovery of a peer',
+]
 /** These depend on whether a greeting or an answer comes first. */
 const UNCERTAIN = ['IPv6 update for EVPN', 'search for proxy ARP']
 

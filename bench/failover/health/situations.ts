@@ -19,7 +19,7 @@ const STALLS_MS = [800, 1_500, 3_000, 8_000]
 const AFTER_STALL_MS = 3_000
 const PROXY_HEALTH_PORT = 10_256
 const PATIENCE_MS = 30_000
-const PROXY_PATIENCE_MS = 50_000
+const PROXY_PATIENCE_MS = 200_000
 
 export interface Trial {
   readonly site: Site
@@ -173,7 +173,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
   },
   proxy: {
     title: 'the owner’s proxy is dead, and the pod is replaced',
-    goal: '40 s',
+    goal: '190 s',
     needsApiServer: true,
     measure: (trial) =>
       measureSickness(trial, PROXY_PATIENCE_MS, async ({ standbys, proxy, pod }) => {

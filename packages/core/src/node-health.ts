@@ -62,7 +62,15 @@ const CONSEQUENCES: Readonly<Record<HealthEffect, string>> = {
   ReportOnly: 'this is only reported, so its IPs and routes stay',
 }
 
+const PROXY_MAY_RESTART =
+  'its rules go on serving, so its IPs and routes move only after three minutes, and never with speaker.moveWhenUnhealthy=false'
+const IF_IPS_GATHER =
+  'if the node serves anyway, set speaker.moveWhenUnhealthy=false, so that IPs do not gather on the other nodes'
+
 export function describeHealth({ reason, effect }: NodeHealth): { readonly message: string; readonly remedy: string } {
   const [fault, remedy] = HEALTH_WORDS[reason]
-  return { message: isBootWait(reason) ? fault : `${fault}; ${CONSEQUENCES[effect]}`, remedy }
+  if (isBootWait(reason)) return { message: fault, remedy }
+  const consequence = reason === 'ProxyUnhealthy' && effect === 'ReportOnly' ? PROXY_MAY_RESTART : CONSEQUENCES[effect]
+  const isMovedByCheck = effect === 'RanksLast' && reason !== 'Isolated'
+  return { message: `${fault}; ${consequence}`, remedy: isMovedByCheck ? `${remedy}; ${IF_IPS_GATHER}` : remedy }
 }

@@ -14,7 +14,7 @@ import { readLostNodes } from '../../../packages/kinds/src/metallb/configuration
 import type { KeptFacts } from '../../../packages/speaker/src/main/kept-facts.ts'
 import { foreignAddresses, manifestsOf, reachesApi, type Speaker } from '../cluster.ts'
 import { Facts } from '../history.ts'
-import { type Card, CLIENTS, gossipAddress, hasCarrier, isBehindRouter } from '../network.ts'
+import { type Card, CLIENTS, gossipAddress, hasCarrier, isBehindRouter, linkLocalOf } from '../network.ts'
 import { AddressKeeper } from './address-keeper.ts'
 import { type Claim, type HeardClaim, type Host, openHost } from './host.ts'
 import { MemoryNetwork } from './memory-network.ts'
@@ -80,7 +80,8 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
       claims.get(learnerOf(setting, machine, claim) ?? '')?.push({ ...claim, at: clock.now() })
     }
     keepers.set(card, keeper)
-    if (ips.length > 0) hosts.set(machine, openHost(port.openInKernel, port.link, ips, onClaim, keeper.hearProbe))
+    const own = ips.length > 0 ? ips : [linkLocalOf(card)]
+    if (card.name !== 'spare') hosts.set(machine, openHost(port.openInKernel, port.link, own, onClaim, keeper.hearProbe))
   }
   if (setting.has('chatter')) for (const client of CLIENTS) hosts.get(client)?.chatter(clock)
   let revision = 0n
@@ -262,6 +263,7 @@ class MemoryNode {
       onEffect?.(name, effect)
       return folder.perform(effect)
     }
+    const uptimeMs = view.has('cilium-taint', name) ? 0 : Infinity
     const speaker = start({
       node: name,
       ip: ipOf(gossipAddress(view, name)),
@@ -277,10 +279,11 @@ class MemoryNode {
         if (level !== 'debug') log.push({ msg, ...fields })
         trace?.(name, `${level} ${msg} ${JSON.stringify(fields)}`)
       }),
-      proxyChecks: checksOfProxy(view.has('cilium-taint', name) ? 0 : Infinity),
+      proxyChecks: checksOfProxy(uptimeMs),
       nodeChecks: {
         family: 'ipv4',
-        forwards: () => !this.#faults.isForwardingOff,
+        uptimeMs,
+        forwards: (_, on) => !this.#faults.isForwardingOff && (on === 'eth0' || !view.has('forwards-on-eth0', name)),
         isProxyHealthy: async () => !this.#faults.isProxyDown,
       },
       kept,

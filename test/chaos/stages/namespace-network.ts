@@ -132,7 +132,9 @@ function addCard(setting: Facts, card: Card): void {
     'link set lo up',
     `link add name ${name} address ${mac} up type veth peer name ${portOf(card)} netns ${SWITCH}`,
     ...ips.map((ip) => (ip.includes(':') ? `address add ${ip}/64 dev ${name} nodad` : `address add ${ip}/24 dev ${name}`)),
-    ...gatewaysOf(setting, card).map((ip) => `route add ${ip.includes(':') ? '::/0' : 'default'} via ${ip} dev ${name}`),
+    ...gatewaysOf(setting, card).map(
+      (ip) => `route add ${ip.includes(':') ? '::/0' : 'default'} via ${ip} dev ${name}${ips.length === 0 ? ' onlink' : ''}`,
+    ),
   ])
 }
 

@@ -144,7 +144,10 @@ export class SmallLan {
       hasGateway: this.#case.hasGateway,
     }
     this.#call(node, (rules, now) => rules.links([link], undefined, now))
-    node.rules?.failedChecks(node.faults.has('forwarding-off') ? ['ForwardingOff'] : [], this.#clock.now())
+    node.rules?.setCheckResults(
+      { failed: node.faults.has('forwarding-off') ? ['ForwardingOff'] : [], lacksRules: false },
+      this.#clock.now(),
+    )
   }
 
   /** Passes an event to the node's rules, at once or after its pause, and performs the effects. */

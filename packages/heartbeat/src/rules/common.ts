@@ -32,6 +32,9 @@ export interface FailoverLink {
   /** The kernel answers probes for this address of the node. */
   readonly address?: Ip | undefined
   readonly lacksIpv6?: boolean
+  /** Whether the link can probe a node with this address. */
+  readonly canAsk?: (ip: Ip) => boolean
+  /** It has a gateway that it can probe. */
   readonly hasGateway?: boolean
   /** False: no client and no pod is known to be behind the link. */
   readonly hasClients?: boolean

@@ -106,6 +106,8 @@ export interface ElectionOptions {
   readonly lacksCniAgent?: (() => boolean) | undefined
   /** This node is known to reach the pods of another node than that one. Gossip tells two nodes at different times that they are apart. */
   readonly hasWayBeside?: ((node: NodeId) => boolean) | undefined
+  /** The cluster has no other speaker, dead or alive. */
+  readonly isOnlySpeaker?: (() => boolean) | undefined
   /** This speaker stands in for absent ones. */
   readonly standsIn?: boolean | undefined
   /** This speaker declares a restart when it leaves. */

@@ -6,16 +6,16 @@ const [FORWARDING, PROXY, VIEW] = ['ForwardingOff', 'ProxyUnhealthy', 'ClusterVi
 
 function failing(...failed: readonly Check[]) {
   const health = new Health(true)
-  health.setFailed(failed, 0)
+  health.setResults({ failed, lacksRules: false }, 0)
   return health
 }
 
 /** Returns a function that hears another node for some time, and returns the verdict. */
-function watch(health: Health) {
+function watch(health: Health, lacksRules = false) {
   let now = 0
   return (ms: number, failed: readonly Check[], other: { passes?: number | undefined }) => {
     for (const end = now + ms; now < end; now += 100) {
-      health.setFailed(failed, now)
+      health.setResults({ failed, lacksRules }, now)
       health.compareWith(other, now)
     }
     return Object.values(health.judge(undefined, now) ?? {}).join(' ')
@@ -50,16 +50,16 @@ test.each([
   [[], [PROXY], ''],
 ] as const)('a node that fails %j beside one that fails %j: %s', (ours, theirs, verdict) => {
   const health = failing()
-  expect(watch(health)(40_000, ours, failing(...theirs))).toBe(verdict)
+  expect(watch(health)(190_000, ours, failing(...theirs))).toBe(verdict)
   const isSick = verdict.endsWith('RanksLast')
-  expect(health.isSick(40_000)).toBe(isSick)
-  expect([40_000, 80_000, 81_000].map((at) => health.hasCaughtUp(at))).toEqual([false, isSick, false])
+  expect(health.isSick(190_000)).toBe(isSick)
+  expect([190_000, 230_000, 231_000].map((at) => health.hasCaughtUp(at))).toEqual([false, isSick, false])
 })
 
 test('a check that has never passed here counts only beside a node that passes it', () => {
   const play = watch(failing(PROXY))
   const verdicts = [failing(PROXY), {}, failing()].map((other) => play(40_000, [PROXY], other))
-  expect(verdicts).toEqual(['', '', 'ProxyUnhealthy RanksLast'])
+  expect(verdicts).toEqual(['', '', 'ProxyUnhealthy ReportOnly'])
 })
 
 test('a speaker that has never read the cluster reports that', () =>
@@ -68,9 +68,47 @@ test('a speaker that has never read the cluster reports that', () =>
 test('one passed check ends the verdict, and the next failure gets the whole patience', () => {
   const play = watch(failing())
   for (const _ of [1, 2]) {
-    const verdicts = [play(30_000, [PROXY], failing()), play(100, [PROXY], failing()), play(100, [], failing())]
-    expect(verdicts).toEqual(['', 'ProxyUnhealthy RanksLast', ''])
+    const verdicts = [30_000, 100, 149_900, 100].map((ms) => play(ms, [PROXY], failing()).split(' ')[1])
+    expect([...verdicts, play(100, [], failing())]).toEqual([undefined, 'ReportOnly', 'ReportOnly', 'RanksLast', ''])
   }
+})
+
+test('a booted node whose proxy has written no rules ranks last after 30 s', () => {
+  const play = watch(new Health(true), true)
+  expect([30_000, 100].map((ms) => play(ms, [PROXY], failing()))).toEqual(['', 'ProxyUnhealthy RanksLast'])
+})
+
+test('a proxy that crashes in a loop ranks last only while it is away for over three minutes', () =>
+  fc.assert(
+    fc.property(fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 3 }), (backOffsS) => {
+      const play = watch(failing())
+      for (const seconds of backOffsS) {
+        expect(play(1_000 * seconds, [PROXY], failing()).endsWith('RanksLast')).toBe(seconds > 180)
+        play(100, [], failing())
+      }
+    }),
+    { numRuns: 15 },
+  ))
+
+test.each([
+  ['restarts its proxy', failing(PROXY), 184_000],
+  ['stops forwarding', failing(FORWARDING), 34_000],
+  ['is silent', {}, 34_000],
+])('a sick node stays sick for a while when the better one %s', (_, other, ms) => {
+  const play = watch(failing())
+  play(181_000, [PROXY], failing())
+  const verdicts = [play(ms, [PROXY], other), play(1_000, [PROXY], other), play(1_000, [PROXY], failing(PROXY))]
+  expect(verdicts.map((verdict) => verdict.split(' ')[1])).toEqual(['RanksLast', 'NoBetterNode', 'NoBetterNode'])
+})
+
+test.each([
+  [34_000, 'RanksLast'],
+  [36_000, 'ReportOnly'],
+])('after the report, the better node fails too for %i ms of the patience: %s', (ms, effect) => {
+  const play = watch(failing())
+  play(100_000, [PROXY], failing())
+  play(ms, [PROXY], failing(PROXY))
+  expect(play(50_000, [PROXY], failing())).toBe(`ProxyUnhealthy ${effect}`)
 })
 
 test('a restart of the better node changes nothing, and after its own failure the patience begins again', () => {
@@ -107,6 +145,6 @@ test('before the verdict, a better node counts only for five seconds', () => {
 test('a node that stops its checks has no verdict, and reports no result', () => {
   const health = failing()
   watch(health)(7_000, [FORWARDING], failing())
-  health.setFailed(undefined, 7_000)
+  health.setResults(undefined, 7_000)
   expect([health.judge(undefined, 7_000), health.passes]).toEqual([undefined, undefined])
 })

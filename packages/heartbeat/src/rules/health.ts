@@ -7,7 +7,14 @@
  * A speaker that makes no checks is neither better nor worse than any other.
  */
 import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
-import { BETTER_NODE_COUNTS_MS, FORWARDING_PATIENCE_MS, LATE_REPORT_MS, PROXY_PATIENCE_MS } from './timing.ts'
+import {
+  BETTER_NODE_COUNTS_MS,
+  FORWARDING_PATIENCE_MS,
+  LATE_REPORT_MS,
+  LONG_AGO,
+  PROXY_PATIENCE_MS,
+  PROXY_RESTART_MS,
+} from './timing.ts'
 
 /** Each check has the name of its failure. */
 export type Check = keyof typeof CHECK_BITS
@@ -16,6 +23,12 @@ type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
 export interface HealthVerdict {
   readonly reason: Exclude<Check, 'OtherFamilyOff'> | BootWait | 'Isolated'
   readonly effect: 'RanksLast' | 'NoBetterNode' | 'ReportOnly'
+}
+
+export interface CheckResults {
+  readonly failed: readonly Check[]
+  /** The node has just booted, and its proxy has not answered since, so it has no rules that could serve. */
+  readonly lacksRules: boolean
 }
 
 interface CheckRow {
@@ -58,10 +71,13 @@ export const isHealthier = (better: Checked, worse: Checked): boolean =>
   passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & NEEDED_BITS) === 0
 
 interface Failure {
-  readonly patienceMs: number
+  /** The node is sick when it has been worse for this long. */
+  readonly sickAfterMs: number
   readonly since: number
   /** Better nodes that pass this check were heard during this time. */
   worse: { readonly since: number; readonly until: number } | undefined
+  /** The last heartbeat of a node that is better, or will be again when its proxy has restarted. */
+  betterHeardAt: number
 }
 
 export class Health {
@@ -78,28 +94,34 @@ export class Health {
     this.#mayMove = mayMove
   }
 
-  setFailed(failed: readonly Check[] | undefined, now: number): void {
-    if (failed === undefined) {
+  setResults(results: CheckResults | undefined, now: number): void {
+    if (results === undefined) {
       this.passes = undefined
       this.#failures.clear()
       return
     }
+    const { failed, lacksRules } = results
     this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
     this.#expected |= this.passes
     for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
-    for (const { check, patienceMs } of CHECKS)
-      if (failed.includes(check) && !this.#failures.has(check))
-        this.#failures.set(check, { patienceMs, since: now, worse: undefined })
+    for (const { check, patienceMs } of CHECKS) {
+      if (!failed.includes(check) || this.#failures.has(check)) continue
+      const sickAfterMs = check === 'ProxyUnhealthy' && !lacksRules ? PROXY_RESTART_MS : patienceMs
+      this.#failures.set(check, { sickAfterMs, since: now, worse: undefined, betterHeardAt: LONG_AGO })
+    }
   }
 
   /** Compares this node with the sender of a heartbeat. */
-  compareWith(other: Checked, now: number): void {
-    if (!isHealthier(other, this)) return
+  compareWith({ passes }: Checked, now: number): void {
+    if (passes === undefined) return
     for (const [check, failure] of this.#failures) {
-      if (((other.passes ?? 0) & CHECK_BITS[check]) === 0) continue
-      failure.worse = { since: presentWorse(failure, now)?.since ?? now, until: now }
+      const worse = presentWorse(failure, now)
+      failure.worse = this.#isBetterIn(check, passes) ? { since: worse?.since ?? now, until: now } : worse
+      if (this.#isBetterIn(check, passes | CHECK_BITS.ProxyUnhealthy)) failure.betterHeardAt = now
     }
   }
+
+  #isBetterIn = (check: Check, passes: number): boolean => (passes & CHECK_BITS[check]) !== 0 && isHealthier({ passes }, this)
 
   /** Whether this node has stopped being worse than another since the last call. The wait for a failback begins then. */
   hasCaughtUp(now: number): boolean {
@@ -125,7 +147,8 @@ export class Health {
       if (failure === undefined) continue
       const worse = weight > 0 ? presentWorse(failure, now) : undefined
       const isNews = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
-      if (worse !== undefined && hasLasted(failure)) verdicts.push({ reason, effect: this.#mayMove ? 'RanksLast' : 'ReportOnly' })
+      const isSick = this.#mayMove && hasLasted(worse, failure.sickAfterMs)
+      if (hasLasted(worse, patienceMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
       else if (isNews) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
     }
     return verdicts
@@ -133,10 +156,16 @@ export class Health {
 }
 
 const ranksLast = ({ effect }: HealthVerdict): boolean => effect === 'RanksLast'
-const hasLasted = ({ worse, patienceMs }: Failure): boolean => worse !== undefined && worse.until - worse.since >= patienceMs
+const hasLasted = (worse: Failure['worse'], ms: number): boolean => worse !== undefined && worse.until - worse.since >= ms
 
-/** A sick node has the same patience with the better one, whose proxy or speaker may only be restarting. */
-function presentWorse(failure: Failure, now: number): Failure['worse'] {
-  const countsMs = BETTER_NODE_COUNTS_MS + (hasLasted(failure) ? PROXY_PATIENCE_MS : 0)
-  return failure.worse !== undefined && now - failure.worse.until < countsMs ? failure.worse : undefined
+/**
+ * Returns the time in which this node has been worse, unless that has ended. Once the fault is worth a report, it outlasts a restart of the
+ * better node's speaker, and a sick node also waits for that node's proxy. Otherwise each restart there would bring the traffic back here.
+ */
+function presentWorse({ worse, sickAfterMs, betterHeardAt }: Failure, now: number): Failure['worse'] {
+  if (worse === undefined) return undefined
+  const speakerMs = hasLasted(worse, Math.min(sickAfterMs, PROXY_PATIENCE_MS)) ? PROXY_PATIENCE_MS : 0
+  const proxyMs = hasLasted(worse, sickAfterMs) ? PROXY_RESTART_MS : speakerMs
+  const endsAt = Math.min(betterHeardAt + speakerMs, worse.until + proxyMs) + BETTER_NODE_COUNTS_MS
+  return now < endsAt ? worse : undefined
 }

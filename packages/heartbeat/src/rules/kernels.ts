@@ -10,9 +10,9 @@
  * reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
  */
 
-import { familyOf, type Ip, type Mac } from '@clarion/inet'
+import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
-import type { Common, FailoverLink } from './common.ts'
+import type { Common } from './common.ts'
 import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember, type OwnLink } from './member.ts'
 import type { Members } from './members.ts'
 import {
@@ -35,10 +35,6 @@ interface ProbingLink {
   readonly reception: OwnLink
   readonly switchCache: { readonly needsAnonymousProbes: boolean }
 }
-
-/** A probe needs an own address of the same family. */
-export const canAsk = ({ address, lacksIpv6 }: FailoverLink, ip: Ip): boolean =>
-  address !== undefined && (familyOf(ip) === 'ipv6' ? lacksIpv6 !== true : familyOf(address) === 'ipv4')
 
 export class Kernels {
   /** The time of the next probe or conclusion. */

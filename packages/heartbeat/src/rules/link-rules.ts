@@ -22,7 +22,7 @@ import { HoldReader } from './hold-reader.ts'
 import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
-import { canAsk, Kernels } from './kernels.ts'
+import { Kernels } from './kernels.ts'
 import { hasDeadKernel, isInDoubt, type LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
@@ -202,7 +202,7 @@ export class LinkRules implements LinkView {
   /** A spare NIC cannot ask, and would take a paused node for dead. It uses the answers on other links, which prove nothing about its own. */
   hearKernel(onLink: number, ip: Ip, source: Mac, at: number, now: number): void {
     const isHere = onLink === this.index
-    if (!isHere && canAsk(this.facts, ip)) return
+    if (!isHere && this.facts.canAsk?.(ip) === true) return
     if (this.#kernels.hearAnswer(ip, source, at) && isHere) this.reception.kernelAnswered(at, now)
   }
 

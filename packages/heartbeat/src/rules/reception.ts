@@ -61,6 +61,8 @@ export class Reception implements OwnLink {
   #heardBeforeGapAt = LONG_AGO
   #kernelAt = LONG_AGO
   #countedAt = LONG_AGO
+  /** The last time at which the link counted as working without a new proof. */
+  #trustedAt = LONG_AGO
   /** The last times at which the link was cut off, and at which it was not. */
   #cutOffAt = LONG_AGO
   #workedAt = LONG_AGO
@@ -100,7 +102,7 @@ export class Reception implements OwnLink {
   }
 
   /** Nothing arrives, although the gateway gets probes. */
-  isQuiet = (now: number): boolean => now - this.arrivedAt >= this.#unansweredMs
+  isQuiet = (now: number): boolean => now - Math.max(this.arrivedAt, this.#trustedAt) >= this.#unansweredMs
 
   /** This speaker would have heard of a better holder, so it may repeat its announcements. */
   mayRepeat = (now: number): boolean =>
@@ -112,7 +114,7 @@ export class Reception implements OwnLink {
 
   /** Neither another node nor the gateway is heard. */
   isIsland = (now: number): boolean =>
-    !this.#link.members.hearsOthers(now) && now - this.#gateway.answeredAt >= this.#unansweredMs
+    !this.#link.members.hearsOthers(now) && now - Math.max(this.#gateway.answeredAt, this.#trustedAt) >= this.#unansweredMs
 
   /** The link is an island by the best evidence that it has. Without a gateway, only a lack of all frames shows that. */
   isCutOff(now: number): boolean {
@@ -213,6 +215,8 @@ export class Reception implements OwnLink {
   /** `isAwaited`: a decision about an address waits for news of the link. */
   tick(isAwaited: boolean, now: number): void {
     const hasGateway = this.#link.facts.hasGateway === true
+    const isTrusted = this.#isTrusted(now)
+    if (isTrusted) this.#trustedAt = now
     const lagMs = hasGateway ? 0 : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs) // The counter shows frames late.
     if (this.isCutOff(now - lagMs)) this.#cutOffAt = now
     if (!this.isCutOff(now)) this.#workedAt = now
@@ -222,6 +226,7 @@ export class Reception implements OwnLink {
     if (regular.length > 0 || expected.length === 0) this.#paceMs = regular.length > 0 ? Math.min(...regular) : undefined
     const others = expected.filter(({ node }) => node !== this.#common.self.node)
     this.#wakeAt = Number.POSITIVE_INFINITY
+    if (isTrusted) return
     const hearsNobody = others.every((member) => isOverdue(member, now))
     const isUnanswered = ({ kernel }: LinkMember) => kernel.state !== 'answers' || kernel.unanswered > 1
     const isMeetingAgain = now < this.listeningUntil && now - members.heardAt < this.#link.intervalMs // They will report us soon.
@@ -237,6 +242,13 @@ export class Reception implements OwnLink {
 
   get wakeAt(): number {
     return this.#wakeAt
+  }
+
+  /** Nobody could take the addresses of a cluster's only speaker, so each answer of the gateway proves its link for a minute. */
+  #isTrusted(now: number): boolean {
+    const { answeredAt } = this.#gateway
+    const isProven = answeredAt >= this.carrierSince && now - answeredAt < CHECK_GATEWAY_EVERY_MS
+    return isProven && this.#link.members.size === 0 && this.#common.options.isOnlySpeaker?.() === true
   }
 
   /** A speaker that has run too briefly for two ticks has still read its frames, so each part counts for an interval at least. */

@@ -93,8 +93,13 @@ export const CONFIRMED_AFTER_INTERVALS = 15
 
 /** Forwarding is read every 2 s. So after a fault of all nodes, each has noticed it before the first one is sick. */
 export const FORWARDING_PATIENCE_MS = 6_000
-/** A restart of kube-proxy or of an API server takes less, and the kernel's rules serve meanwhile. */
+/** A failing proxy or a stale view is reported after this time. A booted node whose proxy has written no rules then ranks last. */
 export const PROXY_PATIENCE_MS = 30_000
+/**
+ * The kernel keeps the rules of a proxy that has worked, and they serve through a restart, an image pull or an upgrade. This patience still
+ * ends before Kubernetes evicts the pods of an unready node, which it does after 300 s.
+ */
+export const PROXY_RESTART_MS = 180_000
 /** A failure without a better node is reported this much later, so that the comparison with the others has its result first. */
 export const LATE_REPORT_MS = 3_000
 /** A better node counts for this long after its last heartbeat, so that a pause of its speaker does not start the patience again. */

@@ -165,13 +165,13 @@ test.each([
   expect([asked, told]).toEqual([[`${sender} asks ${node.mac} for ${address}`], [`${address} from ${node.mac} on 2 @0`]])
 })
 
-test('a link without an address asks neither a node nor the gateway, because it would have to use 0.0.0.0', () => {
+test('a link without an address asks its gateway from 0.0.0.0, but never a node', () => {
   const { clock, asked, router: node, probe } = lan({ ...eth0, addresses: [] })
   probe.askNode(2, ip('192.0.2.12'), node.mac)
   probe.askGateway(2)
   probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
   clock.advance(1)
-  expect(asked).toEqual([])
+  expect(asked).toEqual(['0.0.0.0 asks ff:ff:ff:ff:ff:ff for 192.0.2.1'])
 })
 
 test('a decoy reaches no node, and the test from 0.0.0.0 does, each time', () => {

@@ -9,8 +9,8 @@
 
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
-import type { Link } from '@clarion/link/rules'
-import { type Answer, canAsk, type Neighbour, openNeighbour } from './neighbour.ts'
+import { canAsk, findGatewayToAsk, type Link } from '@clarion/link/rules'
+import { type Answer, type Neighbour, openNeighbour } from './neighbour.ts'
 import { type SwitchTestOptions, SwitchTests } from './switch-tests.ts'
 
 /** After a gateway has answered, only that one gets requests. After so many without an answer, all get them, to find its new place. */
@@ -83,7 +83,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
   }
   const start = (link: Link) => {
     try {
-      const gateway = gatewayOf(link)
+      const gateway = findGatewayToAsk(link)
       const asked: Probed = {
         link,
         gateway: undefined,
@@ -118,7 +118,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       const next = new Map(links.map((link) => [link.index, link]))
       for (const [index, { link }] of probed) {
         const now = next.get(index)
-        if (now?.mac !== link.mac || gatewayOf(now) !== gatewayOf(link)) stop(index)
+        if (now?.mac !== link.mac || findGatewayToAsk(now) !== findGatewayToAsk(link)) stop(index)
       }
       for (const link of links) {
         const known = probed.get(link.index)
@@ -141,7 +141,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     },
     greet(index) {
       const asked = probed.get(index)
-      const gateway = asked && gatewayOf(asked.link)
+      const gateway = asked && findGatewayToAsk(asked.link)
       if (gateway !== undefined && familyOf(gateway) === 'ipv4') asked?.gateway?.ask(asked.link, options.group)
     },
     testSwitch(index, test, ip, mac) {
@@ -179,7 +179,3 @@ function closeNode({ nodes }: Probed, ip: Ip): void {
   nodes.get(ip)?.neighbour.close()
   nodes.delete(ip)
 }
-
-/** The first one that the link can ask. */
-const gatewayOf = (link: Link): Ip | undefined =>
-  link.gateways.find((ip) => familyOf(ip) === 'ipv4' && canAsk(link, ip)) ?? link.gateways.find((ip) => canAsk(link, ip))

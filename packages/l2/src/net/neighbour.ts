@@ -37,9 +37,6 @@ export interface NeighbourOptions {
 const sourceFor = ({ addresses }: Link, ip: Ip): Ip | undefined =>
   ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip
 
-/** A request without an own address would be a duplicate check of the neighbour's, and could make it give that address up. */
-export const canAsk = (link: Link, ip: Ip): boolean => sourceFor(link, ip) !== undefined
-
 export function openNeighbour(
   link: Link,
   ip: Ip,

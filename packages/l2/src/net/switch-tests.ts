@@ -1,8 +1,9 @@
 /** The frames that show whether a link's switch answers from a cache. The rules of @clarion/heartbeat decide when they are sent, and what follows. */
 import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
 import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
+import { canAsk } from '@clarion/link/rules'
 import { decodeArpFrame } from '../wire/index.ts'
-import { type Answer, canAsk, openNeighbour } from './neighbour.ts'
+import { type Answer, openNeighbour } from './neighbour.ts'
 
 /** A kernel ignores a request to this MAC, which is reserved for documentation (RFC 9542 §2.1.4). */
 const UNUSED_MAC = '00:00:5e:00:53:ff' as Mac

@@ -54,3 +54,16 @@ export const hasIpv4 = ({ addresses }: Link): boolean => addresses.some(({ ip })
 
 /** A card with IPv6 has at least a link-local address. */
 export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')
+
+/**
+ * Whether the link can probe a neighbour from an address of its own. A probe without one is a duplicate check of the neighbour's address, and
+ * could make it give that address up.
+ */
+export const canAsk = ({ addresses }: Link, ip: Ip): boolean =>
+  addresses.some((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)
+
+/** Returns the gateway that the link probes. If it has an address for none, it asks from 0.0.0.0, because its takeovers need the answer. */
+export function findGatewayToAsk(link: Link): Ip | undefined {
+  const ipv4 = link.gateways.filter((ip) => familyOf(ip) === 'ipv4')
+  return [...ipv4, ...link.gateways].find((ip) => canAsk(link, ip)) ?? ipv4[0]
+}

@@ -41,3 +41,10 @@ export interface Link extends IpSettings {
   /** The routing table of a VRF. */
   readonly vrfTable?: number | undefined
 }
+
+/** Returns the name of the link with each address. The first link wins, because kube-ipvs0 and pod interfaces can repeat a node's address. */
+export function mapAddresses(links: Iterable<Link>): ReadonlyMap<Ip, string> {
+  const names = new Map<Ip, string>()
+  for (const { name, addresses } of links) for (const { ip } of addresses) if (!names.has(ip)) names.set(ip, name)
+  return names
+}

@@ -103,7 +103,8 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const proxy = new ProxyReadiness({ node, facts: cluster.facts, checks: options.proxyChecks, clock, log })
   const reportWait = (): void => config.reportNode({ wait: proxy.bootWait() ?? bgp?.wait })
   proxy.onChange(reportWait)
-  const stopChecks = options.nodeChecks && watchNode(options.nodeChecks, options)
+  const interfaceOf = (address: string) => options.observed.links().interfaceOf?.get(address)
+  const stopChecks = options.nodeChecks && watchNode(options.nodeChecks, { ...options, interfaceOf })
   const healthReport = new HealthReport({ ...options, perform, writeState: (health) => config.reportNode({ health }) })
   const host: AnnouncerHost = {
     config: config.now,

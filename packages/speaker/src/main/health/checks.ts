@@ -4,41 +4,70 @@
  */
 
 import { readFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { type Cluster, staleKinds } from '@clarion/cluster'
 import { whyUnfit } from '@clarion/core'
-import type { Check } from '@clarion/heartbeat'
+import type { Check, CheckResults } from '@clarion/heartbeat'
 import { type Family, familyOf } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { AnnouncerOptions } from '../announcer.ts'
+import { JUST_BOOTED_MS } from '../proxy/readiness.ts'
 
 const READ_EVERY_MS = 2_000
 const ASK_PROXY_EVERY_MS = 5_000
-const SYSCTLS = { ipv4: '/proc/sys/net/ipv4/ip_forward', ipv6: '/proc/sys/net/ipv6/conf/all/forwarding' } as const
+/** The setting of the whole host, and that of one interface. IPv6 has the second one since Linux 6.17. */
+const SYSCTLS = {
+  ipv4: { host: 'ip_forward', one: 'forwarding' },
+  ipv6: { host: 'conf/all/forwarding', one: 'force_forwarding' },
+} as const
 
 /** These never throw or reject. */
 export interface NodeChecks {
   /** The family of the node's own address. */
   readonly family: Family
-  forwards(family: Family): boolean
-  isProxyHealthy(): Promise<boolean>
+  readonly uptimeMs: number
+  forwards(family: Family, nodeInterface: string | undefined): boolean
+  isProxyHealthy(families: readonly Family[]): Promise<boolean>
 }
 
-type WatchOptions = Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB' | 'cluster' | 'clock' | 'send'>
+interface WatchOptions extends Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB' | 'cluster' | 'clock' | 'send'> {
+  /** The addresses that gossip was told to bind to. */
+  readonly ownAddresses: readonly string[] | undefined
+  readonly interfaceOf: (address: string) => string | undefined
+}
 
-/** It reads at once, because a hung disk can occupy all threads of Node's pool. A setting that cannot be read is no fault. */
-export function readForwarding(family: Family): boolean {
+/**
+ * OpenShift turns the host's setting off, and forwards on chosen interfaces. Turning it off later clears theirs too, so a real fault still
+ * shows. A host's setting that cannot be read is no fault.
+ */
+export function readForwarding(family: Family, nodeInterface: string | undefined, root = '/proc/sys/net'): boolean {
+  const { host, one } = SYSCTLS[family]
+  if (readSwitch(`${root}/${family}/${host}`) !== false) return true
+  return nodeInterface !== undefined && readSwitch(`${root}/${family}/conf/${nodeInterface}/${one}`) === true
+}
+
+/** It reads at once, because a hung disk can occupy all threads of Node's pool. */
+function readSwitch(path: string): boolean | undefined {
   try {
-    return readFileSync(SYSCTLS[family], 'utf8').trim() !== '0'
+    return readFileSync(path, 'utf8').trim() !== '0'
   } catch {
-    return true
+    return undefined
   }
 }
 
+/** Returns the interface with the node's address. The speaker's pod has that address, and gossip usually binds to it. */
+function findNodeInterface({ node, cluster, ownAddresses = [], interfaceOf }: WatchOptions): string | undefined {
+  const pod = cluster.facts.speakers.values().find((one) => one.node === node)
+  return (pod && interfaceOf(pod.ip)) ?? interfaceOf(ownAddresses[0] ?? '')
+}
+
 /** Returns a function that ends the checks. */
-export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, clock, send }: WatchOptions): () => void {
+export function watchNode(checks: NodeChecks, options: WatchOptions): () => void {
+  const { node, ignoreExcludeLB, cluster, clock, send } = options
   const otherFamily = checks.family === 'ipv4' ? 'ipv6' : 'ipv4'
   let isProxyHealthy: boolean | undefined
-  let sent: string | undefined
+  let lacksRules = checks.uptimeMs < JUST_BOOTED_MS
+  let sent: CheckResults | undefined
   let isStopped = false
 
   /** Healthy nodes differ in the family that the cluster does not need, and some have no IPv6 at all. */
@@ -51,8 +80,9 @@ export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, 
     const self = cluster.facts.nodes.get(node)
     if (self !== undefined && whyUnfit(self, ignoreExcludeLB) === 'NodeLabeledExcludeBalancers') return undefined
     const failed: Check[] = []
-    if (!checks.forwards(checks.family)) failed.push('ForwardingOff')
-    if (!checks.forwards(otherFamily) && needsOtherFamily()) failed.push('OtherFamilyOff')
+    const nodeInterface = findNodeInterface(options)
+    if (!checks.forwards(checks.family, nodeInterface)) failed.push('ForwardingOff')
+    if (needsOtherFamily() && !checks.forwards(otherFamily, nodeInterface)) failed.push('OtherFamilyOff')
     if (!isProxyHealthy) failed.push('ProxyUnhealthy')
     if (isViewStale(cluster)) failed.push('ClusterViewStale')
     return failed
@@ -61,12 +91,14 @@ export function watchNode(checks: NodeChecks, { node, ignoreExcludeLB, cluster, 
   const sendResult = (): void => {
     if (isProxyHealthy === undefined || isStopped) return
     const failed = listFailed()
-    if (failed?.join() !== sent) send({ type: 'checks', failed })
-    sent = failed?.join()
+    const results = failed && { failed, lacksRules }
+    if (!isDeepStrictEqual(results, sent)) send({ type: 'checks', results })
+    sent = results
   }
 
   const askProxy = async (): Promise<void> => {
-    isProxyHealthy = await checks.isProxyHealthy()
+    isProxyHealthy = await checks.isProxyHealthy(needsOtherFamily() ? [checks.family, otherFamily] : [checks.family])
+    if (isProxyHealthy) lacksRules = false
     sendResult()
   }
 

@@ -10,7 +10,7 @@ export interface Owned extends OwnerChange {
   readonly since: number
 }
 
-type Links = Pick<Extract<FromWorker, { type: 'links' }>, 'counting' | 'ignored'>
+type Links = Pick<Extract<FromWorker, { type: 'links' }>, 'counting' | 'ignored' | 'interfaceOf'>
 
 export interface Observed {
   take(message: FromWorker): void

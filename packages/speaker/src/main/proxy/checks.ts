@@ -1,6 +1,7 @@
 /** Asks kube-proxy, or a replacement with the same health checks, on this node's own addresses. */
 import { get } from 'node:http'
 import { uptime } from 'node:os'
+import type { Family } from '@clarion/inet'
 import * as z from 'zod'
 import type { ProxyChecks } from './readiness.ts'
 
@@ -9,37 +10,58 @@ const HEALTHZ_PORT = 10_256
 const ANSWER_WITHIN_MS = 3_000
 const LONGEST_ANSWER = 4_096
 
-/** kube-proxy answers 200 before it has written a rule. Versions that report `healthy` add a `status` once they have. */
-const startingProxy = z.object({ healthy: z.boolean(), status: z.never().optional() })
+const ofFamily = z.object({ healthy: z.boolean() }).optional()
+/** kube-proxy sends this since 1.33. It adds `status` when it has begun to write rules. */
+const proxyHealth = z.object({ healthy: z.boolean(), status: z.object({ IPv4: ofFamily, IPv6: ofFamily }).optional() })
+const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' } as const
+
+interface Answer {
+  readonly isOk: boolean
+  readonly body: string
+}
 
 /** In mode nftables kube-proxy serves a healthCheckNodePort only on the node's primary address, so loopback is not enough. */
 export function proxyChecks(nodeAddress: string | undefined, healthzPort = HEALTHZ_PORT): ProxyChecks {
   const hosts = ['127.0.0.1', '::1', ...(nodeAddress === undefined ? [] : [nodeAddress])]
-  const askHosts = (port: number, those = hosts) =>
-    Promise.any(those.map((host) => fetchHealthz(host, port))).catch(() => undefined)
+  const ownFamily = nodeAddress?.includes(':') ? 'ipv6' : 'ipv4'
   /** The health port is asked for as long as the speaker runs, so the host that has answered is asked alone. */
   let answering: string | undefined
   return {
     uptimeMs: 1_000 * uptime(),
-    async isSynced() {
-      const answer = await askHosts(healthzPort, answering === undefined ? hosts : [answering])
-      answering = answer?.host
-      return answer !== undefined && !isStarting(answer.body)
+    async isSynced(families = [ownFamily]) {
+      answering = await findHost(answering === undefined ? hosts : [answering], healthzPort, (answer) => serves(answer, families))
+      return answering !== undefined
     },
-    hasLocalEndpoint: async (port) => (await askHosts(port)) !== undefined,
+    hasLocalEndpoint: async (port) => (await findHost(hosts, port, ({ isOk }) => isOk)) !== undefined,
   }
 }
 
-function isStarting(body: string): boolean {
+/**
+ * The status code alone misleads both ways. kube-proxy answers 200 before it has written a rule. It answers 503 when only a family fails that
+ * nobody uses, and when its Node is about to be deleted.
+ */
+function serves({ isOk, body }: Answer, families: readonly Family[]): boolean {
+  const health = parseHealth(body)
+  if (health === undefined) return isOk
+  const { status } = health
+  return status !== undefined && (isOk || families.every((family) => status[FAMILY_NAMES[family]]?.healthy === true))
+}
+
+function parseHealth(body: string): z.infer<typeof proxyHealth> | undefined {
   try {
-    return startingProxy.safeParse(JSON.parse(body)).success
+    return proxyHealth.safeParse(JSON.parse(body)).data
   } catch {
-    return false
+    return undefined
   }
 }
 
-/** Resolves for an answer with status 200, and rejects otherwise. */
-function fetchHealthz(host: string, port: number): Promise<{ readonly host: string; readonly body: string }> {
+/** Returns the first host whose answer passes. */
+function findHost(hosts: readonly string[], port: number, passes: (answer: Answer) => boolean): Promise<string | undefined> {
+  const check = async (host: string): Promise<string> => (passes(await fetchHealthz(host, port)) ? host : Promise.reject())
+  return Promise.any(hosts.map(check)).catch(() => undefined)
+}
+
+function fetchHealthz(host: string, port: number): Promise<Answer> {
   return new Promise((resolve, reject) => {
     get({ host, port, path: '/healthz', agent: false, signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }, (response) => {
       let body = ''
@@ -47,9 +69,7 @@ function fetchHealthz(host: string, port: number): Promise<{ readonly host: stri
         body = (body + piece).slice(0, LONGEST_ANSWER)
       })
       response.on('error', reject)
-      response.on('end', () =>
-        response.statusCode === 200 ? resolve({ host, body }) : reject(new Error(`status ${response.statusCode}`)),
-      )
+      response.on('end', () => resolve({ isOk: response.statusCode === 200, body }))
     }).on('error', reject)
   })
 }

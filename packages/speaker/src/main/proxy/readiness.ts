@@ -8,13 +8,14 @@
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { BootWait, ServiceKey } from '@clarion/core'
+import type { Family } from '@clarion/inet'
 import { type Clock, type Log, lastingLog } from '@clarion/program'
 
 /** The health checks of the proxy. They never reject. */
 export interface ProxyChecks {
   readonly uptimeMs: number
-  /** The proxy has written its first rules. */
-  isSynced(): Promise<boolean>
+  /** The proxy has written its rules for these families, by default for that of the node's address. */
+  isSynced(families?: readonly Family[]): Promise<boolean>
   /** The proxy has a local endpoint for the Service with this healthCheckNodePort. */
   hasLocalEndpoint(port: number): Promise<boolean>
 }
@@ -37,7 +38,7 @@ interface Patience {
 }
 
 /** The kernel keeps the proxy's rules, so a node that has been up for longer has them, even while its proxy restarts. */
-const JUST_BOOTED_MS = 300_000
+export const JUST_BOOTED_MS = 300_000
 const AFTER_BOOT: Patience = { everyMs: 250, atMostMs: 30_000 }
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). */
 const FOR_ENDPOINT: Patience = { everyMs: 100, atMostMs: 2_000 }

@@ -2,7 +2,7 @@
 
 import type { Ip } from '@clarion/inet'
 import { createResponder, type Responder } from '@clarion/l2'
-import { countingLinks, countsByName, type IgnoredLink, type Link, type NamePattern } from '@clarion/link/rules'
+import { countingLinks, countsByName, type IgnoredLink, type Link, mapAddresses, type NamePattern } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
 import type { TransportFactory } from 'memberlist-ts'
 import type { FromWorker, Layer2Message, WorkerOptions } from '../../protocol.ts'
@@ -83,7 +83,12 @@ export class Layer2Announcer implements Announcer<Layer2Message> {
     this.#gossip?.links(links.values())
     this.#setMeta(counting)
     this.#fast.setLinks({ counting, ports, ignored: ignored.map(({ link }) => link), onlyByName })
-    this.#ground.report({ type: 'links', counting, ignored: ignored.map(({ link: { name, mac }, why }) => ({ name, mac, why })) })
+    this.#ground.report({
+      type: 'links',
+      counting,
+      ignored: ignored.map(({ link: { name, mac }, why }) => ({ name, mac, why })),
+      interfaceOf: mapAddresses(links.values()),
+    })
   }
 
   leave(): Promise<void> {

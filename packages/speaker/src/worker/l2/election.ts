@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { listWanted, NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
 import {
   type AddressCandidates,
-  type Check,
+  type CheckResults,
   type EntryChange,
   Failover,
   type HealthVerdict,
@@ -92,6 +92,7 @@ export class Election {
       routeTo: links.routeTo,
       staysUnavailable: () => this.#now() >= (this.#unavailableSince ?? Infinity) + NETWORK_RESTART_MS,
       awaitsProxy: (address) => this.#awaitedByProxy.has(address),
+      isOnlySpeaker: () => speakers.count === 1 && speakers.listed.addresses.length === 0,
       standsIn,
       isRestarting: () => standsIn === true && speakers.pods.isReplaced(),
       ...switches,
@@ -204,7 +205,7 @@ export class Election {
     this.#reportHealth()
   }
 
-  setFailedChecks = (failed: readonly Check[] | undefined): void => this.#rules.failedChecks(failed, this.#now())
+  setCheckResults = (results: CheckResults | undefined): void => this.#rules.setCheckResults(results, this.#now())
 
   // Frames
 

@@ -87,7 +87,7 @@ export class FastPath {
     else if (message.type === 'key') this.#lifecycle.rejoin.soon()
     else if (message.type === 'peers') this.#speakers.listed = message
     else if (message.type === 'kube-proxy') this.#election.setProxy(message)
-    else if (message.type === 'checks') this.#election.setFailedChecks(message.failed)
+    else if (message.type === 'checks') this.#election.setCheckResults(message.results)
     else if (message.type === 'pods') {
       this.#speakers.setPods(message.nodes)
       this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // others may take over before this speaker gets SIGTERM

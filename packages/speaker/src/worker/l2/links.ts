@@ -2,7 +2,7 @@
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
-import { findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
+import { canAsk, findGatewayToAsk, findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
 
 /** Names come from advertisements. With more of them, all links count as selected. */
 const MOST_SELECTED = 1_000
@@ -114,7 +114,8 @@ export class Links {
       carrier: link.carrier,
       address: (link.addresses.find(({ ip }) => familyOf(ip) === 'ipv4') ?? link.addresses[0])?.ip,
       lacksIpv6: lacksIpv6(link),
-      hasGateway: link.gateways.length > 0,
+      canAsk: (ip) => canAsk(link, ip),
+      hasGateway: findGatewayToAsk(link) !== undefined,
       hasClients: hasAddress(link) || this.#named.has(link.name),
       gapMs: this.#gapOf(link),
     }))
