@@ -63,7 +63,7 @@ function speak(link: Link): void {
       throw new Error(why)
     },
   })
-  perform(rules.links([{ index: link.index, carrier: true }], link.index, clock.now()))
+  perform(rules.setLinks([{ index: link.index, carrier: true }], link.index, clock.now()))
   const tick = () => {
     port.drain()
     perform(rules.tick(clock.now()))

@@ -124,16 +124,16 @@ export class SmallLan {
     const [now, candidates] = [this.#clock.now(), this.#case.nodes]
     const heartbeat = { cluster: '', boot: String(now), intervalMs: 100 }
     const options = { electsByHeartbeat: true, standsIn: true, returnAfterMs: 90_000, rank: String }
-    const entry = { address: ADDRESS, candidates, uncordoned: candidates, rankedBy: ADDRESS, links: new Set([LINK]) }
+    const entry = { address: ADDRESS, candidates, wanted: candidates, rankedBy: ADDRESS, links: new Set([LINK]) }
     const isUnheard = (other: string) => other !== node.name && node.rules?.livesOn(LINK, other) === false
     const needsCheck = (_link: number, _address: Ip, isVacant: boolean) => isVacant && candidates.some(isUnheard)
     const silenceOn = () => (node.isChecking ? ({ why: 'BeingChecked', until: now } as const) : undefined)
     node.isChecking = false
     node.rules = new Failover({ node: node.name, heartbeat, needsCheck, silenceOn, ...options })
     this.#showLink(node)
-    this.#call(node, (rules) => rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, now))
-    this.#call(node, (rules) => rules.table([{ do: 'set', entry }], now))
-    this.#call(node, (rules) => rules.speaker({ ready: true }))
+    this.#call(node, (rules) => rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, now))
+    this.#call(node, (rules) => rules.applyTable([{ do: 'set', entry }], now))
+    this.#call(node, (rules) => rules.setSpeaker({ ready: true }))
   }
 
   #showLink(node: Node): void {
@@ -143,7 +143,7 @@ export class SmallLan {
       address: node.name as Ip,
       hasGateway: this.#case.hasGateway,
     }
-    this.#call(node, (rules, now) => rules.links([link], undefined, now))
+    this.#call(node, (rules, now) => rules.setLinks([link], undefined, now))
     node.rules?.setCheckResults(
       { failed: node.faults.has('forwarding-off') ? ['ForwardingOff'] : [], lacksRules: false },
       this.#clock.now(),
@@ -174,14 +174,15 @@ export class SmallLan {
     if (effect.do === 'send') {
       for (const to of others.filter(({ mac }) => (effect.to ?? mac) === mac))
         this.#send(node, to, (rules, at, now) => rules.heartbeat(LINK, effect.heartbeat, node.mac, at, now))
-    } else if (effect.do === 'probe-gateway') this.#send(node, node, (rules, at, now) => rules.gatewayAnswered(LINK, at, now))
+    } else if (effect.do === 'probe-gateway')
+      this.#send(node, node, (rules, at, now) => rules.on(LINK)?.reception.gatewayAnswered(at, now))
     else if (effect.do === 'probe-kernel') {
       if (others.some((other) => other.mac === effect.mac && responds(other)))
         this.#send(node, node, (rules, at, now) => rules.kernelAnswered(LINK, effect.ip, effect.mac, at, now))
     } else if (effect.do === 'count-frames') {
       const { hasUncounted, countedAt } = node
       Object.assign(node, { hasUncounted: false, countedAt: this.#clock.now() })
-      if (hasUncounted) node.rules?.arrived(LINK, countedAt, this.#clock.now())
+      if (hasUncounted) node.rules?.on(LINK)?.reception.arrived(countedAt, this.#clock.now())
     } else if (effect.do === 'take' && effect.needsCheck) this.#check(node)
     else if (effect.do === 'stop') node.isChecking = false
     else if (effect.do === 'take' || effect.do === 'announce') this.#announce(node, ROUNDS)
@@ -219,7 +220,7 @@ export class SmallLan {
   #announce(node: Node, rounds: number, isRepeated = false): void {
     if (node.isChecking) return
     node.cancelRounds()
-    if (rounds === 0 || !holds(node) || node.rules?.standsInFor(LINK, ADDRESS) !== undefined) return
+    if (rounds === 0 || !holds(node) || node.rules?.on(LINK)?.standsInFor(ADDRESS) !== undefined) return
     node.cancelRounds = this.#later(node, ROUND_INTERVAL_MS, () => this.#announce(node, rounds - 1, true))
     if (!isRepeated || node.rules?.mayRepeat(LINK, this.#clock.now())) this.#tell(node)
   }

@@ -13,11 +13,11 @@ function stage() {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: (node) => node })
   const candidates = ['a', 'b']
-  const entry = (address: Ip) => ({ address, candidates, uncordoned: candidates, rankedBy: IPV4, links: { has: () => true } })
-  rules.links([{ index: LINK, carrier: true }], undefined, 0)
-  rules.speaker({ ready: true })
-  rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
-  rules.table(
+  const entry = (address: Ip) => ({ address, candidates, wanted: candidates, rankedBy: IPV4, links: { has: () => true } })
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
+  rules.setSpeaker({ ready: true })
+  rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
+  rules.applyTable(
     [IPV4, IPV6].map((address) => ({ do: 'set', entry: entry(address) })),
     0,
   )
@@ -34,7 +34,7 @@ function stage() {
     const effects: HeartbeatEffect[] = []
     for (const until = now + ms; now < until; now += STEP) {
       if (arrives === 'heartbeats' && now % 100 === 0) effects.push(...rules.heartbeat(LINK, beat(), MAC, now, now))
-      if (arrives === 'frames') rules.arrived(LINK, now)
+      if (arrives === 'frames') rules.on(LINK)?.reception.arrived(now, now)
       effects.push(...rules.tick(now))
     }
     return effects.flatMap((effect) => (effect.do === 'announce' ? [effect.address] : []))
@@ -84,7 +84,7 @@ test('what was taken while no frame arrived, however short before others were an
   pass(5_000, 'nothing')
   expect(pass(1_000, 'frames').toSorted()).toEqual([IPV4, IPV6])
   pass(1_200, 'nothing')
-  rules.table([{ do: 'set', entry: entry(NEW) }], pass.now())
+  rules.applyTable([{ do: 'set', entry: entry(NEW) }], pass.now())
   pass(500, 'nothing')
   expect(rules.holdsOn(NEW)).toEqual([LINK])
   expect(pass(1_000, 'frames')).toContain(NEW)

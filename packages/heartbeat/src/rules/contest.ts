@@ -11,8 +11,8 @@ export interface AddressCandidates {
   readonly address: Ip
   /** MetalLB's candidates in its order: they decide while the first of them that is alive sends no heartbeats. */
   readonly candidates: readonly NodeId[]
-  /** Heartbeats prefer these candidates. */
-  readonly uncordoned: { includes(node: NodeId): boolean }
+  /** The candidates that heartbeats prefer: no cordon, condition or terminating pod counts against them. */
+  readonly wanted: { includes(node: NodeId): boolean }
   /** The last candidates, which have the condition NetworkUnavailable. */
   readonly unavailable?: readonly NodeId[] | undefined
   /** These candidates have only terminating pods, while another one has a ready pod. */

@@ -14,9 +14,9 @@ function pair() {
   const speakers = NODES.map((node) => {
     const heartbeat = { cluster: '', boot: node, intervalMs: 100 }
     const rules = new Failover({ node, electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: (one) => one })
-    rules.links([{ index: LINK, carrier: true }], undefined, 0)
-    rules.speaker({ ready: true })
-    rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
+    rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
+    rules.setSpeaker({ ready: true })
+    rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
     return { node, rules }
   })
   let [now, sequence] = [0, 0]
@@ -31,8 +31,9 @@ function pair() {
     taken,
     /** From now on the node has these candidates. */
     tell(node: NodeId, candidates: readonly NodeId[]) {
-      const entry = { address: VIP, candidates, uncordoned: candidates, rankedBy: VIP, links: { has: () => true } }
-      for (const speaker of speakers) if (speaker.node === node) perform(node, speaker.rules.table([{ do: 'set', entry }], now))
+      const entry = { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } }
+      for (const speaker of speakers)
+        if (speaker.node === node) perform(node, speaker.rules.applyTable([{ do: 'set', entry }], now))
     },
     play(ms: number) {
       for (const end = now + ms; now < end; now++) {

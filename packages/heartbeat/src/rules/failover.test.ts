@@ -13,17 +13,17 @@ const [MAC, LINK, WAY] = ['02:00:00:00:00:02' as Mac, 1, 2]
 function holder(rank = (node: string) => node) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank })
-  rules.links([{ index: LINK, carrier: true }], undefined, 0)
-  rules.speaker({ ready: true })
-  rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
+  rules.setSpeaker({ ready: true })
+  rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
   const candidates = ['a', 'b']
-  rules.table(
-    [{ do: 'set', entry: { address: VIP, candidates, uncordoned: candidates, rankedBy: VIP, links: { has: () => true } } }],
+  rules.applyTable(
+    [{ do: 'set', entry: { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } } }],
     0,
   )
   let now = 0
   for (; now < 2_000 && rules.holdsOn(VIP).length === 0; now += 50) {
-    rules.arrived(LINK, now)
+    rules.on(LINK)?.reception.arrived(now, now)
     rules.tick(now)
   }
   expect(rules.holdsOn(VIP)).toEqual([LINK])
@@ -32,7 +32,7 @@ function holder(rank = (node: string) => node) {
 
 test('a node without a carrier answers for nothing', () => {
   const { rules, now } = holder()
-  const effects = rules.links([{ index: LINK, carrier: false }], undefined, now)
+  const effects = rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   expect(effects).toContainEqual(expect.objectContaining({ do: 'stop', address: VIP, why: 'CarrierLost' }))
   expect(rules.holdsOn(VIP)).toEqual([])
 })
@@ -86,7 +86,7 @@ test('the first frame after a silence of the link gives no verdict: the heartbea
     rules.tick(now)
   }
   for (const end = now + 1_200; now < end; now += 50) rules.tick(now)
-  rules.arrived(LINK, now)
+  rules.on(LINK)?.reception.arrived(now, now)
   expect(rules.tick(now).filter(({ do: what }) => what === 'verdict')).toEqual([])
 })
 
@@ -106,7 +106,7 @@ test.each([
 function play(rules: Failover, from: number, ms: number): number {
   let now = from
   for (; now < from + ms; now += 50) {
-    rules.arrived(LINK, now)
+    rules.on(LINK)?.reception.arrived(now, now)
     rules.tick(now)
   }
   return now
@@ -124,12 +124,12 @@ function besideHolder({ isolated = false, candidates = ['b', 'a'], awaitsProxy =
     awaitsProxy,
   })
   const way = { index: WAY, carrier: !isolated }
-  rules.links([{ index: LINK, carrier: true }, ...(isolated ? [way] : [])], isolated ? WAY : undefined, 0)
-  rules.speaker({ ready: true, revision: 2n })
-  rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
+  rules.setLinks([{ index: LINK, carrier: true }, ...(isolated ? [way] : [])], isolated ? WAY : undefined, 0)
+  rules.setSpeaker({ ready: true, revision: 2n })
+  rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
   rules.heartbeat(LINK, beat(1, [HELD]), MAC, 0, 0)
-  rules.table(
-    [{ do: 'set', entry: { address: VIP, candidates, uncordoned: candidates, rankedBy: VIP, links: { has: () => true } } }],
+  rules.applyTable(
+    [{ do: 'set', entry: { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } } }],
     0,
   )
   return { rules, now: hearB(rules, 0, 1_000, [HELD]) }
@@ -158,25 +158,25 @@ test('an address that a leaving node has stopped answering for has a successor, 
 test('a node that left and is back without heartbeats has its addresses again, although its last heartbeat came after its leave', () => {
   let { rules, now } = holder()
   const candidates = ['b', 'a']
-  rules.gossip({ isAlive: (node) => node !== 'b', sendsHeartbeats: () => true }, now)
+  rules.setMembers({ isAlive: (node) => node !== 'b', sendsHeartbeats: () => true }, now)
   const leaving: Heartbeat = { ...beat(1, []), leaving: true }
   rules.heartbeat(LINK, leaving, MAC, now, now)
-  rules.table(
-    [{ do: 'set', entry: { address: VIP, candidates, uncordoned: candidates, rankedBy: VIP, links: { has: () => true } } }],
+  rules.applyTable(
+    [{ do: 'set', entry: { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } } }],
     now,
   )
   now = play(rules, now, 500)
   expect(rules.holdsOn(VIP)).toEqual([LINK])
-  rules.gossip({ isAlive: () => true, sendsHeartbeats: (node) => node !== 'b' }, now)
+  rules.setMembers({ isAlive: () => true, sendsHeartbeats: (node) => node !== 'b' }, now)
   rules.announced(LINK, VIP, MAC, now, now)
   expect(rules.holdsOn(VIP)).toEqual([])
 })
 
 test('after an outage of a whole switch, the address waits for its former node', () => {
   let { rules, now } = besideHolder()
-  rules.links([{ index: LINK, carrier: false }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   now += 10_000
-  rules.links([{ index: LINK, carrier: true }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
   now = play(rules, now, 300)
   rules.heartbeat(LINK, beat(200, []), MAC, now, now) // its port is back later
   now = play(rules, now, 900)
@@ -187,9 +187,9 @@ test('after an outage of a whole switch, the address waits for its former node',
 
 test('after an outage of a whole switch, if the former node does not come back, another takes the address within a second', () => {
   let { rules, now } = besideHolder()
-  rules.links([{ index: LINK, carrier: false }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   now += 10_000
-  rules.links([{ index: LINK, carrier: true }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
   now = play(rules, now, 650)
   expect(rules.holdsOn(VIP)).toEqual([])
   play(rules, now, 300)
@@ -202,10 +202,10 @@ test.each([false, true])(
     const { rules } = besideHolder()
     const holds = Array.from({ length: 300 }, (_, i) => ({ ...HELD, address: `10.0.${i >> 8}.${i & 255}` as Ip }))
     const candidates = ['b', 'a']
-    rules.table(
+    rules.applyTable(
       holds.map(({ address }) => ({
         do: 'set',
-        entry: { address, candidates, uncordoned: candidates, rankedBy: address, links: { has: () => true } },
+        entry: { address, candidates, wanted: candidates, rankedBy: address, links: { has: () => true } },
       })),
       1_000,
     )
@@ -213,7 +213,7 @@ test.each([false, true])(
     rules.heartbeat(LINK, { ...beat(1_000, holds), requested }, MAC, 1_000, 1_000)
     const taken: Ip[] = []
     for (let now = 1_050; now < 4_000; now += 10) {
-      rules.arrived(LINK, now)
+      rules.on(LINK)?.reception.arrived(now, now)
       if (hasBacklog) rules.touch(holds.map(({ address }) => address))
       for (const effect of rules.tick(now)) if (effect.do === 'take') taken.push(effect.address)
     }
@@ -236,10 +236,10 @@ test('a node without a way to the pods takes what a better candidate leaves unan
 
 test.each([true, false])('a speaker that gossip leaves alone is isolated, unless the other one leaves: %s', (leaving) => {
   const { rules, now: from } = besideHolder()
-  rules.links([{ index: LINK, carrier: true }], LINK, from)
+  rules.setLinks([{ index: LINK, carrier: true }], LINK, from)
   const now = hearB(rules, from, 6_000, [HELD])
   rules.heartbeat(LINK, { ...beat(now, [HELD]), gossips: true, leaving }, MAC, now, now)
-  rules.gossip({ isAlive: (node) => node === 'a', isAlone: () => true }, now)
+  rules.setMembers({ isAlive: (node) => node === 'a', isAlone: () => true }, now)
   rules.tick(now)
   expect(rules.judgeHealth(false, now)).toEqual(leaving ? undefined : { reason: 'Isolated', effect: 'RanksLast' })
 })
@@ -255,7 +255,7 @@ test('while many heartbeats are read, a speaker sends its own in time', () => {
 
 const entryOf = (address: Ip) => {
   const candidates = ['b', 'a']
-  return { address, candidates, uncordoned: candidates, rankedBy: address, links: { has: () => true } }
+  return { address, candidates, wanted: candidates, rankedBy: address, links: { has: () => true } }
 }
 
 test.each([
@@ -266,27 +266,33 @@ test.each([
     ...{ node: 'a', electsByHeartbeat: true, heartbeat: { cluster: '', boot: 'a', intervalMs: 100 }, returnAfterMs: 90_000 },
     rank: (node) => node,
   })
-  rules.links([{ index: LINK, carrier: true }], undefined, 0)
-  rules.gossip({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
+  rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
   const reviewed = (effects: readonly HeartbeatEffect[]) =>
-    effects.flatMap((effect) => (effect.do === 'review' ? [rules.holderOn(LINK, VIP)] : []))
+    effects.flatMap((effect) => (effect.do === 'review' ? [rules.on(LINK)?.holderOf(VIP)?.node] : []))
   const holders = order.flatMap((what) =>
     reviewed(
-      what === VIP ? rules.table([{ do: 'set', entry: entryOf(VIP) }], 0) : rules.heartbeat(LINK, beat(1, [HELD]), MAC, 0, 0),
+      what === VIP
+        ? rules.applyTable([{ do: 'set', entry: entryOf(VIP) }], 0)
+        : rules.heartbeat(LINK, beat(1, [HELD]), MAC, 0, 0),
     ),
   )
-  expect([...holders, ...reviewed(rules.table([{ do: 'delete', address: VIP }], 0))]).toStrictEqual([undefined, 'b', undefined])
+  expect([...holders, ...reviewed(rules.applyTable([{ do: 'delete', address: VIP }], 0))]).toStrictEqual([
+    undefined,
+    'b',
+    undefined,
+  ])
 })
 
 test('addresses that came and went while a link had no carrier cause no work when it has one', () => {
   const { rules, now } = holder()
-  rules.links([{ index: LINK, carrier: false }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   for (let i = 0; i < 1_000; i++) {
     const address = `10.0.${i >> 8}.${i & 255}` as Ip
-    rules.table([{ do: 'set', entry: entryOf(address) }], now)
-    rules.table([{ do: 'delete', address }], now)
+    rules.applyTable([{ do: 'set', entry: entryOf(address) }], now)
+    rules.applyTable([{ do: 'delete', address }], now)
   }
-  rules.links([{ index: LINK, carrier: true }], undefined, now)
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
   const later = play(rules, now, 500)
   expect(rules.wakeAt(later)).toBeGreaterThan(later)
 })
@@ -294,7 +300,7 @@ test('addresses that came and went while a link had no carrier cause no work whe
 test('the addresses of a holder that says it is leaving are taken at once, however many the round has before them', () => {
   const { rules, now } = besideHolder()
   const others = Array.from({ length: 40 }, (_, i) => ({ ...entryOf(`10.0.0.${i}` as Ip), links: { has: () => false } }))
-  rules.table(
+  rules.applyTable(
     others.map((entry) => ({ do: 'set', entry })),
     now,
   )
@@ -305,7 +311,7 @@ test('the addresses of a holder that says it is leaving are taken at once, howev
 
 test('a holder that is no candidate any more stops after two seconds if it hears no successor', () => {
   const { rules, now } = holder()
-  rules.table([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['b'], uncordoned: ['b'] } }], now)
+  rules.applyTable([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['b'], wanted: ['b'] } }], now)
   const later = play(rules, now, 1_900)
   expect(rules.holdsOn(VIP)).toEqual([LINK])
   play(rules, later, 200)
@@ -325,7 +331,7 @@ test.each([
 ])('a node with thirty links %s bounds the sum of its heartbeats', (_, hasMember, mostPerSecond) => {
   const { rules, now } = holder()
   const links = Array.from({ length: 30 }, (_, i) => ({ index: LINK + i, carrier: true }))
-  rules.links(links, undefined, now)
+  rules.setLinks(links, undefined, now)
   let sent = 0
   for (let at = now; at < now + 3_000; at += 10) {
     for (const { index } of hasMember && (at - now) % 100 === 0 ? links : []) rules.heartbeat(index, beat(at, []), MAC, at, at)
@@ -355,7 +361,7 @@ function loseSpeaker(source: Mac | undefined, intervalMs = 100) {
   rules.heartbeat(LINK, { ...beat(start, [HELD]), address: own, intervalMs }, MAC, start, start)
   let now = start
   for (; rules.holdsOn(VIP).length === 0 && now < start + 5_000; now += 5) {
-    rules.arrived(LINK, now)
+    rules.on(LINK)?.reception.arrived(now, now)
     if (!rules.tick(now).some((effect) => effect.do === 'probe-kernel')) continue
     probes.push(now - start)
     if (source !== undefined) rules.kernelAnswered(LINK, own, source, now)
@@ -380,20 +386,20 @@ test.each([100, 25])('the kernel of a speaker with an interval of %i ms gets sev
 test('a distant cordon causes no review, and counts from then on', () => {
   const heartbeat = { cluster: '', boot: '', intervalMs: 100 }
   const rules = new Failover({ node: 'a', heartbeat, electsByHeartbeat: true, returnAfterMs: 0, rank: (node) => node })
-  rules.table([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['a', 'b'], uncordoned: ['a', 'b'] } }], 0)
-  expect(rules.table([{ do: 'distant-cordon', address: VIP, uncordoned: ['a'] }], 0)).toEqual([])
+  rules.applyTable([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['a', 'b'], wanted: ['a', 'b'] } }], 0)
+  expect(rules.applyTable([{ do: 'distant-cordon', address: VIP, wanted: ['a'] }], 0)).toEqual([])
   expect([rules.comesLate(VIP, 'a'), rules.comesLate(VIP, 'b')]).toEqual([false, true])
 })
 
 test('without gossip, replaced nodes are forgotten after a thousand, and a dead candidate is not', () => {
   const { rules, now } = holder()
   const list = (...candidates: readonly string[]) => {
-    const entry = { address: VIP, candidates, uncordoned: candidates, rankedBy: VIP, links: { has: () => true } }
-    rules.table([{ do: 'set', entry }], now)
+    const entry = { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } }
+    rules.applyTable([{ do: 'set', entry }], now)
     return rules.ownerByGossip(VIP)
   }
   const hear = (node: string) => rules.heartbeat(WAY, { ...beat(1, []), node }, MAC, now, now) // The link keeps no members.
-  rules.gossip({ isAlive: () => true }, now)
+  rules.setMembers({ isAlive: () => true }, now)
   hear('dead')
   hear('replaced')
   expect([list('replaced', 'a'), list('dead', 'a')]).toEqual([undefined, undefined])
@@ -426,8 +432,8 @@ test('the best candidate corrects a new address as soon as its revision has caug
   const held = [{ ...HELD, address, term: 2 }]
   hear(1_000, [])
   hear(200, held)
-  rules.table([{ do: 'set', entry: { ...entryOf(address), candidates: ['a', 'b'] } }], now)
+  rules.applyTable([{ do: 'set', entry: { ...entryOf(address), candidates: ['a', 'b'] } }], now)
   expect(hear(500, held)).toEqual([])
-  rules.speaker({ revision: 8n })
+  rules.setSpeaker({ revision: 8n })
   expect(hear(50, held)).toEqual([LINK])
 })

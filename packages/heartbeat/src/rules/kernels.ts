@@ -13,7 +13,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
-import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember, type OwnLink } from './member.ts'
+import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember } from './member.ts'
 import type { Members } from './members.ts'
 import {
   AWAIT_KERNEL_REPORT_INTERVALS,
@@ -22,6 +22,7 @@ import {
   SAME_ANSWER_MS,
   unhurried,
 } from './timing.ts'
+import type { OwnLink } from './verdict.ts'
 
 /** This many members probe a silent one. Their heartbeats vouch for it, so the others need not ask. */
 const PROBERS = 3

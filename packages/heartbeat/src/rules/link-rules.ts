@@ -104,6 +104,11 @@ export class LinkRules implements LinkView {
     return entry && winnerOf(this.#contestOf(entry))
   }
 
+  /** The node for which that holder stands in. */
+  standsInFor = (address: Ip): NodeId | undefined => this.holderOf(address)?.holds.get(address)?.standsInFor
+  /** Whether another node was ever heard here. */
+  isShared = (): boolean => this.members.heardAt !== LONG_AGO
+
   get hasCarrier(): boolean {
     return this.facts.carrier
   }
@@ -155,7 +160,7 @@ export class LinkRules implements LinkView {
     if (beat.kind === 'beat') this.#kernels.hearReports(beat, at)
     this.#waits.noteHeard(heard.member, at)
     for (const address of beat.requested ?? []) this.requested.add(address)
-    if (heard.change !== undefined) this.#changed(heard.change)
+    if (heard.change !== undefined) this.#followVerdict(heard.change)
     else if (before !== undefined && !isSameState(before, heard.member.beat)) this.#touchHoldsOf(heard.member)
     if (this.hasCarrier && this.#common.electsByHeartbeat) this.#outbox.beatIfLate(now)
   }
@@ -193,10 +198,10 @@ export class LinkRules implements LinkView {
     return Math.max(0, this.reception.listeningUntil - now)
   }
 
-  /** A request that has waited through a pause shows no use. */
-  answered(address: Ip, now: number): void {
+  /** Records that a client uses this node. Requests that were queued during a pause do not count. */
+  noteAnswered(address: Ip, now: number): void {
     this.#noticePause(now)
-    if (now >= this.reception.listeningUntil) this.#apply('ClientAnswered', address)
+    if (now >= this.reception.listeningUntil) this.#updateHold('ClientAnswered', address)
   }
 
   /** A spare NIC cannot ask, and would take a paused node for dead. It uses the answers on other links, which prove nothing about its own. */
@@ -241,6 +246,10 @@ export class LinkRules implements LinkView {
 
   // Time
 
+  /**
+   * Each phase reads the results of the one before: kernels get their probes, members their verdicts, and addresses their holders. Then come
+   * announcements and the link's own state. The heartbeat goes last, so that it tells all of this.
+   */
   tick(now: number): void {
     this.#noticePause(now)
     const elapsedMs = now - this.#tickAt
@@ -252,14 +261,14 @@ export class LinkRules implements LinkView {
     if (this.#kernels.tick(now)) this.beatNow()
     reception.countNodes(now)
     const ask = (member: LinkMember) => this.#outbox.ask(member, now)
-    for (const change of members.look(reception, now, ask, this.#holders.forget)) this.#changed(change)
+    for (const change of members.look(reception, now, ask, this.#holders.forget)) this.#followVerdict(change)
     const isOpen = this.#isOpen()
     if (isOpen) for (const address of this.#agenda.takeDue(now)) this.#settle(address, true)
     for (const address of this.#agenda.takeTurn(elapsedMs)) this.#settle(address, isOpen)
     this.announcements.tick(now)
     reception.tick(!this.#agenda.isEmpty, now)
     if (isOpen && reception.side.isCalm && this.#common.needsProbes('verdict')) this.switchCache.tick(now)
-    this.#enter(reception.stateAt(now))
+    this.#enterState(reception.stateAt(now))
     this.#outbox.tick(now)
   }
 
@@ -280,22 +289,22 @@ export class LinkRules implements LinkView {
     const isLate = pausedMs > this.interval.sendsEveryMs + PAUSED_AFTER_INTERVALS * unhurried(this.intervalMs)
     if (!isLate || !this.hasCarrier || !this.#common.electsByHeartbeat) return
     this.reception.notePause(pausedMs, now)
-    for (const address of pausedMs >= GRACE_MS ? this.holds.addresses() : []) this.#apply('LongPause', address)
+    if (pausedMs >= GRACE_MS) for (const address of this.holds.addresses()) this.#updateHold('LongPause', address)
   }
 
-  #enter(state: LinkState): void {
+  #enterState(state: LinkState): void {
     const [{ hearing, reach }, before] = [state, this.#state]
     this.#state = state
     if (hearing === before?.hearing && reach === before.reach) return
     if (this.members.size > 0) this.#common.emit({ do: 'state', link: this.index, node: undefined, state: `${hearing} ${reach}` })
-    for (const address of reach === 'Away' && before?.reach !== 'Away' ? this.holds.addresses() : [])
-      this.#apply('LinkAway', address)
+    if (reach === 'Away' && before?.reach !== 'Away')
+      for (const address of this.holds.addresses()) this.#updateHold('LinkAway', address)
     // A switch that has lost its uplink still sends frames of its own. Only the gateway shows that the clients are back.
     if (reach === 'Recovering' && before?.reach === 'Away') this.announcements.announceAll(this.#now)
   }
 
-  /** The only writer of terms. */
-  #apply(event: HoldEvent | undefined, address: Ip, news?: Omit<Kept, 'term'>): void {
+  /** Applies an event to our hold of the address. Nothing else writes terms. */
+  #updateHold(event: HoldEvent | undefined, address: Ip, news?: Omit<Kept, 'term'>): void {
     const held = this.holds.get(address)
     const term = event === undefined ? held?.term : this.#holders.terms.after(event, address, held?.term)
     if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...news, term })
@@ -338,12 +347,14 @@ export class LinkRules implements LinkView {
       if (entry === undefined) this.#agenda.due.delete(address)
     } else if (gossip !== undefined || !electsByHeartbeat) {
       this.#agenda.waits.delete(address)
-      this.#follow(entry, gossip)
+      this.#followGossip(entry, gossip)
     } else if (isOpen || held !== undefined) {
       const contest = this.#contestOf(entry)
       const step = settle(contest)
       if (held !== undefined)
-        this.#apply(step === undefined ? this.#findEvent(address, held) : undefined, address, { declined: declines(contest) })
+        this.#updateHold(step === undefined ? this.#findEvent(address, held) : undefined, address, {
+          declined: declines(contest),
+        })
       if (step === undefined) this.#agenda.waits.delete(address)
       else this.#stepWhenDue(contest, step)
     }
@@ -376,7 +387,7 @@ export class LinkRules implements LinkView {
   }
 
   /** MetalLB's rule, beside speakers without heartbeats. `gossip`: the owner, if any candidate is alive. */
-  #follow(entry: AddressCandidates, gossip: ByGossip | undefined): void {
+  #followGossip(entry: AddressCandidates, gossip: ByGossip | undefined): void {
     const { self, electsByHeartbeat } = this.#common
     const { address } = entry
     const isHeld = this.holds.has(address)
@@ -400,16 +411,20 @@ export class LinkRules implements LinkView {
     this.#standIns.release(link, address)
     const standsIn = last !== undefined && mayStandIn(contest, last)
     if (standsIn) this.#standIns.begin(link, address, last, now)
-    // A holder whose kernel answered to the end may still answer itself, behind a filter of heartbeats.
-    const mayLive = cause === 'StandsIn' || (last !== undefined && (silentMs ?? 0) >= GRACE_MS && !hasDeadKernel(last))
-    const mayHaveMissed = cause === 'Vacant' || (cause === 'FirstByGossip' && this.#isJustBack)
-    const mayCheck = now - this.#checkCutAt >= AFTER_CUT_CHECK_MS
-    const needsCheck = mayCheck && (mayLive || contest.options.needsCheck?.(link, address, mayHaveMissed) === true)
+    const needsCheck = this.#needsRivalCheck(address, cause, last, silentMs)
     const news = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
-    this.#apply(this.#nameTake(address, last, needsCheck), address, news)
+    this.#updateHold(this.#nameTake(address, last, needsCheck), address, news)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
     this.#common.touched(address)
+  }
+
+  /** Whether another speaker may still answer. A holder whose kernel answered to the end may live behind a filter of heartbeats. */
+  #needsRivalCheck(address: Ip, cause: TakeCause, last: LinkMember | undefined, silentMs = 0): boolean {
+    if (this.#now - this.#checkCutAt < AFTER_CUT_CHECK_MS) return false
+    const mayLive = cause === 'StandsIn' || (last !== undefined && silentMs >= GRACE_MS && !hasDeadKernel(last))
+    const mayHaveMissed = cause === 'Vacant' || (cause === 'FirstByGossip' && this.#isJustBack)
+    return mayLive || this.#common.options.needsCheck?.(this.index, address, mayHaveMissed) === true
   }
 
   /** A take is blind if this speaker does not know that clients can follow it. */
@@ -431,8 +446,8 @@ export class LinkRules implements LinkView {
     this.#agenda.due.add(address)
   }
 
-  /** A member that only a witness has reported gets no verdict. */
-  #changed({ member, verdict: seen, silentMs }: MemberChange): void {
+  /** Acts on a member's new verdict, and reports it unless only a witness has ever heard that member. */
+  #followVerdict({ member, verdict: seen, silentMs }: MemberChange): void {
     const { node, beat } = member
     if (member.verdict === 'InGrace' || member.verdict === 'MissesUs' || member.verdict === 'Lost' || seen !== undefined)
       this.#touchHoldsOf(member)

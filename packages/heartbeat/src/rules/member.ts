@@ -1,27 +1,24 @@
 /**
  * The members that are heard on a link, and the lost ones. A member is a link of another node, or another link of this one: two cards on
- * one LAN hear each other like two nodes.
+ * one LAN hear each other like two nodes. These are the times of a member that comes, turns deaf, and dies:
+ *
+ *     arrivesSince        heardSince         leftOutSince = aliveAt      frameAt           the verdict `Lost`
+ *     first heartbeat     it reports ours    it stops reporting ours     last heartbeat    lostSince = aliveAt
  */
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, Heartbeat, MemberReport, NodeId } from '../wire/heartbeat.ts'
 import { HeardHolds } from './holds.ts'
-import { standingOf } from './standing.ts'
 import {
-  ARRIVAL_PROVES_AFTER_INTERVALS,
   DELAYS_ANSWERS_FOR_MS,
-  doubtMs,
   GRACE_MS,
   LEFT_OUT_INTERVALS,
   LONG_AGO,
-  LONGEST_MUTE_MS,
   OVERDUE_AFTER_INTERVALS,
-  outnumberedMs,
   REQUEST_EVERY_INTERVALS,
   SILENT_AFTER_INTERVALS,
   unhurried,
   VERDICT_EXPECTED_INTERVALS,
-  WITNESS_FRESH_INTERVALS,
 } from './timing.ts'
 
 /** Reports in one heartbeat; with so many, a missing member may have had no room. */
@@ -43,22 +40,19 @@ export interface Kernel {
   unanswered: number
 }
 
-/** docs/design/failover.md has the conditions. `Lost` lasts until `Heard`, unless it is only presumed. */
+/** What this speaker makes of a member (verdict.ts). `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
-  | 'Heard'
-  | 'MissesUs'
-  | 'Unjudged'
-  | 'Vouched'
-  | 'InGrace'
-  | 'AwaitsKernel'
-  | 'AwaitsWitness'
-  | 'AwaitsProof'
-  | 'AwaitsGateway'
-  | 'AwaitsAnswer'
-  | 'Lost'
-
-/** The last report of a witness about a silent member. */
-type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
+  | 'Heard' // Its heartbeats arrive, and report ours.
+  | 'MissesUs' // Its heartbeats arrive, but ours reach nobody.
+  | 'Unjudged' // We have not listened for long enough.
+  | 'Vouched' // A witness hears it.
+  | 'InGrace' // Its kernel answers, so its speaker may only be paused.
+  | 'AwaitsKernel' // The probes of its kernel have no result yet.
+  | 'AwaitsWitness' // A witness has not reported yet.
+  | 'AwaitsProof' // No frame has shown yet that our own link works.
+  | 'AwaitsGateway' // Most nodes are silent, so we may be the one that is cut off.
+  | 'AwaitsAnswer' // It gets a last request.
+  | 'Lost' // Its addresses are vacant.
 
 export interface LinkMember {
   readonly node: NodeId
@@ -83,7 +77,7 @@ export interface LinkMember {
   /** An interruption of this speaker's listening or sending lasted until this time. It counts only until the two hear each other again. */
   awaitedSince: number
   verdict: Verdict
-  /** It is out of reach, but another member hears it and reports its holds; until then. */
+  /** Until this time, a witness's report keeps this unreachable member alive. */
   relayedUntil: number
   /** Requests for a sign of life, and for the list of its holds. */
   askedAt: number
@@ -124,25 +118,6 @@ export function nextLook(member: LinkMember, now: number, asksFrom: number): num
   return Math.min(asked, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
 }
 
-/** What this speaker knows of itself and the nodes that it hears (side.ts). */
-export interface OwnSide {
-  /** Most nodes are silent, and no gateway answers steadily. */
-  readonly isOutnumbered: boolean
-  /** Nodes are missing, and the clients seem to be with them. */
-  readonly isApart: boolean
-}
-
-/** What this speaker knows of its own link. */
-export interface OwnLink {
-  /** The time of the last frame of any type. */
-  readonly arrivedAt: number
-  /** This speaker may have missed everything before this time. */
-  readonly listeningSince: number
-  readonly side: OwnSide
-  /** The last time at which frames arrived, while ours seemed to reach nobody. */
-  readonly muteAt: number
-}
-
 /** A member's deadlines count from its last heartbeat, or from the end of this speaker's first interruption after it. */
 export const silentSince = (member: LinkMember): number => Math.max(aliveAt(member), member.awaitedSince)
 
@@ -150,57 +125,9 @@ export const silentSince = (member: LinkMember): number => Math.max(aliveAt(memb
 export const hasGrace = (member: LinkMember, now: number): boolean =>
   member.verdict !== 'Lost' && !member.beat.leaving && now < silentSince(member) + GRACE_MS
 
-/** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
-export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
-  if (missesUs(member, link, now)) return 'MissesUs'
-  const verdict = weighEvidence(member, witnesses, link, now)
-  const { isOutnumbered, isApart } = link.side
-  const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
-  if (!isAccused || !(isOutnumbered || isApart) || member.beat.leaving || hasLivingKernel(member)) return verdict
-  const deadline =
-    aliveAt(member) + (isOutnumbered ? outnumberedMs(member.intervalMs) : SILENT_AFTER_INTERVALS * member.intervalMs)
-  if (now < deadline) return 'AwaitsGateway'
-  return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
-}
-
-/**
- * This node hears the member, while nobody hears or answers this node. Its own NIC has probably stopped sending, and an announcement would
- * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it doubts its own holds
- * after the grace. An earlier doubt proves nothing, because a hold that was just taken has one too.
- */
-function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
-  const { beat, holds, intervalMs } = member
-  const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After the stall, the member needs a moment to report us again.
-  if (!wasMute || !arrives(member, now) || now >= aliveAt(member) + LONGEST_MUTE_MS) return false
-  if (now < aliveAt(member) + GRACE_MS) return true
-  const isConfirmed = (address: Ip): boolean => standingOf(holds.get(address)?.term ?? 0) === 'Confirmed'
-  return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
-}
-
 /** The member was lost a moment ago, only because a deadline had passed, and no sure verdict has followed. */
 export const isInDoubt = ({ verdict, isPresumedLost, lostSince = LONG_AGO }: LinkMember, now: number): boolean =>
   (verdict !== 'Lost' || isPresumedLost) && now - lostSince < DELAYS_ANSWERS_FOR_MS
-
-function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
-  const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
-  if (now - link.listeningSince < verdictMs) return 'Unjudged'
-  const said = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
-  if (said.has('HearsIt')) return 'Vouched'
-  const kernel = hasGrace(member, now) ? member.kernel.state : undefined
-  if (kernel === 'answers' || said.has('KernelAnswers')) return 'InGrace'
-  if (kernel === 'probed') return 'AwaitsKernel'
-  if (said.has('Denies')) return 'Lost'
-  if (said.has('Pending')) return 'AwaitsWitness'
-  // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
-  // The same holds for heartbeats that arrived while we were mute, and have stopped since.
-  const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)
-  const lastSignAt = Math.max(aliveAt(member), believedAt, now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt)
-  const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
-  if (link.arrivedAt >= provenFrom) return 'Lost'
-  const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
-  if (now < deadline) return 'AwaitsProof'
-  return member.askedAt < deadline ? 'AwaitsAnswer' : 'Lost'
-}
 
 /** Its kernel has got probes since its last heartbeat, and has answered none. */
 export const hasDeadKernel = (member: LinkMember): boolean =>
@@ -212,15 +139,6 @@ export const hasLivingKernel = (member: LinkMember): boolean =>
 
 export const kernelSilentAt = ({ kernel, intervalMs }: LinkMember): number =>
   kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs)
-
-function testimonyOf(witness: LinkMember, member: LinkMember, now: number): Testimony {
-  const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
-  const isFresh = now - witness.frameAt <= WITNESS_FRESH_INTERVALS * witness.intervalMs
-  const report = reportOf(witness.beat, member)
-  if (isFresh && report?.heard && now - (witness.frameAt - report.ageMs) < verdictMs)
-    return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
-  return isFresh && (report !== undefined || !isFull(witness.beat)) ? 'Denies' : 'Pending'
-}
 
 export function reportOf(
   { reports }: Heartbeat,
@@ -253,7 +171,7 @@ export function hear(
   return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, frameAt: at })
 }
 
-/** `frameAt` is never until it is heard itself. */
+/** Creates a member. `frameAt` stays LONG_AGO until we receive its own heartbeat. */
 export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
   return {
     node: beat.node,

@@ -10,12 +10,10 @@ import {
   isAskDue,
   isFull,
   isHeard,
-  judgeMember,
   type LinkMember,
   memberKey,
   newMember,
   nextLook,
-  type OwnLink,
   REPORTED,
   reportKernels,
   reportOf,
@@ -31,6 +29,7 @@ import {
   RELAY_LASTS_INTERVALS,
   REQUEST_NEXT_AFTER_MS,
 } from './timing.ts'
+import { judgeMember, type OwnLink } from './verdict.ts'
 
 /** Only authentic speakers are members: the limit is never reached, unless the key is lost. */
 const MOST = 1_000

@@ -27,7 +27,7 @@ export function mayStay({ me, entry, options }: Contest, node: NodeId): boolean 
 /** Whether the node is a candidate, and neither a cordon, its condition nor the end of its pods counts against it. */
 export function isWanted(contest: Contest, node: NodeId): boolean {
   const { me, entry, link } = contest
-  if (entry.uncordoned.includes(node)) return true
+  if (entry.wanted.includes(node)) return true
   if (!mayStay(contest, node)) return false
   const holders = [
     { node: me.node, holds: link.holds },

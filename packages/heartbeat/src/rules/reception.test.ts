@@ -19,18 +19,18 @@ function stage(way = WAY.index) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: String })
   const [address, candidates] = ['192.0.2.40' as Ip, ['a', 'b']]
-  const entry = { address, candidates, uncordoned: candidates, rankedBy: address, links: new Set([WAY.index]) }
-  rules.speaker({ ready: true })
-  rules.table([{ do: 'set', entry }], 0)
+  const entry = { address, candidates, wanted: candidates, rankedBy: address, links: new Set([WAY.index]) }
+  rules.setSpeaker({ ready: true })
+  rules.applyTable([{ do: 'set', entry }], 0)
   let now = 0
   return (ms: number, links: readonly FailoverLink[], ...heard: readonly ('b' | 'c' | 'gateway')[]) => {
-    rules.links(links, way, now)
+    rules.setLinks(links, way, now)
     for (const until = now + ms; now < until; now += 100) {
-      rules.arrived(WAY.index, now)
+      rules.on(WAY.index)?.reception.arrived(now, now)
       if (heard.includes('b')) rules.heartbeat(WAY.index, BEAT, '02:00:00:00:00:02' as Mac, now, now)
       if (heard.includes('c')) rules.heartbeat(WAY.index, { ...BEAT, node: 'c' }, '02:00:00:00:00:03' as Mac, now, now)
       const isProbed = rules.tick(now).some((effect) => effect.do === 'probe-gateway')
-      if (isProbed && heard.includes('gateway')) rules.gatewayAnswered(WAY.index, now, now)
+      if (isProbed && heard.includes('gateway')) rules.on(WAY.index)?.reception.gatewayAnswered(now, now)
     }
     return rules.sureLinks(now).includes(WAY.index)
   }

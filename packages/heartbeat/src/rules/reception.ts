@@ -10,7 +10,7 @@
 import type { Announcements } from './announcements.ts'
 import type { Common, FailoverLink } from './common.ts'
 import { Gateway } from './gateway.ts'
-import { arrives, isHeard, isOverdue, type LinkMember, type OwnLink } from './member.ts'
+import { arrives, isHeard, isOverdue, type LinkMember } from './member.ts'
 import type { Members } from './members.ts'
 import { Side } from './side.ts'
 import {
@@ -26,6 +26,7 @@ import {
   SILENT_AFTER_INTERVALS,
   unhurried,
 } from './timing.ts'
+import type { OwnLink } from './verdict.ts'
 
 const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
 

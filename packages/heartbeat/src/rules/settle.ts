@@ -1,6 +1,6 @@
 /**
- * Decides which node answers for an address on a link: four rules (failover.md#who-answers), for one address, on the facts of one moment.
- * waits.ts says when a step is due.
+ * Decides whether this speaker takes one address on one link, or stops answering for it. The `settle…` functions are the table of
+ * failover.md#who-answers, and the conditions of its rows follow them. waits.ts says when a step is due.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -32,15 +32,35 @@ export function settle(contest: Contest): Step | undefined {
   return why && { do: 'take', why, other: holder }
 }
 
-/** A holder stops for a winner. If it is no candidate, it also stops when no successor can be expected. */
+/** The address is vacant when each member that held it is lost. Until then a silent holder can only get a stand-in. */
+function settleVacant(contest: Contest): Step | undefined {
+  const holders = [...contest.link.holdersOf(contest.entry.address)]
+  const [silent, second] = holders.filter(({ verdict }) => verdict !== 'Lost')
+  if (silent === undefined) return { do: 'take', why: holders.length === 0 ? 'Vacant' : 'HolderLost', other: holders[0] }
+  return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
+}
+
+/** Returns the reason to take the address from a living holder. The first row that fits counts. */
+function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefined {
+  const { me, entry } = contest
+  const standsInFor = holder.holds.get(entry.address)?.standsInFor
+  if (standsInFor === me.node) return 'SpeakerBack'
+  if (cannotBeHeard(contest, holder)) return undefined
+  if (!isServing(holder.beat)) return 'HolderLeaving'
+  if (standsInFor !== undefined) return undefined // No client uses the stand-in's node, and it judges the absent one itself.
+  if (cannotForwardYet(contest, holder)) return undefined
+  if (relieves(contest, holder)) return 'HolderUnhealthy'
+  if (staysForHealth(contest, holder)) return undefined
+  if (isUnwanted(contest, holder)) return entry.terminating?.includes(holder.node) ? 'PodsTerminating' : 'HolderUnfit'
+  if (hasWorseLink(contest, holder)) return 'WorseLink'
+  if (isFailback(contest, holder)) return 'BetterCandidate'
+  return undefined
+}
+
 function settleHeld(contest: Contest, term: number): Step | undefined {
-  const { me, entry, link } = contest
-  const winner = winnerOf(contest)
-  const mine = { node: me.node, linkIndex: link.index, term }
-  if (winner !== undefined && isBefore(contest, holdOf(winner, entry.address), mine))
-    return { do: 'stop', why: 'AnotherHolds', other: winner }
-  if (entry.candidates.some((node) => node === me.node || link.heardOf(node).length > 0)) return undefined
-  return { do: 'stop', why: 'NoCandidate', other: undefined }
+  const other = winnerOf(contest)
+  if (other !== undefined && losesTo(contest, other, term)) return { do: 'stop', why: 'AnotherHolds', other }
+  return lacksCandidates(contest) ? { do: 'stop', why: 'NoCandidate', other: undefined } : undefined
 }
 
 /** A stand-in ends by taking the address once more, for its own node. A leaving one leaves that to its successor. */
@@ -59,39 +79,21 @@ export function mayStandIn(contest: Contest, holder: LinkMember): boolean {
   return options.standsIn === true && isFit && link.mayStandInFor(holder)
 }
 
-/** The address is vacant when each member that held it is lost. Until then a silent holder can only get a stand-in. */
-function settleVacant(contest: Contest): Step | undefined {
-  const holders = [...contest.link.holdersOf(contest.entry.address)]
-  const [silent, second] = holders.filter(({ verdict }) => verdict !== 'Lost')
-  if (silent === undefined) return { do: 'take', why: holders.length === 0 ? 'Vacant' : 'HolderLost', other: holders[0] }
-  return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
-}
-
-/** Returns the reason to take the address from a living holder. */
-function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefined {
-  const { me, entry, options } = contest
-  const { node, beat, holds } = holder
-  const absent = holds.get(entry.address)?.standsInFor
-  if (absent === me.node) return 'SpeakerBack'
-  // Our announcement would wait in the queue, while another node has the address.
-  if (holder.verdict === 'MissesUs' && (isServing(beat) || hearsSuccessor(contest, holder))) return undefined
-  if (!isServing(beat)) return 'HolderLeaving'
-  if (absent !== undefined) return undefined // No client uses the stand-in's node, and the stand-in itself judges the absent one.
-  const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
-  if (options.awaitsProxy?.(entry.address) || (servesWorse && entry.candidates.includes(node))) return undefined
-  if (relieves(contest, holder)) return 'HolderUnhealthy'
-  if (staysForHealth(contest, holder)) return undefined
-  if (isUnwanted(contest, holder)) return entry.terminating?.includes(node) ? 'PodsTerminating' : 'HolderUnfit'
-  if (hasWorseLink(contest, holder)) return 'WorseLink'
-  const staysForNow = entry.unavailable?.includes(node)
-  const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
-  return !staysForNow && isBest && me.revision >= beat.revision ? 'BetterCandidate' : undefined
-}
-
-function hearsSuccessor({ entry, link }: Contest, holder: LinkMember): boolean {
+/**
+ * Our NIC seems not to send, so a takeover would be announced late, and mislead clients. Only a leaving holder without another successor is
+ * worth that risk.
+ */
+function cannotBeHeard({ entry, link }: Contest, { verdict, beat }: LinkMember): boolean {
   const canTake = (node: NodeId): boolean =>
-    entry.candidates.includes(node) && link.heardOf(node).some(({ beat }) => isServing(beat))
-  return holder.beat.reports.some(({ node, heard }) => heard && canTake(node))
+    entry.candidates.includes(node) && link.heardOf(node).some((other) => isServing(other.beat))
+  return verdict === 'MissesUs' && (isServing(beat) || beat.reports.some(({ node, heard }) => heard && canTake(node)))
+}
+
+/** This node waits for its proxy. Or it lacks the route or its CNI, and so takes only from a holder that is no candidate. */
+function cannotForwardYet(contest: Contest, { node }: LinkMember): boolean {
+  const { entry, options } = contest
+  const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
+  return options.awaitsProxy?.(entry.address) === true || (servesWorse && entry.candidates.includes(node))
 }
 
 const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
@@ -137,6 +139,20 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
   return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
 }
 
+/** This link is the best candidate, by facts as new as the holder's. A holder with NetworkUnavailable decides itself when to go. */
+function isFailback(contest: Contest, { node, beat }: LinkMember): boolean {
+  const { me, entry } = contest
+  const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
+  return isBest && me.revision >= beat.revision && !entry.unavailable?.includes(node)
+}
+
+const losesTo = (contest: Contest, other: LinkMember, term: number): boolean =>
+  isBefore(contest, holdOf(other, contest.entry.address), { node: contest.me.node, linkIndex: contest.link.index, term })
+
+/** This node is no candidate any more, and hears none that could succeed it. */
+const lacksCandidates = ({ me, entry, link }: Contest): boolean =>
+  !entry.candidates.some((node) => node === me.node || link.heardOf(node).length > 0)
+
 /**
  * Whether this holder asks others to take the address: it is no candidate, its packets get lost, or it hears one that the operator prefers.
  * If it hears the card with the route, that card takes the address, which so stays on this node.
@@ -146,7 +162,7 @@ export function declines(contest: Contest): boolean {
   if (!entry.candidates.includes(me.node) || options.lacksCniAgent?.()) return true
   const hasRoute = ({ linkIndex }: LinkMember) => linkIndex === options.routeTo?.(entry.address)
   if (lacksRoute(contest) && !link.heardOf(me.node).some(hasRoute)) return true
-  if (entry.uncordoned.includes(me.node) || mayStay(contest, me.node)) return false
+  if (entry.wanted.includes(me.node) || mayStay(contest, me.node)) return false
   const isBetter = ({ beat }: LinkMember) => isServing(beat) && tierOf(contest, beat) < tierOf(contest, me)
   const isPreferred = (node: NodeId) => dislikeOf(contest, node) < dislikeOf(contest, me.node)
   return entry.candidates.some((node) => link.heardOf(node).some(isBetter) && isPreferred(node))

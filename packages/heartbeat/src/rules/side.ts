@@ -5,7 +5,7 @@
  */
 
 import type { Gateway } from './gateway.ts'
-import { hasLivingKernel, type LinkMember, type OwnSide } from './member.ts'
+import { hasLivingKernel, type LinkMember } from './member.ts'
 import {
   GATEWAY_ANSWERS_WITHIN_INTERVALS,
   LONG_AGO,
@@ -13,6 +13,7 @@ import {
   PROBE_KERNEL_AFTER_INTERVALS,
   QUIET_WHILE_APART_MS,
 } from './timing.ts'
+import type { OwnSide } from './verdict.ts'
 
 /** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
 const MISSING_ONE_OF = 5

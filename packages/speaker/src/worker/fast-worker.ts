@@ -8,7 +8,7 @@ import { createLimit } from '@clarion/program'
 import type { FromBgpWorker, ToBgpWorker } from '../bgp-protocol.ts'
 import type { FromWorker, ToWorker, WorkerOptions } from '../protocol.ts'
 import { LazyBgp, type LoadBgp } from './bgp/lazy-bgp.ts'
-import { Layer2Announcer, type Layer2Ground } from './l2/announcer.ts'
+import { Layer2, type Layer2Ground } from './l2/layer2.ts'
 
 /** Faults and log lines of one kind: the limit for a flood from outside. */
 const REPORTS_AT_ONCE = 100
@@ -44,7 +44,7 @@ export function startFastWorker(options: WorkerOptions, ground: Ground): FastWor
   }
   const onLocalAddress = (local: Ip): void => layer2.selectLinkToRouter(local)
   const bgp = new LazyBgp(ground.loadBgp, { node: options.node, clock, random, report, onLocalAddress })
-  const layer2 = new Layer2Announcer(options, { ...ground, report })
+  const layer2 = new Layer2(options, { ...ground, report })
   const announcers = [layer2, bgp]
   let leaving: Promise<void> | undefined
 
@@ -69,9 +69,9 @@ export function startFastWorker(options: WorkerOptions, ground: Ground): FastWor
       else if ('announcer' in message) bgp.handle(message)
       else layer2.handle(message)
     },
-    members: () => layer2.members(),
-    answering: () => layer2.answering(),
-    drops: () => layer2.drops(),
+    members: () => layer2.gossip?.members().map(({ name }) => name) ?? [],
+    answering: () => layer2.responder.answering(),
+    drops: layer2.tally.drops,
     close() {
       for (const announcer of announcers) announcer.close()
     },

@@ -22,7 +22,7 @@ export interface AnswersParts {
   readonly responder: Pick<Responder, 'announce' | 'withdraw' | 'linksOf' | 'standInOf' | 'isOpen' | 'answering'>
   readonly links: Pick<Links, 'announcing' | 'permits'>
   readonly lifecycle: Pick<Lifecycle, 'isRejoining'>
-  readonly election: Pick<Election, 'table' | 'linksOf' | 'heldOn' | 'absentMacOn' | 'silences'>
+  readonly election: Pick<Election, 'table' | 'rules' | 'lan'>
   readonly owners: Pick<Owners, 'review'>
 }
 
@@ -55,7 +55,7 @@ export class Answers {
     const before = this.#linkStates
     this.#linkStates = new Map(links.announcing.map((link) => [link.index, stateOf(link)]))
     for (const [index, state] of this.#linkStates) {
-      if (state !== before.get(index)) for (const address of election.heldOn(index)) this.reconcile(address)
+      if (state !== before.get(index)) for (const address of election.rules.heldOn(index)) this.reconcile(address)
     }
   }
 
@@ -85,16 +85,16 @@ export class Answers {
   #decide(address: Ip): readonly LinkAnswer[] {
     const { links, election, lifecycle, responder } = this.#parts
     const interfaces = election.table.get(address)?.interfaces ?? []
-    const held = election.linksOf(address)
+    const held = election.rules.holdsOn(address)
     const selected = links.announcing.filter(({ index }) => links.permits(interfaces, index))
     return selected.map((link) => {
       const facts = {
         hasCarrier: link.carrier,
         isHeld: held.includes(link.index),
-        absentMac: election.absentMacOn(link.index, address),
+        absentMac: election.rules.standIns.macOf(link.index, address),
         hasSocket: responder.isOpen(link.name, familyOf(address)),
         isRejoining: lifecycle.isRejoining(link.index),
-        silences: election.silences.of(address, link.index),
+        silences: election.lan.silences.of(address, link.index),
       }
       return { link, answer: decideAnswer(facts) }
     })
@@ -124,7 +124,7 @@ export class Answers {
     const { clock, election } = this.#parts
     this.applyLinks()
     const slice = [...addresses.take(SLICE)]
-    for (const address of slice) if (this.reconcile(address) && !election.silences.isPending(address)) this.#corrections++
+    for (const address of slice) if (this.reconcile(address) && !election.lan.silences.isPending(address)) this.#corrections++
     this.#cancelPass =
       slice.length === SLICE
         ? clock.after(BETWEEN_SLICES_MS, () => this.#passOver(addresses))

@@ -2,33 +2,21 @@
  * Runs the rules of @clarion/heartbeat on one timer, performs their effects, and translates between their ids and the names of nodes.
  * `Failover` decides which node holds an address on a link, and `Lan` whether the holder must be silent. decide-answer.ts reads both.
  */
-import { createHash } from 'node:crypto'
-import { listWanted, NETWORK_RESTART_MS, rankBy, type SlowInterface, type TableDelta, type TableEntry } from '@clarion/core'
-import {
-  type AddressCandidates,
-  type CheckResults,
-  type EntryChange,
-  Failover,
-  type HealthVerdict,
-  type HeartbeatEffect,
-  Lan,
-  type NodeId,
-  type Probe,
-} from '@clarion/heartbeat'
+import { NETWORK_RESTART_MS, type TableDelta, type TableEntry } from '@clarion/core'
+import { Failover, type HealthVerdict, type HeartbeatEffect, Lan, type NodeId, type Probe } from '@clarion/heartbeat'
 import type { Ip, Mac } from '@clarion/inet'
 import type { Foreign } from '@clarion/l2'
 import type { Clock } from '@clarion/program'
-import { isDistantCordon } from '../../cordons.ts'
 import type { Because, FromWorker, ToWorker } from '../../protocol.ts'
+import { rank } from '../../rank.ts'
 import type { Speakers } from '../gossip/speakers.ts'
+import { CandidateTable } from './candidate-table.ts'
 import { type Cause, causeOf, HEARD } from './causes.ts'
-import type { FrameListener, Heartbeats } from './heartbeats.ts'
+import type { FrameListener, Heartbeats, SendingEffect } from './heartbeats.ts'
 import { type LanEffectParts, performLanEffect, sendProbe } from './lan-effects.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import type { LinkChange, Links } from './links.ts'
 import { NodeIds, type UsedNodes } from './node-ids.ts'
-
-const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
 
 const PREFERENCES_IGNORED: FromWorker = {
   type: 'log',
@@ -56,18 +44,20 @@ export interface ElectionParts extends LanEffectParts {
   readonly onChange: (address: Ip, cause: Cause | undefined) => void
 }
 
+/** These members of the rules cause no effects, and know no names of nodes. */
+type OpenRules = 'on' | 'holdsOn' | 'heldOn' | 'mayRepeat' | 'sureLinks' | 'slowLinks' | 'standIns' | 'probes' | 'setCheckResults'
+
 export class Election {
+  readonly rules: Pick<Failover, OpenRules>
+  readonly lan: Pick<Lan, 'silences' | 'left'>
+  readonly table: ReadonlyMap<Ip, TableEntry>
   readonly #parts: ElectionParts
   readonly #ids = new NodeIds(() => this.#listUsedNodes())
   readonly #rules: Failover
   readonly #lan: Lan
-  readonly #table = new Map<Ip, TableEntry>()
-  /** Most addresses share this set of links. */
-  readonly #allLinks = { has: (index: number): boolean => this.#parts.links.permits('all', index) }
+  readonly #candidates: CandidateTable
   /** The node's kube-proxy is not ready for these addresses. */
   #awaitedByProxy: ReadonlySet<Ip> = new Set()
-  #followsPreferences: boolean
-  #prefersReady: boolean
   #cancelTick = (): void => {}
   #tickAt = Number.POSITIVE_INFINITY
   /** Since when this node has the condition NetworkUnavailable. */
@@ -80,8 +70,6 @@ export class Election {
     const { intervalMs = 100, returnAfterMs = 0, standsIn, ...switches } = heartbeats?.timing ?? {}
     const boot = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
     this.#parts = parts
-    this.#followsPreferences = speakers.allKnowPreferences
-    this.#prefersReady = speakers.allKnowTerminating
     this.#rules = new Failover({
       node: this.#ids.idOf(node),
       electsByHeartbeat: heartbeats !== undefined,
@@ -97,37 +85,40 @@ export class Election {
       isRestarting: () => standsIn === true && speakers.pods.isReplaced(),
       ...switches,
       needsCheck: (link, address, mayHaveMissed) => this.#lan.needsCheck(address, link, mayHaveMissed, this.#now()),
-      silenceOn: (link, address) => this.silences.in(link).get(address),
+      silenceOn: (link, address) => this.#lan.silences.in(link).get(address),
     })
+    this.#candidates = new CandidateTable({ node, links, ids: this.#ids, rules: this.#rules })
+    this.#candidates.rankLike(speakers)
+    this.table = this.#candidates.entries
     const facts = {
-      ...{ node, random, links, speakers, table: this.#table, election: this.#rules, ids: this.#ids },
+      ...{ node, random, links, speakers, table: this.table, election: this.#rules, ids: this.#ids },
       sendsHeartbeats: heartbeats !== undefined,
       knowsSpeakers: () => lifecycle.isHeartbeatsOnly,
       hasStrangers: lifecycle.rejoin.hasStrangers,
     }
     this.#lan = new Lan(facts, this.#rules.probes)
+    this.rules = this.#rules
+    this.lan = this.#lan
   }
 
   // Facts
 
   applyTable(deltas: readonly TableDelta[]): void {
-    const changes = deltas.map((delta): EntryChange => {
-      const before = delta.do === 'set' ? this.#table.get(delta.entry.address) : undefined
-      if (delta.do === 'set') this.#table.set(delta.entry.address, delta.entry)
-      else this.#table.delete(delta.address)
+    const changes = deltas.map((delta) => {
+      const change = this.#candidates.apply(delta) // The rules about the LAN read the new entry.
       if (delta.do === 'set') this.#noteCondition(delta.entry)
       this.#lan.applyEntry(delta.do === 'set' ? delta.entry.address : delta.address, this.#parts.lifecycle.isServing, this.#now())
-      return delta.do === 'set' ? this.#describeChange(before, delta.entry) : delta
+      return change
     })
-    this.#apply(this.#rules.table(changes, this.#now()), { because: 'TableChanged' })
-    if (!this.#followsPreferences && deltas.some((delta) => delta.do === 'set' && delta.entry.preferred))
+    this.#apply(this.#rules.applyTable(changes, this.#now()), { because: 'TableChanged' })
+    if (!this.#candidates.followsPreferences && deltas.some((delta) => delta.do === 'set' && delta.entry.preferred))
       this.#parts.report(PREFERENCES_IGNORED)
   }
 
   applyLinks({ isReassigned }: LinkChange): void {
     const { links } = this.#parts
-    this.#apply(this.#rules.links(links.describeForElection(), links.way?.index, this.#now()), { because: 'LinksBack' })
-    if (isReassigned) this.#apply(this.#rules.touch(this.#table.keys()), { because: 'LinksBack' })
+    this.#apply(this.#rules.setLinks(links.describeForElection(), links.way?.index, this.#now()), { because: 'LinksBack' })
+    if (isReassigned) this.#apply(this.#rules.touch(this.table.keys()), { because: 'LinksBack' })
     this.#reportHealth()
   }
 
@@ -149,23 +140,24 @@ export class Election {
     }
     if (cause.member !== undefined && !speakers.isAlive(cause.member) && lifecycle.isHeartbeatsOnly)
       this.#lan.correctClientsOf(cause.member, this.#now())
-    this.#rankLikeOthers(speakers)
-    this.#apply(this.#rules.gossip(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
-    this.#apply(this.#rules.speaker({ ready: isServing }), cause)
+    const reranked = this.#candidates.rankLike(speakers)
+    if (reranked !== undefined) this.applyTable(reranked)
+    this.#apply(this.#rules.setMembers(speakers.hasGossip ? { ...members, ...byGossip } : members, this.#now()), cause)
+    this.#apply(this.#rules.setSpeaker({ ready: isServing }), cause)
     this.reviewRivals()
   }
 
   /** Other speakers may have come or gone. */
   reviewRivals(): void {
     this.#lan.applyMembers(this.#now())
-    this.#apply([], HEARD)
+    this.#flushLanEffects()
   }
 
   /** The link has met the members again after its carrier came back. */
   checkHeldOn(link: number): void {
-    for (const address of this.heldOn(link))
+    for (const address of this.#rules.heldOn(link))
       this.#checkTaken(address, link, 'LinksBack', this.#lan.needsCheck(address, link, true, this.#now()))
-    this.#apply([], HEARD)
+    this.#flushLanEffects()
   }
 
   /** Another speaker could not hear this one, and may have announced its addresses. */
@@ -184,28 +176,16 @@ export class Election {
     else if (candidates.includes(node)) this.#unavailableSince = undefined
   }
 
-  /** A rule of ranking applies only while the other speakers know it too. */
-  #rankLikeOthers({ allKnowPreferences, allKnowTerminating }: Speakers): void {
-    if (allKnowPreferences === this.#followsPreferences && allKnowTerminating === this.#prefersReady) return
-    this.#followsPreferences = allKnowPreferences
-    this.#prefersReady = allKnowTerminating
-    this.applyTable(
-      [...this.#table.values()].flatMap((entry) => (entry.preferred || entry.terminating ? { do: 'set', entry } : [])),
-    )
-  }
-
   setSpeaker(news: { readonly leaving?: boolean; readonly revision?: bigint }): void {
-    this.#apply(this.#rules.speaker(news), HEARD)
+    this.#apply(this.#rules.setSpeaker(news), HEARD)
   }
 
   setProxy({ bootWait, waitsFor }: Extract<ToWorker, { type: 'kube-proxy' }>): void {
     const ready = [...this.#awaitedByProxy].filter((address) => !waitsFor.has(address))
     this.#awaitedByProxy = waitsFor
-    this.#apply([...this.#rules.bootWait(bootWait), ...this.#rules.touch(ready)], HEARD)
+    this.#apply([...this.#rules.setBootWait(bootWait), ...this.#rules.touch(ready)], HEARD)
     this.#reportHealth()
   }
-
-  setCheckResults = (results: CheckResults | undefined): void => this.#rules.setCheckResults(results, this.#now())
 
   // Frames
 
@@ -220,11 +200,11 @@ export class Election {
     onUnproven: (link, heartbeat, at) => this.#perform(this.#rules.unproven(link, heartbeat, at, this.#now()), HEARD),
     onRead: () => this.#scheduleTick(),
     onArrival: (link, at, isGateway) => {
-      if (isGateway) this.#rules.gatewayAnswered(link, at, this.#now())
-      else this.#rules.arrived(link, at, this.#now())
+      if (isGateway) this.#rules.on(link)?.reception.gatewayAnswered(at, this.#now())
+      else this.#rules.on(link)?.reception.arrived(at, this.#now())
       this.#scheduleTick()
     },
-    onSwitchTest: (link, test, mac) => this.#rules.switchTested(link, test, mac, this.#now()),
+    onSwitchTest: (link, test, mac) => this.#rules.on(link)?.switchCache.hear(test, mac, this.#now()),
     onKernel: (link, ip, source, at) => {
       this.#rules.kernelAnswered(link, ip, source, at, this.#now())
       this.#scheduleTick()
@@ -238,56 +218,22 @@ export class Election {
   /** Another machine claims an address that this node holds on the link. */
   checkClaim(link: number, { address, mac, isAnswer }: Foreign): void {
     this.#lan.hearClaim(address, link, mac, isAnswer === true, this.#now())
-    this.#apply([], HEARD)
+    this.#flushLanEffects()
   }
-
-  delayAnswer = (link: number, address: Ip): number => this.#rules.delayAnswer(link, address, this.#now())
-  hearRequest = (link: number, address: Ip): void => this.#rules.answered(link, address, this.#now())
 
   hearStandInRequest(link: number, address: Ip, client: Mac): void {
     this.#rules.standIns.hearRequest(link, address, client, this.#now())
     this.#scheduleTick()
   }
 
-  // Results
+  // Results with the names of nodes
 
-  get table(): ReadonlyMap<Ip, TableEntry> {
-    return this.#table
-  }
-
-  get probes(): Failover['probes'] {
-    return this.#rules.probes
-  }
-
-  get silences(): Lan['silences'] {
-    return this.#lan.silences
-  }
-
-  holds = (link: number, address: Ip): boolean => this.linksOf(address).includes(link)
-  heldOn = (link: number): IterableIterator<Ip> => this.#rules.heldOn(link)
-  /** The links on which this node holds the address. */
-  linksOf = (address: Ip): readonly number[] => this.#rules.holdsOn(address)
-  holderOn = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.holderOn(link, address))
-  standsInFor = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.standsInFor(link, address))
-  /** The MAC of the node for which this one stands in. */
-  absentMacOn = (link: number, address: Ip): Mac | undefined => this.#rules.standIns.macOf(link, address)
+  holderOn = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.on(link)?.holderOf(address)?.node)
+  standsInFor = (link: number, address: Ip): string | undefined => this.#nameOf(this.#rules.on(link)?.standsInFor(address))
   ownerByGossip = (address: Ip): string | undefined => this.#nameOf(this.#rules.ownerByGossip(address))
   livesOn = (link: number, node: string): boolean => this.#rules.livesOn(link, this.#ids.idOf(node))
-  /** The machine to which another holder leaves the address. */
-  leftTo = (link: number, address: Ip): Mac | undefined => this.#lan.left.machineOf(address, link, this.#now())
-  isShared = (link: number): boolean => this.#rules.isShared(link)
-  isPlain = (link: number): boolean => this.#rules.switchOn(link, this.#now()) === 'Plain'
-  sureInterfaces = (): readonly string[] => this.#rules.sureLinks(this.#now()).map(this.#parts.links.nameOf)
   heardNodes = (): readonly string[] => Array.from(this.#rules.heardNodes(), this.#ids.nameOf).sort()
   betterCandidates = (address: Ip): readonly string[] => this.#rules.betterCandidates(address).map(this.#ids.nameOf)
-
-  requestedOn: Failover['requestedOn'] = (link) => this.#rules.requestedOn(link)
-
-  slowInterfaces = (): readonly SlowInterface[] =>
-    this.#rules.slowLinks().map(({ link, ms, why }) => ({ interface: this.#parts.links.nameOf(link), intervalMs: ms, why }))
-
-  mayRepeat = (link: number | undefined): boolean =>
-    this.#parts.heartbeats === undefined || (link !== undefined && this.#rules.mayRepeat(link, this.#now()))
 
   // Time
 
@@ -311,7 +257,7 @@ export class Election {
     this.#tickAt = Number.POSITIVE_INFINITY
     this.#perform(this.#rules.tick(this.#now()), HEARD)
     this.#lan.tick(this.#now())
-    this.#apply([], HEARD)
+    this.#flushLanEffects()
     this.#reportHealth()
   }
 
@@ -326,39 +272,13 @@ export class Election {
 
   #listUsedNodes(): UsedNodes {
     const names = new Set([this.#parts.node, ...this.#parts.speakers.others().values()])
-    for (const { candidates } of this.#table.values()) for (const node of candidates) names.add(node)
+    for (const { candidates } of this.table.values()) for (const node of candidates) names.add(node)
     return { names, ids: this.#rules.listUsedNodes() }
   }
 
-  #orderOf = ({ candidates, preferred = candidates }: TableEntry): readonly string[] =>
-    this.#followsPreferences ? preferred : candidates
+  #flushLanEffects = (): void => this.#apply([], HEARD)
 
-  #describeChange(before: TableEntry | undefined, entry: TableEntry): EntryChange {
-    const { address, candidates, lasting = candidates } = entry
-    const holders = Array.from(before ? this.#rules.targetsOf(address) : [], ([, id]) => this.#ids.nameOf(id))
-    return before && holders.length > 0 && isDistantCordon(before, entry, holders, this.#parts.node)
-      ? { do: 'distant-cordon', address, uncordoned: this.#ids.among(lasting) }
-      : { do: 'set', entry: this.#candidatesOf(entry) }
-  }
-
-  #candidatesOf(entry: TableEntry): AddressCandidates {
-    const { address, lasting, unavailable, rankedBy, interfaces } = entry
-    const idOf = (node: string): NodeId => this.#ids.idOf(node)
-    const ids = this.#orderOf(entry).map(idOf)
-    const terminating = this.#prefersReady ? entry.terminating : undefined
-    const wanted = terminating === undefined ? lasting : listWanted(entry)
-    const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#parts.links.permits(interfaces, index) }
-    return {
-      address,
-      candidates: ids,
-      uncordoned: wanted?.map(idOf) ?? ids,
-      unavailable: unavailable?.map(idOf),
-      terminating: terminating?.map(idOf),
-      rankedBy,
-      links,
-    }
-  }
-
+  /** Performs the effects, and sets the timer for the next ones. */
   #apply(effects: readonly HeartbeatEffect[], event: Cause): void {
     this.#perform(effects, event)
     this.#scheduleTick()
@@ -378,38 +298,48 @@ export class Election {
       else if (effect.do !== 'review') performLanEffect(effect, this.#parts)
       else {
         // A silence lowers the term of its hold, and its end raises the term again.
-        if (this.linksOf(effect.address).length > 0) this.#perform(this.#rules.touch([effect.address]), HEARD)
+        if (this.#rules.holdsOn(effect.address).length > 0) this.#perform(this.#rules.touch([effect.address]), HEARD)
         onChange(effect.address, undefined)
       }
     }
   }
 
   #performOne(effect: Exclude<HeartbeatEffect, { readonly do: 'send' }>, event: Cause): void {
-    const { heartbeats, links, onStep, onChange, report } = this.#parts
-    if (effect.do === 'take' || effect.do === 'stop') {
-      const cause = causeOf(effect, event, links.nameOf(effect.link), this.#ids)
-      onStep(effect.address, cause)
-      if (effect.do === 'take') this.#checkTaken(effect.address, effect.link, cause.because, effect.needsCheck)
-      else this.#lan.forgetStopped(effect.address, effect.link, this.#now())
-    } else if (effect.do === 'review') {
-      onChange(effect.address, event)
-      this.#lan.reviewHolders(effect.address, this.#now())
-    } else if (effect.do === 'announce') this.#lan.correctClients(effect.address, effect.link)
-    else if (effect.do === 'defend') this.#lan.defend(effect.address, this.#now())
-    else if (effect.do === 'state') {
-      if (effect.state === 'Heard') this.#parts.lifecycle.meetHeard()
-      const fields = {
-        op: 'heartbeats',
-        interface: links.nameOf(effect.link),
-        member: this.#nameOf(effect.node),
-        state: effect.state,
+    const { heartbeats, links, lifecycle, onStep, onChange, report } = this.#parts
+    switch (effect.do) {
+      case 'take':
+      case 'stop': {
+        const cause = causeOf(effect, event, links.nameOf(effect.link), this.#ids)
+        onStep(effect.address, cause)
+        if (effect.do === 'take') this.#checkTaken(effect.address, effect.link, cause.because, effect.needsCheck)
+        else this.#lan.forgetStopped(effect.address, effect.link, this.#now())
+        break
       }
-      report({ type: 'log', level: 'debug', msg: 'failover state', fields })
-    } else if (effect.do !== 'verdict') heartbeats?.perform(effect)
-    else {
-      const { verdict, silentMs, isFailure } = effect
-      const [node, link] = [this.#ids.nameOf(effect.node), links.nameOf(effect.link)]
-      report({ type: 'verdict', verdict, node, link, silentMs, isFailure, heardNodes: this.heardNodes() })
+      case 'review':
+        onChange(effect.address, event)
+        this.#lan.reviewHolders(effect.address, this.#now())
+        break
+      case 'announce':
+        this.#lan.correctClients(effect.address, effect.link)
+        break
+      case 'defend':
+        this.#lan.defend(effect.address, this.#now())
+        break
+      case 'state': {
+        const { link, node, state } = effect
+        if (state === 'Heard') lifecycle.meetHeard()
+        const fields = { op: 'heartbeats', interface: links.nameOf(link), member: this.#nameOf(node), state }
+        report({ type: 'log', level: 'debug', msg: 'failover state', fields })
+        break
+      }
+      case 'verdict': {
+        const { verdict, silentMs, isFailure } = effect
+        const [node, link] = [this.#ids.nameOf(effect.node), links.nameOf(effect.link)]
+        report({ type: 'verdict', verdict, node, link, silentMs, isFailure, heardNodes: this.heardNodes() })
+        break
+      }
+      default:
+        heartbeats?.perform(effect satisfies SendingEffect)
     }
   }
 
@@ -421,6 +351,6 @@ export class Election {
   async #probe(probe: Probe): Promise<void> {
     const answers = await sendProbe(probe, this.#parts)
     this.#lan.hearAnswers(probe, answers, this.#now())
-    this.#apply([], HEARD)
+    this.#flushLanEffects()
   }
 }

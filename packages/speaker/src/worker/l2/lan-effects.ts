@@ -7,7 +7,7 @@ import type { Signatures } from './signatures.ts'
 
 export interface LanEffectParts {
   readonly node: string
-  readonly links: Pick<Links, 'at' | 'named' | 'nameOf'>
+  readonly links: Pick<Links, 'at' | 'indexOf' | 'nameOf'>
   readonly responder: Pick<Responder, 'conflicts' | 'whoHas' | 'announceAgain' | 'announceOnce'>
   readonly signatures: Pick<Signatures, 'sign'>
   readonly report: (message: FromWorker) => void
@@ -22,9 +22,8 @@ export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, p
   const answers = await (isAsClient
     ? responder.whoHas(addresses, name)
     : responder.conflicts(addresses, name, own && signatures.sign(node, own), ofHosts))
-  const indexOf = (link: string): number => links.named(link)?.index ?? 0
   return new Map(
-    Array.from(answers, ([address, macs]) => [address, new Map(Array.from(macs, ([mac, link]) => [mac, indexOf(link)]))]),
+    Array.from(answers, ([address, macs]) => [address, new Map(Array.from(macs, ([mac, link]) => [mac, links.indexOf(link)]))]),
   )
 }
 

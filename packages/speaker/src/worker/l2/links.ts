@@ -101,6 +101,8 @@ export class Links {
 
   at = (index: number): Link | undefined => this.#byIndex.get(index)
   named = (name: string): Link | undefined => this.announcing.find((link) => link.name === name)
+  /** No link has the index 0. */
+  indexOf = (name: string): number => this.named(name)?.index ?? 0
   nameOf = (index: number): string => (this.at(index) ?? (index === this.way?.index ? this.way : undefined))?.name ?? ''
 
   /** Whether an address with these interfaces may be answered on the link. */

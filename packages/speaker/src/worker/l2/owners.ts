@@ -21,7 +21,7 @@ export interface OwnersParts {
   readonly clock: Clock
   readonly links: Links
   readonly speakers: Pick<Speakers, 'nodeOf'>
-  readonly election: Pick<Election, 'table' | 'holderOn' | 'standsInFor' | 'ownerByGossip' | 'isShared' | 'leftTo'>
+  readonly election: Pick<Election, 'table' | 'holderOn' | 'standsInFor' | 'ownerByGossip' | 'rules' | 'lan'>
   readonly report: (message: FromWorker) => void
 }
 
@@ -96,7 +96,7 @@ export class Owners {
     if (all.length < 2) return all
     const { election, links } = this.#parts
     const isLan = ({ link, answer }: LinkAnswer): boolean =>
-      election.isShared(link.index) ||
+      election.rules.on(link.index)?.isShared() ||
       this.#withClients.has(link.index) ||
       link === links.way ||
       answer.why === 'OtherSpeakerAnswers' ||
@@ -119,7 +119,8 @@ export class Owners {
     const { link, answer } = one
     if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#parts.node ? undefined : answer.node
     if (answer.why === 'LinksCut' || isUndecided(one)) return undefined
-    const leftTo = answer.why === 'NotOwner' ? election.leftTo(link.index, address) : undefined
+    const leftTo =
+      answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#parts.clock.now()) : undefined
     const holder = (leftTo && speakers.nodeOf(leftTo)) ?? election.holderOn(link.index, address)
     return answer.why === 'NotOwner' && holder === this.#parts.node ? undefined : holder // the other card of this node speaks for itself
   }

@@ -25,7 +25,7 @@ function listReported(links: readonly Link[], text: string, interfaces: TableEnt
     },
     election: {
       table: new Map([[address, { address, interfaces, candidates: ['n2'] }]]),
-      heldOn: () => [address],
+      rules: { heldOn: () => [address] },
       livesOn: () => false,
     },
   } as unknown as UnheardParts)

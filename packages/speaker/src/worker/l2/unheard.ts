@@ -19,7 +19,7 @@ export interface UnheardParts {
   readonly clock: Clock
   readonly links: Pick<Links, 'withHeartbeats'>
   readonly speakers: Pick<Speakers, 'others' | 'sendsHeartbeats' | 'cardsOf'>
-  readonly election: Pick<Election, 'table' | 'heldOn' | 'livesOn'>
+  readonly election: Pick<Election, 'table' | 'rules' | 'livesOn'>
 }
 
 export class Unheard {
@@ -48,7 +48,7 @@ export class Unheard {
       speakers.cardsOf(node).some(({ subnet }) => subnet !== NO_SUBNET && subnet === subnetOf(link))
     const nodes = [...new Set(speakers.others().values())].filter((node) => unheard(node) && isNear(node))
     if (nodes.length === 0) return nodes
-    const held = Iterator.from(election.heldOn(link.index)).take(ADDRESSES_LOOKED_AT)
+    const held = Iterator.from(election.rules.heldOn(link.index)).take(ADDRESSES_LOOKED_AT)
     const entries = [...held]
       .flatMap((address) => election.table.get(address) ?? [])
       .filter((entry) => hasClients(link, entry, links.withHeartbeats))

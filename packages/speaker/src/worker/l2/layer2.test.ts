@@ -2,14 +2,15 @@
 
 import type { TableEntry } from '@clarion/core'
 import { type Ip, type Mac, parseIp, parseMac } from '@clarion/inet'
-import type { Responder } from '@clarion/l2'
+import type { Responder, ResponderOptions } from '@clarion/l2'
+import { memoryHost } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { type Member, type MemberEvent, type Memberlist, virtualClock } from 'memberlist-ts'
-import type { FromWorker } from '../../protocol.ts'
+import type { FromWorker, GossipOptions, HeartbeatOptions } from '../../protocol.ts'
+import type { Gossip } from '../gossip/gossip.ts'
 import { cardsOf, encodeMeta } from '../gossip/meta.ts'
-import { FastPath } from './fast-path.ts'
-import type { Heartbeats } from './heartbeats.ts'
+import { Layer2 } from './layer2.ts'
 
 const VIP = ip('192.0.2.40')
 const OTHER = ip('192.0.2.41')
@@ -38,19 +39,14 @@ const entry = (address: Ip, ...candidates: readonly string[]): TableEntry => ({
 const members = (...names: readonly string[]): readonly Member[] =>
   names.map((name) => ({ name, address: name, port: 7946, state: 'alive', incarnation: 1, meta: new Uint8Array(0) }))
 
-const host = (counting: readonly Link[], ports: readonly Link[] = []) => ({ counting, ports, ignored: ports })
+const host = (counting: readonly Link[], ports: readonly Link[] = []) =>
+  new Map([...counting, ...ports.map((port) => ({ ...port, master: counting[0]?.index }))].map((link) => [link.index, link]))
 
 /** For a speaker on a LAN without other heartbeats. */
-const UNHEARD = {
-  timing: { intervalMs: 100, returnAfterMs: 90_000 },
-  start: () => {},
-  setLinks: () => {},
-  perform: () => {},
-  drain: () => {},
-} as unknown as Heartbeats
+const UNHEARD = { intervalMs: 100, returnAfterMs: 90_000 }
 
-/** The fast path of node a with gossip members and a responder that the test controls and records. */
-function stage(heartbeats?: Heartbeats) {
+/** Layer 2 of node a with gossip members and a responder that the test controls and records. */
+function stage(heartbeats?: HeartbeatOptions) {
   const clock = virtualClock()
   const did: string[] = []
   const reports: FromWorker[] = []
@@ -105,15 +101,26 @@ function stage(heartbeats?: Heartbeats) {
     kernelDrops: () => 0,
     close: () => void did.push('close'),
   }
-  const fast = new FastPath({
-    node: 'a',
-    clock,
-    random: () => 0.5,
-    responder,
-    gossip: { open: async () => memberlist, contact: () => 'InTouch' },
-    report: (message) => void reports.push(message),
-    heartbeats,
-  })
+  const wire = {} as Required<ResponderOptions>
+  const idle = { setMeta() {}, links() {}, podAddress() {}, addKey() {}, stop() {}, health: () => 0, members: () => [] }
+  const fast = new Layer2(
+    { node: 'a', gossip: {} as GossipOptions, exclude: [], heartbeats, refreshMs: 0 },
+    {
+      ...memoryHost([]),
+      openHeartbeats: () => ({ send() {}, drain() {}, kernelDrops: () => 0, close() {} }) as never,
+      transport: undefined,
+      clock,
+      random: () => 0.5,
+      report: (message) => void reports.push(message),
+    },
+    {
+      createGossip: (): Gossip => ({ ...idle, open: async () => memberlist, contact: () => 'InTouch' }),
+      createResponder(options) {
+        Object.assign(wire, options)
+        return responder
+      },
+    },
+  )
   const link = (name: string, index: number, carrier: boolean): Link => ({
     index,
     name,
@@ -134,6 +141,7 @@ function stage(heartbeats?: Heartbeats) {
   const stage = {
     clock,
     fast,
+    wire,
     gossip,
     reports,
     carrier,
@@ -340,18 +348,18 @@ test('a port of a bridge has its cable again: missing members are joined at once
 })
 
 test('a leaving speaker answers for each address until its successor is heard, then shuts down', async () => {
-  const { fast, gossip, did, rest, serving } = stage()
+  const { fast, wire, gossip, did, rest, serving } = stage()
   await serving()
   did()
   const left = fast.leave()
   await rest()
   expect(did()).toEqual(['quiet'])
-  fast.hearClaim({ address: OTHER, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
+  wire.onForeign({ address: OTHER, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
   expect(did()).toEqual([`withdraw ${OTHER}`])
   gossip.left.resolve(true)
   await rest()
   expect(did()).toEqual([])
-  fast.hearClaim({ address: VIP, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
+  wire.onForeign({ address: VIP, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
   await rest()
   expect(did()).toEqual([`withdraw ${VIP}`, 'close', 'shut down'])
   await left
@@ -383,7 +391,7 @@ test('the only candidate has no successor to wait for', async () => {
 })
 
 test('a better candidate that stops sending heartbeats has the address by MetalLB’s rule', async () => {
-  const { clock, fast, gossip, carrier, did, rest, member } = stage(UNHEARD)
+  const { clock, fast, wire, gossip, carrier, did, rest, member } = stage(UNHEARD)
   const sending = members('a', 'b').map((one) => ({ ...one, meta: encodeMeta({ sendsHeartbeats: true, cards: [] }) }))
   gossip.members = sending
   carrier(true)
@@ -393,7 +401,7 @@ test('a better candidate that stops sending heartbeats has the address by MetalL
   clock.advance(5_000)
   expect(did()).toEqual([`announce ${VIP}`]) // no node was heard to hold it
   member('update', 'b', 'alive', 'a', 'b')
-  fast.hearClaim({ address: VIP, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
+  wire.onForeign({ address: VIP, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
   expect(did()).toEqual([`withdraw ${VIP}`])
 })
 
@@ -414,13 +422,14 @@ test('missing interfaces are reported once, and again when others disappear or n
 })
 
 test('the pass restores an answer that got lost without an event, and counts it', async () => {
-  const { clock, fast, table, did, serving } = stage()
+  const { clock, reports, table, did, serving } = stage()
+  const corrections = () => reports.reduce((sum, one) => sum + ((one.type === 'counters' && one.counters.corrections) || 0), 0)
   await serving()
   clock.advance(5_000)
-  expect([did().length, fast.readCounters().corrections]).toEqual([2, 0])
+  expect([did().length, corrections()]).toEqual([2, 0])
   table.delete(OTHER)
   clock.advance(1_000)
-  expect([did(), fast.readCounters().corrections]).toEqual([[`announce ${OTHER}`], 1])
+  expect([did(), corrections()]).toEqual([[`announce ${OTHER}`], 1])
 })
 
 test('preferred nodes answer only while every member knows of preferences', async () => {
@@ -435,23 +444,23 @@ test('preferred nodes answer only while every member knows of preferences', asyn
 })
 
 test('a stand-in tells the checks of speakers from the requests of clients', async () => {
-  const { fast, gossip, member, serving } = stage()
+  const { wire, gossip, member, serving } = stage()
   const [speaker, client] = [mac('02:00:00:00:00:02'), mac('02:00:00:00:00:99')]
   await serving()
   gossip.meta = encodeMeta({ sendsHeartbeats: true, cards: [{ mac: speaker, subnet: 0, lacksIpv6: false }] })
   member('update', 'b', 'alive', 'a', 'b')
-  expect([speaker, OUR_MAC, client].map((from) => fast.hearStandInRequest(VIP, 'eth0', from))).toEqual([false, false, true])
+  expect([speaker, OUR_MAC, client].map((from) => wire.onStandInRequest(VIP, 'eth0', from))).toEqual([false, false, true])
 })
 
 test('an address that a client has asked for may exceed the share of the router’s entries, and one that a speaker has probed may not', async () => {
-  const { fast, gossip, link, member, serving } = stage()
+  const { fast, wire, gossip, link, member, serving } = stage()
   await serving()
   const [speaker, client] = [mac('02:00:00:00:00:0b'), mac('02:00:00:00:00:99')]
   gossip.meta = encodeMeta({ sendsHeartbeats: false, cards: cardsOf([{ ...link('eth0', 2, true), mac: speaker }]) })
   member('update', 'b', 'alive', 'a', 'b')
   const others = Array.from({ length: 600 }, (_, i) => entry(ip(`10.0.${i >> 8}.${i & 255}`), 'b'))
   fast.handle({ type: 'table', deltas: others.map((one) => ({ do: 'set', entry: one })) })
-  fast.noteAnswered(VIP, 'eth0', client)
-  fast.noteAnswered(OTHER, 'eth0', speaker)
-  expect([VIP, OTHER].map((address) => fast.mostRouterEntries('eth0', address))).toEqual([512, 256])
+  wire.onAnswered(VIP, 'eth0', client)
+  wire.onAnswered(OTHER, 'eth0', speaker)
+  expect([VIP, OTHER].map((address) => wire.mostRouterEntries('eth0', address))).toEqual([512, 256])
 })

@@ -2,7 +2,8 @@
 import type { Mac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
-import { hear, judgeMember, type LinkMember } from './member.ts'
+import { hear, type LinkMember } from './member.ts'
+import { judgeMember } from './verdict.ts'
 
 const MAC = '02:00:00:00:00:01' as Mac
 const ME = { node: 'me', linkIndex: 1 }

@@ -1,0 +1,104 @@
+/** Judges a silent member from the reports of witnesses, the answers of its kernel, and our own link (failover.md#members). */
+import type { Ip } from '@clarion/inet'
+import {
+  aliveAt,
+  arrives,
+  hasGrace,
+  hasLivingKernel,
+  isFull,
+  kernelSilentAt,
+  type LinkMember,
+  reportOf,
+  silentSince,
+  type Verdict,
+} from './member.ts'
+import { standingOf } from './standing.ts'
+import {
+  ARRIVAL_PROVES_AFTER_INTERVALS,
+  doubtMs,
+  GRACE_MS,
+  LONG_AGO,
+  LONGEST_MUTE_MS,
+  outnumberedMs,
+  SILENT_AFTER_INTERVALS,
+  WITNESS_FRESH_INTERVALS,
+} from './timing.ts'
+
+/** The last report of a witness about a silent member. */
+type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
+
+/** What this speaker knows of itself and the nodes that it hears (side.ts). */
+export interface OwnSide {
+  /** Most nodes are silent, and no gateway answers steadily. */
+  readonly isOutnumbered: boolean
+  /** Nodes are missing, and the clients seem to be with them. */
+  readonly isApart: boolean
+}
+
+/** What this speaker knows of its own link. */
+export interface OwnLink {
+  /** The time of the last frame of any type. */
+  readonly arrivedAt: number
+  /** This speaker may have missed everything before this time. */
+  readonly listeningSince: number
+  readonly side: OwnSide
+  /** The last time at which frames arrived, while ours seemed to reach nobody. */
+  readonly muteAt: number
+}
+
+/** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
+export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
+  if (missesUs(member, link, now)) return 'MissesUs'
+  const verdict = weighEvidence(member, witnesses, link, now)
+  const { isOutnumbered, isApart } = link.side
+  const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
+  if (!isAccused || !(isOutnumbered || isApart) || member.beat.leaving || hasLivingKernel(member)) return verdict
+  const deadline =
+    aliveAt(member) + (isOutnumbered ? outnumberedMs(member.intervalMs) : SILENT_AFTER_INTERVALS * member.intervalMs)
+  if (now < deadline) return 'AwaitsGateway'
+  return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
+}
+
+/**
+ * This node hears the member, while nobody hears or answers this node. Its own NIC has probably stopped sending, and an announcement would
+ * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it doubts its own holds
+ * after the grace. An earlier doubt proves nothing, because a hold that was just taken has one too.
+ */
+function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
+  const { beat, holds, intervalMs } = member
+  const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After the stall, the member needs a moment to report us again.
+  if (!wasMute || !arrives(member, now) || now >= aliveAt(member) + LONGEST_MUTE_MS) return false
+  if (now < aliveAt(member) + GRACE_MS) return true
+  const isConfirmed = (address: Ip): boolean => standingOf(holds.get(address)?.term ?? 0) === 'Confirmed'
+  return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
+}
+
+function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
+  const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
+  if (now - link.listeningSince < verdictMs) return 'Unjudged'
+  const said = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
+  if (said.has('HearsIt')) return 'Vouched'
+  const kernel = hasGrace(member, now) ? member.kernel.state : undefined
+  if (kernel === 'answers' || said.has('KernelAnswers')) return 'InGrace'
+  if (kernel === 'probed') return 'AwaitsKernel'
+  if (said.has('Denies')) return 'Lost'
+  if (said.has('Pending')) return 'AwaitsWitness'
+  // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
+  // The same holds for heartbeats that arrived while we were mute, and have stopped since.
+  const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)
+  const lastSignAt = Math.max(aliveAt(member), believedAt, now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt)
+  const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
+  if (link.arrivedAt >= provenFrom) return 'Lost'
+  const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
+  if (now < deadline) return 'AwaitsProof'
+  return member.askedAt < deadline ? 'AwaitsAnswer' : 'Lost'
+}
+
+function testimonyOf(witness: LinkMember, member: LinkMember, now: number): Testimony {
+  const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
+  const isFresh = now - witness.frameAt <= WITNESS_FRESH_INTERVALS * witness.intervalMs
+  const report = reportOf(witness.beat, member)
+  if (isFresh && report?.heard && now - (witness.frameAt - report.ageMs) < verdictMs)
+    return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
+  return isFresh && (report !== undefined || !isFull(witness.beat)) ? 'Denies' : 'Pending'
+}

@@ -1,0 +1,61 @@
+/** The worker's copy of the table, and its translation into the ids and link indexes that the rules of failover use. */
+import { listWanted, type TableDelta, type TableEntry } from '@clarion/core'
+import type { AddressCandidates, EntryChange, Failover, NodeId } from '@clarion/heartbeat'
+import type { Ip } from '@clarion/inet'
+import { isDistantCordon } from '../../cordons.ts'
+import type { Speakers } from '../gossip/speakers.ts'
+import type { Links } from './links.ts'
+import type { NodeIds } from './node-ids.ts'
+
+interface CandidateTableParts {
+  readonly node: string
+  readonly ids: NodeIds
+  readonly links: Pick<Links, 'permits'>
+  readonly rules: Pick<Failover, 'targetsOf'>
+}
+
+export class CandidateTable {
+  readonly entries = new Map<Ip, TableEntry>()
+  followsPreferences = false
+  #prefersReady = false
+  readonly #parts: CandidateTableParts
+  /** Most addresses share this set of links. */
+  readonly #allLinks = { has: (index: number): boolean => this.#parts.links.permits('all', index) }
+
+  constructor(parts: CandidateTableParts) {
+    this.#parts = parts
+  }
+
+  /** Follows only the rules of ranking that the other speakers know too. After a change it returns the entries to apply again. */
+  rankLike({ allKnowPreferences, allKnowTerminating }: Speakers): readonly TableDelta[] | undefined {
+    if (allKnowPreferences === this.followsPreferences && allKnowTerminating === this.#prefersReady) return undefined
+    this.followsPreferences = allKnowPreferences
+    this.#prefersReady = allKnowTerminating
+    return [...this.entries.values()].flatMap((entry) => (entry.preferred || entry.terminating ? { do: 'set', entry } : []))
+  }
+
+  apply(delta: TableDelta): EntryChange {
+    if (delta.do === 'delete') {
+      this.entries.delete(delta.address)
+      return delta
+    }
+    const { node, ids, rules } = this.#parts
+    const { address, candidates, lasting = candidates } = delta.entry
+    const before = this.entries.get(address)
+    this.entries.set(address, delta.entry)
+    const holders = Array.from(before ? rules.targetsOf(address) : [], ([, id]) => ids.nameOf(id))
+    return before && holders.length > 0 && isDistantCordon(before, delta.entry, holders, node)
+      ? { do: 'distant-cordon', address, wanted: ids.among(lasting) }
+      : { do: 'set', entry: this.#translate(delta.entry) }
+  }
+
+  #translate(entry: TableEntry): AddressCandidates {
+    const { address, preferred = entry.candidates, rankedBy, interfaces } = entry
+    const idOf = (node: string): NodeId => this.#parts.ids.idOf(node)
+    const candidates = (this.followsPreferences ? preferred : entry.candidates).map(idOf)
+    const terminating = this.#prefersReady ? entry.terminating?.map(idOf) : undefined
+    const wanted = (terminating === undefined ? entry.lasting : listWanted(entry))?.map(idOf) ?? candidates
+    const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#parts.links.permits(interfaces, index) }
+    return { address, candidates, wanted, unavailable: entry.unavailable?.map(idOf), terminating, rankedBy, links }
+  }
+}

@@ -1,0 +1,352 @@
+/**
+ * Joins the parts of layer 2. Facts flow one way, and the main thread only gets a report. Node n1 loses power, and this node is next:
+ *
+ *     frames     heartbeats.ts    the last heartbeat of n1 is 350 ms old, and n3 reports that it hears none either
+ *     verdict    election.ts      the kernel of n1 answers no probe, so the rules of @clarion/heartbeat count n1 as lost on eth0
+ *     holder     election.ts      no better candidate is heard there, so this node holds 192.0.2.40
+ *     silence    election.ts      no other machine is known to answer for it, so the rules about the LAN ask for none
+ *     answer     answers.ts       decideAnswer says `Answers`, and the responder sends the gratuitous ARP
+ *     report     owners.ts        the main thread logs `took over`
+ */
+import type { Ip, Mac } from '@clarion/inet'
+import { createResponder, type Foreign, type Responder, type ResponderOptions, shareRouterEntries } from '@clarion/l2'
+import { countingLinks, countsByName, type IgnoredLink, type Link, mapAddresses } from '@clarion/link/rules'
+import type { Clock } from '@clarion/program'
+import type { TransportFactory } from 'memberlist-ts'
+import type { Counters, FromWorker, Layer2Message, WorkerOptions } from '../../protocol.ts'
+import type { Announcer } from '../announcer.ts'
+import { createGossip, type Gossip } from '../gossip/gossip.ts'
+import { cardsOf, encodeMeta } from '../gossip/meta.ts'
+import { Speakers } from '../gossip/speakers.ts'
+import { Answers } from './answers.ts'
+import { Election } from './election.ts'
+import { type HeartbeatSockets, Heartbeats } from './heartbeats.ts'
+import { Lifecycle } from './lifecycle.ts'
+import { Links } from './links.ts'
+import { Outages } from './outages.ts'
+import { Owners } from './owners.ts'
+import { Signatures } from './signatures.ts'
+import { createTally } from './tally.ts'
+import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS, SLACK_MS } from './timing.ts'
+import { Unheard } from './unheard.ts'
+
+export interface Layer2Ground extends HeartbeatSockets {
+  readonly clock: Clock
+  readonly random: () => number
+  /** undefined: UDP and TCP. */
+  readonly transport: TransportFactory | undefined
+  readonly report: (message: FromWorker) => void
+}
+
+export class Layer2 implements Announcer<Layer2Message> {
+  readonly tally = createTally()
+  /** Without gossip, every candidate counts as alive. */
+  readonly gossip: Gossip | undefined
+  readonly responder: Responder
+  /** Without heartbeats, MetalLB's rule decides everything. */
+  readonly #heartbeats: Heartbeats | undefined
+  readonly #options: WorkerOptions
+  readonly #ground: Layer2Ground
+  readonly #links = new Links()
+  readonly #speakers: Speakers
+  readonly #lifecycle: Lifecycle
+  readonly #election: Election
+  readonly #answers: Answers
+  readonly #owners: Owners
+  readonly #outages: Outages
+  readonly #signatures: Signatures
+  readonly #unheard: Unheard
+  #hostLinks: ReadonlyMap<number, Link> = new Map()
+  #ignored: readonly IgnoredLink[] = []
+  #isReopening = false
+
+  constructor(options: WorkerOptions, ground: Layer2Ground, make = { createGossip, createResponder }) {
+    const { node, heartbeats: timing } = options
+    const { clock, random, report } = ground
+    this.#options = options
+    this.#ground = ground
+    const heartbeats =
+      timing && new Heartbeats({ ground, timing, clock, report, onDrop: this.tally.drop, onFault: this.#reopenSoon })
+    this.#heartbeats = heartbeats
+    this.gossip = options.gossip && make.createGossip(options.gossip, this.#wireGossip())
+    this.#setMeta([])
+    this.responder = make.createResponder(this.#wireResponder())
+    this.#outages = new Outages(clock, report)
+    this.#speakers = new Speakers(node, this.gossip !== undefined, clock)
+    this.#signatures = new Signatures(clock)
+    const facts = { node, clock, random, report, responder: this.responder, links: this.#links, speakers: this.#speakers }
+    this.#lifecycle = new Lifecycle({
+      ...facts,
+      gossip: this.gossip,
+      sendsHeartbeats: heartbeats !== undefined,
+      onMembers: (cause) => this.#election.applyMembers(cause),
+      onMissed: () => this.#election.correctAllClients(),
+      onRejoined: (link) => {
+        this.#election.checkHeldOn(link)
+        this.#answers.applyLinks()
+      },
+    })
+    this.#election = new Election({
+      ...facts,
+      heartbeats,
+      lifecycle: this.#lifecycle,
+      signatures: this.#signatures,
+      onStep: (address, cause) => {
+        this.#owners.noteCause(address, cause)
+        this.#outages.noteCause(address, cause)
+      },
+      onChange: (address, cause) => this.#answers.reconcile(address, cause),
+    })
+    const decided = { ...facts, lifecycle: this.#lifecycle, election: this.#election }
+    this.#unheard = new Unheard(decided)
+    this.#owners = new Owners(decided)
+    this.#answers = new Answers({ ...decided, owners: this.#owners })
+    clock.after(0, this.#reportCounters)
+  }
+
+  // Messages of the main thread
+
+  handle(message: Layer2Message): void {
+    if ('secretKey' in message) this.#signatures.secretKey = message.secretKey
+    if ('cluster' in message) this.#signatures.cluster = message.cluster
+    switch (message.type) {
+      case 'table':
+        this.#applyTable(message)
+        break
+      case 'serve':
+        if (this.#lifecycle.phase !== 'waiting') break
+        this.#heartbeats?.start(message.cluster, message.secretKey, this.#election.listener)
+        void this.#lifecycle.becomeJoining(message.secretKey, () => this.#applyLinks())
+        this.#applyLinks()
+        break
+      case 'key':
+        this.gossip?.addKey(message.secretKey, message.aliases, message.revoked)
+        this.#heartbeats?.addKey(message.secretKey)
+        this.#lifecycle.rejoin.soon()
+        break
+      case 'cluster':
+        this.#heartbeats?.addCluster(message.cluster)
+        break
+      case 'peers':
+        this.gossip?.podAddress(message.own)
+        this.#speakers.listed = message
+        break
+      case 'kube-proxy':
+        this.#election.setProxy(message)
+        break
+      case 'checks':
+        this.#election.rules.setCheckResults(message.results, this.#ground.clock.now())
+        break
+      case 'pods':
+        this.#speakers.setPods(message.nodes)
+        this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // Others may take over before the SIGTERM.
+        if (this.#speakers.hasGossip) this.#election.reviewRivals()
+        else this.#election.applyMembers({ because: 'PodsChanged' })
+    }
+  }
+
+  #applyTable({ deltas, revision }: Extract<Layer2Message, { type: 'table' }>): void {
+    if (revision !== undefined) this.#election.setSpeaker({ revision })
+    if (this.#links.select(deltas)) {
+      const countsNow = ({ link, why }: IgnoredLink): boolean => countsByName(why) && this.#links.selectedNames.has(link.name)
+      if (this.#ignored.some(countsNow)) this.setLinks(this.#hostLinks)
+      this.#applyLinks()
+    }
+    this.#election.applyTable(deltas)
+    for (const delta of deltas) if (delta.do === 'delete') this.tally.forget(delta.address)
+  }
+
+  /** Answers for each address until its successor is heard, and takes no new ones. */
+  async leave(): Promise<void> {
+    this.gossip?.stop()
+    this.responder.quiet()
+    this.#election.leave()
+    await this.#lifecycle.becomeLeaving(this.#answers.handedOver())
+    this.close()
+    await this.#lifecycle.shutDownGossip()
+  }
+
+  close(): void {
+    this.#lifecycle.becomeClosed()
+    this.#election.close()
+    this.#answers.close()
+    this.#owners.flush()
+    this.#heartbeats?.close()
+    this.responder.close()
+  }
+
+  // Links
+
+  setLinks(links: ReadonlyMap<number, Link>): void {
+    const { counting, ignored, onlyByName } = countingLinks(links.values(), this.#options.exclude, this.#links.selectedNames)
+    this.#hostLinks = links
+    this.#ignored = ignored
+    const ports = ignored.flatMap(({ link, why }) => (why === 'LinkEnslaved' ? [link] : []))
+    this.gossip?.links(links.values())
+    this.#setMeta(counting)
+    this.#links.host = { counting, ports, ignored: ignored.map(({ link }) => link), onlyByName }
+    this.#applyLinks()
+    const reasons = ignored.map(({ link: { name, mac }, why }) => ({ name, mac, why }))
+    this.#ground.report({ type: 'links', counting, ignored: reasons, interfaceOf: mapAddresses(links.values()) })
+  }
+
+  selectLinkToRouter(local: Ip): void {
+    if (this.#links.selectToRouter(local)) this.#applyLinks()
+  }
+
+  /** Passes the present links to all parts. Links without sockets get them. */
+  #applyLinks(): void {
+    if (this.#lifecycle.phase === 'closed') return
+    const links = this.#links
+    const change = links.update(this.#lifecycle.gossipAddress, this.#lifecycle.isHeartbeatsOnly)
+    this.#lifecycle.rejoinOn(change)
+    this.#heartbeats?.setLinks(links.withHeartbeats)
+    this.responder.setLinks(links.announcing, links.host.ports)
+    if (this.#lifecycle.phase !== 'waiting') this.#election.applyLinks(change)
+    this.#answers.applyLinks()
+  }
+
+  /** Reports a link without a socket, and tries again until it has one, because the others believe that this node answers there. */
+  #reopenSoon = (fault: string, link: string, why: string): void => {
+    this.#ground.report({ type: 'fault', fault, fields: { link, why } })
+    if (this.#isReopening) return
+    this.#isReopening = true
+    this.#ground.clock.after(REOPEN_MS, () => {
+      this.#isReopening = false
+      this.#applyLinks()
+    })
+  }
+
+  // Gossip
+
+  #wireGossip(): Parameters<typeof createGossip>[1] {
+    const { clock, random, report, transport } = this.#ground
+    return {
+      node: this.#options.node,
+      clock,
+      report,
+      options: {
+        random,
+        onDrop: this.tally.drop,
+        log: (level, msg, fields) => report({ type: 'log', level, msg, fields }),
+        ...(transport && { transport }),
+      },
+      onReachable: (isReachable) => {
+        this.#links.isReachable = isReachable
+        this.#applyLinks()
+      },
+    }
+  }
+
+  #setMeta(links: readonly Link[]): void {
+    this.gossip?.setMeta(encodeMeta({ sendsHeartbeats: this.#heartbeats !== undefined, cards: cardsOf(links) }))
+  }
+
+  // ARP and NDP. The responder knows links by their names, and the rules by their indexes.
+
+  #wireResponder(): ResponderOptions {
+    const { clock, openPacketSocket } = this.#ground
+    const { indexOf } = this.#links
+    const rulesOn = (link: string) => this.#election.rules.on(indexOf(link))
+    return {
+      open: openPacketSocket,
+      clock,
+      refreshMs: this.#options.refreshMs || undefined,
+      beforeAnswer: () => this.#heartbeats?.drain(),
+      delayAnswer: (address, link) => rulesOn(link)?.delayAnswer(address, clock.now()) ?? 0,
+      mayRepeat: (link) => this.#heartbeats === undefined || this.#election.rules.mayRepeat(indexOf(link), clock.now()),
+      isPlain: (link) => rulesOn(link)?.switchCache.kindAt(clock.now()) === 'Plain',
+      mostRouterEntries: (link, address) => {
+        const cluster = { addresses: this.#election.table.size, speakers: this.#speakers.count }
+        return shareRouterEntries(cluster, rulesOn(link)?.requested.has(address) === true)
+      },
+      // Announcements share the budget of the probes.
+      port: {
+        roomAt: (link, frame) => this.#election.rules.probes.roomAt(frame, indexOf(link)),
+        count: (link, now) => this.#election.rules.probes.countAnnouncement(indexOf(link), now),
+      },
+      onDrop: this.tally.drop,
+      onAnswered: this.#noteAnswered,
+      onAnnounced: (address, link, frames) => {
+        this.tally.announced(address, link, frames)
+        this.#outages.noteAnnounced(address, link)
+      },
+      onSigned: this.#hearSignature,
+      onStandInRequest: this.#hearStandInRequest,
+      onForeign: this.#hearClaim,
+      onFault: (link, why) => this.#reopenSoon('LinkFault', link, why),
+    }
+  }
+
+  #noteAnswered = (address: Ip, name: string, asker: Mac): void => {
+    this.tally.answered(address)
+    const link = this.#links.named(name)?.index
+    if (link === undefined) return
+    const rules = this.#election.rules.on(link)
+    const isClient = this.#speakers.nodeOf(asker) === undefined // Other speakers probe every address after a takeover.
+    if (isClient) {
+      this.#heartbeats?.answered(address, link)
+      rules?.requested.add(address)
+    }
+    rules?.noteAnswered(address, this.#ground.clock.now())
+    this.#owners.noteRequest(link)
+  }
+
+  #hearSignature = (address: Ip, from: Mac, signature: Mac): void => {
+    if (this.#speakers.nodeOf(from) !== undefined) return
+    const node = this.#signatures.findSigner(signature, from, this.#election.table.get(address)?.candidates ?? [])
+    if (node !== undefined) this.#speakers.learnMac(from, node)
+  }
+
+  /** Returns whether the request comes from a client, and not from a node of this cluster. */
+  #hearStandInRequest = (address: Ip, name: string, from: Mac): boolean => {
+    const link = this.#links.named(name)?.index
+    if (link === undefined || this.#speakers.nodeOf(from) !== undefined || this.#links.isOurs(from)) return false
+    this.#election.hearStandInRequest(link, address, from)
+    return true
+  }
+
+  /** Another machine claims an address that this node answers for. */
+  #hearClaim = (claim: Foreign): void => {
+    const { address, mac } = claim
+    const { pods, hasGossip } = this.#speakers
+    const election = this.#election
+    const link = this.#links.named(claim.link)?.index
+    if (link === undefined) return
+    this.#heartbeats?.drain() // A waiting heartbeat may name the next holder.
+    if (!claim.isAnswer) election.hearAnnouncement(link, address, mac)
+    if (!this.#lifecycle.isServing || pods.isReplaced() || !election.rules.holdsOn(address).includes(link)) return
+    if (!hasGossip && pods.heard(election.betterCandidates(address))) election.applyMembers({ because: 'PodsChanged' })
+    else {
+      election.checkClaim(link, claim)
+      this.#ground.report({ type: 'foreign', address, mac, link: claim.link })
+    }
+  }
+
+  // Counters
+
+  #reportCounters = (): void => {
+    const lost = { 'frame-queue-full': this.responder.kernelDrops(), 'heartbeat-queue-full': this.#heartbeats?.kernelDrops() }
+    for (const [why, count = 0] of Object.entries(lost)) if (count > 0) this.tally.drop(why, count)
+    const counters = {
+      ...this.tally.read(this.gossip?.health() ?? 0),
+      ignoredRequests: this.responder.ignoredRequests(),
+      corrections: this.#answers.readCorrections(),
+      ...(this.#heartbeats && this.#readHeartbeats(this.#heartbeats)),
+    }
+    this.#ground.report({ type: 'counters', counters })
+    this.#ground.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters, SLACK_MS)
+  }
+
+  #readHeartbeats(heartbeats: Heartbeats): Partial<Counters> {
+    const { rules, heardNodes } = this.#election
+    const { nameOf } = this.#links
+    return {
+      heardNodes: heardNodes(),
+      slowInterfaces: rules.slowLinks().map(({ link, ms, why }) => ({ interface: nameOf(link), intervalMs: ms, why })),
+      sureInterfaces: rules.sureLinks(this.#ground.clock.now()).map(nameOf),
+      unheard: this.#unheard.read(),
+      timerLateMs: heartbeats.timerLateMs(),
+    }
+  }
+}
