@@ -1,6 +1,7 @@
-import type { Mac } from '@clarion/inet'
+import type { Family, Ip, Mac } from '@clarion/inet'
 import type { Clock, FrameDrop, FrameMatch, OpenPacketSocket, PacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
+import type { Table } from '../rules/table.ts'
 
 /**
  * How long everything passes after an address was added: one new filter serves all addresses that are added together. With 10,000 addresses
@@ -31,6 +32,24 @@ export interface LinkSocket {
   leave(group: Mac): void
   kernelDrops(): number
   close(): void
+}
+
+/** Frames can leave: there is a socket and a carrier. */
+export const isReady = (socket: LinkSocket): boolean => socket.isOpen() && socket.link.carrier
+
+/** The responder's sockets and addresses, which its parts only read. */
+export interface ResponderView {
+  /** Each link has a socket for ARP and one for neighbour discovery. */
+  readonly sockets: ReadonlyMap<string, Readonly<Record<Family, LinkSocket>>>
+  readonly table: Table
+  /** The MACs of the ports of bonds and bridges. */
+  readonly portMacs: ReadonlySet<Mac>
+  /** The MACs of all links and ports. */
+  readonly ownMacs: ReadonlySet<Mac>
+  readonly isQuiet: boolean
+  answersOn(link: string, address: Ip): boolean
+  /** The MAC of the absent node that the answers for the address name. */
+  standInOf(address: Ip, link: string): Mac | undefined
 }
 
 export interface LinkSocketOptions {

@@ -1,64 +1,136 @@
-/** Requests to the LAN: which other machines answer for an address? */
-import type { Ip, Mac } from '@clarion/inet'
+/** Probes the LAN for the other machines that have an address, and hears their claims. */
+import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/link/net'
-import type { AddressClaimed } from '../rules/foreign.ts'
+import type { Link } from '@clarion/link/rules'
+import { isHost } from '../rules/answer-arp.ts'
+import type { PortBudget } from '../rules/beacons.ts'
+import { type AddressClaimed, createForeignWatch, type Foreign } from '../rules/foreign.ts'
+import { questionOf, questionToHost, quietQuestionOf, quietQuestionTo } from '../rules/question.ts'
+import { PROBE_MS } from '../rules/router-requests.ts'
+import { Confirmations } from './confirmations.ts'
+import { isReady, type LinkSocket, type ResponderView } from './link-socket.ts'
 
 /** Addresses in one call: a switch may close a port that sends more requests. */
 export const PROBES_AT_ONCE = 100
+/** How long the responder waits for answers to its probes, before it announces a new address. */
+export const CONFLICT_MS = 200
 
 /** By address, the MACs that have answered, each with its link; an address without an answer is missing. */
 export type Answers = ReadonlyMap<Ip, ReadonlyMap<Mac, string>>
 
-interface Question {
-  readonly asked: ReadonlySet<Ip>
-  /** undefined: on all. */
-  readonly link: string | undefined
-  readonly counts: QuestionTerms['counts']
-  readonly answers: Map<Ip, Map<Mac, string>>
+export interface QuestionOptions {
+  readonly clock: Clock
+  readonly port?: PortBudget
+  /** At most once a second per address and link. */
+  readonly onForeign: (foreign: Foreign) => void
 }
 
-export interface QuestionTerms {
-  /** undefined: on all. */
-  readonly link?: string | undefined
+interface Terms {
+  /** Without a link, the probes go out on all. */
+  readonly link: string | undefined
   readonly waitMs: number
+  readonly frameOf: (link: Link, address: Ip) => Uint8Array
   /** `isConfirmed`: the answer comes from the machine itself, and not from the cache of a switch. */
   readonly counts: (answer: AddressClaimed, isConfirmed: boolean) => boolean
 }
 
-export interface Questions {
-  /** Resolves after the time for answers. `send`: sends the requests, when their answers are expected. */
-  ask(addresses: readonly Ip[], terms: QuestionTerms, send: (address: Ip) => void): Promise<Answers>
-  /** A machine has answered for the address. Returns whether a question would count that answer only if it were confirmed. */
-  claimed(claim: AddressClaimed, link: string, isConfirmed: boolean): boolean
-  /** Addresses with an open request. */
-  asked(): readonly Ip[]
-  isAsked(address: Ip): boolean
+interface Question extends Terms {
+  readonly asked: ReadonlySet<Ip>
+  readonly answers: Map<Ip, Map<Mac, string>>
 }
 
-export function createQuestions(clock: Clock): Questions {
-  const open = new Set<Question>()
-  return {
-    async ask(addresses, { link, waitMs, counts }, send) {
-      const asked = new Set(addresses.slice(0, PROBES_AT_ONCE))
-      const question: Question = { asked, link, counts, answers: new Map() }
-      open.add(question)
-      for (const address of question.asked) send(address)
-      await new Promise<void>((resolve) => clock.after(waitMs, resolve))
-      open.delete(question)
-      return question.answers
-    },
-    claimed(claim, on, isConfirmed) {
-      const { senderIp, senderMac } = claim
-      let needsConfirmation = false
-      for (const { asked, link, counts, answers } of open) {
-        if (!asked.has(senderIp) || (link !== undefined && link !== on)) continue
-        if (counts(claim, isConfirmed))
-          answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
-        else needsConfirmation ||= counts(claim, true)
+export class Questions {
+  readonly foreign = createForeignWatch()
+  readonly #options: QuestionOptions
+  readonly #view: ResponderView
+  readonly #open = new Set<Question>()
+  readonly #confirmations: Confirmations
+
+  constructor(options: QuestionOptions, view: ResponderView) {
+    this.#options = options
+    this.#view = view
+    this.#confirmations = new Confirmations(options.clock, ({ link, address, mac }) => {
+      const socket = view.sockets.get(link)?.[familyOf(address)]
+      const isSent = socket?.send(quietQuestionTo(mac, socket.link, address))
+      if (isSent && familyOf(address) === 'ipv4') options.port?.count(link, options.clock.now())
+    })
+  }
+
+  /**
+   * Sends probes whose answers no client receives. Proxies of neighbour discovery do not count, because clients prefer the answer of this
+   * node. Neither does the cache of a switch, but another link of this node does. The addresses `ofHosts` are asked for as a client does.
+   */
+  findConflicts(
+    addresses: readonly Ip[],
+    link?: string,
+    signature?: Mac,
+    ofHosts?: ReadonlyMap<Ip, Mac | 'all'>,
+  ): Promise<Answers> {
+    const frameOf: Terms['frameOf'] = (from, address) => {
+      const to = ofHosts?.get(address)
+      return to === undefined ? quietQuestionOf(from, address, signature) : questionToHost(to, from, address, signature)
+    }
+    const counts: Terms['counts'] = ({ isProxy }, isConfirmed) => isConfirmed && !isProxy
+    return this.probe(addresses, { link, waitMs: CONFLICT_MS, frameOf, counts })
+  }
+
+  /** Asks on one link as a client does. */
+  whoHas(addresses: readonly Ip[], link: string): Promise<Answers> {
+    const counts: Terms['counts'] = ({ senderMac }) => !this.#view.ownMacs.has(senderMac)
+    return this.probe(addresses, { link, waitMs: PROBE_MS, frameOf: questionOf, counts })
+  }
+
+  /** Probes the first PROBES_AT_ONCE addresses, and resolves after the time for answers. */
+  async probe(addresses: readonly Ip[], terms: Terms): Promise<Answers> {
+    const question: Question = { ...terms, asked: new Set(addresses.slice(0, PROBES_AT_ONCE)), answers: new Map() }
+    const widened = new Set<LinkSocket>()
+    this.#open.add(question)
+    for (const address of question.asked) {
+      for (const [name, own] of this.#view.sockets) {
+        const socket = own[familyOf(address)]
+        if (!isReady(socket) || (terms.link ?? name) !== name) continue
+        if (!this.#view.answersOn(name, address)) widened.add(socket) // Claims of our own addresses pass the filter anyway.
+        if (widened.has(socket)) socket.widen()
+        this.#confirmations.noteProbeToAll(name, address)
+        socket.send(terms.frameOf(socket.link, address))
       }
-      return needsConfirmation
-    },
-    isAsked: (address) => open.values().some(({ asked }) => asked.has(address)),
-    asked: () => Array.from(open, ({ asked }) => [...asked]).flat(),
+    }
+    await new Promise<void>((resolve) => this.#options.clock.after(terms.waitMs, resolve))
+    this.#open.delete(question)
+    for (const socket of widened) socket.narrow()
+    return question.answers
+  }
+
+  isAsked = (address: Ip): boolean => this.#open.values().some(({ asked }) => asked.has(address))
+  listAsked = (): readonly Ip[] => Array.from(this.#open, ({ asked }) => [...asked]).flat()
+
+  /** Returns the claim if it is to be reported now. An answer that may come from a switch's cache is reported when it is confirmed. */
+  hearClaim(claim: AddressClaimed, link: string, isFromOther: boolean): Foreign | undefined {
+    const { senderIp: address, senderMac: mac } = claim
+    const mayBeCached = claim.isAnswer === true && isFromOther && isHost(mac)
+    if (!mayBeCached) return this.#believeClaim(claim, link)
+    if (!this.#countAnswer(claim, link, false) && !this.#view.answersOn(link, address)) return undefined
+    this.#confirmations.hear({ link, address, mac }, () => {
+      const confirmed = this.#believeClaim(claim, link)
+      if (confirmed !== undefined) this.#options.onForeign(confirmed)
+    })
+    return undefined
+  }
+
+  #believeClaim(claim: AddressClaimed, link: string): Foreign | undefined {
+    if (claim.isAnswer) this.#countAnswer(claim, link, true)
+    return this.foreign.see(claim, link, this.#view.table, this.#view.ownMacs, this.#options.clock.now())
+  }
+
+  /** Adds the answer to the open questions. Returns whether one of them would count it only if it were confirmed. */
+  #countAnswer(claim: AddressClaimed, on: string, isConfirmed: boolean): boolean {
+    const { senderIp, senderMac } = claim
+    let needsConfirmation = false
+    for (const { asked, link = on, counts, answers } of this.#open) {
+      if (!asked.has(senderIp) || link !== on) continue
+      if (counts(claim, isConfirmed)) answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
+      else needsConfirmation ||= counts(claim, true)
+    }
+    return needsConfirmation
   }
 }

@@ -1,18 +1,18 @@
 /** Reads ARP and NDP frames for the responder. A request is answered between two calls of the socket, in one turn. */
 
 import { drop, type Ip, isDrop, type Mac } from '@clarion/inet'
-import type { Clock } from '@clarion/link'
 import type { FrameDrop } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { type AnswerDrop, answerArp } from '../rules/answer-arp.ts'
 import { answerNdp, type NdpAnswerDrop } from '../rules/answer-ndp.ts'
 import type { AddressClaimed, Foreign } from '../rules/foreign.ts'
 import { ownAddress, signatureOf } from '../rules/question.ts'
-import type { Links } from '../rules/table.ts'
 import { ARP_REPLY } from '../wire/arp.ts'
 import { type ArpFrame, type ArpFrameDrop, decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
 import { type Advertisement, decodeNdpFrame, encodeNdpFrame, type NdpFrameDrop } from '../wire/ndp.ts'
-import type { LinkSocket } from './link-socket.ts'
+import type { Announcements } from './announcements.ts'
+import type { LinkSocket, ResponderView } from './link-socket.ts'
+import { CONFLICT_MS, type QuestionOptions, type Questions } from './questions.ts'
 
 /** Why a frame, or an address, got no answer or announcement. */
 export type ResponderDrop =
@@ -26,13 +26,10 @@ export type ResponderDrop =
   | 'arp-answer-not-sent' // the kernel refused the answer
   | 'ndp-answer-not-sent'
 
-/** How long the responder waits for answers to its probes, before it announces a new address. */
-export const CONFLICT_MS = 200
-
 /** Further requests are answered without a delay. */
 const MOST_DELAYED = 1_000
 
-export interface ReceiverCallbacks {
+export interface ReceiverOptions extends QuestionOptions {
   /** Reads frames that may show another answering node: before each answer, because a late one must not contradict it. */
   readonly beforeAnswer?: () => void
   /** Returns how long the answer for the address must wait. */
@@ -43,44 +40,41 @@ export interface ReceiverCallbacks {
   readonly onSigned?: (address: Ip, from: Mac, signature: Mac) => void
   /** A stand-in has got a request. False: it comes from a speaker, whose checks must get the MAC of this node. */
   readonly onStandInRequest?: (address: Ip, link: string, from: Mac) => boolean
-  /** At most once a second per address and link. */
-  readonly onForeign: (foreign: Foreign) => void
 }
 
-/** The receiver reads these parts of the responder. */
-interface ResponderState {
-  readonly clock: Clock
-  readonly table: ReadonlyMap<Ip, Links>
-  readonly standInOf: (address: Ip, link: string) => Mac | undefined
-  /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
-  readonly claimed: (claim: AddressClaimed, link: string) => Foreign | undefined
-  /** A machine has answered a request from the address. True: it is the router, and has acknowledged an announcement. */
-  readonly acknowledge: (link: string, router: Ip, address: Ip) => boolean
-  /** The MACs of the ports of bonds and bridges. */
-  cards(): ReadonlySet<Mac>
-  isQuiet(): boolean
-  isAsked(address: Ip): boolean
+interface ReceiverParts extends ResponderView {
+  readonly questions: Questions
+  readonly announcements: Announcements
 }
 
-interface Receiver {
+export interface Receiver {
   readonly receiveArp: (socket: LinkSocket, bytes: Uint8Array, ageMs: number) => void
   readonly receiveNdp: (socket: LinkSocket, bytes: Uint8Array) => void
 }
 
-export function createReceiver(options: ReceiverCallbacks, state: ResponderState): Receiver {
+export function createReceiver(options: ReceiverOptions, state: ReceiverParts): Receiver {
   const { onDrop, onAnswered, onForeign } = options
-  const { table, standInOf, claimed, acknowledge } = state
-
+  const { table, standInOf, questions, announcements } = state
   let delayed = 0
+
+  /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
+  const hearClaim = (claim: AddressClaimed, link: string): Foreign | undefined => {
+    const isFromOther = !state.ownMacs.has(claim.senderMac) && claim.isProxy !== true
+    if (isFromOther && state.answersOn(link, claim.senderIp)) announcements.beacons.claimed(link, claim.senderIp)
+    return questions.hearClaim(claim, link, isFromOther)
+  }
 
   /** `reply` decides at its own time, because the address may be gone after a delay. */
   const replyWhenDue = (socket: LinkSocket, address: Ip, reply: (on: LinkSocket) => void): void => {
-    if (!table.has(address)) return void reply(socket)
-    options.beforeAnswer?.()
-    const ms = delayed < MOST_DELAYED ? (options.delayAnswer?.(address, socket.link.name) ?? 0) : 0
-    if (ms === 0) return void reply(socket)
+    const isOurs = table.has(address)
+    if (isOurs) options.beforeAnswer?.()
+    const ms = isOurs && delayed < MOST_DELAYED ? (options.delayAnswer?.(address, socket.link.name) ?? 0) : 0
+    if (ms === 0) {
+      reply(socket)
+      return
+    }
     delayed++
-    state.clock.after(ms, () => {
+    options.clock.after(ms, () => {
       delayed--
       options.beforeAnswer?.()
       reply({ ...socket, answer: (encode) => socket.send(encode()) }) // `answer` belongs to the frame that the socket is delivering.
@@ -113,13 +107,13 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     }
     const { link } = socket
     const { op, senderIp, senderMac, targetIp, targetMac } = query.arp
-    const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.cards().has(targetMac))
-    if (isReplyToUs && acknowledge(link.name, senderIp, targetIp)) return
-    const claim = claimed({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
+    const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.portMacs.has(targetMac))
+    if (isReplyToUs && announcements.acknowledge(link.name, senderIp, targetIp)) return
+    const claim = hearClaim({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
     const signature = signatureOf(query)
     const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
     replyWhenDue(socket, targetIp, (on) => {
-      const answer = on.link.carrier ? answerArp(query, on.link, table, state.cards()) : drop('arp-link-without-carrier')
+      const answer = on.link.carrier ? answerArp(query, on.link, table, state.portMacs) : drop('arp-link-without-carrier')
       if (isDrop(answer)) onDrop(answer.drop, 1)
       else if (isOverdueProbe) onDrop('frame-too-old', 1)
       else if (sendArp(on, answer)) onAnswered(targetIp, link.name, senderMac)
@@ -137,10 +131,11 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     }
     const { link } = socket
     const { target } = query
-    if (query.kind === 'advertisement' && query.solicited && acknowledge(link.name, target, query.destination)) return
-    const claim = query.kind === 'advertisement' ? claimed(claimOf(query, link), link.name) : undefined
+    if (query.kind === 'advertisement' && query.solicited && announcements.acknowledge(link.name, target, query.destination))
+      return
+    const claim = query.kind === 'advertisement' ? hearClaim(claimOf(query, link), link.name) : undefined
     replyWhenDue(socket, target, (on) => {
-      const answer = on.link.carrier ? answerNdp(query, on.link, table, !state.isQuiet()) : drop('ndp-link-without-carrier')
+      const answer = on.link.carrier ? answerNdp(query, on.link, table, !state.isQuiet) : drop('ndp-link-without-carrier')
       if (isDrop(answer)) onDrop(answer.drop, 1)
       else if (sendNdp(on, answer)) onAnswered(target, link.name, query.sourceMac)
       else onDrop('ndp-answer-not-sent', 1)
@@ -154,7 +149,7 @@ export function createReceiver(options: ReceiverCallbacks, state: ResponderState
     { target, sourceMac, linkMac = sourceMac, override, solicited }: Advertisement,
     link: Link,
   ): AddressClaimed => {
-    const isProbed = state.isAsked(target) && ownAddress(link.addresses, target) === undefined
+    const isProbed = questions.isAsked(target) && ownAddress(link.addresses, target) === undefined
     return { senderIp: target, senderMac: linkMac, isProxy: !override, isAnswer: solicited || isProbed }
   }
 

@@ -89,7 +89,7 @@ test('another machine with the address is noticed, and found by a request', asyn
   const theirs = encodeNdpFrame(ndpAnnouncement(VIP, CLIENT))
   socket.receive(theirs)
   expect(foreign).toEqual([{ address: VIP, mac: CLIENT, link: 'eth0' }])
-  const taken = responder.conflicts([VIP, SHARING])
+  const taken = responder.questions.findConflicts([VIP, SHARING])
   expect(sent(socket.sent).filter(({ kind }) => kind === 'solicitation')).toEqual([
     ndpProbe(VIP, eth0.mac),
     ndpProbe(SHARING, eth0.mac),

@@ -29,7 +29,7 @@ describe.each([
   test('is requested on one link, and every machine that answers there counts except this one', async () => {
     const { responder, sockets, clock } = testResponder()
     responder.setLinks([eth0, eth1])
-    const answers = responder.whoHas([address], 'eth0')
+    const answers = responder.questions.whoHas([address], 'eth0')
     expect([sockets.on('eth0', etherType).sent, sockets.on('eth1', etherType).sent].map(({ length }) => length)).toEqual([1, 0])
     for (const by of [STRANGER, CLONE, eth1.mac]) sockets.on('eth0', etherType).receive(claims(address, by))
     sockets.on('eth1', etherType).receive(claims(address, mac('02:00:00:00:00:98')))
@@ -41,7 +41,7 @@ describe.each([
 test('who has the same address? A proxy of neighbour discovery has not; 200 ms are enough', async () => {
   const { responder, sockets, clock } = testResponder()
   responder.setLinks([eth0])
-  const answers = responder.conflicts([IPV4, IPV6])
+  const answers = responder.questions.findConflicts([IPV4, IPV6])
   const [arp, ndp] = [sockets.on('eth0', ETHERTYPE_ARP), sockets.on('eth0', ETHERTYPE_IPV6)]
   expect([arp.sent.length, ndp.sent.length]).toEqual([1, 1])
   // The answer to a question from `::` goes to all nodes: clients would believe the other machine.
@@ -70,7 +70,7 @@ test.each([
     const { responder, sockets, clock, foreign } = testResponder()
     responder.setLinks([eth0])
     responder.announce(address, 'all')
-    const [conflicts, asClient] = [responder.conflicts([address]), responder.whoHas([address], 'eth0')]
+    const [conflicts, asClient] = [responder.questions.findConflicts([address]), responder.questions.whoHas([address], 'eth0')]
     for (const _ of [conflicts, asClient]) sockets.on('eth0', etherType).receive(claims(address, STRANGER))
     clock.advance(300)
     expect([(await conflicts).size, (await asClient).size, foreign]).toEqual([0, 1, []])
@@ -85,7 +85,7 @@ test('requests for announced addresses leave the filter as it is: with thousands
   const filters = () => [ETHERTYPE_ARP, ETHERTYPE_IPV6].map((etherType) => sockets.on('eth0', etherType).match)
   const [arp, ndp] = filters()
   expect(arp).toMatchObject({ width: 4 })
-  const answers = responder.conflicts([IPV4, IPV6])
+  const answers = responder.questions.findConflicts([IPV4, IPV6])
   sockets.on('eth0').receive(claims(IPV4, STRANGER))
   clock.advance(20)
   sockets.on('eth0').receive(claims(IPV4, STRANGER))
@@ -99,7 +99,7 @@ test('requests for announced addresses leave the filter as it is: with thousands
 test('a request comes from an address of the requested network; without one it is a probe', () => {
   const { responder, sockets } = testResponder()
   responder.setLinks([eth0, eth1])
-  for (const name of ['eth0', 'eth1']) void responder.whoHas([IPV4, IPV6], name)
+  for (const name of ['eth0', 'eth1']) void responder.questions.whoHas([IPV4, IPV6], name)
   const asked = (name: string) => [
     read(sockets.on(name).sent[0] ?? new Uint8Array()).arp.senderIp,
     Object(decodeNdpFrame(sockets.on(name, ETHERTYPE_IPV6).sent[0] ?? new Uint8Array())).source,
@@ -115,7 +115,7 @@ test('a request never comes from the requested address, which an interface of th
   const left = [IPV6, IPV4].map((ip) => ({ ip, prefixLength: ip === IPV4 ? 32 : 128 }))
   const elsewhere = { ip: ip('198.51.100.11'), prefixLength: 24 }
   responder.setLinks([link('eth0', 1, { addresses: [...left, elsewhere, ...addresses.slice(0, 1)] })])
-  void responder.whoHas([IPV4, IPV6], 'eth0')
+  void responder.questions.whoHas([IPV4, IPV6], 'eth0')
   expect(read(sockets.on('eth0').sent[0] ?? new Uint8Array()).arp.senderIp).toBe('0.0.0.0')
   expect(Object(decodeNdpFrame(sockets.on('eth0', ETHERTYPE_IPV6).sent[0] ?? new Uint8Array())).source).toBe('fe80::1')
 })
@@ -126,7 +126,7 @@ test('a link that may not repeat gets the first frame of an announcement, and of
   responder.announce(IPV4, 'all')
   clock.advance(2_000)
   expect(announced).toHaveLength(1)
-  responder.announceOnce(IPV4)
+  responder.announcements.repeatOnce(IPV4)
   clock.advance(10_000)
   expect(announced).toHaveLength(2)
 })

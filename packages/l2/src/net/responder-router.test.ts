@@ -84,16 +84,16 @@ describe.each([
     router.takes = (form) => form === 'probe'
     responder.announce(address, 'all')
     await clock.pass(7_000)
-    expect(responder.ignoredRequests()).toEqual([])
+    expect(responder.announcements.listIgnored()).toEqual([])
     await clock.pass(1_000)
-    expect(responder.ignoredRequests()).toEqual([{ link: 'eth0', address, router: gateway }])
+    expect(responder.announcements.listIgnored()).toEqual([{ link: 'eth0', address, router: gateway }])
     await clock.pass(100_000)
     router.takes = () => true
     await clock.pass(600_000)
     expect(timesOf('router')).toEqual([
       5, 505, 1_205, 2_305, 4_205, 7_705, 14_405, 22_705, 31_005, 39_305, 47_605, 55_905, 180_000,
     ])
-    expect(responder.ignoredRequests()).toEqual([])
+    expect(responder.announcements.listIgnored()).toEqual([])
   })
 
   test('is neither repeated nor reported while the router is dead, and reaches it after its return', async () => {
@@ -101,7 +101,7 @@ describe.each([
     router.takes = () => false
     responder.announce(address, 'all')
     await clock.pass(30_000)
-    expect([timesOf('router'), timesOf('probe').length, responder.ignoredRequests()]).toEqual([[5], 7, []])
+    expect([timesOf('router'), timesOf('probe').length, responder.announcements.listIgnored()]).toEqual([[5], 7, []])
     router.takes = () => true
     await clock.pass(9_000)
     expect(router.entries).toEqual(new Set([address]))
@@ -112,7 +112,7 @@ describe.each([
     const { responder, clock, router, forms } = behindRouter({ mayRepeat: () => mayRepeat })
     responder.announce(address, 'all')
     await clock.pass(30_000)
-    expect([forms().replaceAll(' probe', ''), responder.ignoredRequests()]).toEqual(['request', []])
+    expect([forms().replaceAll(' probe', ''), responder.announcements.listIgnored()]).toEqual(['request', []])
     mayRepeat = true
     await clock.pass(9_000)
     expect(router.entries).toEqual(new Set([address]))
@@ -123,7 +123,7 @@ describe.each([
     responder.announce(address, 'all')
     await clock.pass(10_000)
     sent.length = 0
-    responder.announceOnce(address)
+    responder.announcements.repeatOnce(address)
     await clock.pass(10_000)
     expect(forms()).toBe(firstRound)
   })
@@ -155,7 +155,7 @@ describe.each([
     change(stage)
     stage.sent.length = 0
     await stage.clock.pass(60_000)
-    expect([stage.sent, stage.responder.ignoredRequests()]).toEqual([[], []])
+    expect([stage.sent, stage.responder.announcements.listIgnored()]).toEqual([[], []])
   })
 })
 
@@ -169,7 +169,7 @@ test.each([
   for (const address of many(count)) responder.announce(address, 'all')
   while (clock.now() < ms) {
     await clock.pass(500)
-    expect(responder.ignoredRequests()).toEqual([])
+    expect(responder.announcements.listIgnored()).toEqual([])
   }
   expect(router.entries.size).toBe(count)
 })
@@ -179,7 +179,7 @@ test('one filtered address is reported alone, and does not hold up the rounds of
   router.takes = (_, from) => from !== IPV4
   for (const address of [IPV4, ...many(1)]) responder.announce(address, 'all')
   await clock.pass(15_000)
-  expect(responder.ignoredRequests().map(({ address }) => address)).toEqual([IPV4])
+  expect(responder.announcements.listIgnored().map(({ address }) => address)).toEqual([IPV4])
   expect(timesOf('request').at(-1)).toBeLessThan(4_500)
 })
 
@@ -203,10 +203,10 @@ test('a router that lacks the IPv6 prefix of the pool is not reported, until it 
   router.takes = (_, from) => from === 'fe80::11'
   responder.announce(IPV6, 'all')
   await clock.pass(30_000)
-  expect(responder.ignoredRequests()).toEqual([])
+  expect(responder.announcements.listIgnored()).toEqual([])
   router.takes = (form) => form === 'probe'
   await clock.pass(10_000)
-  expect(responder.ignoredRequests()).toMatchObject([{ address: IPV6 }])
+  expect(responder.announcements.listIgnored()).toMatchObject([{ address: IPV6 }])
 })
 
 test.each([

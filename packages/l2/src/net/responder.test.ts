@@ -138,8 +138,8 @@ describe('announcing', () => {
     responder.announce(VIP, ['eth1'])
     clock.advance(60_000)
     announced.length = 0
-    responder.announceAgain(VIP)
-    responder.announceAgain(OTHER)
+    responder.announcements.repeat(VIP)
+    responder.announcements.repeat(OTHER)
     clock.advance(60_000)
     expect(announced).toEqual(
       ROUNDS.flatMap((at) => [

@@ -153,16 +153,16 @@ test('two speakers that ask at the same time both learn that another machine ans
   a.responder.announce(VIP, 'all')
   a.responder.announce(others, 'all')
   clock.advance(10_000)
-  const first = b.responder.conflicts([VIP, free])
+  const first = b.responder.questions.findConflicts([VIP, free])
   clock.advance(100)
-  const second = b.responder.conflicts([others, free])
+  const second = b.responder.questions.findConflicts([others, free])
   clock.advance(300)
   expect([await first, await second].map((answers) => new Set(answers.keys()))).toEqual([new Set([VIP]), new Set([others])])
 })
 
 test('an announcement is no answer: its sender may not hear this machine', async () => {
   const { clock, a, b } = lan()
-  const answers = b.responder.conflicts([VIP])
+  const answers = b.responder.questions.findConflicts([VIP])
   clock.advance(100)
   a.responder.announce(VIP, 'all')
   clock.advance(100)
@@ -172,7 +172,7 @@ test('an announcement is no answer: its sender may not hear this machine', async
 test('this machine’s own answers do not count', async () => {
   const { clock, a } = lan()
   a.responder.announce(VIP, 'all')
-  const taken = a.responder.conflicts([VIP])
+  const taken = a.responder.questions.findConflicts([VIP])
   clock.advance(300)
   expect(await taken).toEqual(new Map())
 })
@@ -180,7 +180,7 @@ test('this machine’s own answers do not count', async () => {
 test('one call requests no more than a hundred addresses', async () => {
   const { clock, a, heard } = lan()
   const many = Array.from({ length: 300 }, (_, n) => ip(`198.51.100.${n % 250}`))
-  void a.responder.conflicts([...new Set(many)])
+  void a.responder.questions.findConflicts([...new Set(many)])
   clock.advance(300)
   expect(heard).toHaveLength(100)
   expect(new Set(heard.map(({ arp }) => `${arp.senderIp} ${arp.targetMac}`))).toEqual(new Set(['0.0.0.0 00:00:00:00:00:00']))

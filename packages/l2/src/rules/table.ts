@@ -11,15 +11,10 @@ export function includes(links: Links, link: string): boolean {
   return links === 'all' || links.has(link)
 }
 
-/** The addresses announced on a link. */
-export function addressesOn(table: Table, link: string): readonly Ip[] {
-  return [...table].filter(([, links]) => includes(links, link)).map(([address]) => address)
+/** The addresses of one family that are announced on a link. */
+export function addressesOn(table: Table, link: string, family: Family): readonly Ip[] {
+  return [...table].flatMap(([address, links]) => (includes(links, link) && familyOf(address) === family ? address : []))
 }
-
-const ofFamily = (table: Table, link: string, family: Family): readonly Uint8Array[] =>
-  addressesOn(table, link)
-    .filter((address) => familyOf(address) === family)
-    .map(ipBytes)
 
 const SENDER_IP = 14 + 14 // Ethernet header, RFC 826
 const TARGET_IP = 14 + 24
@@ -29,7 +24,7 @@ const TARGET_IP = 14 + 24
  * frames on the LAN then cost nothing.
  */
 export function arpMatch(table: Table, link: string): FrameMatch {
-  return { offsets: [TARGET_IP, SENDER_IP], width: 4, set: ofFamily(table, link, 'ipv4') }
+  return { offsets: [TARGET_IP, SENDER_IP], width: 4, set: addressesOn(table, link, 'ipv4').map(ipBytes) }
 }
 
 export const NDP_TARGET = 62 // wire/ndp.ts
@@ -37,5 +32,5 @@ const NDP_DESTINATION = 38
 
 /** The same for IPv6: solicitations and advertisements have their target at one place, and a router's answer goes to the address. */
 export function ndpMatch(table: Table, link: string): FrameMatch {
-  return { offsets: [NDP_TARGET, NDP_DESTINATION], width: 16, set: ofFamily(table, link, 'ipv6') }
+  return { offsets: [NDP_TARGET, NDP_DESTINATION], width: 16, set: addressesOn(table, link, 'ipv6').map(ipBytes) }
 }

@@ -8,7 +8,7 @@ import type { Signatures } from './signatures.ts'
 export interface LanEffectParts {
   readonly node: string
   readonly links: Pick<Links, 'at' | 'indexOf' | 'nameOf'>
-  readonly responder: Pick<Responder, 'conflicts' | 'whoHas' | 'announceAgain' | 'announceOnce'>
+  readonly responder: Pick<Responder, 'questions' | 'announcements'>
   readonly signatures: Pick<Signatures, 'sign'>
   readonly report: (message: FromWorker) => void
 }
@@ -20,8 +20,8 @@ export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, p
   const own = scope === 'all' ? undefined : links.at(scope)?.mac
   const isAsClient = name !== undefined && (purpose === 'speakers' || purpose === 'verification')
   const answers = await (isAsClient
-    ? responder.whoHas(addresses, name)
-    : responder.conflicts(addresses, name, own && signatures.sign(node, own), ofHosts))
+    ? responder.questions.whoHas(addresses, name)
+    : responder.questions.findConflicts(addresses, name, own && signatures.sign(node, own), ofHosts))
   return new Map(
     Array.from(answers, ([address, macs]) => [address, new Map(Array.from(macs, ([mac, link]) => [mac, links.indexOf(link)]))]),
   )
@@ -31,8 +31,8 @@ export function performLanEffect(effect: Exclude<LanEffect, { readonly do: 'prob
   const { links, responder, report } = parts
   if (effect.do === 'repeat') {
     const link = effect.link === undefined ? undefined : links.nameOf(effect.link)
-    if (effect.rounds === 'all') responder.announceAgain(effect.address, link)
-    else responder.announceOnce(effect.address, link)
+    if (effect.rounds === 'all') responder.announcements.repeat(effect.address, link)
+    else responder.announcements.repeatOnce(effect.address, link)
   } else if (effect.do === 'report-conflict') {
     const { address, machine, policy } = effect
     const named = machine && { mac: machine.mac, link: links.nameOf(machine.link), ...(machine.node && { node: machine.node }) }

@@ -78,26 +78,30 @@ function stage(heartbeats?: HeartbeatOptions) {
     behind: () => [],
     health: () => 0,
   }
-  const responder: Responder = {
+  const responder = {
     setLinks() {},
-    announce(address, links) {
+    announce(address: Ip, links: readonly string[]) {
       table.set(address, [...links])
       did.push(`announce ${address}`)
     },
-    announceAgain: (address) => void did.push(`announce again ${address}`),
-    announceOnce: (address) => void did.push(`announce once ${address}`),
-    withdraw(address) {
+    announcements: {
+      listIgnored: () => [],
+      repeat: (address: Ip) => void did.push(`announce again ${address}`),
+      repeatOnce: (address: Ip) => void did.push(`announce once ${address}`),
+    },
+    withdraw(address: Ip) {
       table.delete(address)
       did.push(`withdraw ${address}`)
     },
-    linksOf: (address) => new Set(table.get(address)),
+    linksOf: (address: Ip) => new Set(table.get(address)),
     standInOf: () => undefined,
     isOpen: () => true,
-    whoHas: async () => new Map(),
-    conflicts: () => new Promise((resolve) => clock.after(200, () => resolve(new Map()))),
+    questions: {
+      whoHas: async () => new Map(),
+      findConflicts: () => new Promise((resolve) => clock.after(200, () => resolve(new Map()))),
+    },
     quiet: () => void did.push('quiet'),
     answering: () => table,
-    ignoredRequests: () => [],
     kernelDrops: () => 0,
     close: () => void did.push('close'),
   }
@@ -117,7 +121,7 @@ function stage(heartbeats?: HeartbeatOptions) {
       createGossip: (): Gossip => ({ ...idle, open: async () => memberlist, contact: () => 'InTouch' }),
       createResponder(options) {
         Object.assign(wire, options)
-        return responder
+        return responder as unknown as Responder
       },
     },
   )

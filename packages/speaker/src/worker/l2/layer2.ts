@@ -267,8 +267,8 @@ export class Layer2 implements Announcer<Layer2Message> {
       },
       onDrop: this.tally.drop,
       onAnswered: this.#noteAnswered,
-      onAnnounced: (address, link, frames) => {
-        this.tally.announced(address, link, frames)
+      onAnnounced: (address, link) => {
+        this.tally.announced(address)
         this.#outages.noteAnnounced(address, link)
       },
       onSigned: this.#hearSignature,
@@ -330,7 +330,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     for (const [why, count = 0] of Object.entries(lost)) if (count > 0) this.tally.drop(why, count)
     const counters = {
       ...this.tally.read(this.gossip?.health() ?? 0),
-      ignoredRequests: this.responder.ignoredRequests(),
+      ignoredRequests: this.responder.announcements.listIgnored(),
       corrections: this.#answers.readCorrections(),
       ...(this.#heartbeats && this.#readHeartbeats(this.#heartbeats)),
     }

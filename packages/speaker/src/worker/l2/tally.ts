@@ -8,8 +8,8 @@ const MOST_WORDS = 200
 export interface Tally {
   drop(word: string, count: number): void
   answered(address: Ip): void
-  /** Gratuitous frames sent. */
-  announced(address: Ip, link: string, frames: number): void
+  /** A gratuitous frame was sent. */
+  announced(address: Ip): void
   /** The address does not belong to the cluster any more: its series end. */
   forget(address: Ip): void
   /** The total. */
@@ -28,7 +28,7 @@ export function createTally(): Tally {
       add(counted.drops, known, count)
     },
     answered: (address) => add(counted.answered, address, 1),
-    announced: (address, _link, frames) => add(counted.gratuitous, address, frames),
+    announced: (address) => add(counted.gratuitous, address, 1),
     forget(address) {
       counted.answered.delete(address)
       counted.gratuitous.delete(address)

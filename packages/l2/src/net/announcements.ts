@@ -1,0 +1,133 @@
+/** Sends the announcements that rules/beacons.ts and rules/refresh.ts make due, on one timer. */
+import { familyOf, type Ip } from '@clarion/inet'
+import type { Link } from '@clarion/link/rules'
+import { encodeAnnouncement } from '../rules/announcement.ts'
+import type { BeaconBudget, Beacons, DueBeacon, IgnoredRequest, RouterFacts } from '../rules/beacons.ts'
+import { createBeacons, DEFAULT_BUDGET } from '../rules/beacons.ts'
+import { requestFrom } from '../rules/question.ts'
+import { createRefresh, type Refresh } from '../rules/refresh.ts'
+import { RouterPrefixes } from '../rules/router-prefixes.ts'
+import { findRouter, MOST_ROUTER_ENTRIES, PROBE_MS } from '../rules/router-requests.ts'
+import { isReady, type ResponderView } from './link-socket.ts'
+import type { QuestionOptions, Questions } from './questions.ts'
+
+/** The part of a link's budget for refreshing, and the frames per address. */
+const REFRESH_SHARE = 1 / 4
+const REFRESH_FRAMES = 2
+const NOT_DUE = Number.POSITIVE_INFINITY
+
+export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'port'> {
+  readonly budget?: BeaconBudget
+  readonly mostRouterEntries?: RouterFacts['mostEntries']
+  /** Each address is announced once more within this time. undefined: only after events. */
+  readonly refreshMs?: number | undefined
+  /** False: another node may serve on the link that this one has not heard. Only the first frame of an announcement goes out then. */
+  readonly mayRepeat?: (link: string) => boolean
+  /** True: no leaf with a cache lies between the nodes of the link, so its router gets no solicitations. */
+  readonly isPlain?: (link: string) => boolean
+  readonly onAnnounced: (address: Ip, link: string) => void
+}
+
+export class Announcements {
+  readonly beacons: Beacons
+  cancelTimer = (): void => {}
+  readonly #options: AnnouncementOptions
+  readonly #view: ResponderView
+  readonly #questions: Questions
+  readonly #refresh: Refresh | undefined
+  readonly #prefixes = new RouterPrefixes((link) => this.#view.sockets.get(link)?.ipv6.link)
+  #wakeAt = NOT_DUE
+
+  constructor(options: AnnouncementOptions, view: ResponderView, questions: Questions) {
+    const { budget = DEFAULT_BUDGET, refreshMs, port, isPlain, mostRouterEntries = () => MOST_ROUTER_ENTRIES } = options
+    this.#options = options
+    this.#view = view
+    this.#questions = questions
+    const routerOf: RouterFacts['routerOf'] = (name, address) => {
+      const link = view.sockets.get(name)?.ipv4.link
+      return link && findRouter(link, address)
+    }
+    this.beacons = createBeacons(budget, port, { routerOf, isPlain, mostEntries: mostRouterEntries })
+    const perSecond = (budget.other * REFRESH_SHARE) / REFRESH_FRAMES
+    this.#refresh = refreshMs === undefined ? undefined : createRefresh(view.table, { periodMs: refreshMs, perSecond })
+  }
+
+  start(link: string, address: Ip): void {
+    if (this.#mayAnnounce(link, address)) this.beacons.start(link, address)
+  }
+
+  /** Announces the address again in all rounds, because clients may have a wrong entry. Without a link, it does so on all. */
+  repeat(address: Ip, link?: string): void {
+    for (const name of this.#listLinks(address, link)) this.beacons.remind(name, address)
+    this.sendSoon()
+  }
+
+  /** Announces it once more, except where it is being announced anyway. */
+  repeatOnce(address: Ip, link?: string): void {
+    for (const name of this.#listLinks(address, link)) this.beacons.correct(name, address, this.#options.clock.now())
+    this.sendSoon()
+  }
+
+  /** Tells the gateways that are not `known`. DHCP and router advertisements bring the default route some seconds after the carrier. */
+  tellNewRouters(link: Link, known: readonly Ip[], addresses: readonly Ip[]): void {
+    const withNew = { ...link, gateways: link.gateways.filter((gateway) => !known.includes(gateway)) }
+    for (const address of addresses)
+      if (findRouter(withNew, address) !== undefined && this.#mayAnnounce(link.name, address))
+        this.beacons.correct(link.name, address, this.#options.clock.now())
+  }
+
+  /** A machine has answered a request from the address. Returns whether it is the router, and has acknowledged an announcement. */
+  acknowledge(link: string, router: Ip, address: Ip): boolean {
+    this.#prefixes.hearAnswer(link, router, address)
+    const isAwaited = this.beacons.acknowledge(link, router, address, this.#options.clock.now())
+    if (isAwaited) this.sendSoon()
+    return isAwaited
+  }
+
+  listIgnored = (): readonly IgnoredRequest[] => this.beacons.listIgnored().filter(this.#prefixes.isKnownToRouter)
+
+  /** Sends the due frames, and sleeps until the next ones. */
+  sendDue = (): void => {
+    const { clock, mayRepeat = () => true } = this.#options
+    this.cancelTimer()
+    for (const address of this.#refresh?.due(clock.now()) ?? [])
+      for (const link of this.#listLinks(address).filter(mayRepeat)) this.beacons.refresh(link, address, clock.now())
+    for (const due of this.beacons.due(clock.now(), mayRepeat)) this.#send(due)
+    const refreshAt = this.#view.isQuiet ? undefined : this.#refresh?.wakeAt()
+    this.#wakeAt = Math.min(this.beacons.wakeAt() ?? NOT_DUE, refreshAt ?? NOT_DUE)
+    this.cancelTimer = this.#wakeAt === NOT_DUE ? () => {} : clock.after(Math.max(0, this.#wakeAt - clock.now()), this.sendDue)
+  }
+
+  /** Sends them unless the timer does so within a millisecond, because thousands of addresses may change in one turn. */
+  sendSoon(): void {
+    if (this.#wakeAt > this.#options.clock.now() + 1) this.sendDue()
+  }
+
+  #send(due: DueBeacon): void {
+    const { link, address } = due
+    const socket = this.#view.sockets.get(link)?.[familyOf(address)]
+    if (socket === undefined) return
+    if (due.form === 'router-probe') void this.#probeRouter(link, address)
+    else if (socket.send(encodeAnnouncement(due, socket.link.mac))) this.#options.onAnnounced(address, link)
+  }
+
+  async #probeRouter(link: string, router: Ip): Promise<void> {
+    const answers = await this.#questions.whoHas([router], link)
+    if (!answers.has(router)) return
+    this.beacons.hearRouter(link, router, this.#options.clock.now())
+    this.sendSoon()
+    const terms = { link, waitMs: PROBE_MS, counts: () => false }
+    for (const source of this.#prefixes.listUnproven(link, router, this.beacons.listIgnored()))
+      void this.#questions.probe([router], { ...terms, frameOf: ({ mac }) => requestFrom(source, mac, router) })
+  }
+
+  #mayAnnounce = (link: string, address: Ip): boolean => !this.#view.isQuiet && this.#view.standInOf(address, link) === undefined
+
+  /** Returns the links on which the address may be announced now: all of them, or the named one. */
+  #listLinks(address: Ip, only?: string): readonly string[] {
+    const ready = [...this.#view.sockets].flatMap(([name, own]) => (isReady(own[familyOf(address)]) ? name : []))
+    return ready.filter(
+      (name) => (only ?? name) === name && this.#view.answersOn(name, address) && this.#mayAnnounce(name, address),
+    )
+  }
+}
