@@ -4,10 +4,10 @@ import type { Mutant } from './mutant.ts'
 export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a speaker that was paused counts the others as lost',
-    file: 'packages/heartbeat/src/rules/member.ts',
+    file: 'packages/heartbeat/src/rules/verdict.ts',
     find: "  if (now - link.listeningSince < verdictMs) return 'Unjudged'\n",
     replace: '',
-    tests: ['packages/heartbeat/src/rules/member'],
+    tests: ['packages/heartbeat/src/rules/verdict'],
   },
   {
     name: 'the holder with the lower term wins',
@@ -102,7 +102,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a frame from before a cut proves the link',
-    file: 'packages/heartbeat/src/rules/member.ts',
+    file: 'packages/heartbeat/src/rules/verdict.ts',
     find: 'now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt',
     replace: 'LONG_AGO',
     tests: ['test/sim/explore'],
@@ -165,9 +165,9 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a stand-in announces its own MAC',
-    file: 'packages/l2/src/net/responder.ts',
-    find: '!isQuiet && standInOf(address, link) === undefined',
-    replace: '!isQuiet',
+    file: 'packages/l2/src/net/announcements.ts',
+    find: '!this.#view.isQuiet && this.#view.standInOf(address, link) === undefined',
+    replace: '!this.#view.isQuiet',
     tests: ['test/chaos/stand-in'],
   },
   {
@@ -200,8 +200,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a terminating pod keeps the address although another is ready',
-    file: 'packages/speaker/src/worker/l2/election.ts',
-    find: 'this.#prefersReady ? entry.terminating : undefined',
+    file: 'packages/speaker/src/worker/l2/candidate-table.ts',
+    find: 'this.#prefersReady ? entry.terminating?.map(idOf) : undefined',
     replace: 'undefined',
     tests: ['test/chaos/histories'],
   },

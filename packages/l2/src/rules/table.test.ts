@@ -13,8 +13,8 @@ const table: Table = new Map<ReturnType<typeof ip>, Links>([
 ])
 
 test('the addresses of a link are those announced everywhere or there', () => {
-  expect(addressesOn(table, 'eth0')).toEqual(['192.0.2.40'])
-  expect(addressesOn(table, 'eth1')).toEqual(['192.0.2.40', '192.0.2.41'])
+  expect(addressesOn(table, 'eth0', 'ipv4')).toEqual(['192.0.2.40'])
+  expect(addressesOn(table, 'eth1', 'ipv4')).toEqual(['192.0.2.40', '192.0.2.41'])
 })
 
 test('an empty table lets nothing pass', () => expect(arpMatch(new Map(), 'eth0').set).toEqual([]))
