@@ -131,6 +131,17 @@ test('a node that forwards only on its own interface is healthy', async () => {
   expect([await play(10_000), events()]).toEqual([[], []])
 })
 
+test('a speaker that does not wait after a boot still checks its node', async () => {
+  const { play, events } = await begin(2, 'no-wait-for-proxy', 'cilium-taint n1')
+  expect([await play(9_000, 'forwarding-off n1'), events()]).toEqual([['n2'], ['n1 Warning ForwardingOff']])
+})
+
+test('a fault that is only reported does not hold back the failback', async () => {
+  const { play, first, second } = await begin(2, 'stay-when-unhealthy')
+  expect(await play(1_000, `cordon ${first}`, `forwarding-off ${first}`)).toEqual([second])
+  expect(await play(100_000, `end cordon ${first}`)).toContain(first)
+})
+
 test('a booted node whose proxy never answers ranks last after 30 s', async () => {
   const { play, states } = await begin(2, 'cilium-taint n1', 'proxy-down n1')
   await play(26_000, 'end cilium-taint n1')

@@ -45,6 +45,7 @@ const SETTING = [
   'no-return',
   'stay-on-cordon',
   'stay-when-unhealthy',
+  'no-wait-for-proxy',
   'yield', // The pool leaves its addresses to other machines. Only written histories have this line.
   'marking', // Speakers report lost nodes, and a controller on each node marks their pods.
 ]

@@ -4,8 +4,6 @@
  */
 
 export { gossipKey } from './main/gossip-key.ts'
-export { createObserved } from './main/l2/observed.ts'
-export { createMainThread, type MainThread, type MainThreadOptions } from './main/main-thread.ts'
 export { type SpeakerMetrics, speakerMetrics } from './main/metrics.ts'
-export type { FromWorker, ToWorker, WorkerOptions } from './protocol.ts'
+export { type Speaker, startSpeaker } from './start-speaker.ts'
 export { type FastWorker, type Ground, startFastWorker } from './worker/fast-worker.ts'

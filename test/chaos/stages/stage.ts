@@ -69,6 +69,7 @@ export const GRACE_MS = 5_000
 
 const OPTIONS = {
   'no-stand-in': '--stand-in-during-updates=false',
+  'no-wait-for-proxy': '--wait-for-proxy=false',
   'stay-when-unhealthy': '--move-when-unhealthy=false',
   'stay-on-cordon': '--move-on-cordon=false',
   'no-return': '--failover-return-after=never',

@@ -2,35 +2,32 @@
  * One speaker: the program's main thread and fast worker on a memory LAN, gossip in memory and a virtual clock. The two are one thread
  * here: neither ever blocks.
  */
-import { createHash } from 'node:crypto'
 import type { Cluster } from '@clarion/cluster'
-import { type Rank, rankBy } from '@clarion/core'
 import { heartbeatPorts } from '@clarion/heartbeat/net'
 import { type Ip, parseIp } from '@clarion/inet'
 import type { MemoryHost } from '@clarion/link/net'
 import { DEFAULT_EXCLUDE } from '@clarion/link/rules'
 import { type Log, VERSION } from '@clarion/program'
 import {
-  createMainThread,
-  createObserved,
-  type MainThread,
-  type MainThreadOptions,
+  type FastWorker,
+  type Ground,
+  type Speaker,
   type SpeakerMetrics,
   speakerMetrics,
   startFastWorker,
+  startSpeaker as startOnHost,
 } from '@clarion/speaker'
-import { lanConfig, type Transport, type TransportFactory } from 'memberlist-ts'
+import type { Transport, TransportFactory } from 'memberlist-ts'
 import { memoryUdp } from '../../../bfd/src/testing/memory-udp.ts'
 import type { Transport as BgpTransport } from '../../../bgp/src/net/transport.ts'
 import { MemoryRouter } from '../../../bgp/src/testing/memory-router.ts'
 import { type SpeakerFlags, speakerFlags } from '../../../speaker/src/flags.ts'
 import type { KeptFacts } from '../../../speaker/src/main/kept-facts.ts'
-import { createState, type State } from '../../../speaker/src/main/state.ts'
-import { heartbeatOptions } from '../../../speaker/src/speaker.ts'
+import type { MainThreadOptions } from '../../../speaker/src/main/main-thread.ts'
 import { BgpAnnouncer } from '../../../speaker/src/worker/bgp/bgp-announcer.ts'
 import type { Leash } from './leash.ts'
 
-export const rank: Rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
+export { rank } from '../../../speaker/src/rank.ts'
 
 export interface SpeakerOptions {
   readonly node: string
@@ -55,9 +52,9 @@ export interface SpeakerOptions {
 }
 
 export interface SimSpeaker {
-  readonly decisions: MainThread['decisions']
+  readonly decisions: Speaker['decisions']
   /** The pages `/state` and `/explain`. */
-  readonly state: State
+  readonly state: Speaker['state']
   readonly metrics: SpeakerMetrics['registry']
   /** Refusals of the fast path by reason. */
   drops(): ReadonlyMap<string, number>
@@ -71,76 +68,63 @@ export interface SimSpeaker {
 }
 
 export function startSpeaker(options: SpeakerOptions): SimSpeaker {
-  const { node, ip, gossips, cluster, host, clock, random, log, keep, kept } = options
-  const flags = readFlags(['--node-name', node, ...options.args])
-  const observed = createObserved(clock.now)
+  const { node, ip, gossips, cluster, host, clock, random, log, kept } = options
+  const flags = readFlags([
+    '--node-name',
+    node,
+    ...(gossips ? ['--ml-bindaddr', ip, '--ml-labels', 'component=speaker'] : []),
+    ...options.args,
+  ])
   const stop = new AbortController()
   let transport: Transport | undefined
+  let worker: FastWorker
 
   metricsOf(node).registry.resetMetrics()
   log.info('starting', { op: 'startup', version: VERSION, node })
-  const main = createMainThread({
-    node,
-    ownAddresses: gossips ? [ip] : undefined,
-    join: flags.join,
-    standsIn: heartbeatOptions(flags)?.standsIn,
-    bgp: flags.bgp,
-    reportsLostNodes: flags['report-lost-nodes'],
-    lbClass: flags['lb-class'] || undefined,
-    ignoreExcludeLB: flags['ignore-exclude-lb'],
-    rank,
-    cluster,
+  const ground: Omit<Ground, 'report'> = {
     clock,
-    log,
-    metrics: metricsOf(node),
-    observed,
-    keep,
-    proxyChecks: options.proxyChecks,
-    nodeChecks: options.nodeChecks,
-    send: (message) => worker.handle(message),
-  })
-  const gossip = gossips ? ({ bindAddress: ip, bindPort: flags['ml-bindport'], config: lanConfig() } as const) : undefined
-  const worker = startFastWorker(
-    { node, gossip, exclude: DEFAULT_EXCLUDE, heartbeats: heartbeatOptions(flags), refreshMs: 1_000 * flags['announce-every'] },
-    {
-      clock,
-      random,
-      openPacketSocket: host.openPacketSocket,
-      openHeartbeats: heartbeatPorts({ open: host.openPacketSocket, clock, nonce: () => digits(random) }),
-      openLinkCounters: host.openLinkCounters,
-      watchLinks: (watch) => host.watchLinks({ ...watch, onChange: (links) => clock.run(() => watch.onChange(links)) }),
-      async transport(bind) {
-        transport = await options.transport(bind)
-        return transport
-      },
-      loadBgp: async (bgp) =>
-        new BgpAnnouncer(bgp, {
-          transport: options.router ?? new MemoryRouter(clock).neighbor(options.ip),
-          openUdp: memoryUdp(clock),
-        }),
-      report: main.receive,
-      signal: stop.signal,
+    random,
+    openPacketSocket: host.openPacketSocket,
+    openHeartbeats: heartbeatPorts({ open: host.openPacketSocket, clock, nonce: () => digits(random) }),
+    openLinkCounters: host.openLinkCounters,
+    watchLinks: (watch) => host.watchLinks({ ...watch, onChange: (links) => clock.run(() => watch.onChange(links)) }),
+    async transport(bind) {
+      transport = await options.transport(bind)
+      return transport
     },
-  )
+    loadBgp: async (bgp) =>
+      new BgpAnnouncer(bgp, {
+        transport: options.router ?? new MemoryRouter(clock).neighbor(options.ip),
+        openUdp: memoryUdp(clock),
+      }),
+    signal: stop.signal,
+  }
+  const speaker = startOnHost(flags, {
+    ...options,
+    metrics: metricsOf(node),
+    wallNow: clock.now,
+    exclude: DEFAULT_EXCLUDE,
+    startWorker(workerOptions, report) {
+      worker = startFastWorker(workerOptions, { ...ground, report })
+      return worker.handle
+    },
+  })
   const secret = cluster.facts.gossipSecret
-  if (kept === undefined) main.serve(secret)
+  if (kept === undefined) speaker.serve(secret)
   else {
-    main.begin(kept, secret)
-    void cluster.synced.then(() => clock.run(() => main.serve(secret)))
+    speaker.begin(kept, secret)
+    void cluster.synced.then(() => clock.run(() => speaker.serve(secret)))
   }
 
   return {
-    decisions: main.decisions,
-    state: createState({ ...main, node, version: VERSION, gossip: gossips, observed, wallNow: clock.now }),
+    decisions: speaker.decisions,
+    state: speaker.state,
     metrics: metricsOf(node).registry,
-    drops: worker.drops,
-    members: worker.members,
-    answering: worker.answering,
+    drops: () => worker.drops(),
+    members: () => worker.members(),
+    answering: () => worker.answering(),
     async leave() {
-      log.info('stopping', { op: 'shutdown' })
-      await main.leave()
-      await main.left
-      await main.end()
+      await speaker.stop()
       stop.abort()
       await cluster.close()
     },
