@@ -1,5 +1,5 @@
 /** A cluster of thousands of Services: how long until others announce all addresses of a node that was cut off. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { LanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '@clarion/lab/cluster/many-services'
@@ -8,6 +8,7 @@ import { startMeter, watchArp } from '@clarion/lab/instruments/instruments'
 import type { Claim } from '@clarion/lab/judges/history'
 import { percentile } from '@clarion/lab/judges/measure'
 import { ownerAlone, RATE, type Result, type TakeoverSeries, timeOfFault } from '@clarion/lab/judges/takeover'
+import { eventually } from '@clarion/lab/machine/eventually'
 import type { Host } from '@clarion/lab/network/topology'
 
 const ASK_EVERY = 20 // ms
@@ -44,13 +45,13 @@ export async function measureMany(
     return last
   }
   const isStill = () => holders().size > count && epoch() - movedAt > STILL
-  await until(() => holders().size > count, MOST_ALLOCATING, `${count} Services to be announced`)
+  await eventually(`${count} Services to be announced`, () => holders().size > count, MOST_ALLOCATING, LOOK_EVERY)
   const meter = await startMeter(lan.client, { address, port: UDP_PORT, rate: RATE }, lifetime)
   const [counts, firsts, lasts, late]: [number[], number[], number[], number[]] = [[], [], [], []]
   for (let run = isPair ? -1 : 0; run < runs; run++) {
     let owner = await ownerAlone(watch, cluster, settled)
     while (!isPair && !isStill()) {
-      await until(isStill, MOST_SETTLING, 'each node to have its own addresses')
+      await eventually('each node to have its own addresses', isStill, MOST_SETTLING, LOOK_EVERY)
       owner = await ownerAlone(watch, cluster, settled)
     }
     const held = () => [...holders()].flatMap(([ip, mac]) => (mac === owner.mac ? [ip] : []))
@@ -66,7 +67,7 @@ export async function measureMany(
       taken = takenSince(watch.records().slice(before), from, owner.mac)
       return lost.every((ip) => taken.has(ip))
     }
-    await until(areTaken, MOST_MOVING, `${lost.length} addresses to move`)
+    await eventually(`${lost.length} addresses to move`, areTaken, MOST_MOVING, LOOK_EVERY)
     const fault = timeOfFault(await meter.lap(), from)
     mend()
     movedAt = epoch()
@@ -120,9 +121,4 @@ function takenSince(records: readonly Claim[], from: number, owner: string): Rea
   const taken = new Map<string, number>()
   for (const { ip, mac, at } of records) if (at > from && mac !== owner && !taken.has(ip)) taken.set(ip, at)
   return taken
-}
-
-export async function until(holds: () => boolean, most: number, what: string): Promise<void> {
-  for (const deadline = epoch() + most; !holds(); await sleep(LOOK_EVERY))
-    if (epoch() > deadline) throw new Error(`not within ${most / 1_000} s: ${what}`)
 }

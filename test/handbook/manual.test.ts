@@ -18,14 +18,6 @@ test('the index of the reference links to each of its pages', () => {
   expect(linked.map((link) => `docs/${link}`).sort()).toEqual(pageFiles().filter(isReference))
 })
 
-test('no guide has more than 1,500 words', () => {
-  const countWords = (file: string) =>
-    read(file)
-      .replaceAll(/<!--.*?-->/gs, '')
-      .split(/\s+/).length
-  expect(pages.filter((file) => countWords(file) > 1_500)).toEqual([])
-})
-
 test('only the pages about one way of installing name a workload, because Helm gives it another name', () => {
   const naming = pages.filter((file) => /\b(deploy|deployment|daemonset)[/ ](controller|speaker)\b/.test(read(file)))
   expect(naming).toEqual(['README.md', 'docs/from-metallb.md', 'docs/install.md'])

@@ -78,7 +78,7 @@ describe('the frames on a plain LAN', { skip: whyNoLan() ?? false, timeout: 300_
       .filter((frame) => !KERNEL_FRAMES.test(frame.join()))
   }
 
-  const waitForFrame = (wanted: string, since = capture.log.mark()): Promise<void> =>
+  const waitForFrame = (wanted: string, since = capture.log.mark()): Promise<unknown> =>
     eventually(wanted, async () => listFrames(since).some((frame) => frame.join() === wanted), PATIENCE.within)
 
   before(async () => {

@@ -42,7 +42,7 @@ function findReached({ client, nodes }: Lan, address: string): Host | undefined 
   return nodes.find(({ mac }) => entry.includes(mac))
 }
 
-const untilReachedAt = (lan: Lan, nodes: readonly Host[]): Promise<void> =>
+const untilReachedAt = (lan: Lan, nodes: readonly Host[]): Promise<unknown> =>
   eventually(`both families to be reached at ${nodes.map(({ name }) => name).join(' or ')}`, async () =>
     ADDRESSES.map((address) => findReached(lan, address)).every((node) => node !== undefined && nodes.includes(node)),
   )

@@ -6,12 +6,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { setTimeout as pause } from 'node:timers/promises'
 import { inElectionOrder, rankBy } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '@clarion/lab/cluster/manifests'
 import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
 import { getHttp } from '@clarion/lab/instruments/instruments'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, nodeProgram, type Program, refusal, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -48,11 +48,7 @@ describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: 240_0
     )
   }
   /** Checks again until it holds; the programs count once a second. */
-  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-    for (const end = performance.now() + READY_MS; !(await holds()); await pause(200)) {
-      assert.ok(performance.now() < end, `${what}: not within ${READY_MS} ms`)
-    }
-  }
+  const until = (what: string, holds: () => Promise<boolean>) => eventually(what, holds, READY_MS, 200)
   const startSpeaker = (node: Host, args: readonly string[] = []): Program => {
     const program = keep(programs.speaker(node, ['--failover-return-after=1', ...args]))
     speakers.set(node.name, program)

@@ -11,10 +11,10 @@ const LISTS = { 'allocation.ts': ALLOCATION_MUTANTS, 'failover.ts': FAILOVER_MUT
 export const MUTANTS: readonly Mutant[] = Object.values(LISTS).flat()
 
 /** The entries that a change has outdated, each with a sentence that names its list and the remedy. */
-export function findStaleMutants(lists: Readonly<Record<string, readonly Mutant[]>> = LISTS): ReadonlyMap<Mutant, string> {
+export function findStaleMutants(): ReadonlyMap<Mutant, string> {
   const testFiles = globSync(['packages/*/src/**/*.test.ts', 'test/**/*.test.ts'], { cwd: ROOT })
   const stale = new Map<Mutant, string>()
-  for (const [list, mutants] of Object.entries(lists)) {
+  for (const [list, mutants] of Object.entries(LISTS)) {
     for (const mutant of mutants) {
       const fault = whyStale(mutant, testFiles)
       if (fault !== undefined) stale.set(mutant, `test/mutants/${list}: "${mutant.name}" ${fault}, or delete the entry.`)

@@ -1,15 +1,14 @@
 /** Helpers for the tests of CRDs: objects of any kind, as the server gives them. */
 
 import assert from 'node:assert/strict'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { type Sample, sampleObject } from '../../../packages/kinds/src/crd/testing/samples.ts'
 import { isPlainObject, type PlainObject } from '../../../packages/kinds/src/plain.ts'
 import type { ApiServerAnswer, BareClient } from '../support/bare-client.ts'
 import { objectOf } from '../support/lane.ts'
 
 export const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
-const WITHIN = 30_000 // ms
 
 /** The CRD with a schema that keeps all fields: it stands for any other that knows the same fields. */
 export function openTwin(crd: PlainObject): PlainObject {
@@ -20,7 +19,7 @@ export function openTwin(crd: PlainObject): PlainObject {
 
 /** Resolves when the server serves the CRD and reports no problem with its names or schema. */
 export function established(ask: BareClient, name: string): Promise<PlainObject> {
-  return until(`${name} to be established`, async () => {
+  return eventually(`${name} to be established`, async () => {
     const crd = objectOf((await ask('GET', `${CRDS}/${name}`)).json)
     const conditions = new Map(listAt(crd, 'status', 'conditions').map(({ type, status }) => [type, status]))
     assert.notEqual(conditions.get('NonStructuralSchema'), 'True')
@@ -32,7 +31,7 @@ export function established(ask: BareClient, name: string): Promise<PlainObject>
 export async function writeSample(ask: BareClient, sample: Sample): Promise<PlainObject> {
   const at = collection(sample)
   for (const object of [sampleObject({ ...sample, name: 'probe' }), sampleObject(sample)]) {
-    const { json } = await until(`${sample.kind} to be written`, async () => {
+    const { json } = await eventually(`${sample.kind} to be written`, async () => {
       const answer = await ask('POST', at, { ...object, ...(nameOf(object) === 'probe' ? { probe: true } : {}) })
       if (answer.status === 404) return undefined // Established is reported a moment before the resource answers
       assertAccepted(answer)
@@ -56,9 +55,9 @@ export async function replace(ask: BareClient, crd: PlainObject): Promise<void> 
 
 /** Resolves when our schema is in force: it drops the probe's field, which only the open twin kept. */
 export async function closed(ask: BareClient, sample: Sample): Promise<void> {
-  await until(`our schema of ${sample.kind}`, async () => {
+  await eventually(`our schema of ${sample.kind}`, async () => {
     const { json, status } = await ask('GET', `${collection(sample)}/probe`)
-    return status === 200 && objectOf(json).probe === undefined ? true : undefined
+    return status === 200 && objectOf(json).probe === undefined
   })
 }
 
@@ -73,16 +72,6 @@ export function comparable(value: unknown): PlainObject {
   const { metadata, ...rest } = objectOf(value)
   const { managedFields: _, resourceVersion: __, generation: ___, ...own } = objectOf(metadata)
   return { ...rest, metadata: own }
-}
-
-export async function until<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-  const deadline = performance.now() + WITHIN
-  while (performance.now() < deadline) {
-    const found = await look()
-    if (found !== undefined) return found
-    await sleep(50)
-  }
-  throw new Error(`waited ${WITHIN / 1_000} s for ${what}`)
 }
 
 export function assertAccepted({ status, text }: ApiServerAnswer): void {

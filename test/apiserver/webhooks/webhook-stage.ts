@@ -20,7 +20,7 @@ export interface WebhookStage {
   /** A controller that serves them, there or at a port of its own; by default it ends at once after SIGTERM. */
   start(args?: readonly string[], at?: number): Promise<RunningProgram>
   /** Resolves when /readyz succeeds. */
-  ready(controller: RunningProgram): Promise<void>
+  ready(controller: RunningProgram): Promise<unknown>
 }
 
 export async function openWebhooks(lane: ApiServerLane, programs: ApiPrograms): Promise<WebhookStage> {

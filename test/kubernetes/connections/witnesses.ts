@@ -50,7 +50,7 @@ export interface MarkWatch {
   listNodes(): readonly string[]
   waitForMark(node: Host): Promise<unknown>
   /** Resolves when a controller has logged this reason for sparing a node or a pod. */
-  waitForSparing(reason: string): Promise<void>
+  waitForSparing(reason: string): Promise<unknown>
 }
 
 export async function watchMarks(cluster: KubeCluster, lifetime: Lifetime): Promise<MarkWatch> {

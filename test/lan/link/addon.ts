@@ -1,4 +1,5 @@
 /** The addon itself: it closes its sockets, reports its errors, and its match agrees with the plain one. */
+
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
@@ -7,6 +8,7 @@ import { afterEach, describe, test } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Worker } from 'node:worker_threads'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { type FrameDrop, loadNative, openPacketSocket } from '@clarion/link/net'
 import { type FrameMatch, frameMatches } from '@clarion/link/rules'
 import fc from 'fast-check'
@@ -33,11 +35,6 @@ function frameOf(mark: number, ...bytes: readonly number[]): Uint8Array {
   const frame = new Uint8Array(60).fill(0xff, 0, 6)
   frame.set([0x02, 0, 0, 0, 0xaa, 0x99, ETHERTYPE >> 8, ETHERTYPE & 0xff, mark, ...bytes], 6)
   return frame
-}
-
-/** Polls states without events: collected garbage, threads that are ending. */
-async function until(holds: () => boolean, what: string): Promise<void> {
-  for (const late = AbortSignal.timeout(5_000); !holds(); await turn()) if (late.aborted) throw new Error(`never: ${what}`)
 }
 
 /** Sockets of a test are closed after it, whatever its result. */
@@ -88,7 +85,7 @@ describe('the addon', () => {
     const growth: number[] = []
     for (let round = 0; round < 5; round++) {
       const now = await cycles(15_000, 25)
-      await until(() => fds() <= fdsBefore, 'every descriptor closed')
+      await eventually('every descriptor closed', () => fds() <= fdsBefore, 5_000, 1)
       assert.ok(now.arrayBuffers < before.arrayBuffers + (1 << 20), `${now.arrayBuffers} bytes of buffers`)
       growth.push(now.rss - before.rss)
       before = now
@@ -101,10 +98,15 @@ describe('the addon', () => {
   test('unreferenced sockets are closed', async () => {
     const before = fds()
     for (let i = 0; i < 100; i++) new Socket(AF_PACKET, SOCK_RAW, 0)
-    await until(() => {
-      gc()
-      return fds() <= before
-    }, 'all collected')
+    await eventually(
+      'all collected',
+      () => {
+        gc()
+        return fds() <= before
+      },
+      5_000,
+      1,
+    )
   })
 
   test('a worker that ends, or is ended during a flood, closes its sockets', async () => {
@@ -121,7 +123,7 @@ describe('the addon', () => {
         await exit
       }
     }
-    await until(() => fds() <= before, 'every descriptor closed')
+    await eventually('every descriptor closed', () => fds() <= before, 5_000, 1)
   })
 
   test('an error carries the name of its errno and the call', () => {
@@ -200,7 +202,7 @@ describe('the addon', () => {
           socket.kernelDrops()
           return heard.length + skipped
         }
-        await until(() => judged() >= frames.length, 'every frame judged')
+        await eventually('every frame judged', () => judged() >= frames.length, 5_000, 1)
         assert.deepEqual(
           heard,
           frames.filter((frame) => frameMatches(match, frame)),
@@ -269,7 +271,7 @@ describe('the addon', () => {
     decided.close()
     for (const frames of [1, 2]) {
       cable.sender.send(frameOf(7))
-      await until(() => heard === frames, `frame ${frames} heard`)
+      await eventually(`frame ${frames} heard`, () => heard === frames, 5_000, 1)
     }
     assert.equal(encoded, 1, 'the same frame gets the same answer')
   })
@@ -285,7 +287,7 @@ describe('the addon', () => {
       dropped = socket.kernelDrops()
       assert.ok(sent < 1_000_000, 'the queue never fills')
     }
-    await until(() => heard > 0, 'what found room is heard')
+    await eventually('what found room is heard', () => heard > 0, 5_000, 1)
     dropped += socket.kernelDrops()
     assert.ok(heard + dropped <= sent, `${heard} heard and ${dropped} dropped of ${sent}`)
     assert.equal(socket.kernelDrops(), 0, 'asking clears the count')
@@ -301,7 +303,7 @@ describe('the addon', () => {
     await once(worker, 'message')
     for (const mark of [1, 2, 3, 4]) {
       cable.sender.send(frameOf(mark))
-      await until(() => said.length > mark, `frame ${mark} spoken of`)
+      await eventually(`frame ${mark} spoken of`, () => said.length > mark, 5_000, 1)
     }
     assert.deepEqual(said, ['open', 'threw at 1', 2, 'took 3', `closed: reading from ${cable.b.name} failed: EFAULT`])
     await worker.terminate()

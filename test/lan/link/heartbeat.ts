@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { afterEach, describe, test } from 'node:test'
 import type { Heartbeat } from '@clarion/heartbeat'
 import { type HeartbeatPort, heartbeatKey, heartbeatPorts } from '@clarion/heartbeat/net'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { loadNative, openPacketSocket, readMessages } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { backgroundClock } from '@clarion/program'
@@ -48,11 +49,13 @@ function speaker(link: Link, n: number, { key = KEY, cluster = CLUSTER } = {}): 
 }
 
 /** Sends until the condition holds: a carrier, and an echo, need their time. */
-async function until(holds: () => boolean, what: string, ...speaking: readonly Speaker[]): Promise<void> {
-  for (const late = AbortSignal.timeout(PATIENCE_MS); !holds(); await new Promise((resolve) => setTimeout(resolve, 5))) {
-    if (late.aborted) throw new Error(`never: ${what}`)
+async function sendUntil(holds: () => boolean, what: string, ...speaking: readonly Speaker[]): Promise<void> {
+  const holdsOrSay = (): boolean => {
+    if (holds()) return true
     for (const one of speaking) one.say()
+    return false
   }
+  await eventually(what, holdsOrSay, PATIENCE_MS, 5)
 }
 
 /** Two speakers that hear each other. */
@@ -60,7 +63,7 @@ async function pair() {
   const cable = layCable()
   opened.push(cable.remove)
   const [a, b] = [speaker(cable.a, 1), speaker(cable.b, 2)]
-  await until(() => a.told.includes(2) && b.told.includes(1), 'both are heard', a, b)
+  await sendUntil(() => a.told.includes(2) && b.told.includes(1), 'both are heard', a, b)
   const quiet = async () => {
     await new Promise((resolve) => setTimeout(resolve, 20))
     for (const { told, ats } of [a, b]) {
@@ -112,7 +115,7 @@ describe('heartbeats', () => {
     const { cable, a, b, quiet } = await pair()
     const frames = recorder(cable.b)
     a.say()
-    await until(() => frames.length > 0, 'a frame is recorded')
+    await sendUntil(() => frames.length > 0, 'a frame is recorded')
     await quiet()
     const [frame = new Uint8Array()] = frames
     const thrower = rawSender(cable.a)
@@ -121,7 +124,7 @@ describe('heartbeats', () => {
     speaker(cable.a, 3, { cluster: id(9) }).say()
     speaker(cable.a, 4, { key: heartbeatKey(undefined) }).say()
     thrower.send(frame.subarray(0, 60))
-    await until(() => b.told.length >= 4, 'all are judged')
+    await sendUntil(() => b.told.length >= 4, 'all are judged')
     const words = ['heartbeat-replayed', 'heartbeat-foreign-cluster', 'heartbeat-not-authentic', 'heartbeat-truncated']
     assert.deepEqual(b.told, words)
   })
@@ -130,7 +133,7 @@ describe('heartbeats', () => {
     const { cable, a, b, quiet } = await pair()
     const frames = recorder(cable.b)
     for (let i = 0; i < 3; i++) a.say()
-    await until(() => frames.length >= 3, 'a life is recorded')
+    await sendUntil(() => frames.length >= 3, 'a life is recorded')
     a.port.close()
     b.port.close()
     const again = speaker(cable.b, 2)
@@ -139,7 +142,7 @@ describe('heartbeats', () => {
     const thrower = rawSender(cable.a)
     opened.push(() => thrower.close())
     for (const frame of frames) thrower.send(frame)
-    await until(() => again.told.length >= 3, 'all are judged')
+    await sendUntil(() => again.told.length >= 3, 'all are judged')
     assert.deepEqual(again.told, Array(3).fill('heartbeat-unproven'))
   })
 
@@ -148,7 +151,7 @@ describe('heartbeats', () => {
     runIp(`link set ${cable.b.name} down`)
     assert.equal(b.say(), false)
     runIp(`link set ${cable.b.name} up`)
-    await until(() => a.told.includes(2) && b.told.includes(1), 'both are heard again', a, b)
+    await sendUntil(() => a.told.includes(2) && b.told.includes(1), 'both are heard again', a, b)
   })
 
   test('need the membership in their group: a macvlan forwards no others', async () => {
@@ -176,11 +179,11 @@ describe('heartbeats', () => {
     }
     assert.deepEqual([strangers, joined()], [0, false])
     const c = speaker(child, 3)
-    await until(() => c.told.includes(1), 'heard through the macvlan', a, c)
+    await sendUntil(() => c.told.includes(1), 'heard through the macvlan', a, c)
     runIp('link set child down')
     runIp('link set child up')
     c.told.length = 0
-    await until(() => c.told.includes(1), 'heard again', a, c)
+    await sendUntil(() => c.told.includes(1), 'heard again', a, c)
     assert.equal(joined(), true)
   })
 })

@@ -3,7 +3,7 @@ import { ip } from '../../../inet/src/testing/addresses.ts'
 import { pool } from '../allocate/testing/views.ts'
 import { Reserved, readReservations } from '../reserve/reservations.ts'
 import { reservation } from '../reserve/testing/objects.ts'
-import { capacity, poolCounters } from './pool.ts'
+import { poolCounters } from './pool.ts'
 import { Pools } from './pools.ts'
 
 const MOST = 9223372036854775807n
@@ -38,7 +38,7 @@ const capacities: readonly (readonly [string, boolean, bigint, bigint])[] = [
 describe('capacity', () => {
   test.each(capacities)('%s, avoidBuggyIps %s', (addresses, avoid, ipv4, ipv6) => {
     const index = counted(addresses.split(' '), avoid)
-    expect([capacity(index, 'ipv4'), capacity(index, 'ipv6')]).toEqual([ipv4, ipv6])
+    expect(poolCounters(index)).toMatchObject({ availableIPv4: ipv4, availableIPv6: ipv6 })
   })
 })
 

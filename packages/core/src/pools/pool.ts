@@ -179,11 +179,7 @@ function ending(byte: bigint, { first, last }: Span): bigint {
 // all that the status field's int64 holds.
 const MOST = 2n ** 63n - 1n
 
-/** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out; 2^63-1 stands for that many or more. */
-export function capacity(pool: Pool, family: Family): bigint {
-  return upToMost(sizeOf(pool, family))
-}
-
+/** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out. */
 function sizeOf(pool: Pool, family: Family): bigint {
   return pool.blocks(family).reduce((n, { cidr }) => n + countable(spanOfCidr(cidr), pool.view), 0n)
 }

@@ -122,7 +122,7 @@ async function startFrr(host: RouterHost, config: string, folder: string, lifeti
 }
 
 /** Waits until FRR's only session has lasted two seconds and has BFD. FRR may reset a new session once, if BFD came up first. */
-export const settleBfd = (frr: Router): Promise<void> =>
+export const settleBfd = (frr: Router): Promise<unknown> =>
   eventually(
     'a lasting session',
     async () => /up for (?!00:00:0[01])/.test(frr.command('show bgp neighbors')) && frr.bfdUp() === 1,
