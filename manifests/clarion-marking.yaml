@@ -2317,7 +2317,8 @@ spec:
   policyName: clarion-secrets
   validationActions: [Deny]
 ---
-# A speaker's permissions: only the verbs that it uses. It writes nothing on Services. rbac-bgp.yaml adds those for BGP.
+# A speaker's permissions: the verbs that it uses, and the watches of MetalLB's speakers, which have these roles during a migration.
+# It writes nothing on Services. rbac-bgp.yaml adds those for BGP.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -2340,6 +2341,14 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [create, patch]
+  # MetalLB's speakers watch these in all namespaces. Otherwise they could not report their IPs.
+  - apiGroups: [metallb.io]
+    resources: [servicel2statuses, configurationstates]
+    verbs: [list, watch]
+  # Only MetalLB's speakers watch these, and do not start without them.
+  - apiGroups: ['']
+    resources: [namespaces, endpoints]
+    verbs: [list, watch]
   # Permission to read its metrics.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -2399,6 +2408,13 @@ rules:
     resources: [configmaps]
     resourceNames: [clarion-kept-configuration]
     verbs: [get]
+  # Only MetalLB's speakers watch these, and do not start without them.
+  - apiGroups: ['']
+    resources: [configmaps]
+    verbs: [list, watch]
+  - apiGroups: [metallb.io]
+    resources: [addresspools]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -591,6 +591,22 @@ rules:
       - create
       - patch
   - apiGroups:
+      - metallb.io
+    resources:
+      - servicel2statuses
+      - configurationstates
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - namespaces
+      - endpoints
+    verbs:
+      - list
+      - watch
+  - apiGroups:
       - authentication.k8s.io
     resources:
       - tokenreviews
@@ -691,6 +707,20 @@ rules:
       - clarion-kept-configuration
     verbs:
       - get
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - metallb.io
+    resources:
+      - addresspools
+    verbs:
+      - list
+      - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

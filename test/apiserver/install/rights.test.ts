@@ -22,7 +22,7 @@ import { makeReachable } from '../support/reach.ts'
 import { ROLES } from '../support/roles.ts'
 import { ALL_SERVICES, listOf, openStage, type Stage } from '../support/stage.ts'
 import { asking, openWebhooks } from '../webhooks/webhook-stage.ts'
-import { readAudit, rightsOf, unauthorizedRequests, unused } from './audit.ts'
+import { type Right, readAudit, rightsOf, unauthorizedRequests, unused } from './audit.ts'
 
 const READY_MS = 30_000
 /** A repeated event is written ten seconds later. */
@@ -33,6 +33,10 @@ const ROLES_OF = [
   ['controller', 'metallb-system:controller', 'controller'],
   ['speaker', 'metallb-system:speaker', 'pod-lister'],
 ] as const
+
+/** test/kubernetes/from-metallb.test.ts starts MetalLB's speakers with these rights. */
+const isForMetalLB = ({ resource, verb }: Right): boolean =>
+  ['namespaces', 'endpoints', 'configmaps', 'addresspools'].includes(resource) && ['list', 'watch'].includes(verb)
 
 describe('the programs with the roles, environment and pods of the manifest', {
   skip: whyNoLan() ?? false,
@@ -287,7 +291,9 @@ describe('the programs with the roles, environment and pods of the manifest', {
       const rights = rightsOf(ROLES.filter(({ metadata }) => names.some((name) => name === textAt(metadata, 'name'))))
       assert.ok(own.length > 0 && rights.length > 0, program)
       return unused(
-        rights.filter(({ resource }) => resource !== 'addressclaims/controller'),
+        rights.filter(
+          (right) => right.resource !== 'addressclaims/controller' && !(program === 'speaker' && isForMetalLB(right)),
+        ),
         own,
       )
     })
