@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
+import type { Publication } from '../packages/cli/src/publication.ts'
 import { bundledPackages } from './bundled-packages.ts'
 import { rawSocketAddon, rawSocketBeside, rawSocketFolders } from './raw-socket.ts'
 import { requireWritable } from './refuse.mjs'
@@ -94,17 +95,20 @@ const DEMO = {
   ),
 }
 
+interface BundleOptions {
+  readonly withDemo?: boolean
+  readonly publication?: Publication | undefined
+}
+
 /** Also writes a list of the bundled packages there: packages.json. */
-export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<void> {
-  const page = await bundlePage()
+export async function bundle(folder = DIST, { withDemo = false, publication }: BundleOptions = {}): Promise<void> {
+  const page = await bundlePage(publication?.manual)
   const outputs = {
     ...page.outputs,
-    ...(await buildInto(
-      folder,
-      withDemo ? { ...COMMAND_LINE, ...DEMO } : COMMAND_LINE,
-      [onlyKubeConfig, rawSocketBeside],
-      page.define,
-    )),
+    ...(await buildInto(folder, withDemo ? { ...COMMAND_LINE, ...DEMO } : COMMAND_LINE, [onlyKubeConfig, rawSocketBeside], {
+      ...page.define,
+      PUBLISHED_AT: JSON.stringify(publication) ?? 'undefined',
+    })),
     ...(await buildInto(folder, PROGRAMS, [onlyKubeConfig, lazyBuiltins, loadedOnDemand])),
   }
   const rawSocket = rawSocketAddon()
@@ -116,11 +120,14 @@ export async function bundle(folder = DIST, { withDemo = false } = {}): Promise<
 }
 
 /** The page of `clarion ui` becomes two strings in the command line (packages/ui/src/files.ts). */
-async function bundlePage(): Promise<{ readonly define: Record<string, string>; readonly outputs: Metafile['outputs'] }> {
+async function bundlePage(
+  manual = '',
+): Promise<{ readonly define: Record<string, string>; readonly outputs: Metafile['outputs'] }> {
   const { metafile, outputFiles } = await build({
     absWorkingDir: ROOT,
     entryPoints: ['packages/ui/src/page/main.tsx', 'packages/ui/src/page/style.css'],
     outdir: 'page',
+    define: { MANUAL_URL: JSON.stringify(manual) },
     bundle: true,
     minify: true,
     format: 'esm',

@@ -109,7 +109,7 @@ jobs:
           If the cluster runs MetalLB, [migrate]($docs/from-metallb.md) instead. If it runs Clarion, [upgrade]($docs/upgrade.md).
           Otherwise check the [requirements]($docs/install.md#requirements), and install with kubectl:
 
-              kubectl apply -f $files/clarion.yaml
+              kubectl apply -f $files/clarion.yaml && kubectl -n metallb-system rollout status deployment/controller && kubectl -n metallb-system rollout status daemonset/speaker
 
           Or with Helm:
 
@@ -119,6 +119,10 @@ jobs:
 
               mkdir -p ~/.local/clarion && curl -fsSL $files/clarion-$version-linux-amd64.tar.gz | tar -xzf - -C ~/.local/clarion --strip-components=1
               export PATH="\$HOME/.local/clarion/bin:\$PATH"
+
+          Finally, check the installation:
+
+              clarion doctor --wait 5m
           END
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes-file notes.md --generate-notes SHA256SUMS ./*/*
         env:

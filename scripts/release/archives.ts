@@ -34,10 +34,10 @@ export interface PackedChart {
   readonly archive: Buffer
 }
 
-export function packChart(name: ChartName, image: ImageName): PackedChart {
+export function packChart(name: ChartName, image: ImageName, manual?: string): PackedChart {
   const chart = join(ROOT, 'charts', 'clarion')
   const read = (path: string) => readFileSync(join(chart, path), 'utf8')
-  const metadata: object = { ...parse(read('Chart.yaml')), name }
+  const metadata: object = { ...parse(read('Chart.yaml')), name, ...(manual && { home: manual }) }
   const replaced = new Map([['Chart.yaml', stringify(metadata)]])
   for (const path of ['values.yaml', 'templates/_defaults.tpl']) replaced.set(path, withImageInValues(read(path), image, VERSION))
   return { name, metadata, archive: packFolder(chart, name, replaced) }

@@ -23,7 +23,7 @@ import { parseOptions, type ReleaseOptions, USAGE } from './options.ts'
 type ReleaseFile = readonly [path: string, bytes: Uint8Array | string]
 
 async function makeRelease(options: ReleaseOptions): Promise<void> {
-  const { image, architectures, leftOut, push, chartsAt, to } = options
+  const { image, architectures, leftOut, push, chartsAt, publication, to } = options
   const folder = resolve(to ?? join(ROOT, 'release'))
   if (to !== undefined && existsSync(folder) && readdirSync(folder).length > 0) throw new Error(`${folder} is not empty`)
   if (to === undefined) requireWritable(folder)
@@ -34,10 +34,10 @@ async function makeRelease(options: ReleaseOptions): Promise<void> {
   const warning = warnOfNewerNode()
   if (warning !== undefined) console.error(`Warning: ${warning}`)
 
-  await bundle(DIST, { withDemo: true })
+  await bundle(DIST, { withDemo: true, publication })
   const reference = image.text.includes('@') ? IMAGE_REFERENCE : image.text
   const images = architectures.map(({ name }) => buildImage(DIST, reference, name))
-  const charts = CHART_NAMES.map((name) => packChart(name, image))
+  const charts = CHART_NAMES.map((name) => packChart(name, image, publication?.manual))
   const files = [...packFiles(options, images, charts), ...(await packCommandLine(options))]
   if (to === undefined) rmSync(folder, { recursive: true, force: true })
   writeFiles(folder, files)
@@ -66,12 +66,12 @@ function* packFiles(
 }
 
 /** Only Linux needs a compiler, so the other systems do not depend on --arch. */
-async function packCommandLine({ architectures, url }: ReleaseOptions): Promise<readonly ReleaseFile[]> {
+async function packCommandLine({ architectures, publication }: ReleaseOptions): Promise<readonly ReleaseFile[]> {
   const systems = CLI_SYSTEMS.filter(({ os, arch }) => os !== 'linux' || architectures.some(({ name }) => name === arch))
   const archives = await Promise.all(systems.map(async (system) => [system, await cliArchive(system, DIST)] as const))
   return [
     ...archives.map(([system, bytes]): ReleaseFile => [`cli/${cliArchiveName(system)}.tar.gz`, bytes]),
-    ['cli/clarion.yaml', renderKrewManifest(archives, url)],
+    ['cli/clarion.yaml', renderKrewManifest(archives, publication?.files ?? 'https://downloads.example/clarion')],
   ]
 }
 

@@ -1,6 +1,7 @@
 /** The command line of `npm run release`. Every mistake is refused here, before the build takes its minute. */
 import { parseArgs } from 'node:util'
 import { VERSION } from '@clarion/program'
+import type { Publication } from '../../packages/cli/src/publication.ts'
 import { ARCHITECTURES, type Architecture, architectureOf } from '../image/architecture.ts'
 import { IMAGE_REFERENCE } from '../image/build-image.ts'
 import { CHART_NAMES } from './archives.ts'
@@ -13,7 +14,7 @@ export const USAGE = `Usage: npm run release -- [options]
   --push-charts PLACE   push the charts clarion and metallb below REGISTRY/PATH, with skopeo
   --insecure-registry   accept plain HTTP and any certificate for the push
   --arch LIST           amd64, arm64 or amd64,arm64 (default: all that this machine has a compiler for)
-  --url URL             the folder from which krew will download the command line
+  --url URL             the folder in which you will publish the files; krew and clarion plan download from it
   --to FOLDER           a missing or empty folder instead of release/`
 
 /** skopeo would take a first word without a dot or a port for a user of Docker Hub. */
@@ -28,7 +29,7 @@ export interface ReleaseOptions {
   /** The charts are pushed below this place: `registry.example/charts`. */
   readonly chartsAt: string | undefined
   readonly insecureRegistry: boolean
-  readonly url: string
+  readonly publication: Publication | undefined
   readonly to: string | undefined
 }
 
@@ -42,7 +43,7 @@ export function parseOptions(args: readonly string[], hasCompiler: (architecture
       'push-charts': { type: 'string' },
       'insecure-registry': { type: 'boolean', default: false },
       arch: { type: 'string', multiple: true },
-      url: { type: 'string', default: 'https://downloads.example/clarion' },
+      url: { type: 'string' },
       to: { type: 'string' },
     },
   })
@@ -65,7 +66,14 @@ export function parseOptions(args: readonly string[], hasCompiler: (architecture
     push,
     chartsAt,
     insecureRegistry: values['insecure-registry'],
-    url: values.url.replace(/\/$/, ''),
+    publication: values.url === undefined ? undefined : describePublication(values.url, image),
     to,
   }
+}
+
+/** A release on GitHub has its manual at the same tag. The image contains the command line, so that cannot know the image's digest. */
+export function describePublication(url: string, { repository }: ImageName): Publication {
+  const files = url.replace(/\/$/, '')
+  const [, project, tag] = /^(https?:.+)\/releases\/download\/([^/]+)$/.exec(files) ?? []
+  return { files, image: repository, manual: project && `${project}/blob/${tag}/docs` }
 }

@@ -65,10 +65,14 @@ for (const hasSettings of [false, true])
     const downloads = `https://git.example/Owner/Clarion/releases/download/v${VERSION}`
     const notes = readFileSync(env.NOTES, 'utf8').replaceAll(downloads, `file://${env.ASSETS}`)
     const [kubectl = '', helm = '', ...commandLine] = notes.match(/(?<=^ {4}).+/gm) ?? []
-    assert.match(await check(kubectl.replace('kubectl apply -f', 'curl -fsS')), /kind: DaemonSet/)
+    const [apply = '', ...waits] = kubectl.split(' && ')
+    assert.match(waits.join(), /rollout status deployment.*rollout status daemonset/)
+    assert.equal(commandLine.pop(), 'clarion doctor --wait 5m')
+    assert.match(await check(apply.replace('kubectl apply -f', 'curl -fsS')), /kind: DaemonSet/)
     assert.match(await check(helm.replace('helm install', `${toolPath('helm')} template`)), /kind: DaemonSet/)
     const install = commandLine.join('\n').replace('amd64', architectureOf(process.arch).name)
     assert.equal(await check(`${install}\nclarion --version`), `${VERSION}\n`)
+    assert.ok((await check('~/.local/clarion/bin/clarion --help')).includes(`/Owner/Clarion/blob/v${VERSION}/docs`))
     for (const { uri, sha256 } of parse(await check('cat krew-clarion.yaml')).spec.platforms) {
       const asset = uri.replace(`${downloads}/`, '')
       assert.equal(await check(`sha256sum ${asset}`), `${sha256}  ${asset}\n`)

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { writeChart } from '../apiserver/kubernetes/helm.ts'
 import { manifestFile } from '../apiserver/metallb/manifest.ts'
@@ -13,7 +14,7 @@ import {
   OLD_METALLB_VERSION,
   whyNoMetalLB,
 } from '../apiserver/metallb/module.ts'
-import { applyClarion, rolledOut, runLeave, waitForAddress } from './clarion.ts'
+import { answerers, applyClarion, rolledOut, runLeave, waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import { chartOf, installMetalLB, installMetalLBsChart, SILENCE_BACK } from './metallb.ts'
@@ -49,9 +50,7 @@ const WAYS: Readonly<Record<'manifest' | 'chart' | 'chart in Git', Way>> = {
   chart: {
     install: installMetalLBsChart,
     to: ({ lifetime }, shell) =>
-      shell(
-        `install -D -t release/charts ${writeChart('metallb', lifetime, IMAGE_REFERENCE)}\n${readSection('Migrate a Helm release')}`,
-      ),
+      shell(`install -t . ${writeChart('metallb', lifetime, IMAGE_REFERENCE)}\n${readSection('Migrate a Helm release')}`),
     back(_, module, shell) {
       const force = module.version === OLD_METALLB_VERSION ? ' --force-conflicts' : ''
       return shell(readSection('Go back with Helm').replace('metallb/metallb', chartOf(module) + force))
@@ -68,14 +67,16 @@ const WAYS: Readonly<Record<'manifest' | 'chart' | 'chart in Git', Way>> = {
   },
 }
 
-for (const [version, what] of [
+for (const [version, what, isHalted] of [
+  [METALLB_VERSION, 'manifest', true],
   [METALLB_VERSION, 'manifest'],
   [METALLB_VERSION, 'chart'],
   [METALLB_VERSION, 'chart in Git'],
+  [OLD_METALLB_VERSION, 'manifest', true],
   [OLD_METALLB_VERSION, 'manifest'],
   [OLD_METALLB_VERSION, 'chart'],
 ] as const)
-  describe(`from the ${what} of MetalLB ${version}`, { skip, timeout: 600_000 }, () => {
+  describe(`from the ${what} of MetalLB ${version}${isHalted ? ', with a halt' : ''}`, { skip, timeout: 600_000 }, () => {
     const { install, to, back } = WAYS[what]
     let module: MetalLBModule
     let use: InUse
@@ -91,6 +92,17 @@ for (const [version, what] of [
       await waitForAddress(kubectl, another)
     }
 
+    /** The controller says so only after some seconds without a speaker's report, and its event outlasts the condition. */
+    const assertNeverDown = async () =>
+      assert.equal(
+        await use.cluster.kubectl(
+          'get events --field-selector type=Warning,involvedObject.name=echo,involvedObject.kind=Service -o jsonpath={..message}',
+        ),
+        '',
+      )
+    const findDown = async (): Promise<readonly string[]> =>
+      JSON.parse(await shell('clarion doctor --no-connect -o json || true')).down
+
     before(async () => {
       module = await metallbModule((line) => console.log(`  ${line}`), version)
       use = await openInUse('iptables', (cluster) => install(cluster, module))
@@ -98,12 +110,29 @@ for (const [version, what] of [
     })
     after(() => use?.cluster.end())
 
+    if (isHalted)
+      test('while the rollout halts, MetalLB’s speakers start, announce and report with Clarion’s roles', async () => {
+        const { kubectl } = use.cluster
+        await shell(`kubectl apply -f manifests/clarion.yaml -l component!=speaker
+          kubectl -n ${NAMESPACE} rollout restart daemonset/speaker`)
+        await rolledOut(kubectl)
+        await kubectl('expose deployment echo --name=new --type=LoadBalancer --port=80')
+        const address = await waitForAddress(kubectl, 'new')
+        await eventually('a speaker to answer', async () => (await answerers(use.cluster, address)).length === 1, BACK_WITHIN)
+        await use.ownerAnswers(BACK_WITHIN)
+        assert.equal((await images()).match(/metallb\/speaker/g)?.length, 3)
+        assert.deepEqual((await kubectl(`-n ${NAMESPACE} logs -l component=speaker --tail=-1`)).match(/.*forbidden.*/g), null)
+        assert.deepEqual(await findDown(), [])
+      })
+
     test('to Clarion', async () => {
-      assert.match(await images(), THEIRS)
+      assert.match(await images(), isHalted ? /metallb\/speaker/ : THEIRS)
       await use.losesNothing(`MetalLB’s ${what} to Clarion’s`, () => to(use.cluster, shell))
       assert.doesNotMatch(await images(), /metallb/)
       const held = new RegExp(`${use.echo.address} +lan +default/echo +Assigned`)
       assert.match(await use.cluster.kubectl('get addressclaims'), held)
+      await assertNeverDown()
+      assert.deepEqual(await findDown(), [])
       await served('ours')
     })
 

@@ -1,6 +1,7 @@
 /** `clarion --help` groups the commands as kubectl does. The help of a command has an example, its exit codes, and then its options. */
 import type { Command } from 'commander'
 import { SHARED_OPTIONS } from './options.ts'
+import { MANUAL_HINT } from './publication.ts'
 
 interface Entry {
   readonly summary: string
@@ -85,6 +86,7 @@ export function arrangeHelp(program: Command): void {
     .helpCommand('help [command]', 'Show the help of a command')
     .showHelpAfterError('(clarion --help lists the commands)')
     .addHelpText('after', '\nUse "clarion COMMAND --help" for the options and exit codes of a command.')
+    .addHelpText('after', MANUAL_HINT ?? '')
     .configureHelp({
       subcommandTerm: (command) => command.name(),
       groupItems: (_, visible, groupOf) => sortGroups(Map.groupBy(visible, groupOf), Object.keys(GROUPS)),

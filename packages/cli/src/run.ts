@@ -5,6 +5,7 @@ import { moveOptionsBehindCommand } from './options.ts'
 import { type Answer, printed } from './output/answer.ts'
 import { paintFor } from './output/paint.ts'
 import { makeProgram } from './program.ts'
+import { MANUAL_HINT } from './publication.ts'
 
 const CLEAR_LINE = '\r\u001b[K'
 
@@ -21,7 +22,9 @@ export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv
   const program = makeProgram(
     (answer: Answer, { output }) => {
       code = answer.code
-      out.write(printed(answer, output, paintFor(stdout.isTTY === true, env, stdout.columns)))
+      const text = printed(answer, output, paintFor(stdout.isTTY === true, env, stdout.columns))
+      out.write(text)
+      if (output !== 'json' && output !== 'yaml') pointToManual(text, complaints)
     },
     (text) => out.write(text),
     (text) => complaints.write(text),
@@ -37,8 +40,14 @@ export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
     if (!(error instanceof CommandRefused)) throw error
     complaints.write(`clarion: ${error.message}\n`)
+    pointToManual(error.message, complaints)
     return error.code
   }
+}
+
+/** The user of a published release has no folder docs. */
+function pointToManual(text: string, to: Out): void {
+  if (MANUAL_HINT !== undefined && /\bdocs\/\S+\.md/.test(text)) to.write(`${MANUAL_HINT}\n`)
 }
 
 /** All text passes here, because any of it may quote an object that somebody else wrote. */

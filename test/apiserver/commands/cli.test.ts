@@ -108,10 +108,7 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
   test('a user without a right gets the name of the role that has it', async () => {
     const { code, printed, complained } = await asViewer('pools')
     assert.deepEqual([code, printed], [2, ''])
-    assert.match(
-      complained,
-      /^clarion: You may not list \w+ objects: the role clarion-view in kustomize\/base\/rbac-view\.yaml allows it .*\n$/,
-    )
+    assert.match(complained, /^clarion: You may not list \w+ objects: the role clarion-view \(docs\/\S+\) allows it .*\n$/)
   })
 
   test('with the role: explain computes the parts that it may not read', async () => {

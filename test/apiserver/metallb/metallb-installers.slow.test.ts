@@ -14,7 +14,7 @@ import { type ApiServerLane, openLane } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
 import { manifestFile } from './manifest.ts'
 import { METALLB_VERSION, metallbModule, OLD_METALLB_VERSION, whyNoMetalLB } from './module.ts'
-import { copyCommands } from './printed-steps.ts'
+import { copyCommands, omitSpared } from './printed-steps.ts'
 
 const ODD_TEXT = "it's $(odd) `text`\nresources: [none]\u2028# yes"
 const EDITED = `namespace: edge
@@ -81,13 +81,9 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
     }
   }
   const readContent = async () => (await get('deployments,daemonsets,networkpolicies,services')).map(({ spec }) => spec)
-  /** Releases up to 0.8 warned of this flag too. */
-  const assertNoNewWarning = async () => {
+  const assertNoWarning = async () => {
     const { differences, steps } = await readMigration()
-    assert.deepEqual(
-      differences.filter(({ message }) => !message.startsWith('flag --port=7472')),
-      [],
-    )
+    assert.deepEqual(differences, [])
     assert.notEqual(steps.length, 0)
   }
 
@@ -107,9 +103,13 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
       for (const mode of ['native', 'frr'] as const) {
         await shell(`kubectl apply -f ${manifestFile(module, mode)}`)
         await createPods()
-        await assertNoNewWarning()
+        await assertNoWarning()
       }
-      await runSteps(readCommands('docs/from-metallb.md', 'Migrate a manifest installation'))
+      await runSteps(
+        readCommands('docs/from-metallb.md', 'Migrate a manifest installation').map((one) =>
+          one.replace('--kustomization', '$& --image registry.example/clarion'),
+        ),
+      )
       const images = await shell('kubectl get -A deployments,daemonsets -o jsonpath={..image}')
       assert.match(images, /^(registry\.example\/clarion:\S+ ?){2}$/)
       const again = await folder.run('clarion plan --snapshot')
@@ -120,7 +120,7 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
       const { source } = await metallbModule(console.log, version)
       await shell(`helm install lb ${join(source, 'charts', 'metallb')} -n networking --create-namespace`)
       await createPods()
-      await assertNoNewWarning()
+      await assertNoWarning()
       assert.equal((await folder.run('clarion plan --kustomization')).code, 2)
 
       const listObjects = () =>
@@ -134,7 +134,7 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
         /^(registry\.example\/clarion:\S+ ?){2}$/,
       )
       await runSteps([`FORMER_CHART=${join(source, 'charts', 'metallb')}`, ...copyCommands(printed, 'To go back:')])
-      assert.equal(await listObjects(), before)
+      assert.equal(omitSpared(await listObjects(), before), before)
     })
   }
 

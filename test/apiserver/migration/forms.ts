@@ -16,8 +16,6 @@ export interface Form {
   readonly edits: readonly (readonly [text: RegExp, edit: (desk: Desk, text: string) => Promise<unknown>])[]
   /** The differences that break clients. */
   readonly breaks: readonly string[]
-  /** Without the fixes, the way there would delete the pool. */
-  readonly losesPool?: boolean
   /** A plain upgrade to Clarion's chart would delete the pool, so the chart refuses it. */
   readonly isGuarded?: boolean
 }
@@ -111,7 +109,6 @@ export const FORMS: Readonly<Record<string, Form>> = {
     },
     edits: [],
     breaks: ['ObjectsDeleted', 'ValueMissing'],
-    losesPool: true,
     isGuarded: true,
   },
   'a chart': {
@@ -170,7 +167,6 @@ export const FORMS: Readonly<Record<string, Form>> = {
       [/^Revert/, (desk) => syncFlux(desk, [...MANIFEST, ...CONFIGURATION])],
     ],
     breaks: ['ObjectsDeleted', 'OtherNamespace', 'OtherPlacement'],
-    losesPool: true,
   },
   'a chart with the pool that Argo CD prunes': {
     async install(desk) {
@@ -182,6 +178,5 @@ export const FORMS: Readonly<Record<string, Form>> = {
       [/^Revert/, (desk) => syncArgo(desk, [...CRDS, ...RENDERED, ...CONFIGURATION])],
     ],
     breaks: ['ObjectsDeleted'],
-    losesPool: true,
   },
 }

@@ -10,6 +10,7 @@ import { at, mergePatch, textAt } from '../../../packages/kinds/src/plain.ts'
 import { openPageFolder, type PageFolder } from '../../handbook/folder.ts'
 import { writeChart } from '../kubernetes/helm.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
+import { omitSpared } from '../metallb/printed-steps.ts'
 import { type ApiServerLane, eventually, MERGE, objectOf, openLane, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import { openApiPrograms, type RunningProgram } from '../support/programs.ts'
 import { listOf } from '../support/stage.ts'
@@ -116,10 +117,7 @@ describe('the steps of clarion plan', { skip: whyNoKubectl() ?? false, timeout: 
       const breaks = migration.differences.flatMap(({ why, severity }) => (severity === 'Warning' ? [] : why))
       assert.deepEqual([[...new Set(breaks)], code], [form.breaks, Math.sign(form.breaks.length)])
       assert.doesNotMatch(unchecked.join(), /deletes or adds|Helm's record/)
-      assert.deepEqual(
-        changes.map(({ no }) => no?.why),
-        form.losesPool ? ['ObjectsDeleted'] : [],
-      )
+      assert.deepEqual(changes, [])
       if (form.isGuarded) {
         const refusal = await folder.run(
           `helm upgrade ${RELEASE} ${CHART} -n ${NAMESPACE} --reset-values --set crds.enabled=false,crds.clarion=true`,
@@ -138,7 +136,7 @@ describe('the steps of clarion plan', { skip: whyNoKubectl() ?? false, timeout: 
       assert.doesNotMatch(JSON.stringify(await readTemplates()), /v0\.15\.2/)
 
       await follow(migration.stepsBack, form, invariants)
-      assert.deepEqual([await readTemplates(), await listNames(), await isMarked()], [templates, names, false])
+      assert.deepEqual([await readTemplates(), omitSpared(await listNames(), names), await isMarked()], [templates, names, false])
     })
 
   test('are not the only guard: the chart keeps the namespace of the former one, and lets Clarion’s own pools go', async () => {

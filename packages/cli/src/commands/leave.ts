@@ -65,7 +65,7 @@ async function mustBeUnled(
   await sleep(lease.seconds * 1_000)
   const answer = await requestLease({ do: 'read' }, LEASE_WITHIN)
   const now: LeaseView | 'absent' | undefined = 'lease' in answer ? answer.lease : undefined
-  if (now === 'absent' || (now !== undefined && now.version === lease.version)) return
+  if (now === 'absent' || now?.holder === '' || now?.version === lease.version) return
   const who = lease.holder.split('_')[0]
   throw new CommandRefused(`The controller ${who} leads, and would write everything again. Scale it to 0 first, or add --force.`)
 }

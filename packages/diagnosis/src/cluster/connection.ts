@@ -179,7 +179,7 @@ export function refuseCluster(error: unknown): never {
 export function whyUnread({ unread: kind, why, message }: Unread, installation?: Installation): string {
   switch (why) {
     case 'Forbidden':
-      return `${mayNotList(kind, message)}: the role clarion-view in kustomize/base/rbac-view.yaml allows it (${message}).`
+      return `${mayNotList(kind, message)}: the role clarion-view (docs/command-line.md#rights) allows it (${message}).`
     case 'Unauthorized':
       return `The API server does not know you: ${message}.`
     case 'Missing':

@@ -5,6 +5,7 @@ import { type Route, writeRoute } from '../route.ts'
 import type { Details } from '../view.ts'
 import { Pool } from './address-map.tsx'
 import { useFetched } from './hooks.ts'
+import { Message } from './manual.tsx'
 import { changeRoute, presentRoute } from './navigation.ts'
 import { Pager } from './pager.tsx'
 import { Command, Needs, Rows, ShareButton } from './parts.tsx'
@@ -37,7 +38,9 @@ function Contents({ route, revision }: { route: Route; revision: number }): VNod
       <h2>{reveal(title)}</h2>
       {needs.length > 0 && <Needs needs={needs} />}
       {notes.map((note) => (
-        <p key={note}>{reveal(note)}</p>
+        <p key={note}>
+          <Message text={note} />
+        </p>
       ))}
       {pools.length > 0 && (
         <ul class="rows">

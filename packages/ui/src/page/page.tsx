@@ -5,6 +5,7 @@ import type { Table, Verdict, View } from '../view.ts'
 import { Pools } from './address-map.tsx'
 import { DetailsOfLocation } from './details.tsx'
 import { useThrottled } from './hooks.ts'
+import { ManualLink } from './manual.tsx'
 import { linkTo } from './navigation.ts'
 import { Nodes } from './nodes.tsx'
 import { Needs, Rows } from './parts.tsx'
@@ -31,6 +32,7 @@ export function Page({ view }: { view: View }): VNode {
         <span class="soft">{reveal(cluster)}</span>
         <Search revision={revision} />
         <span class={isOld ? 'pace bad' : 'pace soft'}>{pace}</span>
+        <ManualLink text="Manual" />
       </header>
       <main>
         <Headline {...verdict} />

@@ -5,6 +5,7 @@ import { countOf, formatAge, formatCount, reveal } from '../format.ts'
 import { writeRoute } from '../route.ts'
 import type { Cell, Need, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
+import { Message } from './manual.tsx'
 import { linkTo, linkToServices, presentRoute } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
@@ -96,7 +97,7 @@ export function Needs({ needs }: { needs: readonly Need[] }): VNode {
             <dd>{reveal(why)}</dd>
             <dt>Fix</dt>
             <dd>
-              {reveal(helps)}
+              <Message text={helps} />
               {command !== undefined && <Command command={command} />}
             </dd>
           </dl>

@@ -7,7 +7,8 @@ unknown keys, such as those of FRR.
 
 ## Pools in the values
 
-The chart can be a second release that holds only your configuration. Install it in the same namespace, once the first release is ready:
+The chart can be a second release that holds only your configuration. Whoever upgrades it must be allowed to read CRDs, reservations and quotas.
+Install it in the same namespace, once the first release is ready:
 
 ```yaml
 controller: {enabled: false, serviceAccount: {create: false}}

@@ -305,7 +305,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
       from: 'unknown',
       notes: [expect.stringContaining('Node may not be listed')],
     })
-    expect(explanation.notes).toEqual([expect.stringMatching(/^You may not list Node objects: .*rbac-view\.yaml/)])
+    expect(explanation.notes).toEqual([expect.stringMatching(/^You may not list Node objects: .*clarion-view/)])
   })
 
   test('in the controller’s pod: the statuses show the announcing node, and a note names the account that may read no more', async () => {
@@ -319,7 +319,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
   the nodes that may announce it cannot be computed: EndpointSlice may not be listed
 `)
     expect(explanation.notes).toEqual([
-      `The account metallb-system:controller may not list EndpointSlice objects; run clarion with your own kubeconfig, or bind a role to it: the role clarion-view in kustomize/base/rbac-view.yaml allows it (${message}).`,
+      `The account metallb-system:controller may not list EndpointSlice objects; run clarion with your own kubeconfig, or bind a role to it: the role clarion-view (docs/command-line.md#rights) allows it (${message}).`,
     ])
   })
 

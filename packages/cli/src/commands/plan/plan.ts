@@ -28,7 +28,7 @@ import { checkDroppedFields } from './migration/dropped-fields.ts'
 import { buildKustomization, buildSnapshot, toYaml } from './migration/installed/files.ts'
 import { checkLeftovers } from './migration/leftovers.ts'
 import { compareForFiles, findMigration, warnOfPreferredNodes } from './migration/migration.ts'
-import { countLoss, removeLost } from './migration/source/predict-loss.ts'
+import { findReleaseFiles } from './migration/release-files.ts'
 import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
@@ -74,7 +74,7 @@ export function isFailure({ faults, bgpFaults, warnings, changes, migration }: P
 export async function printMigrationFile(options: PlanOptions): Promise<Answer> {
   const connection = await connectCluster(options, KINDS_TO_READ)
   const comparison = await compareForFiles(connection).finally(connection.close)
-  const value = options.snapshot ? buildSnapshot(comparison) : buildKustomization(comparison, options.image)
+  const value = options.snapshot ? buildSnapshot(comparison) : buildKustomization(comparison, findReleaseFiles(), options.image)
   return { value, text: () => toYaml(value), code: 0 }
 }
 
@@ -122,22 +122,19 @@ function planEdit(manifests: Manifests, connection: ClusterConnection, options: 
 
 async function planMove(connection: ClusterConnection, options: PlanOptions): Promise<PlanReport> {
   const after = takenOver(connection.facts)
-  const compare = (config: ClusterFacts['config']) =>
-    compareClusters(connection.facts, { ...after, config }, comparisonOf(options, connection))
-  const safe = compare(after.config)
+  const report = compareClusters(connection.facts, after, comparisonOf(options, connection))
   const { client, namespace } = connection
   const programs = connection.installation?.programs ?? []
   const ofMetalLB = programs.filter(({ isClarion }) => !isClarion)
   const speaker = ofMetalLB.find(({ role }) => role === 'speaker')
   const isClarionAlone = programs.length > 0 && ofMetalLB.length === 0
   const [found, ...others] = await Promise.all([
-    findMigration(connection, { ...options, hasBgpPeers: Boolean(after.config.bgp?.peers.length) }),
+    findMigration(connection, { ...options, files: findReleaseFiles(), hasBgpPeers: Boolean(after.config.bgp?.peers.length) }),
     { warnings: speaker ? warnOfPreferredNodes(after.config) : [], unchecked: [] },
     client && speaker && checkBgpMode(speaker, after.config.bgp, client),
     client && !isClarionAlone ? checkDroppedFields(client, namespace) : undefined,
     client && checkLeftovers(client, options.lbClass),
   ])
-  const report = found?.lost.length ? countLoss(safe, compare(removeLost(after.config, found.lost))) : safe
   const caveats = [found, ...others].filter((one) => one !== undefined)
   const warnings = [...report.warnings, ...caveats.flatMap((one) => one.warnings)]
   const unchecked = caveats.flatMap((one) => one.unchecked)

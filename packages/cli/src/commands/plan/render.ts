@@ -30,15 +30,20 @@ function renderDifferences(differences: readonly ReportedDifference[], paint: Pa
 
 function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBack, whyNoSteps }: Migration): string {
   if (whyNoSteps !== null) return `There are no steps, because ${whyNoSteps}.\n`
-  const isHarmful =
-    faults.length + bgpFaults.length > 0 || changes.some(({ problem, no }) => problem !== null && no?.why !== 'ObjectsDeleted')
+  const isHarmful = faults.length + bgpFaults.length > 0 || changes.some(({ problem }) => problem !== null)
   const caution = isHarmful ? 'First fix the configuration and the Services above. The steps do not.\n\n' : ''
   const shell = process.platform === 'win32' ? 'These commands need a POSIX shell: run this plan and its steps in WSL.\n\n' : ''
   return `${caution}${shell}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`
 }
 
+/** The commands of a step are pasted together, so they stop at the first failure. */
 const renderSteps = (steps: readonly Step[]): string =>
-  steps.flatMap(({ text, commands }, i) => [`${i + 1}. ${text}\n`, ...commands.map((command) => `     ${command}\n`)]).join('')
+  steps
+    .flatMap(({ text, commands }, i) => [
+      `${i + 1}. ${text}\n`,
+      commands.length === 0 ? '' : `     ${commands.join(' &&\n     ')}\n`,
+    ])
+    .join('')
 
 function renderEffects(report: PlanReport, paint: Paint): string {
   const { folder, faults, judged, bgpFaults, warnings, changes, unchanged, hold } = report

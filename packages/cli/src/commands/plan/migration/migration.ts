@@ -61,7 +61,7 @@ async function findMetalLB({ client, installation, facts }: ClusterConnection): 
 export async function findMigration(
   connection: ClusterConnection,
   options: StepOptions,
-): Promise<(Caveats & Pick<SourceChange, 'lost'> & { readonly migration: Migration }) | undefined> {
+): Promise<(Caveats & { readonly migration: Migration }) | undefined> {
   const found = await findMetalLB(connection)
   if (found === undefined) return undefined
   const { comparison, image, version, unread } = found
@@ -71,7 +71,6 @@ export async function findMigration(
   const steps = whyNoSteps === null ? listSteps(comparison, options) : { steps: [], stepsBack: [] }
   return {
     migration: { version, manager, manual: chooseSection(version, manager, image), differences, ...steps, whyNoSteps },
-    lost: comparison.lost,
     warnings: [
       ...(version !== null && isNewerThanTested(version) ? [warnOfVersion(version)] : []),
       ...differences.map(({ message }) => message),
@@ -91,7 +90,11 @@ function listUnchecked({ source, helm, unread }: Inventory): readonly string[] {
   const lacksRecord = source?.tool.name === 'Helm' && helm === undefined
   return [
     ...[...unread].map(([kind, why]) => `which ${kind} objects the migration deletes or adds: ${why}`),
-    ...(lacksRecord ? ["the release's values and dependencies: Helm's record of it is unreadable, or names no templates"] : []),
+    ...(lacksRecord
+      ? [
+          "the release's values and dependencies: Helm's record of it is unreadable, names no templates, or its last upgrade has not succeeded (see helm history)",
+        ]
+      : []),
   ]
 }
 

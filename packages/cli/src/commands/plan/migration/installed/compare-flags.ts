@@ -67,9 +67,8 @@ const NEEDED_BY_CLIENTS = ['lb-class', 'ignore-exclude-lb', 'ml-bindport']
 const SET_BY_BASE = ['deployment', 'ml-secret-name', 'ml-secret-key-path', 'webhook-secret', 'cert-service-name']
 const OF_WEBHOOK = ['webhook-mode', 'disable-cert-rotation', 'cert-dir']
 /** MetalLB's own manifest has this flag up to 0.15, for metrics by HTTP. */
-export const OLD_METRICS_PORT = 'port=7472'
-/** MetalLB's charts before 0.16 set these by default. If the user has chosen them, they are in the values and stay. */
-const OF_OLD_CHARTS = [OLD_METRICS_PORT, 'tls-min-version=VersionTLS12']
+const OLD_METRICS_PORT = 'port=7472'
+const OLD_TLS_VERSION = 'tls-min-version=VersionTLS12'
 
 /** The Helm value that sets a flag, with its type. */
 const CHART_VALUES: ReadonlyMap<string, readonly [path: string, parse: (text: string) => unknown]> = new Map(
@@ -114,7 +113,7 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
     const workloads = base.workloads.filter(({ role }) => uses.some(({ program }) => program.role === role))
     const subject = `flag --${flag} of MetalLB's ${workloads.map(({ role }) => role).join(' and ')}`
     const isChart = releaseOf(use.program) !== undefined
-    if (isChart && OF_OLD_CHARTS.includes(flag)) return []
+    if (isOldDefault(flag, use.program)) return []
     const refusal = whyRefused(use)
     if (refusal !== undefined) {
       const remedy = isChart
@@ -132,6 +131,14 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
     return [{ ...dropped, severity, remedy: KEPT, patches: carryFlag(use, workloads, base) }]
   })
 }
+
+/** MetalLB sets these flags itself before 0.16. If the user of a chart has chosen them, they are in the values and stay. */
+function isOldDefault(flag: string, program: FlagUser): boolean {
+  if (flag !== OLD_TLS_VERSION) return flag === OLD_METRICS_PORT
+  return releaseOf(program) !== undefined || (hasOldMetrics(program) && !program.flags.has('tls-cipher-suites'))
+}
+
+export const hasOldMetrics = ({ flags }: FlagUser): boolean => `port=${flags.get('port')}` === OLD_METRICS_PORT
 
 function nameValue({ name }: FlagUse, workloads: readonly Workload[]): string {
   const path = CHART_VALUES.get(name)?.[0] ?? CHART_HINTS.get(name) ?? 'ROLE.extraArgs'
@@ -166,11 +173,11 @@ function whyRefused({ name, value, program: { role, flags } }: FlagUse): string 
   return undefined
 }
 
-function whyLeftOut({ name, value, program }: FlagUse, hasWebhook: boolean): string | undefined {
+function whyLeftOut({ name, program }: FlagUse, hasWebhook: boolean): string | undefined {
   const isServedElsewhere = hasWebhook && program.flags.get('webhook-mode') === 'disabled'
   if (isServedElsewhere && OF_WEBHOOK.includes(name)) return "none is needed, because Clarion's controller takes over the webhook"
   if (SET_BY_BASE.includes(name)) return 'none is needed, because the kustomization has its own value'
-  return `${name}=${value}` === OLD_METRICS_PORT ? 'let Prometheus scrape port 9120 by HTTPS' : undefined
+  return undefined
 }
 
 /** The last of two equal flags wins, so a flag of the base need not be removed. */

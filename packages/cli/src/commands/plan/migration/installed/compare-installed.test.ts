@@ -1,8 +1,12 @@
 import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
 import { mergePatch, type PlainObject } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { parse } from 'yaml'
 import { readVersion } from '../migration.ts'
+import { findReleaseFiles } from '../release-files.ts'
 import { compareSets, type SourceChange } from '../source/compare-sets.ts'
 import { listSteps } from '../steps/steps.ts'
 import { type Comparison, compareInstalled } from './compare-installed.ts'
@@ -10,6 +14,7 @@ import { buildKustomization, buildSnapshot, parseImage, toYaml } from './files.t
 import { ROLES, type Role, viewBase, viewInstalled } from './installed.ts'
 import { LAST_APPLIED } from './objects.ts'
 
+const files = findReleaseFiles()
 const base = viewBase()
 const { namespace } = base
 const GOSSIPS = { name: 'METALLB_ML_BIND_ADDR', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } }
@@ -57,9 +62,9 @@ function compare(...objects: readonly PlainObject[]): SourceChange {
 /** An exclamation mark stands for a difference that breaks clients. */
 const summarize = ({ differences }: Comparison) =>
   differences.map(({ why, severity }) => why + (severity === 'Warning' ? '' : '!')).join(' ')
-const kustomize = (comparison: Comparison) => toYaml(buildKustomization(comparison, undefined))
+const kustomize = (comparison: Comparison) => toYaml(buildKustomization(comparison, files))
 const commandsOf = (comparison: SourceChange) =>
-  listSteps(comparison, { hasBgpPeers: false }).steps.flatMap(({ commands }) => commands)
+  listSteps(comparison, { files, hasBgpPeers: false }).steps.flatMap(({ commands }) => commands)
 
 const withVariable = (variable: PlainObject) => speaker({ main: { env: [GOSSIPS, variable] } })
 const withKeyFrom = (name: string, key: string) =>
@@ -89,6 +94,7 @@ const WITHOUT_WEBHOOK = controller({ main: { args: ['--webhook-mode=disabled'] }
 test.each<[string, ...PlainObject[]]>([
   ['plain workloads', speaker(), controller(), USUAL_HOOKS, bound('speaker')],
   ['the usual gossip key in a variable', withKeyFrom('memberlist', 'secretkey')],
+  ['the flags of the manifest 0.15', controller({ main: { args: ['--port=7472', '--tls-min-version=VersionTLS12'] } })],
   ['a variable for FRR', withVariable({ name: 'METALLB_BGP_TYPE', value: 'frr' })],
   [
     'FRR that kubectl has applied',
@@ -124,6 +130,13 @@ test.each<[string, string, ...PlainObject[]]>([
   ['OtherPlacement!', 'tolerations","value":[]', speaker({ pod: { tolerations: [] } })],
   ['OtherPlacement!', 'affinity","value":{"nodeAffinity"', speaker({ pod: { affinity: { nodeAffinity: {} } } })],
   ['OtherPlacement', '{"a":"b"}', controller({ pod: { nodeSelector: { a: 'b' } } })],
+  [
+    'OtherPlacement',
+    'podAntiAffinity',
+    speaker({ pod: { affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } } } }),
+  ],
+  ['FlagDropped', 'VersionTLS12', controller({ main: { args: ['--tls-min-version=VersionTLS12'] } })],
+  ['OtherName!', '"resourceNames":["edge"]', controller({ metadata: { name: 'edge' } })],
   ['OtherPodSetting', 'ofTomorrow","value":1', speaker({ pod: { ofTomorrow: 1 } })],
   ['OtherName!', 'name","value":"edge"', speaker({ metadata: { name: 'edge' } })],
   ['OtherSelector!', '/spec/selector","value":{"app":"lb"', controller({ labels: { app: 'lb', component: 'controller' } })],
@@ -192,7 +205,6 @@ test.each<[string, ...PlainObject[]]>([
   ['OtherSecurityContext', speaker({ main: { securityContext: { privileged: true } } })],
   ['OtherGossipKey!', withVariable({ name: 'METALLB_ML_SECRET_KEY', value: 'hidden' })],
   ['FlagRefused', speaker({ main: { args: ['--enable-pprof'] } })],
-  ['FlagDropped', speaker({ main: { args: ['--port=7472'] } })],
   ['FlagDropped', speaker({ labels: OF_CHART, main: { args: ['--lb-class=lan'] } })],
   ['WebhookClosed', controller(), opening({ port: 9120 }), opening({ port: 9444 }), opening({ protocol: 'UDP' })],
   ['FlagDropped WebhookClosed', WITHOUT_WEBHOOK, USUAL_HOOKS, policy({ ingress: [{ from: [{ podSelector: {} }] }] })],
@@ -285,7 +297,7 @@ describe('the owner', () => {
 
 describe('the steps', () => {
   const commandsBack = (comparison: SourceChange) =>
-    listSteps(comparison, { hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
+    listSteps(comparison, { files, hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
   const ROLLOUT = ['Deployment/controller', 'DaemonSet/speaker'].map((one) => `kubectl -n metallb-system rollout status ${one}`)
 
   test('save MetalLB before they replace it, and overwrite no file', () =>
@@ -294,6 +306,7 @@ describe('the steps', () => {
       '(umask 077; set -o noclobber; clarion plan --snapshot -n metallb-system > metallb-snapshot.yaml)',
       'kubectl apply set-last-applied --create-annotation -f metallb-snapshot.yaml',
       'kubectl apply -k .',
+      ...ROLLOUT.map(() => expect.stringContaining('does not run Clarion')),
       ...ROLLOUT,
     ]))
 
@@ -308,7 +321,7 @@ describe('the steps', () => {
 
   test('delete on the way back what the snapshot does not overwrite', () =>
     expect(commandsBack(compare(controller(), policy({}))).filter((one) => one.includes('delete'))).toEqual([
-      'kubectl delete ValidatingWebhookConfiguration/metallb-webhook-configuration',
+      'kubectl delete --ignore-not-found ValidatingWebhookConfiguration/metallb-webhook-configuration',
       expect.stringContaining('--ignore-not-found'),
       'kubectl -n metallb-system delete NetworkPolicy/clarion-webhook',
     ]))
@@ -321,6 +334,7 @@ describe('the steps', () => {
 
 test('every command goes to the cluster that the plan has read', () => {
   const { steps, stepsBack } = listSteps(compare(controller(), policy({})), {
+    files,
     hasBgpPeers: false,
     kubeconfig: 'my file',
     context: 'edge',
@@ -336,6 +350,28 @@ test('the snapshot leaves out what others write', () => {
   expect(parse(text).items.slice(1)).toEqual([speaker({ metadata: { labels: { app: 'metallb' } } })])
 })
 
+test.each<[readonly string[], boolean, string, RegExp]>([
+  [[], false, './clarion.yaml', /Put clarion.yaml from the release/],
+  [[], true, './clarion.yaml', /curl -fsSLO https:..files.example.clarion.yaml.*image published.example/],
+  [['clarion.yaml', 'kustomize/base/speaker.yaml'], true, './clarion.yaml', /^(?!.*curl).*image file.example.lb:1/],
+  [['manifests/clarion.yaml'], false, './manifests/clarion.yaml', /image file.example/],
+  [['kustomize/base/speaker.yaml', 'kustomize/base/name-references.yaml'], true, 'kustomize/base', /image published.example/],
+])('in a folder with %j, published: %s', (paths, isPublished, resource, words) => {
+  const folder = mkdtempSync(join(tmpdir(), 'clarion-files-'))
+  for (const path of paths.map((one) => join(folder, one))) {
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, '  image: file.example/lb:1\n')
+  }
+  const publication = { files: 'https://files.example', image: 'published.example/lb', manual: undefined }
+  const files = findReleaseFiles(folder, isPublished ? publication : undefined)
+  rmSync(folder, { recursive: true })
+  expect(JSON.stringify(listSteps(compare(speaker()), { files, hasBgpPeers: false }))).toMatch(words)
+  expect(buildKustomization(compare(), files, 'mirror')).toMatchObject({
+    resources: [resource],
+    images: [{ newName: 'mirror', ...(paths.length > 0 && { name: 'file.example/lb' }) }],
+  })
+})
+
 test('the image can have a port, a tag or a digest', () => {
   const digest = `sha256:${'0'.repeat(64)}`
   for (const [suffix, more] of [
@@ -343,7 +379,7 @@ test('the image can have a port, a tag or a digest', () => {
     [':1.0', { newTag: '1.0' }],
     [`@${digest}`, { digest }],
   ] as const)
-    expect(parse(toYaml(buildKustomization(compare(), parseImage(`host:5000/lb${suffix}`)))).images).toEqual([
+    expect(parse(toYaml(buildKustomization(compare(), files, parseImage(`host:5000/lb${suffix}`)))).images).toEqual([
       { name: 'localhost/clarion', newName: 'host:5000/lb', ...more },
     ])
   for (const text of ['', 'a b', 'https://host/lb']) expect(() => parseImage(text)).toThrow('must name an image')

@@ -25,7 +25,7 @@ import {
   compareSecurity,
 } from './compare-pods.ts'
 import { compareBindings, compareFailurePolicy, comparePolicies, compareWebhooks, hooksOfMetalLB } from './compare-references.ts'
-import { type Difference, show } from './difference.ts'
+import { type Difference, patch, setKeys, show } from './difference.ts'
 import { findLeading, findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
 import { nameOf } from './objects.ts'
 import { compareOwner, findOwner, isChosenTool, type Owner } from './owner.ts'
@@ -112,12 +112,18 @@ function compareManifest(
 
 function compareNamespace(live: Installed, base: Installed): readonly Difference[] {
   if (live.namespace === base.namespace) return []
+  // kustomize does not know that this policy names the namespace.
+  const policies = base.objects.filter((one) => nameOf(one) === 'ValidatingAdmissionPolicy/clarion-secrets')
+  const selector = setKeys('/spec/matchConstraints/namespaceSelector/matchLabels', [
+    ['kubernetes.io/metadata.name', live.namespace],
+  ])
   return [
     {
       why: 'OtherNamespace',
       severity: 'BreaksClients',
       message: `MetalLB runs in ${live.namespace}, and Clarion's manifest names ${base.namespace}: it would take over MetalLB's ClusterRoleBindings, replace none of its pods, and find no pool`,
       remedy: 'the kustomization keeps your namespace',
+      patches: policies.map((one) => patch(one, ...selector)),
     },
   ]
 }

@@ -1,8 +1,8 @@
 /** Compares what Kubernetes reads of a workload: its name, where its pods run, and what they may use. */
 import { isDeepStrictEqual } from 'node:util'
 import { parseQuantity } from '@clarion/kinds'
-import { type Difference, KEPT, MAIN, POD, patch, set, setKeys, show } from './difference.ts'
-import type { Installed, Pair } from './installed.ts'
+import { type Difference, KEPT, MAIN, type Patch, POD, patch, set, setKeys, setVariable, show } from './difference.ts'
+import type { Installed, Pair, Workload } from './installed.ts'
 import { nameOf, omit, type PodSpec } from './objects.ts'
 
 const MIB = 2 ** 20
@@ -35,9 +35,19 @@ export function compareIdentity({ theirs, ours }: Pair, base: Installed): readon
       severity: 'BreaksClients',
       message: `${nameOf(theirs.object)} would keep running beside Clarion's ${nameOf(ours.object)}`,
       remedy: 'the kustomization keeps your name',
-      patches: [patch(ours.object, set('/metadata/name', metadata.name))],
+      patches: [patch(ours.object, set('/metadata/name', metadata.name)), ...followName(ours, metadata.name, base)],
     })
   return differences
+}
+
+/** The controller reads its own Deployment, to make it the owner of the gossip Secret. */
+function followName(ours: Workload, name: string, { objects }: Installed): readonly Patch[] {
+  if (ours.role !== 'controller') return []
+  const rule = { apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['get'] }
+  return [
+    patch(ours.object, ...setVariable(ours, { name: 'METALLB_DEPLOYMENT', value: name })),
+    ...objects.filter((one) => nameOf(one) === 'Role/controller').map((role) => patch(role, set('/rules/-', rule))),
+  ]
 }
 
 /** Other functions compare these fields, or Clarion's programs need their own values. */
@@ -54,6 +64,10 @@ const NOT_CARRIED = [
 const SERVER_DEFAULTS = { dnsPolicy: 'ClusterFirst', restartPolicy: 'Always', schedulerName: 'default-scheduler' }
 const PLACEMENT = ['nodeSelector', 'affinity', 'tolerations', 'nodeName']
 
+/** A mere preference about other pods keeps no pod of a DaemonSet from its node. */
+export const choosesNodes = (field: string, value: unknown): boolean =>
+  field === 'affinity' ? /"(nodeAffinity|requiredDuring\w+)":/.test(JSON.stringify(value)) : PLACEMENT.includes(field)
+
 /** Every other field of the pod is carried over, also one that a later Kubernetes adds. */
 export function comparePodFields({ theirs, ours }: Pair): readonly Difference[] {
   const [before, after] = [normalizePod(theirs.pod), normalizePod(ours.pod)]
@@ -61,7 +75,7 @@ export function comparePodFields({ theirs, ours }: Pair): readonly Difference[] 
     .filter(([field]) => !isDeepStrictEqual(before[field], after[field]))
     .map(([field, value]) => {
       const isPlacement = PLACEMENT.includes(field)
-      const movesSpeakers = isPlacement && ours.role === 'speaker'
+      const movesSpeakers = choosesNodes(field, value) && ours.role === 'speaker'
       const consequence = movesSpeakers ? ': speakers would run on other nodes, and announce the IPs from there' : ''
       return {
         why: isPlacement ? 'OtherPlacement' : 'OtherPodSetting',

@@ -2,6 +2,7 @@
 import { isPlainObject } from '@clarion/kinds'
 import { FlagRefused } from '@clarion/program'
 import { Document, visit } from 'yaml'
+import type { ReleaseFiles } from '../release-files.ts'
 import type { Comparison } from './compare-installed.ts'
 import { type Patch, patch, setVariable } from './difference.ts'
 import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
@@ -30,9 +31,13 @@ export function parseImage(text: string): string {
   return text
 }
 
-export const imageOf = ({ workloads }: Installed): string => workloads[0]?.main.image ?? ''
+const imageOf = ({ workloads }: Installed): string => workloads[0]?.main.image ?? ''
 
-export function buildKustomization({ live, base, differences }: Comparison, image: string | undefined): object {
+export function buildKustomization(
+  { live, base, differences }: Comparison,
+  { manifest, imageInManifest = imageOf(base), defaultImage }: ReleaseFiles,
+  image = defaultImage,
+): object {
   const speakers = base.workloads.filter(({ role }) => role === 'speaker')
   const stayOnCordon = speakers.map((ours) =>
     patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
@@ -46,8 +51,8 @@ export function buildKustomization({ live, base, differences }: Comparison, imag
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
     kind: 'Kustomization',
     namespace: live.namespace,
-    resources: ['kustomize/base'],
-    images: image && [{ name: IMAGE.exec(imageOf(base))?.[1], newName, newTag, digest }],
+    resources: [manifest.path],
+    images: image && [{ name: IMAGE.exec(imageInManifest)?.[1], newName, newTag, digest }],
     patches: [...byTarget.values().map(joinPatches), ...omitted.map(omitObject)],
   }
 }

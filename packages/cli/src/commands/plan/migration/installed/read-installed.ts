@@ -22,8 +22,8 @@ export interface Query {
 type Client = Pick<ApiClient, 'request'>
 type Found = { readonly objects: readonly unknown[] } | { readonly failure: string; readonly status: number | undefined }
 
-/** The base adds nothing but labels to these, so the way back does not need them. */
-const UNCHANGED_KINDS = ['Namespace', 'ServiceAccount', 'Secret']
+/** The base adds nothing but labels to these, so the snapshot does not need them. */
+export const UNCHANGED_KINDS = ['Namespace', 'ServiceAccount', 'Secret']
 
 export async function readInstalled(client: Client, namespace: string, base: Installed): Promise<Reading> {
   const { objects, unread } = await readQueries(client, listQueries(namespace, base))

@@ -6,12 +6,14 @@ import { compareInstalled } from '../installed/compare-installed.ts'
 import { buildKustomization, toYaml } from '../installed/files.ts'
 import { findLeading, ROLES, type Role, viewBase, viewInstalled } from '../installed/installed.ts'
 import { anyObject, nameOf } from '../installed/objects.ts'
+import { findReleaseFiles } from '../release-files.ts'
 import { listSteps } from '../steps/steps.ts'
 import { compareSets, type SourceChange } from './compare-sets.ts'
 import { viewHelmRelease } from './helm-release.ts'
 import { readInventory } from './read-inventory.ts'
 import { CRD, findSource } from './source.ts'
 
+const files = findReleaseFiles()
 const base = viewBase()
 const { namespace } = base
 const HELM = { annotations: { 'meta.helm.sh/release-name': 'lb', 'meta.helm.sh/release-namespace': namespace } }
@@ -75,7 +77,7 @@ function compare(marks: PlainObject, setting: Setting = {}): SourceChange {
 
 const deletionsOf = ({ differences }: SourceChange) => differences.filter(({ why }) => why === 'ObjectsDeleted')
 const commandsOf = (change: SourceChange) =>
-  listSteps(change, { hasBgpPeers: false, context: 'edge' })
+  listSteps(change, { files, hasBgpPeers: false, context: 'edge' })
     .steps.flatMap(({ commands }) => commands)
     .join('\n')
 
@@ -116,8 +118,50 @@ test('the way back deletes no object that exists today, or might', () => {
   expect(added.filter((one) => /clarion-view|^Secret/.test(one))).toEqual(['ClusterRole/clarion-view'])
 })
 
+test.each([[{}], [HELM], [FLUX], [ARGO]])(
+  'the way back leaves what a newer MetalLB may need, and ends with one leave: %j',
+  (marks) => {
+    const commands = listSteps(compare(marks), { files, hasBgpPeers: false }).stepsBack.flatMap((one) => one.commands)
+    expect(commands.at(-1)).toContain('addressclaims.clarion.dev')
+    expect(commands.at(-1)).not.toMatch(/metallb\.io|webhook-(cert|service)|excludel2/)
+    expect(commands.at(-2)).not.toContain('leave')
+  },
+)
+
+test.each([
+  [{ 9: 'failed', 10: 'deployed' }, 10],
+  [{ 9: 'deployed', 10: 'failed' }, undefined],
+  [{ 9: 'deployed', 10: 'pending-upgrade' }, undefined],
+])('of the revisions %j, the plan trusts %s', async (revisions, trusted) => {
+  const record = {
+    chart: { metadata: { name: 'former', version: '1' } },
+    manifest: rendered('former', 'DaemonSet', 'lb-metallb-speaker'),
+  }
+  const items = Object.entries(revisions).map(([version, status]) => ({
+    metadata: { labels: { version, status } },
+    ...pack({ ...record, version: Number(version) }),
+  }))
+  const request = async ({ path }: ApiRequest): Promise<ApiAnswer> => ({
+    ok: true,
+    body: path.includes('superseded') ? { items } : object('Any', 'any'),
+  })
+  expect((await readInventory({ request }, compare(HELM))).helm?.revision).toBe(trusted)
+})
+
+test.each([
+  ['metallb', 'crds', []],
+  ['metallb', 'metallb', undefined],
+  ['platform', 'metallb', undefined],
+])('a record without comments, of the chart %s that depends on %s', (name, needed, dependency) => {
+  const workload = anyObject.parse(object('DaemonSet', 'speaker', { labels: { 'helm.sh/chart': 'metallb-0.15.2_1' } }))
+  const chart = { metadata: { name, version: '0.15.2+1', dependencies: [{ name: needed }] } }
+  expect(viewHelmRelease(pack({ version: 1, chart, manifest: JSON.stringify(workload) }), workload)?.dependency).toEqual(
+    dependency,
+  )
+})
+
 test('a missing controller stays missing, and so do its webhooks', () => {
-  const kustomization = toYaml(buildKustomization(compare({}, { running: ['speaker'] }), undefined))
+  const kustomization = toYaml(buildKustomization(compare({}, { running: ['speaker'] }), files))
   expect(kustomization.match(/\$patch: delete/g)).toHaveLength(2)
   expect(compare(HELM, { running: ['speaker'] }).values).toHaveProperty(['controller.enabled'], false)
 })
@@ -163,8 +207,10 @@ describe('the values of a release', () => {
     ].join('')
     const record = { manifest, chart: { values: { metallb: { speaker: pod } } } }
     const change = compare(HELM, { pod, record, objects: [pool(HELM), object('Secret', 'key', HELM)] })
-    expect(change.lost.map(nameOf)).toEqual(['Secret/key'])
-    expect(JSON.stringify(listSteps(change, { hasBgpPeers: false }))).toContain('would lose its values, IPAddressPool/lan.')
+    expect(deletionsOf(change)[0]?.message).toContain('would delete Secret/key if')
+    expect(JSON.stringify(listSteps(change, { files, hasBgpPeers: false }))).toContain(
+      'would lose its values, IPAddressPool/lan.',
+    )
     expect(commandsOf(change)).toMatch(
       /--kube-context=edge .*yaml --set-json metallb\.speaker\.moveOnCordon=false "\$\{PARENT_CHART/,
     )

@@ -21,8 +21,8 @@ import { CRD, isInSource, isKept, type Source, writeKeep } from './source.ts'
 
 export interface SourceChange extends Comparison, Pick<Inventory, 'source' | 'helm'> {
   readonly values: HelmValues
-  /** The way there would delete these without the fixes. */
-  readonly lost: readonly AnyObject[]
+  /** These exist today, and the way there writes to them. */
+  readonly reused: readonly AnyObject[]
   /** The way there deletes these CRDs and Secrets, which only MetalLB needs. */
   readonly obsolete: readonly AnyObject[]
   /** The way there creates these. */
@@ -48,7 +48,7 @@ export function compareSets(compared: Comparison, inventory: Inventory, running:
     source,
     helm,
     values: listValues(comparison, inventory),
-    lost,
+    reused: objects.filter((one) => findNamesake(next, one)),
     obsolete,
     added: next.filter((one) => !unread.has(one.kind) && !findNamesake(objects, one)),
   }

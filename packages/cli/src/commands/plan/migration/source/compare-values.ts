@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { at, textAt } from '@clarion/kinds'
 import { findGossipVolume } from '../installed/compare-containers.ts'
 import type { Comparison } from '../installed/compare-installed.ts'
+import { choosesNodes } from '../installed/compare-pods.ts'
 import { type Difference, type HelmValues, showValues } from '../installed/difference.ts'
 import { findLeading, pairWorkloads, type Workload } from '../installed/installed.ts'
 import { nameOf, omit } from '../installed/objects.ts'
@@ -30,7 +31,7 @@ export function compareValues(comparison: Comparison, helm: HelmRelease): readon
     )
     return missing.map(([path, value]) => ({
       why: 'ValueMissing',
-      severity: path in names || /^speaker\.(nodeSelector|affinity|tolerations)$/.test(path) ? 'BreaksClients' : 'Warning',
+      severity: path in names || choosesNodes(path.replace(/^speaker\./, ''), value) ? 'BreaksClients' : 'Warning',
       message: `${nameOf(workload.object)} would lose ${path}, because the release's values do not set it`,
       remedy: `set the Helm value ${showValues({ [path]: value })}`,
       values: { [path]: value },

@@ -19,9 +19,14 @@ export interface HelmRelease {
 const MOST_BYTES = 64 * 2 ** 20
 
 const values = z.custom<PlainObject>(isPlainObject).nullish()
+const chartMetadata = z.object({
+  name: z.string(),
+  version: z.string(),
+  dependencies: z.array(z.object({ name: z.string() })).nullish(),
+})
 const record = z.object({
   version: z.int(),
-  chart: z.object({ metadata: z.object({ name: z.string(), version: z.string() }), values }),
+  chart: z.object({ metadata: chartMetadata, values }),
   config: values,
   manifest: z.string(),
 })
@@ -39,7 +44,8 @@ export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelea
 
 function viewRecord({ version, chart, config, manifest }: z.output<typeof record>, workload: AnyObject): HelmRelease | undefined {
   const rendered = manifest.split(/^---$/m).map(viewDocument)
-  const dependency = rendered.find(({ name }) => name === nameOf(workload))?.charts
+  const dependency =
+    rendered.find(({ name }) => name === nameOf(workload))?.charts ?? (isRenderedBy(chart.metadata, workload) ? [] : undefined)
   if (dependency === undefined) return undefined
   const ofParent = rendered.filter(({ charts }) => charts !== undefined && dependency.some((key, i) => charts[i] !== key))
   const defaults = dependency.length > 0 ? chart.values : undefined
@@ -50,6 +56,12 @@ function viewRecord({ version, chart, config, manifest }: z.output<typeof record
     values: at(mergePatch(defaults ?? {}, config ?? {}), ...dependency),
     ofParent: new Set(ofParent.map(({ name }) => name)),
   }
+}
+
+/** The workload's label names its chart. A parent chart often copies the name and the version of its dependency, though. */
+function isRenderedBy({ name, version, dependencies }: z.output<typeof chartMetadata>, { metadata }: AnyObject): boolean {
+  const label = `${name}-${version.replace('+', '_')}`
+  return metadata.labels['helm.sh/chart'] === label && !dependencies?.some((one) => one.name === name)
 }
 
 /** Helm writes `# Source: parent/charts/metallb/templates/speaker.yaml` above each object. A post-renderer can remove that. */

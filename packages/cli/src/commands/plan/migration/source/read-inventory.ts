@@ -58,13 +58,20 @@ async function mayPrune(client: Client, { tool, name, namespace }: Source): Prom
 
 /** By default Flux stores the record beside its HelmRelease. */
 async function readHelmRelease(client: Client, source: Source, workload: AnyObject): Promise<HelmRelease | undefined> {
-  const query = { labelSelector: `owner=helm,status=deployed,name=${source.name}` }
+  const query = { labelSelector: `owner=helm,status!=superseded,name=${source.name}` }
   const namespaces = [source.namespace, workload.metadata.labels['helm.toolkit.fluxcd.io/namespace']]
   for (const namespace of namespaces.filter((one) => one !== undefined)) {
     const path = withQuery(`/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`, query)
     const answer = await client.request({ method: 'GET', path })
     const secrets = answer.ok ? at(answer.body, 'items') : undefined
-    if (Array.isArray(secrets) && secrets.length === 1) return viewHelmRelease(secrets[0], workload)
+    if (Array.isArray(secrets) && secrets.length > 0) return viewHelmRelease(findRunningRevision(secrets), workload)
   }
   return undefined
+}
+
+/** An upgrade that has failed may have been rolled out all the same, so no record tells then which values run. */
+function findRunningRevision(secrets: readonly unknown[]): unknown {
+  const readLabel = (secret: unknown, key: string) => at(secret, 'metadata', 'labels', key)
+  const [newest] = secrets.toSorted((a, b) => Number(readLabel(b, 'version')) - Number(readLabel(a, 'version')))
+  return readLabel(newest, 'status') === 'deployed' ? newest : undefined
 }

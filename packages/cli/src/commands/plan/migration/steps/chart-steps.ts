@@ -4,13 +4,23 @@ import { someOf } from '../../render.ts'
 import type { Step } from '../../report.ts'
 import { type HelmValues, show, showValues } from '../installed/difference.ts'
 import { NEVER_UNINSTALL } from '../installed/owner.ts'
+import type { ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import type { HelmRelease } from '../source/helm-release.ts'
 import { CONFIGURATION_KINDS } from '../source/read-inventory.ts'
-import { type Commands, revertSource, type Steps, save, step, tellObsolete } from './commands.ts'
+import {
+  type Commands,
+  fetchIfMissing,
+  revertSource,
+  type StepOptions,
+  type Steps,
+  save,
+  step,
+  tellObsolete,
+} from './commands.ts'
 
 const VALUES = 'metallb-values.yaml'
-const CHART = `Clarion's chart metallb ${VERSION}`
+const CHART = `Clarion's chart metallb ${VERSION} (docs/gitops.md names its repository)`
 const CORDON = 'With moveOnCordon=false, IPs stay on a cordoned node as they do today.'
 const CAUTIONS = `Make sure that ${VALUES} is the file of this cluster. If Helm 4 reports a conflict, add --force-conflicts.`
 
@@ -20,9 +30,9 @@ type Upgrades = Readonly<Record<'there' | 'back', Step>>
 /** The cluster does not know where a chart came from. The shell refuses the command while the variable is unset. */
 const expand = (variable: string): string => `"\${${variable}:?}"`
 
-export function listChartSteps(change: SourceChange, commands: Commands): Steps {
+export function listChartSteps(change: SourceChange, commands: Commands, { files }: StepOptions): Steps {
   const { owner, source, helm } = change
-  if (owner?.manager === 'Helm' && source && helm) return listHelmSteps(change, source.name, helm, commands)
+  if (owner?.manager === 'Helm' && source && helm) return listHelmSteps(change, source.name, helm, commands, files)
   const place =
     owner?.manager === 'Helm' || owner?.name === undefined ? 'Where you render or install the chart' : `In ${owner.name}`
   const text = [
@@ -37,7 +47,7 @@ export function listChartSteps(change: SourceChange, commands: Commands): Steps 
 const nestValues = ({ values, helm }: SourceChange): HelmValues =>
   Object.fromEntries(Object.entries(values).map(([path, value]) => [[...(helm?.dependency ?? []), path].join('.'), value]))
 
-function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, commands: Commands): Steps {
+function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, commands: Commands, files: ReleaseFiles): Steps {
   const upgrade: Upgrade = (...args) => commands.helm('upgrade', name, '--reset-values', '--values', VALUES, ...args)
   // A failed upgrade adds a revision with other values, and its repetition must still pass the comparison.
   const getValues = commands.helm('get', 'values', name, `--revision=${helm.revision}`, '-o', 'yaml')
@@ -46,23 +56,31 @@ function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, co
     '--set-json',
     `${path}=${JSON.stringify(value)}`,
   ])
-  const { there, back } = (helm.dependency.length === 0 ? upgradeRelease : upgradeParentChart)(helm, upgrade, settings)
+  const hasParent = helm.dependency.length > 0
+  const { there, back } = hasParent
+    ? upgradeParentChart(helm, upgrade, settings)
+    : upgradeRelease(helm, upgrade, [...settings, files.chart.path])
   const notes = `Keep the values of --set-json for later upgrades. ${CORDON}${tellObsolete(change)}`
   const saveValues = step(
     "Save the release's values. If an older file is in the way, rename it, because the upgrade does not start with other values. Keep the file out of Git, because it can contain passwords.",
     save(getValues, VALUES),
   )
   return {
-    steps: [saveValues, ...commands.clearWay, step(`${there.text} ${notes}`, ...there.commands.map(ifSaved))],
-    stepsBack: [keepConfiguration(change, commands), back, commands.awaitRollout, commands.leave],
+    steps: [
+      ...(hasParent ? [] : fetchIfMissing(files.chart, files)),
+      saveValues,
+      ...commands.clearWay,
+      step(`${there.text} ${notes}`, ...there.commands.map(ifSaved)),
+    ],
+    stepsBack: [keepConfiguration(change, commands), back, commands.awaitRollout],
   }
 }
 
-function upgradeRelease({ chart }: HelmRelease, upgrade: Upgrade, settings: readonly string[]): Upgrades {
+function upgradeRelease({ chart }: HelmRelease, upgrade: Upgrade, args: readonly string[]): Upgrades {
   return {
     there: step(
-      "In Clarion's checkout, upgrade to the chart that npm run release has built. Never uninstall first, because that can delete all pools.",
-      upgrade(...settings, `release/charts/metallb-${VERSION}.tgz`),
+      "Upgrade to Clarion's chart, which names the release's image. Never uninstall first, because that can delete all pools.",
+      upgrade(...args),
     ),
     back: step(
       `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${CAUTIONS}`,

@@ -1,14 +1,20 @@
 /** The parts from which the steps are made. Each word from the cluster is quoted for the shell. */
+
+import { basename } from 'node:path'
 import { leaseName } from '@clarion/core'
+import { VERSION } from '@clarion/program'
 import type { CommonOptions } from '../../../../options.ts'
 import type { Migration, Step } from '../../report.ts'
 import { type KubectlCall, toCommand } from '../installed/difference.ts'
 import { pairWorkloads } from '../installed/installed.ts'
-import { nameForKubectl, nameOf } from '../installed/objects.ts'
+import { type AnyObject, nameForKubectl, nameOf } from '../installed/objects.ts'
+import type { ReleaseFile, ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
+import { CRD } from '../source/source.ts'
 
 export interface StepOptions extends Partial<Pick<CommonOptions, 'kubeconfig' | 'context' | 'lbClass'>> {
   readonly image?: string
+  readonly files: ReleaseFiles
   readonly hasBgpPeers: boolean
 }
 
@@ -29,13 +35,13 @@ export interface Commands {
   call(call: KubectlCall): string
   readonly clearWay: readonly Step[]
   readonly awaitRollout: Step
-  readonly leave: Step
+  readonly awaitClarion: Step
   readonly removeAdded: Step
 }
 
 /** Every command goes to the cluster that the plan has read. */
 export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass = '' }: StepOptions): Commands {
-  const { live, base, differences, source, added } = change
+  const { live, base, differences, source } = change
   const file = option('kubeconfig', kubeconfig)
   const cluster = [...file, ...option('context', context)]
   const kubectl = (...args: readonly string[]) => toCommand(['kubectl', ...cluster, ...args])
@@ -44,7 +50,14 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
   const call = ({ args, input }: KubectlCall) =>
     [...(input ? [toCommand(['printf', '%s', JSON.stringify(input)])] : []), kubectl(...args)].join(' | ')
   const leave = clarion('leave', '--yes')
-  const leftovers = [...added.map(nameForKubectl), `Lease/${leaseName(lbClass)}`]
+  const leftovers = [...listLeftovers(change).map(nameForKubectl), `Lease/${leaseName(lbClass)}`]
+  const workloads = pairWorkloads(live, base).map(({ theirs }) => nameOf(theirs.object))
+  const rollouts = workloads.map((name) => kubectl('-n', live.namespace, 'rollout', 'status', name))
+  // After a failed step, MetalLB's own workloads would be "successfully rolled out".
+  const checks = workloads.map((name) => {
+    const complain = toCommand(['echo', `${name} does not run Clarion`])
+    return `(${kubectl('-n', live.namespace, 'get', name, '-o', 'jsonpath={..env}')} | grep -q CLARION_ || { ${complain}; false; })`
+  })
   return {
     kubectl,
     helm: (...args) =>
@@ -52,23 +65,38 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
     clarion,
     call,
     clearWay: optionalStep('Apply the fixes that must come first.', differences.flatMap((one) => one.first ?? []).map(call)),
-    awaitRollout: step(
-      'Wait for the rollout.',
-      ...pairWorkloads(live, base).map(({ theirs }) => kubectl('-n', live.namespace, 'rollout', 'status', nameOf(theirs.object))),
+    awaitRollout: step('Wait for the rollout.', ...rollouts),
+    awaitClarion: step(
+      'Check that the change has arrived, and wait for the rollout. Then run clarion doctor --wait 5m.',
+      ...checks,
+      ...rollouts,
     ),
-    leave: step('Remove what Clarion has written.', leave),
     // `leave` fails while Clarion's controller leads, so the line deletes nothing if an earlier step has failed.
     removeAdded: step(
-      "Delete the objects that the migration has added, if any are left. Reservations and quotas go with Clarion's CRDs.",
+      "Remove what Clarion has written, and delete its remaining objects. Reservations and quotas go with Clarion's CRDs.",
       `${leave} && ${kubectl('-n', live.namespace, 'delete', '--ignore-not-found', ...leftovers)}`,
     ),
   }
 }
 
-export const revertSource = ({ awaitRollout, leave }: Commands): readonly Step[] => [
+/** The way back can lead to a newer MetalLB, which has more CRDs, and other names for its Secret, Service and ConfigMap. */
+function listLeftovers({ added, source }: SourceChange): readonly AnyObject[] {
+  const isPruned = source !== undefined && source.tool.name !== 'Argo CD' // Argo CD prunes only on request.
+  return added.filter(({ kind, metadata }) =>
+    kind === CRD ? metadata.name.endsWith('.clarion.dev') : !isPruned && !['Secret', 'Service', 'ConfigMap'].includes(kind),
+  )
+}
+
+export function fetchIfMissing({ path, isMissing }: ReleaseFile, { url }: ReleaseFiles): readonly Step[] {
+  if (!isMissing) return []
+  const name = basename(path)
+  if (url !== undefined) return [step(`Download ${name} of Clarion ${VERSION}.`, toCommand(['curl', '-fsSLO', `${url}/${name}`]))]
+  return [step(`Put ${name} from the release of Clarion ${VERSION} at ${path}. In a checkout, npm run release builds it.`)]
+}
+
+export const revertSource = ({ awaitRollout }: Commands): readonly Step[] => [
   step('Revert the change of the source, and wait until it is applied.'),
   awaitRollout,
-  leave,
 ]
 
 /** Returns a sentence to append to the step that changes the source. */

@@ -1,16 +1,17 @@
 /** The steps of a migration and of the way back. */
 
 import type { Step } from '../../report.ts'
-import { OLD_METRICS_PORT } from '../installed/compare-flags.ts'
-import { imageOf } from '../installed/files.ts'
+import { hasOldMetrics } from '../installed/compare-flags.ts'
 import { findWorkload } from '../installed/installed.ts'
 import { nameOf } from '../installed/objects.ts'
 import { NEVER_UNINSTALL } from '../installed/owner.ts'
+import { UNCHANGED_KINDS } from '../installed/read-installed.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import { listChartSteps } from './chart-steps.ts'
 import {
   type Commands,
   commandsFor,
+  fetchIfMissing,
   option,
   optionalStep,
   revertSource,
@@ -22,6 +23,7 @@ import {
 } from './commands.ts'
 
 const SNAPSHOT = 'metallb-snapshot.yaml'
+const NAME_LABEL = 'app.kubernetes.io/name'
 const RENDERED = 'clarion-rendered.yaml'
 
 export function listSteps(change: SourceChange, options: StepOptions): Steps {
@@ -29,32 +31,52 @@ export function listSteps(change: SourceChange, options: StepOptions): Steps {
   const { steps, stepsBack } = (change.release === undefined ? listManifestSteps : listChartSteps)(change, commands, options)
   const undo = change.differences.flatMap((one) => one.undo ?? []).map(commands.call)
   return {
-    steps: [...listPreparations(change, options), ...steps, commands.awaitRollout],
+    steps: [...listPreparations(change, options), ...steps, ...remindOfInstaller(change), commands.awaitClarion],
     stepsBack: [...stepsBack, commands.removeAdded, ...optionalStep('Undo the other changes.', undo)],
   }
 }
 
 function listPreparations({ live, release }: SourceChange, { hasBgpPeers }: StepOptions): readonly Step[] {
   const pages = ['docs/from-metallb.md#prepare', ...(hasBgpPeers ? ['docs/bgp.md#move-from-metallb'] : [])]
-  const isOldChart = release !== undefined && live.workloads.some(({ flags }) => `port=${flags.get('port')}` === OLD_METRICS_PORT)
-  const metrics = step('Let Prometheus scrape by HTTPS, on port 9120 unless your values set prometheus.metricsPort.')
-  return [step(`Prepare what this plan cannot see: ${pages.join(' and ')}`), ...(isOldChart ? [metrics] : [])]
+  const metrics = step(
+    `Let Prometheus scrape by HTTPS, on port 9120${release === undefined ? '' : ' unless your values set prometheus.metricsPort'}.`,
+  )
+  return [
+    step(`Prepare what this plan cannot see: ${pages.join(' and ')}`),
+    ...(live.workloads.some(hasOldMetrics) ? [metrics] : []),
+  ]
 }
 
-function listManifestSteps(change: SourceChange, commands: Commands, { image }: StepOptions): Steps {
+/** Most tools that run Helm or kubectl leave no mark of their own. */
+function remindOfInstaller({ owner }: SourceChange): readonly Step[] {
+  const text =
+    'If Terraform, Ansible, helmfile, a script or your own kustomization installs MetalLB, make the same change there, or its next run puts MetalLB back. Revert it there if you go back.'
+  return owner?.manager === 'Helm' || owner?.manager === 'manifest' ? [step(text)] : []
+}
+
+function listManifestSteps(change: SourceChange, commands: Commands, { image, files }: StepOptions): Steps {
   const isAppliedByKubectl = change.owner?.manager === 'manifest' || change.owner?.manager === 'operator'
   const { steps, stepsBack } = (isAppliedByKubectl ? listKubectlSteps : listOwnerSteps)(change, commands)
-  const imageHint = image === undefined ? ` Add --image NAME, unless your nodes have the image ${imageOf(change.base)}.` : ''
   const writeKustomization = step(
-    `In Clarion's checkout, write the kustomization, and read it.${imageHint}`,
+    `Write the kustomization, and read it. ${describeImage(image ?? files.defaultImage ?? files.imageInManifest)}`,
     save(commands.clarion('plan', '--kustomization', ...option('image', image)), 'kustomization.yaml'),
   )
-  return { steps: [writeKustomization, ...steps], stepsBack }
+  return { steps: [...fetchIfMissing(files.manifest, files), writeKustomization, ...steps], stepsBack }
 }
 
-function listKubectlSteps({ live, added }: SourceChange, { kubectl, clarion, ...commands }: Commands): Steps {
+function describeImage(image: string | undefined): string {
+  if (image === undefined) return "It installs the manifest's image, unless you add --image NAME."
+  if (image.startsWith('localhost/')) return `Add --image NAME, unless your nodes have the image ${image}.`
+  return `It installs the image ${image}.`
+}
+
+function listKubectlSteps({ live, added, reused }: SourceChange, { kubectl, clarion, ...commands }: Commands): Steps {
   // If the snapshot does not overwrite Clarion's webhooks, they would refuse every change of a pool under MetalLB.
   const addedWebhooks = added.filter(({ kind }) => kind === 'ValidatingWebhookConfiguration')
+  const byLabel = Map.groupBy(
+    reused.filter(({ kind }) => UNCHANGED_KINDS.includes(kind)),
+    ({ metadata: { labels } }) => (NAME_LABEL in labels ? `${NAME_LABEL}=${labels[NAME_LABEL]}` : `${NAME_LABEL}-`),
+  )
   const controller = findWorkload(live, 'controller')
   return {
     steps: [
@@ -68,11 +90,17 @@ function listKubectlSteps({ live, added }: SourceChange, { kubectl, clarion, ...
     ],
     stepsBack: [
       step(
-        "Stop Clarion's controller, remove what it has written, and restore MetalLB.",
+        "Stop Clarion's controller, and remove what it has written.",
         ...(controller ? [kubectl('-n', live.namespace, 'scale', nameOf(controller.object), '--replicas=0')] : []),
         clarion('leave', '--yes'),
-        ...addedWebhooks.map((one) => kubectl('delete', nameOf(one))),
+      ),
+      step(
+        'Restore MetalLB.',
+        ...addedWebhooks.map((one) => kubectl('delete', '--ignore-not-found', nameOf(one))),
         kubectl('apply', '-f', SNAPSHOT),
+        ...Array.from(byLabel, ([label, alike]) =>
+          kubectl('-n', live.namespace, 'label', '--overwrite', ...alike.map(nameOf), label),
+        ),
       ),
       commands.awaitRollout,
     ],
