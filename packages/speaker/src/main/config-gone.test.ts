@@ -1,11 +1,12 @@
 /** Pools and advertisements that vanish while a speaker runs, and before one starts. */
 
 import { createHash } from 'node:crypto'
-import type { Change, Cluster, ClusterFacts, ClusterHealth } from '@clarion/cluster'
+import type { ClusterFacts, ClusterHealth } from '@clarion/cluster'
 import { type ConfigObjects, DELIBERATE_MS, rankBy, type TableDelta } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
+import { stubCluster } from '../../../cluster/src/testing/stub-cluster.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { createObserved } from './l2/observed.ts'
 import { createMainThread } from './main-thread.ts'
@@ -35,7 +36,7 @@ const MOVED: ConfigObjects = {
 function stage(config: ConfigObjects) {
   const clock = virtualClock()
   const services = new Map([[KEY, web]])
-  const now = { config, health: WELL, listener: (_: readonly Change[]) => {} }
+  const now = { config, health: WELL }
   const facts: ClusterFacts = {
     ...clusterFacts({
       services,
@@ -60,21 +61,15 @@ function stage(config: ConfigObjects) {
   }
   const states: string[] = []
   const events: string[] = []
-  const cluster: Cluster = {
+  const cluster = stubCluster({
     facts,
-    synced: Promise.resolve(),
-    onChange(listener) {
-      now.listener = listener
-      return () => {}
-    },
     health: () => now.health,
     async perform(effect) {
       if (effect.do === 'write-configuration-state') states.push([effect.result, ...effect.errors].join(' '))
       if (effect.do === 'record-event') events.push(effect.reason)
       return { done: true }
     },
-    async close() {},
-  }
+  })
   const table = new Map<Ip, unknown>()
   const take = (delta: TableDelta) => {
     if (delta.do === 'set') table.set(delta.entry.address, delta.entry.interfaces)
@@ -108,16 +103,16 @@ function stage(config: ConfigObjects) {
     become(config: ConfigObjects, health: ClusterHealth = now.health) {
       now.config = config
       now.health = health
-      now.listener([{ kind: 'config' }])
+      cluster.tell({ kind: 'config' })
     },
     fare(health: ClusterHealth) {
       now.health = health
-      now.listener([{ kind: 'health' }])
+      cluster.tell({ kind: 'health' })
     },
     /** The controller releases the address. */
     release() {
       services.set(KEY, { ...web, ips: [], allocatedFromPool: undefined })
-      now.listener([{ kind: 'service', key: KEY }])
+      cluster.tell({ kind: 'service', key: KEY })
     },
   }
 }

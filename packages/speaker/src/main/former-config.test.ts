@@ -1,7 +1,8 @@
-import type { Change, Cluster, ClusterHealth, KeptConfigAnswer } from '@clarion/cluster'
+import type { ClusterHealth, KeptConfigAnswer } from '@clarion/cluster'
 import { type ConfigObjects, DELIBERATE_MS } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
+import { stubCluster } from '../../../cluster/src/testing/stub-cluster.ts'
 import { findFormerConfig } from './former-config.ts'
 import { clusterFacts, missing, NO_ADVERTISEMENTS, NO_POOLS, NOTHING, quietLog, WELL, WHOLE } from './testing/sample-facts.ts'
 
@@ -12,20 +13,12 @@ function start(config: ConfigObjects, kept: readonly KeptConfigAnswer[], health 
   const clock = virtualClock()
   const answers = [...kept]
   const log = quietLog()
-  let listener = (_: readonly Change[]) => {}
   let now = health
-  const cluster: Cluster = {
+  const cluster = stubCluster({
     facts: clusterFacts({ config }),
-    synced: Promise.resolve(),
-    onChange(told) {
-      listener = told
-      return () => {}
-    },
     health: () => now,
     keptConfig: async () => (answers.length > 1 ? answers.shift() : answers[0]) ?? { objects: undefined },
-    perform: async () => ({ done: true }),
-    async close() {},
-  }
+  })
   const state = { found: 'not yet' as ConfigObjects | undefined | 'not yet' }
   void findFormerConfig({ cluster, clock, log }).then((found) => {
     state.found = found
@@ -41,7 +34,7 @@ function start(config: ConfigObjects, kept: readonly KeptConfigAnswer[], health 
     found: () => state.found,
     become(health: ClusterHealth) {
       now = health
-      listener([{ kind: 'health' }])
+      cluster.tell({ kind: 'health' })
     },
   }
 }

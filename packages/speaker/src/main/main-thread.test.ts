@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
-import type { Change, Cluster } from '@clarion/cluster'
 import { rankBy, type SpeakerPodView } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
+import { stubCluster } from '../../../cluster/src/testing/stub-cluster.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import type { KeptFacts } from './kept-facts.ts'
 import { createObserved } from './l2/observed.ts'
@@ -26,7 +26,6 @@ function stage(proxyChecks?: ProxyChecks) {
     config: WHOLE,
     clusterUid: 'uid',
   }
-  let onChange = (_: readonly Change[]) => {}
   const addLocalService = (address = GONE) => {
     const local = { ...servedService('local', address), onlyLocalEndpoints: true, healthCheckNodePort: 30_000 }
     const { key } = local
@@ -34,30 +33,23 @@ function stage(proxyChecks?: ProxyChecks) {
     facts.endpoints = new Map(facts.endpoints).set(key, [
       { slice: 'l', service: key, servingNodes: ['n1'], servingElsewhere: false },
     ])
-    onChange([{ kind: 'service', key }])
+    cluster.tell({ kind: 'service', key })
   }
-  const cluster: Cluster = {
+  const cluster = stubCluster({
     facts,
-    synced: Promise.resolve(),
-    onChange(listener) {
-      onChange = listener
-      return () => {}
-    },
     revision: () => now.revision,
     health: () => now.health,
-    perform: async () => ({ done: true }),
-    close: async () => {},
-  }
+  })
   const sent: string[] = []
   const keys: string[] = []
   const name = (key: Uint8Array) => `${Buffer.from(key.slice(0, 3))}/${key.length}`
   const setPods = (...pods: readonly SpeakerPodView[]) => {
     facts.speakers = new Map(pods.map((pod) => [pod.name, pod]))
-    onChange([{ kind: 'speakers' }])
+    cluster.tell({ kind: 'speakers' })
   }
   const losePods = (why: 'Forbidden' | 'Unavailable') => {
     now.health = { ...WELL, stale: [{ kind: 'Pod', why, message: '', since: 0 }] }
-    onChange([{ kind: 'health' }])
+    cluster.tell({ kind: 'health' })
   }
   const send: MainThreadOptions['send'] = (message) => {
     if (message.type === 'serve') sent.push(`serve ${message.cluster}`)

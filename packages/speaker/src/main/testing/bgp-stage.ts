@@ -1,9 +1,10 @@
 /** The main thread of node n1 with one Service and BGP objects, between a scripted cluster and a scripted worker. */
 
-import type { Change, Cluster, DormantPeers } from '@clarion/cluster'
+import type { Change, DormantPeers } from '@clarion/cluster'
 import type { BgpObjects, Effect, NodeView, SpeakerPodView } from '@clarion/core'
 import type { PasswordRead } from '@clarion/kinds'
 import { virtualClock } from 'memberlist-ts'
+import { stubCluster } from '../../../../cluster/src/testing/stub-cluster.ts'
 import { endpoints, node, rank } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { bgpAdvertisementObject, bgpObjects, peerObject } from '../../../../core/src/config/testing/objects.ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
@@ -70,14 +71,8 @@ export function bgpStage(written: Partial<BgpObjects> | 'unread' = {}, more: Par
   const sent: string[] = []
   const kept: KeptFacts[] = []
   const logged: unknown[] = []
-  let listener = (_: readonly Change[]) => {}
-  const cluster: Cluster = {
+  const cluster = stubCluster({
     facts,
-    synced: Promise.resolve(),
-    onChange(added) {
-      listener = added
-      return () => {}
-    },
     health: () => server.health,
     dormantPeers: async () => server.dormant,
     isOwnPodDeleted: () => server.isPodDeleted,
@@ -85,8 +80,7 @@ export function bgpStage(written: Partial<BgpObjects> | 'unread' = {}, more: Par
       effects.push(effect)
       return { done: true }
     },
-    async close() {},
-  }
+  })
   const note = (...line: unknown[]) => void logged.push(line)
   const metrics = speakerMetrics('0', 'n1')
   const main = createMainThread({
@@ -116,7 +110,7 @@ export function bgpStage(written: Partial<BgpObjects> | 'unread' = {}, more: Par
     kept,
     logged,
     web,
-    change: (change: Change) => listener([change]),
+    change: (change: Change) => cluster.tell(change),
     /** Lets time pass, and returns what the worker has got since the last call. */
     async sent(ms = 2_000) {
       await new Promise(setImmediate)
@@ -126,15 +120,15 @@ export function bgpStage(written: Partial<BgpObjects> | 'unread' = {}, more: Par
     },
     write(objects: Partial<BgpObjects>) {
       facts.config = configWith(objects)
-      listener([{ kind: 'config' }])
+      cluster.tell({ kind: 'config' })
     },
     setNode(name: string, over: Partial<NodeView> = {}) {
       facts.nodes.set(name, node(name, over))
-      listener([{ kind: 'node', name }])
+      cluster.tell({ kind: 'node', name })
     },
     addSpeaker(on: string) {
       facts.speakers.set(on, { name: on, node: on, ip: ip('192.0.2.11'), state: 'ready' })
-      listener([{ kind: 'speakers' }])
+      cluster.tell({ kind: 'speakers' })
     },
     report(over: Partial<PeerStatus> | readonly Partial<PeerStatus>[] = {}, undialled: readonly Undialled[] = []) {
       const peers = [over].flat().map((one) => ({ ...ESTABLISHED, ...one }))
