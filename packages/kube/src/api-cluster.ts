@@ -137,7 +137,7 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
     void readBgp()
     const needed = [...reflectors].filter(([kind]) => kinds.includes(kind) && isAwaited(kind))
     await Promise.all(needed.map(([kind, { read }]) => Promise.race([read, missing.get(kind)?.promise ?? read])))
-    for (const key of kinds.includes('AddressClaim') ? facts.strangers() : []) lookUps.look(key)
+    if (kinds.includes('AddressClaim')) for (const key of facts.listUnknownClaimHolders()) lookUps.look(key)
     await lookUps.done()
     await identified
     changes.begin()

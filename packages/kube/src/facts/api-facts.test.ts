@@ -1,3 +1,5 @@
+import { HEALTH_EFFECTS, HEALTH_REASONS, isBootWait, type NodeHealth } from '@clarion/core'
+import { configurationStateObject, mergePatch } from '@clarion/kinds'
 import { expect, test } from '@jest/globals'
 import { ApiFacts } from './api-facts.ts'
 
@@ -49,4 +51,24 @@ test('a wait or a verdict is read although no session changes', () => {
     ['WaitsForPodNetwork', 'ForwardingOff', 1],
     [undefined, undefined, 1],
   ])
+})
+
+const HEALTH_STATES = HEALTH_REASONS.flatMap((reason): NodeHealth[] =>
+  isBootWait(reason) ? [{ reason, effect: 'RanksLast' }] : HEALTH_EFFECTS.map((effect) => ({ reason, effect })),
+)
+
+test.each([undefined, ...HEALTH_STATES])('the health %j is read as it was written, after any other', (wanted) => {
+  const facts = new ApiFacts({ namespace: 'x', changed: nothing, emptied: nothing, newService: nothing, lookUp: undefined })
+  let version = 0
+  const write = (health: NodeHealth | undefined) => {
+    const wait = [health?.reason].find(isBootWait)
+    const state = { do: 'write-configuration-state', name: 'speaker-n1', result: 'Valid', errors: [], warnings: [] } as const
+    const object = configurationStateObject({ ...state, health, wait }, { namespace: 'x', since: 0, hash: String })
+    facts.stores.ConfigurationState.put(mergePatch(object, { metadata: { uid: 'u', resourceVersion: `${++version}` } }))
+  }
+  for (const before of [undefined, ...HEALTH_STATES]) {
+    write(before)
+    write(wanted)
+    expect(facts.health.get('n1')).toEqual(wanted)
+  }
 })

@@ -3,17 +3,10 @@ import type { Change, ClusterFacts, EmptiedKind, ObjectFault } from '@clarion/cl
 import { Announcers, nodeChange } from '@clarion/cluster'
 import type {
   AnnouncingNode,
-  BFDProfileSpec,
-  BGPAdvertisementSpec,
-  BGPPeerSpec,
   BgpObjects,
   ClaimView,
-  CommunitySpec,
-  ConfigObject,
   ConfigObjects,
   EndpointView,
-  IPAddressPoolSpec,
-  L2AdvertisementSpec,
   Labels,
   NodeHealth,
   NodeView,
@@ -27,19 +20,11 @@ import type {
   SpeakerWait,
 } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
-import type {
-  BgpKind,
-  ControllerReport,
-  L2StatusView,
-  NamespaceView,
-  PasswordRead,
-  ServiceCidrView,
-  SpeakerReport,
-  WatchedKind,
-} from '@clarion/kinds'
+import type { ControllerReport, NamespaceView, PasswordRead, SpeakerReport, WatchedKind } from '@clarion/kinds'
 import { KINDS, SERVICE_OF_SLICE, serviceKey, textAt } from '@clarion/kinds'
 import type { Projection } from '../watch/store.ts'
 import { ObjectStore, type ObjectStoreOptions } from '../watch/store.ts'
+import { createConfigStores, type Store } from './config-stores.ts'
 import { readClaim, readReservation, readService, readState } from './served-views.ts'
 
 export interface ApiFactsOptions {
@@ -82,25 +67,10 @@ export class ApiFacts implements ClusterFacts {
   confirmedRelease: string | undefined
   faults: readonly ObjectFault[] = []
 
-  readonly stores: BgpStores & {
-    readonly Service: ObjectStore<ServiceView>
-    readonly EndpointSlice: ObjectStore<EndpointView>
-    readonly Node: ObjectStore<NodeView>
-    readonly ServiceCIDR: ObjectStore<ServiceCidrView>
-    readonly Pod: ObjectStore<SpeakerPodView>
-    readonly Secret: ObjectStore<Uint8Array>
-    readonly IPAddressPool: ObjectStore<ConfigObject<IPAddressPoolSpec>>
-    readonly L2Advertisement: ObjectStore<ConfigObject<L2AdvertisementSpec>>
-    readonly AddressClaim: ObjectStore<ClaimView>
-    readonly AddressReservation: ObjectStore<ReservationView>
-    readonly AddressQuota: ObjectStore<QuotaView>
-    readonly Namespace: ObjectStore<NamespaceView>
-    readonly ServiceL2Status: ObjectStore<L2StatusView>
-    readonly ConfigurationState: ObjectStore<SpeakerReport | ControllerReport>
-  }
+  readonly stores: Readonly<Record<WatchedKind, Store>>
 
   readonly #options: ApiFactsOptions
-  readonly #holders = new Holders()
+  readonly #claimCounts = new ClaimCounts()
   readonly #announcers = new Announcers()
   readonly #sessions = new Map<string, readonly SessionReport[]>()
   readonly #faults = new Map<string, ObjectFault>()
@@ -110,71 +80,52 @@ export class ApiFacts implements ClusterFacts {
     this.#options = options
     const { changed, lookUp, backsUpServices = true } = options
     this.stores = {
-      Service: this.#store('Service', (object) => readService(object, backsUpServices), {
-        changed: (key, view, before) => this.#setService(key, view, before),
-        mayGo: (key) => lookUp?.(key) !== true,
+      Service: this.#store(
+        'Service',
+        (object) => readService(object, backsUpServices),
+        (key, view, before) => this.#setService(key, view, before),
+        (key) => lookUp?.(key) !== true,
+      ),
+      EndpointSlice: this.#store(
+        'EndpointSlice',
+        (object) => this.#readEndpoints(object),
+        (_, view, before) => this.#setEndpoints(view, before),
+      ),
+      Node: this.#store('Node', KINDS.Node.read, (name, view, before) => {
+        set(this.nodes, name, view)
+        changed(nodeChange(name, view, before))
       }),
-      EndpointSlice: this.#store('EndpointSlice', (object) => this.#readEndpoints(object), {
-        changed: (_, view, before) => this.#setEndpoints(view, before),
+      ServiceCIDR: this.#store('ServiceCIDR', KINDS.ServiceCIDR.read, (name, view) => {
+        set(this.serviceCidrs, name, view?.cidrs)
+        changed({ kind: 'service-cidrs' })
       }),
-      Node: this.#store('Node', KINDS.Node.read, {
-        changed: (name, view, before) => {
-          set(this.nodes, name, view)
-          changed(nodeChange(name, view, before))
-        },
+      Pod: this.#store('Pod', KINDS.Pod.read, (_, view, before) => {
+        if (before !== undefined) this.speakers.delete(before.name)
+        if (view !== undefined) this.speakers.set(view.name, view)
+        changed({ kind: 'speakers' })
       }),
-      ServiceCIDR: this.#store('ServiceCIDR', KINDS.ServiceCIDR.read, {
-        changed: (name, view) => {
-          set(this.serviceCidrs, name, view?.cidrs)
-          changed({ kind: 'service-cidrs' })
-        },
+      Secret: this.#store('Secret', KINDS.Secret.read, (_, view) => {
+        this.gossipSecret = view
+        changed({ kind: 'gossip-secret' })
       }),
-      Pod: this.#store('Pod', KINDS.Pod.read, {
-        changed: (_, view, before) => {
-          if (before !== undefined) this.speakers.delete(before.name)
-          if (view !== undefined) this.speakers.set(view.name, view)
-          changed({ kind: 'speakers' })
-        },
+      ...createConfigStores(this.#store.bind(this), this.#setConfig.bind(this), this.#setBgp.bind(this)),
+      AddressClaim: this.#store('AddressClaim', readClaim, (_, view, before) => this.#setClaim(view, before)),
+      AddressReservation: this.#store('AddressReservation', readReservation, (name, view) => {
+        set(this.reservations, name, view)
+        changed({ kind: 'reservations' })
       }),
-      Secret: this.#store('Secret', KINDS.Secret.read, {
-        changed: (_, view) => {
-          this.gossipSecret = view
-          changed({ kind: 'gossip-secret' })
-        },
+      AddressQuota: this.#store('AddressQuota', KINDS.AddressQuota.read, (name, view) => {
+        set(this.quotas, name, view)
+        changed({ kind: 'quotas' })
       }),
-      IPAddressPool: this.#store('IPAddressPool', KINDS.IPAddressPool.read, {
-        changed: (_, view, before) => this.#setConfig({ pools: replaceByName(this.config.pools, view, before) }),
-      }),
-      L2Advertisement: this.#store('L2Advertisement', KINDS.L2Advertisement.read, {
-        changed: (_, view, before) =>
-          this.#setConfig({ l2Advertisements: replaceByName(this.config.l2Advertisements, view, before) }),
-      }),
-      ...bgpStores(this.#store.bind(this), (bgp) => this.#setBgp(bgp)),
-      AddressClaim: this.#store('AddressClaim', readClaim, {
-        changed: (_, view, before) => this.#setClaim(view, before),
-      }),
-      AddressReservation: this.#store('AddressReservation', readReservation, {
-        changed: (name, view) => {
-          set(this.reservations, name, view)
-          changed({ kind: 'reservations' })
-        },
-      }),
-      AddressQuota: this.#store('AddressQuota', KINDS.AddressQuota.read, {
-        changed: (name, view) => {
-          set(this.quotas, name, view)
-          changed({ kind: 'quotas' })
-        },
-      }),
-      Namespace: this.#store('Namespace', (object) => KINDS.Namespace.read(object, options.namespace), {
-        changed: (name, view) => this.#setNamespace(name, view),
-      }),
-      ConfigurationState: this.#store('ConfigurationState', readState, {
-        changed: (_, view, before) => this.#setReport(view, before),
-      }),
-      ServiceL2Status: this.#store('ServiceL2Status', KINDS.ServiceL2Status.read, {
-        changed: (id, view) => {
-          for (const key of this.#announcers.set(id, view)) changed({ kind: 'announced', key })
-        },
+      Namespace: this.#store(
+        'Namespace',
+        (object) => KINDS.Namespace.read(object, options.namespace),
+        (name, view) => this.#setNamespace(name, view),
+      ),
+      ConfigurationState: this.#store('ConfigurationState', readState, (_, view, before) => this.#setReport(view, before)),
+      ServiceL2Status: this.#store('ServiceL2Status', KINDS.ServiceL2Status.read, (id, view) => {
+        for (const key of this.#announcers.set(id, view)) changed({ kind: 'announced', key })
       }),
     }
   }
@@ -196,8 +147,8 @@ export class ApiFacts implements ClusterFacts {
   }
 
   /** Holders of claims whose Service is not known: it may exist and be no load balancer. */
-  strangers(): readonly ServiceKey[] {
-    return this.#holders.keys().filter((key) => !this.services.has(key))
+  listUnknownClaimHolders(): readonly ServiceKey[] {
+    return this.#claimCounts.keys().filter((key) => !this.services.has(key))
   }
 
   /** A Service was found deleted or changed. The watch reports that only for load balancers. */
@@ -208,14 +159,16 @@ export class ApiFacts implements ClusterFacts {
   #store<V>(
     kind: WatchedKind,
     project: ObjectStoreOptions<V>['project'],
-    more: Pick<ObjectStoreOptions<V>, 'changed' | 'mayGo'>,
+    changed: ObjectStoreOptions<V>['changed'],
+    mayGo?: ObjectStoreOptions<V>['mayGo'],
   ): ObjectStore<V> {
     return new ObjectStore({
       kind,
       project,
       fault: (where, message) => this.#setFault(where, message),
       emptied: (lost) => this.#options.emptied(kind, lost),
-      ...more,
+      changed,
+      mayGo,
     })
   }
 
@@ -242,7 +195,7 @@ export class ApiFacts implements ClusterFacts {
     if (before !== undefined) this.claims.delete(before.address)
     if (view !== undefined) this.claims.set(view.address, view)
     this.#options.changed({ kind: 'claim', address })
-    this.#holders.change(view, before)
+    this.#claimCounts.change(view, before)
     for (const { service } of before?.holders ?? []) this.#retire(service)
     for (const { service } of view?.holders ?? []) if (!this.services.has(service)) this.#options.lookUp?.(service)
   }
@@ -250,7 +203,7 @@ export class ApiFacts implements ClusterFacts {
   /** A former load balancer without address, claim and condition need not be known. */
   #retire(key: ServiceKey): void {
     const view = this.services.get(key)
-    if (view === undefined || view.isLoadBalancer || this.#holders.has(key)) return
+    if (view === undefined || view.isLoadBalancer || this.#claimCounts.has(key)) return
     if (view.ips.length > 0 || view.unreadableIps.length > 0 || view.allocatedFromPool !== undefined) return
     if (view.assignedCondition !== undefined || view.announcedCondition !== undefined) return
     this.stores.Service.drop(key)
@@ -302,9 +255,9 @@ export class ApiFacts implements ClusterFacts {
     this.#options.changed({ kind: 'config' })
   }
 
-  #setBgp(bgp: BgpObjects): void {
-    this.#bgp = bgp
-    if (this.config.bgp !== undefined) this.#setConfig({ bgp })
+  #setBgp(part: Partial<BgpObjects>): void {
+    this.#bgp = { ...this.#bgp, ...part }
+    if (this.config.bgp !== undefined) this.#setConfig({ bgp: this.#bgp })
   }
 
   /** All objects of the kind were read. */
@@ -327,44 +280,8 @@ export class ApiFacts implements ClusterFacts {
   }
 }
 
-export interface BgpStores {
-  readonly BGPAdvertisement: ObjectStore<ConfigObject<BGPAdvertisementSpec>>
-  readonly BGPPeer: ObjectStore<ConfigObject<BGPPeerSpec>>
-  readonly BFDProfile: ObjectStore<ConfigObject<BFDProfileSpec>>
-  readonly Community: ObjectStore<ConfigObject<CommunitySpec>>
-}
-
-type MakeStore = <V>(
-  kind: BgpKind,
-  project: ObjectStoreOptions<V>['project'],
-  more: Pick<ObjectStoreOptions<V>, 'changed'>,
-) => ObjectStore<V>
-
-/** The BGP configuration; each change reports all of it. */
-export function bgpStores(store: MakeStore, changed: (bgp: BgpObjects) => void): BgpStores {
-  let bgp: BgpObjects = { advertisements: [], peers: [], bfdProfiles: [], communities: [] }
-  const set = (part: Partial<BgpObjects>) => {
-    bgp = { ...bgp, ...part }
-    changed(bgp)
-  }
-  return {
-    BGPAdvertisement: store('BGPAdvertisement', KINDS.BGPAdvertisement.read, {
-      changed: (_, view, before) => set({ advertisements: replaceByName(bgp.advertisements, view, before) }),
-    }),
-    BGPPeer: store('BGPPeer', KINDS.BGPPeer.read, {
-      changed: (_, view, before) => set({ peers: replaceByName(bgp.peers, view, before) }),
-    }),
-    BFDProfile: store('BFDProfile', KINDS.BFDProfile.read, {
-      changed: (_, view, before) => set({ bfdProfiles: replaceByName(bgp.bfdProfiles, view, before) }),
-    }),
-    Community: store('Community', KINDS.Community.read, {
-      changed: (_, view, before) => set({ communities: replaceByName(bgp.communities, view, before) }),
-    }),
-  }
-}
-
 /** The number of claims of each Service. */
-export class Holders {
+class ClaimCounts {
   readonly #counts = new Map<ServiceKey, number>()
 
   has(key: ServiceKey): boolean {
@@ -385,16 +302,6 @@ export class Holders {
     if (count > 0) this.#counts.set(key, count)
     else this.#counts.delete(key)
   }
-}
-
-/** A list by name with one item replaced. */
-export function replaceByName<T extends { readonly name: string }>(
-  list: readonly T[],
-  view: T | undefined,
-  before: T | undefined,
-): readonly T[] {
-  const others = list.filter((other) => other !== before)
-  return view === undefined ? others : [...others, view].sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
 /** Sets an entry, or deletes it if there is no value. */
