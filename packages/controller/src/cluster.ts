@@ -1,51 +1,83 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
-import type { Cluster } from '@clarion/cluster'
-import { leaseName } from '@clarion/core'
+import { type Cluster, isRefusal } from '@clarion/cluster'
+import { type Effect, isLeftToOthers, leaseName } from '@clarion/core'
 import { openFolder } from '@clarion/folder'
 import { CONTROLLER_KINDS, SPEAKER_LABELS } from '@clarion/kinds'
-import { type ApiClient, connectApi, leasePort, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
-import { type Log, systemClock, VERSION } from '@clarion/program'
-import type { ControllerFlags } from './flags.ts'
+import {
+  type ApiClient,
+  type ApiLog,
+  connectApi,
+  leasePort,
+  type MetricsReview,
+  metricsReview,
+  openApiCluster,
+} from '@clarion/kube'
+import { VERSION } from '@clarion/program'
+import { StartRefused } from '@clarion/program/error-of'
 import { type Leader, startLeader } from './leader/leader.ts'
 import { countOpenWrites } from './leader/open-writes.ts'
+import type { Program } from './program.ts'
 
-export interface ClusterConnection {
+/** A folder has a lock instead of an election, and neither users nor a client. So it lacks the optional members. */
+interface Connection {
   readonly cluster: Cluster
-  /** For several controllers at one cluster. A folder has a lock instead. */
-  readonly leader: Leader | undefined
-  /** Decides on access to metrics. A folder has no users. */
-  readonly review: ((token: string) => Promise<MetricsReview>) | undefined
-  /** Resolves when no write is open: whether every write was answered. */
-  settled(): Promise<boolean>
+  readonly client?: ApiClient
+  readonly lead?: Leader
+  /** Decides on access to metrics. */
+  readonly review?: (token: string) => Promise<MetricsReview>
+  /** Awaits the open writes first. */
+  readonly releaseLease: () => Promise<void>
   /** Why no leader can be found, as a word of readiness. */
-  trouble(): string | undefined
-  /** A folder has none. */
-  readonly client: ApiClient | undefined
+  readonly checkLease: () => readonly string[]
   /** Milliseconds since the epoch, by the clock that writes the times of the cluster's objects. */
   readonly wallNow: () => number
 }
 
+/** What all parts of the controller share. */
+export interface Context extends Program, Connection {
+  readonly leads: () => boolean
+  /** Writes a report or an event, and logs a failure. */
+  readonly perform: (effect: Effect) => void
+  /** Whether another program announces the addresses. */
+  readonly isLeftToOthers: () => boolean
+}
+
 /** Opens the cluster that the flags name. */
-export async function connectCluster(flags: ControllerFlags, namespace: string, log: Log): Promise<ClusterConnection> {
-  const options = {
-    writer: 'controller',
-    namespace,
-    speakerSelector: SPEAKER_LABELS,
-    onLog: ({ level, msg, ...fields }: { level: 'info' | 'warn'; msg: string }) => log[level](msg, fields),
+export async function connectCluster(program: Program): Promise<Context> {
+  const { flags, lasting } = program
+  const connection = await (flags.cluster.at === 'folder' ? connectFolder(program, flags.cluster.path) : connectServer(program))
+  const { cluster, client, lead } = connection
+  return {
+    ...program,
+    ...connection,
+    leads: () => lead?.leads() !== false,
+    isLeftToOthers: () => client !== undefined && isLeftToOthers(cluster.facts, flags['ml-secret-name'] !== ''),
+    async perform(effect) {
+      const outcome = await cluster.perform(effect)
+      if (outcome.done || isRefusal(outcome)) return
+      lasting.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
+    },
   }
-  const location = flags.cluster
-  if (location.at === 'folder') {
-    return {
-      cluster: await openFolder({ ...options, path: location.path }),
-      leader: undefined,
-      review: undefined,
-      settled: async () => true,
-      trouble: () => undefined,
-      client: undefined,
-      wallNow: () => Date.now(),
-    }
-  }
+}
+
+const commonOptions = ({ namespace, log }: Program) => ({
+  writer: 'controller',
+  namespace,
+  speakerSelector: SPEAKER_LABELS,
+  onLog: ({ level, msg, ...fields }: ApiLog) => log[level](msg, fields),
+})
+
+async function connectFolder(program: Program, path: string): Promise<Connection> {
+  const { flags } = program
+  const cluster = await openFolder({ ...commonOptions(program), path })
+  if (flags['webhook-mode'] === 'onlywebhook') throw new StartRefused('a folder has no webhooks: --webhook-mode onlywebhook')
+  if (flags['mark-pods-of-lost-nodes']) throw new StartRefused('a folder has no pods to mark: --mark-pods-of-lost-nodes')
+  return { cluster, async releaseLease() {}, checkLease: () => [], wallNow: () => Date.now() }
+}
+
+async function connectServer(program: Program): Promise<Connection> {
+  const { flags, namespace, log, clock, random } = program
   const client = await connectApi({
     kubeconfig: flags.kubeconfig || undefined,
     env: process.env,
@@ -65,8 +97,8 @@ export async function connectCluster(flags: ControllerFlags, namespace: string, 
   const leader = startLeader({
     requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: Date.now, onTrouble, onWriteTrouble }),
     me: `${flags['pod-name'] || hostname()}_${randomUUID()}`,
-    clock: systemClock,
-    random: Math.random,
+    clock,
+    random,
     seen: (lease) => {
       const holder = lease === 'absent' ? '' : lease.holder
       log.info('lease seen', { op: 'leaderElection', lease: name, holder })
@@ -74,7 +106,7 @@ export async function connectCluster(flags: ControllerFlags, namespace: string, 
   })
   const wallNow = () => client.serverNow()
   const cluster = openApiCluster({
-    ...options,
+    ...commonOptions(program),
     client,
     wallNow,
     kinds: CONTROLLER_KINDS,
@@ -84,13 +116,13 @@ export async function connectCluster(flags: ControllerFlags, namespace: string, 
     mayWrite: leader.mayNot,
     writeWithin: leader.writeWithin,
   })
-  const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, systemClock)
+  const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)
   return {
     cluster: { ...cluster, perform: writes.perform },
-    leader,
+    lead: leader,
     review: metricsReview(client.sibling(), (error) => log.warn('token review failed', { op: 'metrics', error })),
-    settled: writes.settled,
-    trouble: () => trouble && 'LeaseNotReached',
+    releaseLease: () => leader.stop(writes.settled),
+    checkLease: () => (trouble === undefined ? [] : ['LeaseNotReached']),
     client,
     wallNow,
   }

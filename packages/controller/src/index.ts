@@ -5,13 +5,7 @@
  *
  * `status/` reports it, `leader/` decides which replica writes, `webhook/` and `certificates/` check what operators apply.
  */
-export {
-  type Allocator,
-  type AllocatorOptions,
-  type AllocatorReport,
-  startAllocator,
-} from './allocation/allocator.ts'
+export { startAllocator } from './allocation/allocator.ts'
 export { ConfigInForce } from './configuration/in-force.ts'
 export { type ControllerMetrics, controllerMetrics } from './metrics.ts'
-export { createPoolStatus } from './status/pool-status.ts'
 export { createReport } from './status/report.ts'

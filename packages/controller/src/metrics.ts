@@ -96,6 +96,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
     registers,
   })
   certificateEnd.remove()
+  notAnnounced.remove()
   const countPasses = (pool: string, { restraints }: AddressIndex) => {
     const report = restraints.reserved.get(exclusionNameOf(pool))?.object.netbox
     const stale = whyNetBoxStale(report, Date.now())

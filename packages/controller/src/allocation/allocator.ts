@@ -66,6 +66,7 @@ export interface Allocator {
   readonly started: Promise<void>
   readonly index: AddressIndex
   decisions(): ReadonlyMap<ServiceKey, Decision>
+  onDecided(listener: (key: ServiceKey) => void): void
   /** No work is open. */
   atRest(): boolean
   stop(): void
@@ -76,7 +77,8 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   const { cluster, config, lbClass, clock, wallNow, random, hash, releaseDelayMs, lead, report } = options
   const { facts, refusals } = cluster
   const index = new AddressIndex(lbClass)
-  const decisions = new Decisions(report.decided)
+  const decisions = new Map<ServiceKey, Decision>()
+  const listeners = [report.decided]
   const limiter = createLimiter(WRITES_IN_FLIGHT)
   const backoff = createBackoff(clock, random)
   const started = Promise.withResolvers<void>()
@@ -132,8 +134,8 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   /** Plans them after the guard has judged what they all would lose. */
   const markJudged = (keys: Iterable<ServiceKey>) => {
     guard.judge()
-    const unjudged = planning.unjudge()
-    mark([...keys, ...unjudged])
+    planning.deferUntilWritesEnd()
+    mark(keys)
   }
 
   const useConfig = (verdict: ConfigVerdict) => {
@@ -200,6 +202,14 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   const withhold = (intent: Intent) =>
     whyWithheld(intent, { factsComplete: facts.complete, otherAllocatorActive: foreign.active, guard: guard.now })
 
+  /** Keeps the last decision for each existing Service, and reports it if it differs for a reader of the log. */
+  const noteDecision = (key: ServiceKey, decision: Decision) => {
+    const before = decisions.get(key)
+    if ('why' in decision && decision.why === 'ServiceGone') decisions.delete(key)
+    else decisions.set(key, decision)
+    if (before === undefined || summary(before) !== summary(decision)) for (const listener of listeners) listener(key, decision)
+  }
+
   const retry = (key: ServiceKey, effect: Effect, outcome: Outcome) => {
     const write = { object: addressesOf(key), effect: effect.do, service: key }
     const again = () => (leads() ? mark([key]) : refusals?.end(write.object))
@@ -207,21 +217,21 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   }
 
   const carryOut = async (key: ServiceKey, decision: Decision, todo: readonly Effect[], freed: boolean) => {
-    planning.begin(key)
+    planning.beginWrites(key)
     const result = todo.length === 0 ? 'done' : await limiter(() => runner.performAll(key, todo))
-    if (planning.end(key)) guard.judge()
+    if (planning.endWrites(key)) guard.judge()
     if (typeof result === 'object') retry(key, result.effect, result.outcome)
     else refusals?.end(addressesOf(key))
     if (result === 'done') {
       backoff.succeeded(key)
       foreign.done(key)
       overwritten.done(todo)
-      decisions.note(key, decision)
+      noteDecision(key, decision)
       if (freed && todo.length > 0) mark(index.waiting)
     }
     startedIfIdle()
     counted()
-    planning.goOn()
+    planning.schedulePass()
   }
 
   for (const [name, labels] of facts.namespaces) index.noteNamespace(name, labels)
@@ -248,7 +258,8 @@ export function startAllocator(options: AllocatorOptions): Allocator {
   return {
     started: started.promise,
     index,
-    decisions: () => decisions.all,
+    decisions: () => decisions,
+    onDecided: (listener) => void listeners.push(listener),
     atRest,
     stop() {
       stopped = true
@@ -265,23 +276,6 @@ export function startAllocator(options: AllocatorOptions): Allocator {
 }
 
 const addressesOf = (key: ServiceKey): string => `addresses of ${key}`
-
-/** The last decision for each existing Service; reported if it differs for a reader of the log. */
-export class Decisions {
-  readonly all = new Map<ServiceKey, Decision>()
-  readonly #onDecided: (key: ServiceKey, decision: Decision) => void
-
-  constructor(onDecided: (key: ServiceKey, decision: Decision) => void) {
-    this.#onDecided = onDecided
-  }
-
-  note(key: ServiceKey, decision: Decision): void {
-    const before = this.all.get(key)
-    if ('why' in decision && decision.why === 'ServiceGone') this.all.delete(key)
-    else this.all.set(key, decision)
-    if (before === undefined || summary(before) !== summary(decision)) this.#onDecided(key, decision)
-  }
-}
 
 function summary(decision: Decision): string {
   const refusal = 'refusal' in decision ? decision.refusal : undefined

@@ -45,7 +45,7 @@ async function stage() {
     log,
     lasting: log,
     metrics,
-    poolStatus: { changed() {}, forget() {}, stop() {} },
+    clock,
     perform: (effect: Effect) => {
       if (effect.do === 'write-configuration-state') states.push(effect)
     },

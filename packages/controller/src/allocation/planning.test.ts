@@ -1,36 +1,52 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { UnderWay, WorkQueue } from './planning.ts'
+import { virtualClock } from 'memberlist-ts'
+import { Planning, WorkQueue } from './planning.ts'
 
-test('events of a Service wait until its effects are done, events of others do not', () => {
-  const underWay = new UnderWay()
-  underWay.begin('a')
-  expect([underWay.defers('a'), underWay.defers('b')]).toEqual([true, false])
-  expect(underWay.end('a')).toEqual({ judge: false, again: ['a'] })
-  expect(underWay.defers('a')).toBe(false)
+function whileWriting(...keys: string[]) {
+  const planned: string[] = []
+  const planning = new Planning({
+    clock: virtualClock(),
+    order: byText,
+    may: () => true,
+    plan: (some) => planned.push(...some),
+    passed() {},
+  })
+  for (const key of keys) planning.beginWrites(key)
+  const pass = async () => {
+    planning.schedulePass()
+    await Promise.resolve()
+    return planned.splice(0)
+  }
+  return { planning, pass, end: async (key: string) => [planning.endWrites(key), await pass()] }
+}
+
+test('events of a Service wait until its effects are done, events of others do not', async () => {
+  const { planning, pass, end } = whileWriting('a')
+  planning.mark(['a', 'b'])
+  expect(await pass()).toEqual(['b'])
+  expect(await end('a')).toEqual([false, ['a']])
 })
 
-test('Services with open effects at a new configuration are judged when the last of them is done, and not planned before', () => {
-  const underWay = new UnderWay()
-  for (const key of ['a', 'b']) underWay.begin(key)
-  expect([...underWay.unjudge()]).toEqual(['a', 'b'])
-  for (const key of ['a', 'b']) underWay.defers(key)
-  expect(underWay.end('a')).toEqual({ judge: false, again: [] })
-  expect(underWay.defers('a')).toBe(true)
-  expect(underWay.end('b')).toEqual({ judge: true, again: ['a', 'b'] })
-  expect(underWay.size).toBe(0)
+test('Services with open effects at a new configuration are judged when the last of them is done, and not planned before', async () => {
+  const { planning, pass, end } = whileWriting('a', 'b')
+  planning.deferUntilWritesEnd()
+  planning.beginWrites('later')
+  expect(await end('a')).toEqual([false, []])
+  planning.mark(['a'])
+  expect(await pass()).toEqual([])
+  expect(await end('b')).toEqual([true, ['a', 'b']])
+  expect([await end('later'), planning.idle]).toEqual([[false, []], true])
 })
 
-test('two configurations in a row: all their open Services are judged at once, at the end', () => {
-  const underWay = new UnderWay()
-  for (const key of ['a', 'b']) underWay.begin(key)
-  underWay.unjudge()
-  underWay.end('a')
-  underWay.begin('c')
-  underWay.unjudge()
-  for (const key of ['a', 'b', 'c']) underWay.defers(key)
-  expect(underWay.end('b')).toEqual({ judge: false, again: [] })
-  expect(underWay.end('c')).toEqual({ judge: true, again: ['a', 'b', 'c'] })
+test('two configurations in a row: all their open Services are judged at once, at the end', async () => {
+  const { planning, end } = whileWriting('a', 'b')
+  planning.deferUntilWritesEnd()
+  await end('a')
+  planning.beginWrites('c')
+  planning.deferUntilWritesEnd()
+  expect(await end('b')).toEqual([false, []])
+  expect(await end('c')).toEqual([true, ['a', 'b', 'c']])
 })
 
 const byText = (a: string, b: string) => (a < b ? -1 : Number(a > b))

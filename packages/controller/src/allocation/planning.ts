@@ -23,7 +23,12 @@ export interface PlanningOptions {
 export class Planning {
   readonly #options: PlanningOptions
   readonly #marked: WorkQueue
-  readonly #underWay = new UnderWay()
+  /** The Services whose effects are being done. */
+  readonly #writing = new Set<ServiceKey>()
+  /** The Services that were writing when the configuration changed. The guard can judge their addresses only after those writes. */
+  readonly #unjudged = new Set<ServiceKey>()
+  /** The Services that were marked while they were writing or unjudged. */
+  readonly #deferred = new Set<ServiceKey>()
   #scheduled = false
 
   constructor(options: PlanningOptions) {
@@ -33,43 +38,51 @@ export class Planning {
 
   /** Nothing is marked, and no effect is open. */
   get idle(): boolean {
-    return this.#marked.size === 0 && this.#underWay.size === 0
+    return this.#marked.size === 0 && this.#writing.size === 0
   }
 
   /** Whether nothing is marked, and only these Services have open effects. */
   isIdleExcept(isExcepted: (key: ServiceKey) => boolean): boolean {
-    return this.#marked.size === 0 && this.#underWay.keys().every(isExcepted)
+    return this.#marked.size === 0 && this.#writing.keys().every(isExcepted)
   }
 
   mark(keys: Iterable<ServiceKey>): void {
-    for (const key of keys) if (!this.#underWay.defers(key)) this.#marked.add(key)
-    this.goOn()
+    for (const key of keys) (this.#mustWait(key) ? this.#deferred : this.#marked).add(key)
+    this.schedulePass()
   }
 
-  /** See UnderWay. */
-  unjudge(): ReadonlySet<ServiceKey> {
-    return this.#underWay.unjudge()
+  /** The configuration has changed. The Services that are writing now are planned again when the last of them has ended. */
+  deferUntilWritesEnd(): void {
+    for (const key of this.#writing) this.#unjudged.add(key)
+    this.mark(this.#writing)
   }
 
-  begin(key: ServiceKey): void {
-    this.#underWay.begin(key)
+  beginWrites(key: ServiceKey): void {
+    this.#writing.add(key)
   }
 
-  /** Marks its new events. True: it was the last one that was open at a new configuration, and all of them must be judged. */
-  end(key: ServiceKey): boolean {
-    const { judge, again } = this.#underWay.end(key)
-    for (const one of again) this.#marked.add(one)
-    return judge
+  /** Returns true if it was the last unjudged Service that was writing, so that the guard must judge now. */
+  endWrites(key: ServiceKey): boolean {
+    this.#writing.delete(key)
+    const mustJudge = this.#unjudged.has(key) && !this.#writing.keys().some((other) => this.#unjudged.has(other))
+    const ended = mustJudge ? [...this.#unjudged] : [key]
+    if (mustJudge) this.#unjudged.clear()
+    for (const one of ended) if (!this.#mustWait(one) && this.#deferred.delete(one)) this.#marked.add(one)
+    return mustJudge
   }
 
-  goOn(): void {
+  schedulePass(): void {
     if (this.#scheduled || !this.#isDue()) return
     this.#scheduled = true
     queueMicrotask(() => this.#pass())
   }
 
+  #mustWait(key: ServiceKey): boolean {
+    return this.#writing.has(key) || this.#unjudged.has(key)
+  }
+
   #isDue(): boolean {
-    return this.#marked.size > 0 && this.#underWay.size <= AHEAD
+    return this.#marked.size > 0 && this.#writing.size <= AHEAD
   }
 
   #pass(): void {
@@ -88,59 +101,7 @@ export class Planning {
   }
 }
 
-/**
- * Services whose effects are being done. Events of a Service wait for its effects. After a new configuration they wait for all Services
- * that were open then: their addresses are known only afterwards, and can be judged.
- */
-export class UnderWay {
-  readonly #busy = new Set<ServiceKey>()
-  readonly #unjudged = new Set<ServiceKey>()
-  readonly #again = new Set<ServiceKey>()
-  /** The number of unjudged ones that are not done. */
-  #awaited = 0
-
-  get size(): number {
-    return this.#busy.size
-  }
-
-  keys(): SetIterator<ServiceKey> {
-    return this.#busy.keys()
-  }
-
-  /** Whether the Service must be planned later; `end` returns when. */
-  defers(key: ServiceKey): boolean {
-    const later = this.#holds(key)
-    if (later) this.#again.add(key)
-    return later
-  }
-
-  begin(key: ServiceKey): void {
-    this.#busy.add(key)
-  }
-
-  /** `judge`: it was the last one that was open at a new configuration. `again`: it must be planned once more, after that. */
-  end(key: ServiceKey): { readonly judge: boolean; readonly again: readonly ServiceKey[] } {
-    this.#busy.delete(key)
-    const judge = this.#unjudged.has(key) && --this.#awaited === 0
-    const over = judge ? [...this.#unjudged] : [key]
-    if (judge) this.#unjudged.clear()
-    return { judge, again: over.filter((one) => !this.#holds(one) && this.#again.delete(one)) }
-  }
-
-  /** The configuration changed. Returns the open ones. */
-  unjudge(): ReadonlySet<ServiceKey> {
-    for (const key of this.#busy) this.#unjudged.add(key)
-    this.#awaited = this.#busy.size
-    return this.#busy
-  }
-
-  #holds(key: ServiceKey): boolean {
-    return this.#busy.has(key) || this.#unjudged.has(key)
-  }
-}
-
 /** Services to plan, each once, in an order that new ones may join at any time. */
-
 export class WorkQueue {
   readonly #order: (a: ServiceKey, b: ServiceKey) => number
   readonly #pending = new Set<ServiceKey>()

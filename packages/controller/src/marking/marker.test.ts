@@ -55,9 +55,6 @@ async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.a
     clock,
     metrics,
     log: { debug: note, info: note, warn: note, error: note },
-    onBlocked(nodes) {
-      seen.blocked = nodes
-    },
     probe(host, _, withinMs) {
       const answer = world.answers[host] ?? 'accepted'
       seen.probes++
@@ -74,6 +71,9 @@ async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.a
       },
       close() {},
     },
+  })
+  marker.onBlocked((nodes) => {
+    seen.blocked = nodes
   })
   /** Returns the pods whose mark was written in this time. */
   const play = async (ms: number, change: Partial<typeof DEATH> = {}) => {

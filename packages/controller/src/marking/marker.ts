@@ -36,8 +36,6 @@ export interface MarkerOptions extends MarkingScope {
   readonly clock: Clock
   readonly log: Log
   readonly metrics: Pick<ControllerMetrics, 'lostNodeVerdicts' | 'lostNodePods'>
-  /** It gets the living nodes that the controller cannot reach, after each round of probes in calm times. */
-  readonly onBlocked?: (nodes: readonly string[]) => void
 }
 
 export class Marker {
@@ -49,6 +47,7 @@ export class Marker {
   #cancelPeriod: (() => void) | undefined
   #cancelFollow: (() => void) | undefined
   #isStopped = false
+  #onBlocked: (nodes: readonly string[]) => void = () => {}
 
   constructor(options: MarkerOptions) {
     const { port, clock, metrics } = options
@@ -59,6 +58,11 @@ export class Marker {
     port.open(() => {
       this.#cancelFollow ??= clock.after(GATHER_MS, () => this.#followFacts())
     })
+  }
+
+  /** The listener gets the living nodes that the controller cannot reach, after each round of probes in calm times. */
+  onBlocked(listener: (nodes: readonly string[]) => void): void {
+    this.#onBlocked = listener
   }
 
   stop(): void {
@@ -78,7 +82,7 @@ export class Marker {
 
   /** Probes each node once in a period, and a new node at once. */
   #probeNodes(): void {
-    const { port, probe, clock, onBlocked } = this.#options
+    const { port, probe, clock } = this.#options
     if (this.#isStopped) return
     const round: Promise<void>[] = []
     for (const { node, ip, gossipPort = DEFAULT_GOSSIP_PORT } of port.facts().speakers.values()) {
@@ -86,7 +90,7 @@ export class Marker {
       this.#probed.add(node)
       round.push(probe(ip, gossipPort, CALM_ANSWER_WITHIN_MS).then((answer) => this.#noteCalmProbe(node, answer)))
     }
-    if (round.length > 0) void Promise.all(round).then(() => this.#isStopped || onBlocked?.(this.#blocked.find(port.facts())))
+    if (round.length > 0) void Promise.all(round).then(() => this.#isStopped || this.#onBlocked(this.#blocked.find(port.facts())))
     this.#cancelPeriod ??= clock.after(CALM_PROBE_EVERY_MS, () => {
       this.#cancelPeriod = undefined
       this.#probed.clear()

@@ -1,39 +1,21 @@
-import type { Cluster } from '@clarion/cluster'
-import type { ApiClient } from '@clarion/kube'
+import { staleKinds } from '@clarion/cluster'
 import { ApiMarkingPort } from '@clarion/kube/marking'
-import { type Log, systemClock } from '@clarion/program'
-import type { ControllerFlags } from '../flags.ts'
-import type { ControllerMetrics } from '../metrics.ts'
+import type { Context } from '../cluster.ts'
+import type { Probes } from '../probes.ts'
 import { Marker } from './marker.ts'
 import { probePort } from './probe-port.ts'
 
-interface MarkingParts {
-  readonly flags: ControllerFlags
-  readonly namespace: string
-  readonly cluster: Cluster
-  /** Marks wait behind no other write, so they have a client of their own. */
-  readonly client: ApiClient
-  readonly log: Log
-  readonly metrics: ControllerMetrics
-  readonly onBlocked: (nodes: readonly string[]) => void
-}
-
-export interface Marking {
-  staleKinds(): readonly string[]
-  stop(): void
-}
-
-/** Joins the marker to the API server and to real sockets. */
-export function startMarking({ flags, log, metrics, onBlocked, ...server }: MarkingParts): Marking {
+/** Joins the marker to the API server and to real sockets, if the flags turn it on. */
+export function startMarking(context: Context, probes: Probes): Marker | undefined {
+  const { flags, cluster, client, log, metrics } = context
+  if (client === undefined || !flags['mark-pods-of-lost-nodes']) return undefined
   const port = new ApiMarkingPort({
-    ...server,
+    ...context,
+    client: client.sibling(), // Marks wait behind no other write.
     instance: flags['pod-name'] || 'controller',
-    clock: systemClock,
-    random: Math.random,
     wallNow: Date.now,
     onLog: ({ level, msg, ...fields }) => log[level](msg, { op: 'marking', ...fields }),
   })
-  const scope = { lbClass: flags['lb-class'] || undefined, namespaces: flags['mark-pods-in'] }
-  const marker = new Marker({ ...scope, port, probe: probePort, clock: systemClock, log, metrics, onBlocked })
-  return { staleKinds: port.staleKinds, stop: () => marker.stop() }
+  probes.collectors.push(() => metrics.stale([...staleKinds(cluster).map(({ kind }) => kind), ...port.staleKinds()]))
+  return new Marker({ ...context, namespaces: flags['mark-pods-in'], port, probe: probePort })
 }

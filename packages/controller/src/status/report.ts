@@ -15,35 +15,38 @@ import {
   type ServiceKey,
   sentence,
 } from '@clarion/core'
-import { type Log, standingFaults } from '@clarion/program'
+import { type Clock, type Log, standingFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/allocator.ts'
+import type { LeaderView } from '../leader/leader.ts'
 import type { ControllerMetrics } from '../metrics.ts'
-import type { PoolStatus } from './pool-status.ts'
+import { createPoolStatus } from './pool-status.ts'
 
 interface ReportOptions {
   readonly log: Log
   /** For repeated lines. */
   readonly lasting: Log
   readonly metrics: ControllerMetrics
-  readonly poolStatus: PoolStatus
+  readonly clock: Clock
+  /** A standby writes nothing, and reports everything when it leads. */
+  readonly lead?: LeaderView | undefined
   readonly perform: (effect: Effect) => void
 }
 
 export interface Report extends AllocatorReport {
-  /** This controller leads, or does not any more. A standby writes nothing, and reports everything when it leads. */
-  leads(now: boolean): void
   /** For announcing, deleted objects are still in force. */
   kept(now: KeptConfig): void
   /** The server's reason for each Service whose writes the cluster refuses. */
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
   /** The living nodes whose gossip port the controller cannot reach. */
   blockedNodes(now: readonly string[]): void
+  stop(): void
 }
 
 const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
 
-export function createReport({ log, lasting, metrics, poolStatus, perform }: ReportOptions): Report {
-  let writes = true
+export function createReport({ log, lasting, metrics, clock, lead, perform }: ReportOptions): Report {
+  const leads = () => lead?.leads() !== false
+  const poolStatus = createPoolStatus(clock, leads, perform)
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
   let blocked: BlockedRelease | undefined
   let others: Others | undefined
@@ -60,7 +63,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
 
   /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
   const publish = () => {
-    if (!writes || verdict === undefined) return
+    if (!leads() || verdict === undefined) return
     const held = blocked === undefined ? [] : [`MassReleaseHeld: ${blockedSentence(blocked)}`]
     const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersSentence(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
@@ -71,7 +74,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
   }
 
   const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) => {
-    if (writes) perform({ do: 'record-operator-event', type, reason, message })
+    if (leads()) perform({ do: 'record-operator-event', type, reason, message })
   }
 
   const logDecision = (service: ServiceKey, decision: Decision) => {
@@ -94,6 +97,14 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
     } else if (decision.decision === 'Cleared') log.info('ip released', { event: 'ipReleased', service, reason: decision.why })
     else log.debug('not ours', { service, reason: decision.why })
   }
+
+  metrics.leader.set(Number(leads()))
+  lead?.onChange((isLeading) => {
+    log.info(isLeading ? 'leading' : 'standing by', { op: 'leaderElection' })
+    metrics.leader.set(Number(isLeading))
+    poolStatus.forget()
+    publish()
+  })
 
   return {
     config({ faults, bgpFaults, warnings, taken }) {
@@ -168,13 +179,6 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
       else log.warn('nodes not reached', { op: 'marking', nodes, error: BLOCKED_NODE_MESSAGE, remedy: BLOCKED_NODE_REMEDY })
       publish()
     },
-    leads(now) {
-      writes = now
-      metrics.leader.set(now ? 1 : 0)
-      if (!now) return
-      poolStatus.forget()
-      publish()
-    },
     decided(service, decision) {
       metrics.updates.inc()
       logDecision(service, decision)
@@ -193,8 +197,7 @@ export function createReport({ log, lasting, metrics, poolStatus, perform }: Rep
       recordEvent('Warning', 'ReservationDeleted', message)
     },
     faults: standingFaults(({ fault, where, message }) => log.error('object refused', { fault, where, error: message })),
-    counted(index) {
-      poolStatus.changed(index)
-    },
+    counted: poolStatus.changed,
+    stop: poolStatus.stop,
   }
 }

@@ -1,54 +1,30 @@
 /** The webhooks of one controller: a server, its certificate, and the facts for the answers. Only wiring. */
 
 import { X509Certificate } from 'node:crypto'
-import type { RecordOperatorEvent } from '@clarion/core'
-import { type ApiClient, callerPort, certificateSecret, listConfig } from '@clarion/kube'
-import { type Clock, followKeyPair, type KeyPair, type Log, systemClock, tlsOptions } from '@clarion/program'
+import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
+import { type Clock, followKeyPair, type KeyPair, type Log, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
-import type { ControllerFlags } from '../flags.ts'
+import type { Context } from '../cluster.ts'
+import { networksIn } from '../configuration/in-force.ts'
+import type { Probes } from '../probes.ts'
+import type { Part } from '../program.ts'
 import { createForewarner, isOnlyWarned } from './forewarn.ts'
 import { createReviewer, type Known } from './review.ts'
 import { answerAt, type ReviewRequest } from './routes.ts'
 import { serveHttps } from './serve-https.ts'
 
-export interface WebhooksOptions {
-  readonly flags: ControllerFlags
-  readonly namespace: string
-  /** A client of its own: answers do not wait behind a thousand writes. */
-  readonly client: ApiClient
-  readonly known: () => Known
-  readonly leads: () => boolean
-  readonly log: Log
-  readonly record: (event: RecordOperatorEvent) => void
-  /** Gets the end of each certificate that is served, in milliseconds since the epoch. */
-  readonly onCertificate: (notAfter: number) => void
-}
-
-export interface Webhooks {
-  /** The reasons why webhooks cannot be called: words of readiness. */
-  missing(): readonly string[]
-  /** The leader changed. */
-  look(): void
-  /** It continues for a while: API servers call until they know that it ends. */
-  leave(): Promise<void>
-}
-
 /** API servers wait ten seconds. */
 const LIST_WITHIN_MS = 3_000
 const CONVERTED = 'bgppeers.metallb.io'
 
-export function runWebhooks({ flags, namespace, client, known, leads, log, record, onCertificate }: WebhooksOptions): Webhooks {
-  const clock = systemClock
-  const random = Math.random
+export function runWebhooks(context: Context, probes: Probes): Part | undefined {
+  const { flags, namespace, clock, random, lead, leads, log, metrics, wallNow } = context
+  if (context.client === undefined || flags['webhook-mode'] === 'disabled') return undefined
+  const client = context.client.sibling() // Answers do not wait behind a thousand writes.
+  const known = () => readKnown(context, !probes.unfinished.has('NotSynced'))
   const configuration = flags['webhook-configuration']
   const looking = { client, namespace, within: LIST_WITHIN_MS }
-  const judge = createReviewer({
-    namespace,
-    list: (kinds) => listConfig(kinds, looking),
-    known,
-    clock,
-  })
-  const wallNow = () => client.serverNow() // API servers judge the certificate by their own clocks.
+  const judge = createReviewer({ namespace, list: (kinds) => listConfig(kinds, looking), known, clock })
   const forewarn = createForewarner(known, wallNow)
   const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : judge(kind, request))
   let listening = false
@@ -70,7 +46,7 @@ export function runWebhooks({ flags, namespace, client, known, leads, log, recor
   })
   const serve = (pair: KeyPair): void => {
     server.show(pair)
-    onCertificate(Date.parse(new X509Certificate(pair.cert).validTo))
+    metrics.webhookCertificate(Date.parse(new X509Certificate(pair.cert).validTo))
   }
   const certificates = flags['disable-cert-rotation']
     ? followCertificate(flags['cert-dir'], serve, { clock, log })
@@ -85,23 +61,30 @@ export function runWebhooks({ flags, namespace, client, known, leads, log, recor
         make: createMaker(flags['webhook-authority-seconds'] * 1_000, flags['webhook-certificate-seconds'] * 1_000),
         leads,
         clock,
-        wallNow,
+        wallNow, // API servers judge the certificate by their own clocks.
         random,
         serve,
         log,
-        record,
+        record: context.perform,
       })
-  return {
-    missing: () => [...certificates.missing(), ...(listening ? [] : ['WebhooksNotServed'])],
-    look: certificates.look,
-    async leave() {
-      certificates.stop()
-      server.leave()
-      if (listening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
-      await server.close()
-      client.close()
-    },
-  }
+  probes.checks.push(certificates.missing, () => (listening ? [] : ['WebhooksNotServed']))
+  lead?.onChange(certificates.look)
+  // API servers go on calling until they know that this pod ends.
+  const drained = context.stopped.then(async () => {
+    certificates.stop()
+    server.leave()
+    if (listening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
+    await server.close()
+    client.close()
+  })
+  return { stop: () => drained }
+}
+
+function readKnown({ cluster: { facts }, lbClass, wallNow }: Context, isSynced: boolean): Known {
+  const { config, reservations, namespaces } = facts
+  const claims = isSynced ? facts.claims.values() : undefined
+  const allocator = isSynced ? { facts, lbClass, now: wallNow() } : undefined
+  return { config, networks: networksIn(facts), reservations, namespaces, claims, allocator }
 }
 
 /** Made by another program (cert-manager, for example). */

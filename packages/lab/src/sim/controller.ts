@@ -2,14 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import type { Cluster } from '@clarion/cluster'
-import {
-  ConfigInForce,
-  type ControllerMetrics,
-  controllerMetrics,
-  createPoolStatus,
-  createReport,
-  startAllocator,
-} from '@clarion/controller'
+import { ConfigInForce, type ControllerMetrics, controllerMetrics, createReport, startAllocator } from '@clarion/controller'
 import type { Decision, Effect, ServiceKey } from '@clarion/core'
 import { type Log, VERSION } from '@clarion/program'
 import type { Leash } from './leash.ts'
@@ -33,19 +26,8 @@ export function startController({ cluster, lbClass, clock, random, log }: Contro
     const outcome = await cluster.perform(effect)
     if (!outcome.done) log.warn('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
-  const poolStatus = createPoolStatus(
-    clock,
-    () => true,
-    (effect) => void perform(effect),
-  )
   log.info('starting', { op: 'startup', version: VERSION })
-  const report = createReport({
-    log,
-    lasting: log,
-    metrics: sharedMetrics(),
-    poolStatus,
-    perform: (effect) => void perform(effect),
-  })
+  const report = createReport({ log, lasting: log, metrics: sharedMetrics(), clock, perform })
   const config = new ConfigInForce({ cluster, clock })
   const allocator = startAllocator({ cluster, config, lbClass, clock, wallNow: clock.now, random, hash, report })
   return {
@@ -53,7 +35,7 @@ export function startController({ cluster, lbClass, clock, random, log }: Contro
     stop() {
       clock.cut()
       allocator.stop()
-      poolStatus.stop()
+      report.stop()
       void cluster.close()
     },
   }

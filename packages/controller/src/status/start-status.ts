@@ -1,0 +1,57 @@
+/** Tells users the state of their Services: by conditions, by the reasons of refused writes, and by gauges. */
+import { readUnanswered, type ServiceKey } from '@clarion/core'
+import type { Allocator } from '../allocation/allocator.ts'
+import type { Context } from '../cluster.ts'
+import type { ConfigInForce } from '../configuration/in-force.ts'
+import type { Probes } from '../probes.ts'
+import type { Part } from '../program.ts'
+import { startAnnounced } from './announced.ts'
+import { RefusedWrites } from './refused-writes.ts'
+import type { Report } from './report.ts'
+
+interface StatusSources {
+  readonly config: ConfigInForce
+  readonly allocator: Allocator
+  readonly report: Report
+  readonly probes: Probes
+}
+
+export function startStatus(context: Context, { config, allocator, report, probes }: StatusSources): Part {
+  const { cluster, clock, lead, leads, log, lasting, metrics, use } = context
+  const refused = use(new RefusedWrites(cluster, clock))
+  const announced = startAnnounced({
+    ...context,
+    atRest: allocator.atRest,
+    decision: (key) => allocator.decisions().get(key),
+    refusedWrite: (key) => refused.reasons().get(key),
+    undone: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
+    // One line reports all Services of a pool without announcement, see report.ts.
+    unanswered({ service, message }, alone) {
+      const { why: reason, message: error, remedy } = readUnanswered(message) ?? { why: 'NoSpeakerAnnounces', message }
+      log[alone ? 'info' : 'debug']('no node answers', { event: 'notAnnounced', service, reason, error, remedy })
+    },
+  })
+  cluster.onChange(announced.changed)
+  allocator.onDecided(announced.decided)
+  lead?.onChange((isLeading) => isLeading && announced.lead())
+  config.onAnnouncing((kept, inForce) => {
+    report.kept(kept)
+    if (inForce !== undefined) announced.use(inForce)
+  })
+  refused.onChange((keys) => {
+    report.refusedWrites(refused.reasons())
+    for (const key of keys) announced.decided(key)
+  })
+  const lacksAddress = (key: ServiceKey) => {
+    const view = cluster.facts.services.get(key)
+    return view?.isLoadBalancer === true && view.ips.length === 0
+  }
+  probes.collectors.push(() => {
+    metrics.count(allocator.index)
+    metrics.notAdvertised(announced.uncovered())
+    metrics.notAnnounced(announced.silent())
+    if (leads()) metrics.decisions(allocator.decisions(), new Set(refused.reasons().keys().filter(lacksAddress)))
+    else metrics.decisions(new Map(), new Set())
+  })
+  return announced
+}
