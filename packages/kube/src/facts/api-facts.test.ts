@@ -66,9 +66,8 @@ test.each([undefined, ...HEALTH_STATES])('the health %j is read as it was writte
     const object = configurationStateObject({ ...state, health, wait }, { namespace: 'x', since: 0, hash: String })
     facts.stores.ConfigurationState.put(mergePatch(object, { metadata: { uid: 'u', resourceVersion: `${++version}` } }))
   }
-  for (const before of [undefined, ...HEALTH_STATES]) {
-    write(before)
-    write(wanted)
-    expect(facts.health.get('n1')).toEqual(wanted)
+  for (const health of [undefined, ...HEALTH_STATES].flatMap((before) => [before, wanted])) {
+    write(health)
+    expect(facts.health.get('n1')).toEqual(health)
   }
 })
