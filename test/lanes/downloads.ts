@@ -44,7 +44,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/apiserver\/ui\//, whyNoBrowser],
   [/\/monitoring\/alerts/, () => findInPrometheus('promtool')],
   [/\/monitoring\/monitoring/, () => findInPrometheus('prometheus')],
-  [/\/monitoring\/monitoring|ui-bgp|\/lan\/bgp\./, () => whyNoRouter('bird')],
+  [/\/monitoring\/monitoring|ui-bgp|control-planes|\/lan\/bgp\./, () => whyNoRouter('bird')],
   [/\/kubernetes\//, () => kubernetesBinaries(progress, FULL)],
   [/flannel/, () => whyNoFlannel() ?? buildFlannel(progress)],
   [/\/lan\/(bgp-|routers\.slow)|metallb-(routes|bgp)/, () => whyNoRouter('bird') ?? whyNoRouter('frr')],

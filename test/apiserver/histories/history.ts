@@ -1,115 +1,155 @@
-/**
- * A history is a row of rounds. In each round an API server fails, and often something on one node too. The operator changes objects
- * meanwhile. The cluster must do its work while the faults last, because one server, one controller and two speakers are left.
- */
+/** A history is a row of rounds. In each round something fails, and the operator changes objects meanwhile. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { watchArp } from '@clarion/lab/instruments/instruments'
-import { freeze } from '@clarion/lab/machine/processes'
-import type { Host } from '@clarion/lab/network/topology'
 import { type Dice, diceOf } from './dice.ts'
-import { ASK_EVERY_MS, Judge } from './judge.ts'
+import {
+  breakNode,
+  breakServer,
+  cordon,
+  crash,
+  type Fault,
+  kill,
+  powerOff,
+  refuseByPolicy,
+  removeServer,
+  revokePermissions,
+} from './faults.ts'
+import { ASK_EVERY_MS, Judge, type Wanted } from './judge.ts'
 import { ALL_ADDRESSES, Operator } from './operator.ts'
-import { type Rig, SERVERS, type Unit } from './rig.ts'
-
-interface Fault {
-  readonly words: string
-  mend(): unknown
-  /** The addresses may move to other nodes. */
-  readonly hitsSpeaker?: boolean
-  /** A speaker answers by old facts, so the LAN is judged only afterwards. */
-  readonly blindsSpeaker?: boolean
-}
+import { RestartJudge } from './restart-judge.ts'
+import { type Rig, unitsOn } from './rig.ts'
+import { NEAR_ADDRESSES, RoutedSite } from './routed-site.ts'
 
 const RESTORE_SHARE = 0.25
-/** To judge the quiet takes a quarter of a minute. */
-const QUIET_EVERY_ROUNDS = 2
+/** The rounds repeat in this order. To judge the quiet takes a quarter of a minute. */
+const ROUNDS = ['outage', 'outage, then quiet', 'recovery', 'recovery', 'recovery'] as const
 
-/** Plays rounds while `goesOn`, and throws at the first breach. `tell` gets each step in words. */
+interface Play {
+  readonly rig: Rig
+  readonly dice: Dice
+  readonly operator: Operator
+  readonly site: RoutedSite
+  readonly judge: Judge
+  readonly restartJudge: RestartJudge
+  readonly tell: (step: string) => void
+}
+
+/** Plays rounds while `goesOn`, and throws at the first breach. `tell` gets each step in words. Returns how long each recovery took, in ms. */
 export async function playHistory(
   rig: Rig,
   seed: number,
   goesOn: (round: number) => boolean,
   tell: (step: string) => void,
-): Promise<void> {
+): Promise<readonly number[]> {
   const dice = diceOf(seed)
-  const operator = new Operator(rig, dice)
-  const judge = new Judge(rig.stage, await watchArp(rig.lan.watcher, ALL_ADDRESSES, ASK_EVERY_MS, rig.stage.lifetime))
+  const [operator, site] = [new Operator(rig, dice), new RoutedSite(rig, dice)]
+  const asked = [...ALL_ADDRESSES, ...NEAR_ADDRESSES]
+  const judge = new Judge(rig.stage, await watchArp(rig.lan.watcher, asked, ASK_EVERY_MS, rig.stage.lifetime))
+  const restartJudge = new RestartJudge({ rig, site, judge, router: await site.begin() })
+  const play = { rig, dice, operator, site, judge, restartJudge, tell }
   await operator.begin()
-  await judge.awaitServed(operator.wanted)
-  await judge.awaitOneAnswer()
+  await awaitWorking(play)
+  const recoveriesMs: number[] = []
   let isLanCalm = true
   for (let round = 1; goesOn(round); round++) {
-    const [began, before] = [epoch(), judge.addresses()]
-    const restores = dice.next() < RESTORE_SHARE
-    const faults = [await breakServer(rig, dice), ...(restores ? [] : await breakNode(rig, dice))]
-    tell(`round ${round}: ${faults.map(({ words }) => words).join('; ')}`)
-    if (restores) tell(await operator.restore())
-    for (let left = dice.pick([2, 3, 4]); left > 0; left--) {
-      tell(await operator.change())
-      await sleep(dice.pick([0, 0, 100, 700]))
-    }
-    await judge.awaitServed(operator.wanted)
-    if (!faults.some(({ blindsSpeaker }) => blindsSpeaker)) await judge.awaitOneAnswer()
-    tell('served')
-    await Promise.all(faults.map((fault) => fault.mend()))
-    await judge.awaitServed(operator.wanted)
-    await judge.awaitOneAnswer()
+    const kind = ROUNDS[(round - 1) % ROUNDS.length]
+    tell(`round ${round}: ${kind}`)
+    if (kind === 'recovery') {
+      recoveriesMs.push(await playRecovery(play))
+      isLanCalm = false
+    } else isLanCalm = await playOutage(play, isLanCalm)
     judge.assertOnlyMoved(operator.mayMove)
-    const hitsSpeaker = faults.some((fault) => fault.hitsSpeaker)
-    const kept = [...judge.addresses()].flatMap(([name, ip]) =>
-      ip === before.get(name) && !operator.mayMove.has(name) ? (ip ?? []) : [],
-    )
-    if (isLanCalm && !restores && !hitsSpeaker)
-      judge.assertAlwaysAnswered(
-        kept.filter((ip) => !operator.mayMove.has(ip)),
-        began,
-      )
     operator.assertNoDrift()
-    if (round % QUIET_EVERY_ROUNDS === 0) {
-      await judge.assertQuiet()
-      tell('quiet')
-    }
-    isLanCalm = !hitsSpeaker
+    if (kind === 'outage, then quiet') await judge.assertQuiet()
     operator.mayMove.clear()
   }
+  return recoveriesMs
 }
 
-function breakServer(rig: Rig, dice: Dice): Promise<Fault> | Fault {
-  const [address, server] = dice.pick([...rig.servers])
-  const cutOff = (): Fault => ({ words: `cut off ${server.name}`, mend: rig.cutOff(address) })
-  return dice.pick([() => kill(server), () => stop(server), cutOff, () => stallServers(rig, dice)])()
+/**
+ * An API server fails, and often something on one node too. The cluster must do its work while the faults last, because one server, one
+ * controller and two speakers are left. Returns whether all speakers were spared.
+ */
+async function playOutage(play: Play, isLanCalm: boolean): Promise<boolean> {
+  const { rig, dice, operator, judge, tell } = play
+  const [began, before] = [epoch(), judge.addresses()]
+  const restores = dice.next() < RESTORE_SHARE
+  const faults = [await breakServer(rig, dice), ...(restores ? [] : await breakNode(rig, dice))]
+  tell(describe(faults))
+  if (restores) tell(await operator.restore())
+  await changeObjects(play)
+  await judge.awaitServed(wantedIn(play))
+  if (!faults.some(({ blindsSpeaker }) => blindsSpeaker)) await judge.awaitOneAnswer()
+  tell('served')
+  await mendAll(faults)
+  await awaitWorking(play)
+  const hitsSpeaker = faults.some((fault) => fault.hitsSpeaker)
+  const kept = [...judge.addresses()].flatMap(([name, ip]) =>
+    ip === before.get(name) && !operator.mayMove.has(name) ? (ip ?? []) : [],
+  )
+  if (isLanCalm && !restores && !hitsSpeaker)
+    judge.assertAlwaysAnswered(
+      kept.filter((ip) => !operator.mayMove.has(ip)),
+      began,
+    )
+  return !hitsSpeaker
 }
 
-/** As when etcd waits for its disk. It is over before the operator goes on. */
-async function stallServers(rig: Rig, dice: Dice): Promise<Fault> {
-  const ms = dice.pick([1_000, 3_000, 7_000])
-  const thaws = SERVERS.flatMap((address) => rig.servers.get(address) ?? []).map(({ program }) => freeze(program))
-  await sleep(ms)
-  for (const thaw of thaws) thaw()
-  return { words: `both servers stalled for ${ms} ms`, mend() {} }
-}
-
-async function breakNode(rig: Rig, dice: Dice): Promise<readonly Fault[]> {
-  const node = dice.pick(rig.lan.nodes)
-  const units = [rig.controllers.get(node.name) ?? [], rig.speakers.get(node.name) ?? []].flat()
-  const hit = async (how: (unit: Unit) => Fault | Promise<Fault>): Promise<Fault> => {
-    const unit = dice.pick(units)
-    return { ...(await how(unit)), hitsSpeaker: unit === rig.speakers.get(node.name) }
+/**
+ * Passing faults keep the programs from writing, and the cluster must become right by itself afterwards. Standing faults, such as a dead
+ * node or a mistyped object, last until the verdict, because their end would make the programs write everything again.
+ */
+async function playRecovery(play: Play): Promise<number> {
+  const { rig, dice, site, restartJudge, tell } = play
+  const happens = (share: number): boolean => dice.next() < share
+  const standing: Fault[] = []
+  const passing: Fault[] = []
+  tell(await site.editCommunity())
+  await site.awaitKept()
+  if (happens(0.4)) standing.push(await site.mistypeBgp())
+  if (happens(0.4)) standing.push(await site.holdRelease())
+  const keepsConfig = standing.length > 0
+  if (happens(0.5)) passing.push(await refuseByPolicy(rig, dice))
+  if (happens(0.4)) passing.push(await revokePermissions(rig, dice))
+  const dead = passing.length === 0 || happens(0.2) ? dice.pick(rig.lan.nodes) : undefined
+  if (dead !== undefined) {
+    const removed = dice.pick([...rig.servers])
+    standing.push(await removeServer(rig, removed))
+    for (const server of rig.servers.values()) if (server !== removed[1]) passing.push(await kill(server))
+    standing.push(await powerOff(rig, dead))
   }
-  const blind = (): Fault => ({ words: `cut ${node.name} off from the servers`, mend: rig.cutOff(node.ip), blindsSpeaker: true })
-  const fault = await dice.pick([() => undefined, () => hit(kill), () => hit(stop), blind, () => pullCable(rig, node)])()
-  return fault === undefined ? [] : [fault]
+  const living = rig.lan.nodes.filter((node) => node !== dead)
+  if (happens(0.3)) standing.push(await cordon(rig, dice.pick(living)))
+  const crashes = happens(0.5) ? [await crash(dice.pick(unitsOn(rig, living)))] : []
+  tell(describe([...standing, ...passing, ...crashes]))
+  tell(await site.movePods())
+  if (!keepsConfig) tell(await site.editCommunity())
+  await changeObjects(play, keepsConfig)
+  await sleep(dice.pick([3_000, 3_000, 8_000, 20_000]))
+  await mendAll(passing)
+  tell('the passing faults are over')
+  const endedAt = performance.now()
+  await mendAll(crashes)
+  const tookMs = await restartJudge.assertRestartChangesNothing(living, endedAt)
+  tell(`right after ${Math.round(tookMs)} ms, and a restart changed nothing`)
+  await mendAll(standing)
+  await awaitWorking(play)
+  return tookMs
 }
 
-async function kill(unit: Unit): Promise<Fault> {
-  await unit.program.kill()
-  return { words: `kill ${unit.name}`, mend: unit.start }
+async function changeObjects({ dice, operator, tell }: Play, keepsPools = false): Promise<void> {
+  for (let left = dice.pick([2, 3, 4]); left > 0; left--) {
+    tell(await operator.change(keepsPools))
+    await sleep(dice.pick([0, 0, 100, 700]))
+  }
 }
 
-const stop = (unit: Unit): Fault => ({ words: `freeze ${unit.name}`, mend: freeze(unit.program) })
-
-function pullCable({ faults }: Rig, node: Host): Fault {
-  faults.pullCable(node)
-  return { words: `pull the cable of ${node.name}`, mend: () => faults.plugCable(node), hitsSpeaker: true }
+async function awaitWorking(play: Play): Promise<void> {
+  await play.judge.awaitServed(wantedIn(play))
+  await play.judge.awaitOneAnswer()
 }
+
+const wantedIn = ({ operator, site }: Play): Wanted => new Map([...operator.wanted, ...site.wanted])
+const describe = (faults: readonly Fault[]): string => faults.map(({ words }) => words).join('; ')
+const mendAll = (faults: readonly Fault[]): Promise<unknown> => Promise.all(faults.map((fault) => fault.mend()))

@@ -26,6 +26,8 @@ export type Wanted = ReadonlyMap<string, (address: string) => boolean>
 /** The API server checks cluster IPs every few minutes, and writes events about those that it repairs. */
 const isOfApiServer = ({ object }: Write): boolean => object.reportingComponent === 'ipallocator-repair-controller'
 
+export const isInLanPool = (ip: string): boolean => ip.startsWith('192.0.2.') && Number(ip.split('.')[3]) >= 128
+
 export class Judge {
   readonly #stage: Stage
   readonly #lan: ArpWatch
@@ -52,18 +54,21 @@ export class Judge {
     })
   }
 
+  /** The MACs that answer for each address now. */
+  answers(): ReadonlyMap<string, ReadonlySet<string>> {
+    const since = epoch() - LATELY_MS
+    const lately = this.#lan.records().filter(({ kind, at }) => kind === 'answer' && at > since)
+    const byAddress = Map.groupBy(lately, ({ ip }) => ip)
+    return new Map(Array.from(byAddress, ([ip, all]) => [ip, new Set(all.map(({ mac }) => mac))]))
+  }
+
   /** One node answers for each address of a Service, and none for any other. */
   awaitOneAnswer(): Promise<void> {
     return awaitNone(() => {
-      const since = epoch() - LATELY_MS
-      const answers = Map.groupBy(
-        this.#lan.records().filter(({ kind, at }) => kind === 'answer' && at > since),
-        ({ ip }) => ip,
-      )
+      const answers = this.answers()
       const given = new Set([...this.addresses().values()].filter((ip) => ip !== undefined))
-      const asked = [...answers.keys()].filter((ip) => Number(ip.split('.')[3]) >= 128)
-      return [...new Set([...given, ...asked])].flatMap((ip) => {
-        const macs = new Set(answers.get(ip)?.map(({ mac }) => mac))
+      return [...new Set([...given, ...answers.keys()])].filter(isInLanPool).flatMap((ip) => {
+        const macs = new Set(answers.get(ip))
         return macs.size === Number(given.has(ip)) ? [] : `WrongAnswers: ${ip} is answered by [${[...macs].join(', ')}]`
       })
     })
@@ -124,7 +129,7 @@ export class Judge {
     const span = { from, until: epoch() }
     const records = this.#lan.records().filter(({ at }) => at >= from)
     assert.deepEqual(
-      addresses.flatMap((ip) => neverUnansweredLongerThan(LONGEST_SILENCE_MS, records, ip, span)),
+      addresses.filter(isInLanPool).flatMap((ip) => neverUnansweredLongerThan(LONGEST_SILENCE_MS, records, ip, span)),
       [],
     )
   }

@@ -61,12 +61,12 @@ export class Operator {
   }
 
   /** Makes one change, and returns it in words. */
-  change(): Promise<string> {
+  change(keepsPools: boolean): Promise<string> {
     const isFull = this.#allowed.size >= MOST_SERVICES
     const changes = isFull
       ? [this.#delete]
       : [this.#create, this.#create, this.#delete, this.#request, this.#reserve, this.#togglePool, this.#export]
-    return this.#dice.pick(changes).call(this)
+    return this.#dice.pick(changes.filter((change) => !keepsPools || change !== this.#togglePool)).call(this)
   }
 
   /** All Services must be served. The controllers die, the objects are lost, and the restore begins when the controllers run again. */

@@ -19,6 +19,7 @@ import { openStage, type Stage } from '../support/stage.ts'
 export const SERVERS = ['192.0.2.1', '192.0.2.2'] as const
 export const LAN_POOL = '192.0.2.128/28'
 export const PORT = 6443
+export const METRICS_PORTS = { speaker: 9120, controller: 9121 }
 const KUBERNETES = '10.96.0.1'
 const CONTROLLER = join(import.meta.dirname, '..', '..', '..', 'dist', 'controller.mjs')
 const READY_MS = 60_000
@@ -82,6 +83,9 @@ export async function startAll(units: Iterable<Unit>): Promise<void> {
   await Promise.all(Array.from(units, (unit) => unit.start()))
 }
 
+export const unitsOn = ({ controllers, speakers }: Rig, nodes: readonly Host[]): readonly Unit[] =>
+  nodes.flatMap(({ name }) => [controllers.get(name) ?? [], speakers.get(name) ?? []].flat())
+
 function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf = () => PORT }: RigOptions): Rig {
   const { lifetime, lane, programs } = stage
   const lan = buildLan({ prefix: 'clarion-cpl', nodes: 3, lifetime })
@@ -89,7 +93,7 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf 
   const at = `https://${KUBERNETES}:443`
   const [ofController, ofSpeaker] = [lane.server.kubeconfig('controller', at), lane.server.kubeconfig('speaker', at)]
   const startController = async (host: Host): Promise<Program> => {
-    const ports = ['--port', '0', '--health-probe-port', '17473', '--webhook-mode', 'disabled']
+    const ports = ['--port', String(METRICS_PORTS.controller), '--health-probe-port', '17473', '--webhook-mode', 'disabled']
     const args = ['--kubeconfig', ofController, '--ml-secret-name', 'memberlist', ...ports, ...controllerArgs]
     const env = { METALLB_NAMESPACE: NAMESPACE }
     return awaitLine(

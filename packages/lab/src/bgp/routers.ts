@@ -80,6 +80,12 @@ protocol bgp tor {
 }
 `
 
+/** BIRD's whole table, by prefix. */
+export function readBirdRoutes(bird: Router): ReadonlyMap<string, readonly ShownPath[]> {
+  const [, ...routes] = bird.command('show route all').split(/^(?=\S+\/\d+ )/m)
+  return new Map(routes.map((text) => [text.slice(0, text.indexOf(' ')), text.split('BGP.origin').slice(1).map(readBirdPath)]))
+}
+
 function readBirdPath(text: string): ShownPath {
   const field = (name: string) => RegExp(`BGP\\.${name}: ?(.*)`).exec(text)?.[1] ?? ''
   return {
