@@ -1,10 +1,11 @@
-/** Facts with all fields, so that a test sets only the ones it is about. */
+/** What the speaker's tests need beside core's sample views: a cluster's facts and health, a link, and a log. */
 
 import type { ClusterFacts, ClusterHealth } from '@clarion/cluster'
 import type { ConfigObjects, ServiceView } from '@clarion/core'
 import type { Mac } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import type { Log } from '@clarion/program'
+import { service } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 
 export const ETH0: Link = {
@@ -65,31 +66,8 @@ export const clusterFacts = (more: Partial<ClusterFacts> = {}): ClusterFacts => 
   ...more,
 })
 
-export const servedService = (name: string, address: string): ServiceView => ({
-  key: `shop/${name}`,
-  namespace: 'shop',
-  name,
-  uid: `uid-${name}`,
-  resourceVersion: '1',
-  created: 0,
-  labels: new Map(),
-  isLoadBalancer: true,
-  loadBalancerClass: undefined,
-  clusterFamilies: ['ipv4'],
-  familyPolicy: 'SingleStack',
-  primaryFamily: 'ipv4',
-  ports: [],
-  sharingKey: '',
-  backendKey: '',
-  ips: [ip(address)],
-  unreadableIps: [],
-  allocatedFromPool: 'web',
-  request: { ips: [], fault: undefined, pool: undefined, reservation: undefined },
-  onlyLocalEndpoints: false,
-  deprecatedAnnotations: [],
-  assignedCondition: undefined,
-  announcedCondition: undefined,
-})
+export const servedService = (name: string, address: string): ServiceView =>
+  service({ namespace: 'shop', name, ips: [ip(address)], allocatedFromPool: 'web' })
 
 /** `warned`: every warning's message. */
 export function quietLog(): Log & { readonly warned: readonly string[] } {
