@@ -1,7 +1,7 @@
 /** The interface between the main thread and its announcers. Each announcer serves one protocol, and knows nothing of the other. */
 
-import type { Change, Cluster } from '@clarion/cluster'
-import type { Configuration, Effect, ServiceKey, SessionReport } from '@clarion/core'
+import type { Change, Cluster, ClusterFacts } from '@clarion/cluster'
+import type { Configuration, Effect, RecordEvent, ServiceKey } from '@clarion/core'
 import type { Clock, Log } from '@clarion/program'
 import type { ToBgpWorker } from '../bgp-protocol.ts'
 import type { FromWorker, ToWorker } from '../protocol.ts'
@@ -32,13 +32,7 @@ export interface AnnouncerHost {
   configWithFormerPool(service: ServiceKey): Configuration | undefined
   /** Whether the present BGP objects have faults. */
   isBgpRefused(): boolean
-  /** Writes the sessions into this speaker's ConfigurationState. */
-  reportSessions(sessions: readonly SessionReport[]): Promise<void>
-  /** Writes there which Secrets of passwords cannot be used. */
-  reportSecretFaults(sentences: readonly string[]): void
-  /** Writes there why no node answers for these Services. */
-  reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
-  /** A wait of the announcer has ended, so the report there may be outdated. */
+  /** A wait of the announcer has ended, so the node's report may be outdated. */
   reportWait(): void
   /** Writes to the cluster, and logs a failure. */
   perform(effect: Effect): Promise<void>
@@ -70,3 +64,12 @@ export const touches = (changes: readonly Change[] | undefined, kind: Change['ki
 
 export const changedServices = (changes: readonly Change[]): ReadonlySet<ServiceKey> =>
   new Set(changes.flatMap((change) => (change.kind === 'service' || change.kind === 'endpoints' ? [change.key] : [])))
+
+/** Records an event on a Service, unless that is deleted. */
+export function recordEvent(
+  { facts, perform }: Pick<AnnouncerHost, 'perform'> & { readonly facts: Pick<ClusterFacts, 'services'> },
+  { service, ...event }: Omit<RecordEvent, 'do' | 'uid'>,
+): void {
+  const uid = facts.services.get(service)?.uid
+  if (uid !== undefined) void perform({ do: 'record-event', service, uid, ...event })
+}

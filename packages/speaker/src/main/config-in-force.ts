@@ -5,20 +5,18 @@ import {
   type ConfigFault,
   type ConfigObjects,
   type Configuration,
-  type Effect,
   type KeptConfig,
   keptSentence,
   NO_BGP,
   type NodeView,
   readConfig,
   type ServiceKey,
-  type SessionReport,
   stateSentence,
-  type WriteConfigurationState,
 } from '@clarion/core'
 import { type Log, standingFaults } from '@clarion/program'
 import { FormerPools } from './former-pools.ts'
 import type { SpeakerMetrics } from './metrics.ts'
+import type { NodeReport } from './node-report.ts'
 
 interface ConfigContext {
   readonly node: string
@@ -27,7 +25,7 @@ interface ConfigContext {
   readonly bgp: boolean
   readonly log: Log
   readonly metrics: SpeakerMetrics
-  readonly perform: (effect: Effect) => Promise<void>
+  readonly nodeReport: NodeReport
 }
 
 const LEFT_TO_CONTROLLER: readonly ConfigFault['fault'][] = ['PoolNotAdvertised', 'PoolOnlyBGPAdvertised']
@@ -48,30 +46,14 @@ export interface ConfigInForce {
   /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
   hasOtherLabels(objects: ConfigObjects): boolean
   report(verdict: ConfigVerdict, kept: KeptConfig): void
-  reportSessions(sessions: readonly SessionReport[]): Promise<void>
-  reportSecretFaults(sentences: readonly string[]): void
-  reportUnanswered(unanswered: ReadonlyMap<ServiceKey, string>): Promise<void>
-  reportNode(part: Pick<WriteConfigurationState, 'wait' | 'health'>): void
-  reportLostNodes(nodes: readonly string[]): void
-  reportGossipSecret(isMissing: boolean): void
 }
 
-export function createConfigInForce({ node, facts, bgp, log, metrics, perform }: ConfigContext): ConfigInForce {
+export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport }: ConfigContext): ConfigInForce {
   const { nodes } = facts
   const formerPools = new FormerPools(facts)
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
   let judgedLabels: NodeView['labels'] | undefined
-  /** undefined until the first verdict. */
-  let errors: readonly string[] | undefined
-  let secretFaults: readonly string[] = []
-  let state: WriteConfigurationState = {
-    do: 'write-configuration-state',
-    name: `speaker-${node}`,
-    result: 'Valid',
-    errors: [],
-    warnings: [],
-  }
   const faults = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -80,12 +62,6 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, perform }:
     ({ message, kinds }) => log.error('configuration is gone', { event: 'configKept', kinds, error: message }),
     ({ kinds }) => log.info('configuration is back', { event: 'configBack', kinds }),
   )
-
-  const writeState = (part: Partial<WriteConfigurationState>) => {
-    const all = [...(errors ?? []), ...secretFaults]
-    state = { ...state, ...part, result: all.length > 0 ? 'Invalid' : 'Valid', errors: all }
-    return perform(state)
-  }
 
   const take = (objects: ConfigObjects): ConfigVerdict => {
     judgedLabels = nodes.get(node)?.labels
@@ -110,8 +86,9 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, perform }:
     warnings(read.warnings)
     missing(gone)
     if (!isRefused) log.info('config loaded', { event: 'configLoaded', pools: kept.objects.pools.map((p) => p.name) })
-    errors = [...refused.map(stateSentence), ...gone.map(({ message }) => message)]
-    void writeState({ warnings: read.warnings.map((f) => f.message) })
+    const errors = [...refused.map(stateSentence), ...gone.map(({ message }) => message)]
+    const sentences = read.warnings.map(({ message }) => message)
+    nodeReport.setVerdict(errors, sentences)
   }
 
   return {
@@ -124,20 +101,5 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, perform }:
       return hasBgp && !isDeepStrictEqual(nodes.get(node)?.labels, judgedLabels)
     },
     report,
-    reportSessions: (sessions) => writeState({ sessions }),
-    reportSecretFaults(sentences) {
-      if (isDeepStrictEqual(sentences, secretFaults)) return
-      secretFaults = sentences
-      if (errors !== undefined) void writeState({})
-    },
-    reportUnanswered: (unanswered) => writeState({ unanswered }),
-    reportNode(part) {
-      const next = { ...state, ...part }
-      if (next.wait === state.wait && next.health === state.health) return
-      state = next
-      if (errors !== undefined) void writeState({})
-    },
-    reportLostNodes: (lostNodes) => void writeState({ lostNodes }),
-    reportGossipSecret: (lacksGossipSecret) => void writeState({ lacksGossipSecret }),
   }
 }

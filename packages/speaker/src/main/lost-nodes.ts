@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { findLostNodes, type LostReport, NO_LOST_REPORT } from '@clarion/core'
 import type { FromWorker } from '../protocol.ts'
 import type { AnnouncerOptions } from './announcer.ts'
+import type { NodeReport } from './node-report.ts'
 
 type HeardMessage = Extract<FromWorker, { readonly type: 'verdict' | 'counters' }>
 type LostNodesOptions = Pick<AnnouncerOptions, 'node' | 'cluster' | 'clock' | 'log'>
@@ -13,7 +14,7 @@ const rank = (reporter: string, lost: string): string => hash('sha256', `${repor
 /** A verdict brings the heard nodes at once. The counters bring them every second, also for a forgotten node, which returns without a verdict. */
 export function createLostNodesReporter(
   { node: self, cluster: { facts }, clock, log }: LostNodesOptions,
-  write: (lost: readonly string[]) => void,
+  nodeReport: NodeReport,
 ): (message: HeardMessage) => void {
   let last: LostReport = NO_LOST_REPORT
   return (message) => {
@@ -24,7 +25,7 @@ export function createLostNodesReporter(
     const report = findLostNodes({ self, speakers, heard, rank, now: clock.now() }, { ...last, heardAt })
     if (!isDeepStrictEqual(report.lost, last.lost)) {
       log.info('lost nodes reported', { nodes: report.lost })
-      write(report.lost)
+      void nodeReport.write({ lostNodes: report.lost })
     }
     last = report
   }

@@ -20,6 +20,7 @@ import type { KeptFacts } from './kept-facts.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import { createL2Announcer, type L2Options } from './l2/l2-announcer.ts'
 import { createLostNodesReporter } from './lost-nodes.ts'
+import { NodeReport } from './node-report.ts'
 import { type ProxyChecks, ProxyReadiness } from './proxy/readiness.ts'
 
 export interface MainThreadOptions extends L2Options {
@@ -80,7 +81,8 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const reportFaults = standingFaults<ObjectFault>(({ fault, where, message }) =>
     log.error('object refused', { fault, where, error: message }),
   )
-  const config = createConfigInForce({ node, facts: cluster.facts, bgp: hasBgp, log, metrics, perform })
+  const nodeReport = new NodeReport(node, perform)
+  const config = createConfigInForce({ node, facts: cluster.facts, bgp: hasBgp, log, metrics, nodeReport })
   const keeper = createConfigKeeper(cluster, clock, () => look([{ kind: 'config' }]))
 
   /** A role without the BGP kinds does not stop layer 2. */
@@ -101,27 +103,24 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   }
 
   const proxy = new ProxyReadiness({ node, facts: cluster.facts, checks: options.proxyChecks, clock, log })
-  const reportWait = (): void => config.reportNode({ wait: proxy.bootWait() ?? bgp?.wait })
+  const reportWait = (): void => nodeReport.setNodeState({ wait: proxy.bootWait() ?? bgp?.wait })
   proxy.onChange(reportWait)
   const interfaceOf = (address: string) => options.observed.links().interfaceOf?.get(address)
   const stopChecks = options.nodeChecks && watchNode(options.nodeChecks, { ...options, interfaceOf })
-  const healthReport = new HealthReport({ ...options, perform, writeState: (health) => config.reportNode({ health }) })
+  const healthReport = new HealthReport({ ...options, perform, writeState: (health) => nodeReport.setNodeState({ health }) })
   const host: AnnouncerHost = {
     config: config.now,
     configWithFormerPool: config.withFormerPool,
     isBgpRefused: config.isBgpRefused,
-    reportSessions: config.reportSessions,
-    reportSecretFaults: config.reportSecretFaults,
-    reportUnanswered: config.reportUnanswered,
     reportWait,
     perform,
     proxy,
     keepSoon: () => keepIn(KEEP_MS),
   }
-  const l2 = createL2Announcer(options, host)
-  const bgp = hasBgp ? new BgpAnnouncer(options, host) : undefined
+  const l2 = createL2Announcer(options, host, nodeReport)
+  const bgp = hasBgp ? new BgpAnnouncer(options, host, nodeReport) : undefined
   const announcers = bgp === undefined ? [l2] : [l2, bgp]
-  const reportLostNodes = options.reportsLostNodes ? createLostNodesReporter(options, config.reportLostNodes) : undefined
+  const reportLostNodes = options.reportsLostNodes ? createLostNodesReporter(options, nodeReport) : undefined
 
   const look = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
@@ -170,7 +169,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
       for (const announcer of announcers) announcer.serve(secretKey)
     },
     newGossipSecret: takeSecret,
-    reportGossipSecret: config.reportGossipSecret,
+    reportGossipSecret: (lacksGossipSecret) => void nodeReport.write({ lacksGossipSecret }),
     missing: () => [
       ...(isSynced ? [] : ['NotSynced']),
       ...(config.now() === undefined ? ['ConfigNotLoaded'] : []),

@@ -20,6 +20,7 @@ import type { FromBgpWorker, PeerStatus, ResolvedPeer, Undialled } from '../../b
 import { type Announcer, type AnnouncerHost, type AnnouncerOptions, changedServices, touches } from '../announcer.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import type { AnsweredFor } from '../metrics.ts'
+import type { NodeReport } from '../node-report.ts'
 import { TableSender } from '../table-sender.ts'
 import { createDormancy, type Dormancy } from './dormancy.ts'
 import { packBgp, unpackBgp } from './kept-bgp.ts'
@@ -39,6 +40,7 @@ const ROUTES_PER_MESSAGE = 250
 export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWorker> {
   readonly #options: AnnouncerOptions
   readonly #host: AnnouncerHost
+  readonly #nodeReport: NodeReport
   readonly #routes: NodeRoutes
   readonly #sender: TableSender<RouteChange>
   readonly #dormancy: Dormancy
@@ -67,10 +69,11 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   /** Readiness only paces a rollout, so a router that fails later does not take it back. */
   #wasReady = false
 
-  constructor(options: AnnouncerOptions, host: AnnouncerHost) {
+  constructor(options: AnnouncerOptions, host: AnnouncerHost, nodeReport: NodeReport) {
     const { node, cluster, clock, log, metrics, send } = options
     this.#options = options
     this.#host = host
+    this.#nodeReport = nodeReport
     this.#routes = new NodeRoutes(log)
     this.#sender = new TableSender((changes, isLast) => send(routesMessage(changes, isLast)), clock, ROUTES_PER_MESSAGE)
     this.#dormancy = createDormancy(cluster, clock, () => this.pass(undefined, false))
@@ -78,7 +81,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
       this.pass(undefined, false)
       host.reportWait()
     })
-    this.#conditions = createSessionConditions(clock, host.reportSessions)
+    this.#conditions = createSessionConditions(clock, (sessions) => nodeReport.write({ sessions }))
     this.#serviceReports = createServiceReports({
       node,
       facts: cluster.facts,
@@ -212,7 +215,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
       running: this.#running,
     }
     this.#peers = views.map((view) => resolvePeer(view, facts))
-    this.#host.reportSecretFaults(describeSecretFaults(views, facts.passwords, namespace))
+    this.#nodeReport.setSecretFaults(describeSecretFaults(views, facts.passwords, namespace))
   }
 
   #decideAll(config: Configuration, bgp: BgpConfig, self: NodeView): void {

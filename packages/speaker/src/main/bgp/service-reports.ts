@@ -2,6 +2,7 @@
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { Effect, Routed, ServiceKey } from '@clarion/core'
+import { recordEvent } from '../announcer.ts'
 
 /** Every node reports every Service, so large clusters do without. The gap keeps a cluster at the limit from writing and deleting in turn. */
 const WRITE_UP_TO_PAIRS = 5_000
@@ -35,14 +36,9 @@ export function createServiceReports({ node, facts, routed, perform }: ServiceRe
       return perform({ do: 'delete-bgp-status', service, node })
     }
     written.set(service, peers.join())
-    if (before === undefined) recordAssigned(service)
-    return perform({ do: 'write-bgp-status', service, node, peers })
-  }
-
-  const recordAssigned = (service: ServiceKey) => {
-    const uid = facts.services.get(service)?.uid
     const message = `announcing from node "${node}" with protocol "bgp"`
-    if (uid !== undefined) void perform({ do: 'record-event', service, uid, type: 'Normal', reason: 'nodeAssigned', message })
+    if (before === undefined) recordEvent({ facts, perform }, { service, type: 'Normal', reason: 'nodeAssigned', message })
+    return perform({ do: 'write-bgp-status', service, node, peers })
   }
 
   return {

@@ -2,7 +2,7 @@ import type { ConflictPolicy, Effect, ServiceKey } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { clusterFacts, quietLog, servedService } from '../testing/sample-facts.ts'
-import { createConflictReport } from './conflict-report.ts'
+import { createConflictReport, describeConflicts } from './conflict-report.ts'
 import type { AnnouncementDecision } from './decider.ts'
 import { createObserved } from './observed.ts'
 
@@ -37,13 +37,13 @@ function stage() {
     const machine = isThere ? { mac: MAC, link: 'eth0' } : undefined
     const message = { type: 'conflict', address: VIP, machine, policy } as const
     observed.take(message)
-    report.take(message)
+    report(message)
   }
   return { observed, report, conflict, events, changed, counts, lines }
 }
 
 test('each Service of the address gets an event and a remark, which ends with the conflict', () => {
-  const { observed, report, conflict, events, changed, counts, lines } = stage()
+  const { observed, conflict, events, changed, counts, lines } = stage()
   observed.take({ type: 'answering', addresses: new Map([[VIP, ['eth0']]]) })
   conflict('warn')
   expect(events).toEqual(
@@ -52,17 +52,17 @@ test('each Service of the address gets an event and a remark, which ends with th
         `addressConflict ${service}: another machine (${MAC}) answers for "${VIP}" on interface "eth0" of node "a": clients may reach either of them`,
     ),
   )
-  expect(report.remark('shop/http')).toBe(`another machine answers for ${VIP} too: ${MAC}`)
+  expect(describeConflicts([VIP], observed)).toBe(`another machine answers for ${VIP} too: ${MAC}`)
   conflict('warn', false)
-  expect([events.length, report.remark('shop/http'), counts]).toEqual([2, undefined, [1, 0]])
+  expect([events.length, describeConflicts([VIP], observed), counts]).toEqual([2, undefined, [1, 0]])
   expect(changed).toEqual(['shop/http', 'shop/https', 'shop/http', 'shop/https'])
   expect(lines).toEqual(['address conflict', 'address conflict over'])
 })
 
 test('the remark on an unanswered address names the machine that has it', () => {
-  const { report, conflict, events } = stage()
+  const { observed, conflict, events } = stage()
   conflict('yield')
-  expect(report.remark('shop/http')).toBe(`${VIP} is left to another machine: ${MAC}`)
+  expect(describeConflicts([VIP], observed)).toBe(`${VIP} is left to another machine: ${MAC}`)
   expect(events[0]).toMatch(/no node announces it while that machine answers$/)
 })
 
@@ -71,13 +71,13 @@ test('another node that answers too is named', () => {
   const machine = { mac: MAC, link: 'eth0', node: 'b' }
   const message = { type: 'conflict', address: VIP, machine, policy: 'warn' } as const
   observed.take(message)
-  report.take(message)
+  report(message)
   expect(events[0]).toContain(`node "b" (${MAC}) answers for "${VIP}" beside node "a" on interface "eth0": clients may reach`)
-  expect(report.remark('shop/http')).toBe(`node b answers for ${VIP} too: ${MAC}`)
+  expect(describeConflicts([VIP], observed)).toBe(`node b answers for ${VIP} too: ${MAC}`)
 })
 
 test('a proxy causes a line in the log, and no event or remark', () => {
   const { report, events, changed, lines } = stage()
-  report.take({ type: 'arp-proxy', mac: MAC, link: 'eth0', addresses: [VIP] })
+  report({ type: 'arp-proxy', mac: MAC, link: 'eth0', addresses: [VIP] })
   expect([events, changed, lines.length]).toEqual([[], [], 1])
 })

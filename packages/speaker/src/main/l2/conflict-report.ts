@@ -8,6 +8,7 @@ import type { ConflictPolicy, Effect, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Log } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
+import { recordEvent } from '../announcer.ts'
 import type { SpeakerMetrics } from '../metrics.ts'
 import type { AnnouncementDecision } from './decider.ts'
 import type { Observed } from './observed.ts'
@@ -18,17 +19,13 @@ export interface ConflictReportOptions {
   readonly metrics: Pick<SpeakerMetrics, 'conflicts'>
   readonly facts: Pick<ClusterFacts, 'services'>
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
-  readonly observed: Pick<Observed, 'conflict' | 'conflicts' | 'interfaces'>
+  readonly observed: Pick<Observed, 'conflicts'>
   readonly perform: (effect: Effect) => Promise<void>
   /** The remark on this Service has changed. */
   readonly changed: (service: ServiceKey) => void
 }
 
-export interface ConflictReport {
-  take(message: Extract<FromWorker, { type: 'conflict' | 'arp-proxy' }>): void
-  /** For the status of a Service that has an address in conflict. */
-  remark(service: ServiceKey): string | undefined
-}
+type ConflictNews = Extract<FromWorker, { type: 'conflict' | 'arp-proxy' }>
 
 const WHAT_FOLLOWS: { readonly [P in ConflictPolicy]: string } = {
   warn: 'clients may reach either of them',
@@ -36,49 +33,46 @@ const WHAT_FOLLOWS: { readonly [P in ConflictPolicy]: string } = {
   defend: 'the node announces it again every 10 s',
 }
 
-export function createConflictReport(options: ConflictReportOptions): ConflictReport {
-  const { node, log, metrics, facts, decisions, observed, perform, changed } = options
+export function createConflictReport(options: ConflictReportOptions): (message: ConflictNews) => void {
+  const { node, log, metrics, facts, decisions, observed, changed } = options
 
   const having = (address: Ip): readonly ServiceKey[] =>
     [...decisions().values()].flatMap((decision) =>
       'candidates' in decision && decision.ips.includes(address) ? [decision.service] : [],
     )
 
-  return {
-    take(message) {
-      if (message.type === 'arp-proxy') {
-        const { mac, link, addresses } = message
-        log.warn('a machine answers for addresses of several Services: taken for a proxy', { mac, interface: link, addresses })
-        return
-      }
-      const { address, machine, policy } = message
-      metrics.conflicts(observed.conflicts())
-      for (const { key, ips } of facts.services.values()) if (ips.includes(address)) changed(key)
-      if (machine === undefined) return log.info('address conflict over', { ip: address })
-      const { mac, link, node: other } = machine
-      log.warn('address conflict', { ip: address, mac, ...(other && { node: other }), interface: link, policy })
-      const what =
-        other === undefined
-          ? `another machine (${mac}) answers for "${address}" on interface "${link}" of node "${node}"`
-          : `node "${other}" (${mac}) answers for "${address}" beside node "${node}" on interface "${link}"`
-      const sentence = `${what}: ${WHAT_FOLLOWS[policy]}`
-      for (const service of having(address)) {
-        const uid = facts.services.get(service)?.uid
-        if (uid !== undefined)
-          void perform({ do: 'record-event', service, uid, type: 'Warning', reason: 'addressConflict', message: sentence })
-      }
-    },
-    remark(service) {
-      const machines = (facts.services.get(service)?.ips ?? []).flatMap((address) => {
-        const machine = observed.conflict(address)
-        if (machine === undefined) return []
-        if (machine.node !== undefined) return `node ${machine.node} answers for ${address} too: ${machine.mac}`
-        const isAnswered = observed.interfaces(address).length > 0
-        return isAnswered
-          ? `another machine answers for ${address} too: ${machine.mac}`
-          : `${address} is left to another machine: ${machine.mac}`
-      })
-      return machines.length === 0 ? undefined : machines.join('; ')
-    },
+  return (message) => {
+    if (message.type === 'arp-proxy') {
+      const { mac, link, addresses } = message
+      log.warn('a machine answers for addresses of several Services: taken for a proxy', { mac, interface: link, addresses })
+      return
+    }
+    const { address, machine, policy } = message
+    metrics.conflicts(observed.conflicts())
+    for (const { key, ips } of facts.services.values()) if (ips.includes(address)) changed(key)
+    if (machine === undefined) return log.info('address conflict over', { ip: address })
+    const { mac, link, node: other } = machine
+    log.warn('address conflict', { ip: address, mac, ...(other && { node: other }), interface: link, policy })
+    const what =
+      other === undefined
+        ? `another machine (${mac}) answers for "${address}" on interface "${link}" of node "${node}"`
+        : `node "${other}" (${mac}) answers for "${address}" beside node "${node}" on interface "${link}"`
+    const sentence = `${what}: ${WHAT_FOLLOWS[policy]}`
+    for (const service of having(address))
+      recordEvent(options, { service, type: 'Warning', reason: 'addressConflict', message: sentence })
   }
+}
+
+/** The remark for the status of a Service with these addresses, if one of them is in conflict. */
+export function describeConflicts(ips: readonly Ip[], observed: Pick<Observed, 'conflict' | 'interfaces'>): string | undefined {
+  const machines = ips.flatMap((address) => {
+    const machine = observed.conflict(address)
+    if (machine === undefined) return []
+    if (machine.node !== undefined) return `node ${machine.node} answers for ${address} too: ${machine.mac}`
+    const isAnswered = observed.interfaces(address).length > 0
+    return isAnswered
+      ? `another machine answers for ${address} too: ${machine.mac}`
+      : `${address} is left to another machine: ${machine.mac}`
+  })
+  return machines.length === 0 ? undefined : machines.join('; ')
 }

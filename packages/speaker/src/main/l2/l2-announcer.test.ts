@@ -1,13 +1,14 @@
 import { expect, test } from '@jest/globals'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import type { OwnerChange } from '../../protocol.ts'
+import { createTally } from '../../worker/l2/tally.ts'
 import { bgpStage } from '../testing/bgp-stage.ts'
 import { WHOLE } from '../testing/sample-facts.ts'
 
 const VIP = ip('192.0.2.40')
 
 function serving() {
-  const stage = bgpStage('unread')
+  const stage = bgpStage('unread', { reportsLostNodes: true })
   stage.facts.config = { ...WHOLE, bgp: undefined }
   stage.main.serve(undefined)
   return stage
@@ -43,3 +44,33 @@ test.each(['services', 'endpoints'] as const)(
     expect(await reasonsAfter()).toBe(0)
   },
 )
+
+test('the reports of several parts share the ConfigurationState, and statuses go at the end', async () => {
+  const { main, web, effects, setNode, addSpeaker, sent } = serving()
+  const change = { address: VIP, service: web.key, owner: 'n1', because: 'Vacant', member: undefined, before: undefined } as const
+  main.receive({ type: 'owners', changes: [change] })
+  main.receive({ type: 'answering', addresses: new Map([[VIP, ['eth0']]]) })
+  main.reportGossipSecret(true)
+  for (const node of ['n1', 'n2', 'n3']) {
+    setNode(node)
+    addSpeaker(node)
+  }
+  for (const heardNodes of [['n2', 'n3'], ['n2']]) {
+    await sent(1_000)
+    main.receive({ type: 'counters', counters: { ...createTally().read(0), heardNodes } })
+  }
+  await main.end()
+  expect(effects.slice(-2)).toMatchObject([{ lacksGossipSecret: true, lostNodes: ['n3'] }, { do: 'delete-l2-status' }])
+})
+
+test('a report that comes after the Service has lost its pods is logged with that reason', () => {
+  const { main, facts, web, change, logged } = serving()
+  facts.endpoints.clear()
+  change({ kind: 'endpoints', key: web.key })
+  const gain = { address: VIP, service: web.key, owner: 'n1', because: 'Vacant', member: undefined, before: undefined } as const
+  main.receive({ type: 'owners', changes: [gain, { ...gain, owner: undefined, before: 'n1' }] })
+  expect(logged.slice(-2)).toMatchObject([
+    ['announcing', { others: [] }],
+    ['withdrawn', { reason: 'NoEndpoints' }],
+  ])
+})

@@ -8,14 +8,17 @@ import type { FromWorker } from '../../protocol.ts'
 import { type Announcer, type AnnouncerHost, type AnnouncerOptions, touches } from '../announcer.ts'
 import { GossipKeys } from '../gossip-key.ts'
 import type { KeptFacts } from '../kept-facts.ts'
+import type { NodeReport } from '../node-report.ts'
 import { TableSender } from '../table-sender.ts'
+import { AnnouncedHere } from './announced-here.ts'
 import { createConflictReport } from './conflict-report.ts'
 import { type AnnouncementDecision, createDecider, type Pass } from './decider.ts'
 import { createDuePods } from './due-pods.ts'
 import type { Observed } from './observed.ts'
 import { peersOf } from './peers.ts'
-import { createReporter } from './reporter.ts'
+import { Reporter } from './reporter.ts'
 import { createRouterReport } from './router-report.ts'
+import { createStatuses } from './statuses.ts'
 import { createUnanswered } from './unanswered.ts'
 
 export interface L2Options extends AnnouncerOptions {
@@ -26,10 +29,7 @@ export interface L2Options extends AnnouncerOptions {
   readonly rank: Rank
   readonly standsIn?: boolean | undefined
   /** Gets every message first. */
-  readonly observed: Pick<
-    Observed,
-    'take' | 'members' | 'heardNodes' | 'links' | 'interfaces' | 'owner' | 'lastMove' | 'conflict' | 'conflicts' | 'losses'
-  >
+  readonly observed: Observed
 }
 
 export interface L2Announcer extends Announcer<Omit<KeptFacts, 'bgp'>> {
@@ -47,7 +47,7 @@ const AWAIT_POD_MS = 300
 /** Messages that may start or end the answers for an address. */
 const TOUCHES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'owners', 'answering', 'links'])
 
-export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2Announcer {
+export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeReport: NodeReport): L2Announcer {
   const { node, ownAddresses, join, lbClass, ignoreExcludeLB, rank, cluster, clock, log, metrics, observed, send } = options
   const { facts } = cluster
   const { config, configWithFormerPool, perform } = host
@@ -55,54 +55,31 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
   const decider = createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config, configWithFormerPool })
   const state = { serves: false, links: 0, joined: false, hasPod: false, otherKey: [] as readonly string[] }
 
-  const reporter = createReporter({
-    node,
-    clock,
-    log,
-    metrics,
-    facts,
-    decisions: decider.decisions,
-    interfaces: observed.interfaces,
-    lastMove: observed.lastMove,
-    unanswered: (service) => unanswered.text(service) ?? conflicts.remark(service),
-    reportUnanswered: host.reportUnanswered,
-    isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,
-    absentNodes() {
-      if (ownAddresses === undefined) return [] // Without gossip, a silent node may be on another LAN.
-      const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])
-      return Array.from(facts.speakers.values(), (pod) => pod.node).filter((one) => !living.has(one))
-    },
-    perform,
-  })
+  const here = new AnnouncedHere(node)
+  const parts = { ...options, facts, decisions: decider.decisions, here, perform }
   const unanswered = createUnanswered({
-    node,
-    rank,
-    clock,
-    log,
-    facts,
-    decisions: decider.decisions,
+    ...parts,
     configLoaded: () => config() !== undefined,
     isLeftToBgp(key, pool) {
       const [service, inForce] = [facts.services.get(key), configWithFormerPool(key) ?? config()]
       return service !== undefined && inForce !== undefined && coverage(service, pool, inForce)?.by === 'OnlyBGP'
     },
-    observed,
-    gossip: ownAddresses !== undefined,
-    changed: reporter.unanswered,
+    gossip: !withoutGossip,
   })
-
-  const conflicts = createConflictReport({
-    node,
-    log,
-    metrics,
-    facts,
-    decisions: decider.decisions,
-    observed,
-    perform,
-    changed: reporter.unanswered,
+  const statuses = createStatuses({ ...parts, unanswered, nodeReport })
+  const reportConflict = createConflictReport({ ...parts, changed: statuses.review })
+  const reportRouters = createRouterReport(parts)
+  const reporter = new Reporter({
+    ...parts,
+    statuses,
+    interfaces: observed.interfaces,
+    isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,
+    absentNodes() {
+      if (withoutGossip) return [] // A silent node may be on another LAN.
+      const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])
+      return Array.from(facts.speakers.values(), (pod) => pod.node).filter((one) => !living.has(one))
+    },
   })
-
-  const reportRouters = createRouterReport({ node, log, facts, decisions: decider.decisions, perform })
 
   let revision: bigint | undefined
   const table = new TableSender<TableDelta>((deltas, isLast) => {
@@ -174,10 +151,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
       if (message.type === 'other-key') state.otherKey = message.addresses
       if (message.type === 'counters') reportRouters(message.counters.ignoredRequests ?? [])
       if (state.joined && TOUCHES.has(message.type)) unanswered.touch()
-      if (message.type === 'owners') reporter.owners(message.changes)
-      else if (message.type === 'answering') reporter.answering(message.addresses.keys())
-      else if (message.type === 'conflict' || message.type === 'arp-proxy') conflicts.take(message)
-      else if (message.type !== 'left') reporter.other(message)
+      if (message.type === 'conflict' || message.type === 'arp-proxy') reportConflict(message)
+      reporter.receive(message)
     },
     begin(kept, secretKey) {
       sendProxy()
@@ -201,7 +176,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
         if (state.serves) hurryRevision()
         host.keepSoon()
       }
-      reporter.decided(pass.decided.map(({ now }) => now))
+      reporter.noteDecisions(pass.decided.map(({ now }) => now))
       logDecisions(pass.decided, log)
       if (pass.decided.length > 0 || isConfigNew) unanswered.touch()
       if (state.serves) sendGossipFacts(changes)
@@ -229,7 +204,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost): L2An
     },
     end() {
       cancelRevision()
-      return reporter.end()
+      reporter.stop()
+      return statuses.end()
     },
     newGossipSecret: (secret) => keys.setSecret(secret),
     decisions: decider.decisions,

@@ -5,11 +5,14 @@ import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import type { Counters, OwnerChange } from '../../protocol.ts'
-import type { AnsweredFor, SpeakerMetrics } from '../metrics.ts'
+import { type AnsweredFor, type SpeakerMetrics, speakerMetrics } from '../metrics.ts'
+import { NodeReport } from '../node-report.ts'
 import { clusterFacts, ETH0, quietLog, servedService } from '../testing/sample-facts.ts'
+import { AnnouncedHere } from './announced-here.ts'
 import type { AnnouncementDecision } from './decider.ts'
 import { createObserved } from './observed.ts'
-import { createReporter } from './reporter.ts'
+import { Reporter } from './reporter.ts'
+import { createStatuses } from './statuses.ts'
 
 const VIP = ip('192.0.2.40')
 const OTHER = ip('192.0.2.41')
@@ -27,25 +30,24 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     else if (effect.do === 'write-l2-status') done.push(`says ${effect.service} on ${effect.interfaces.join()}`)
     else if (effect.do === 'delete-l2-status') done.push(`takes back ${effect.service}`)
     else if (effect.do === 'delete-former-l2-statuses') done.push(`deletes ${effect.services} of ${effect.nodes}`)
+    else if (effect.do === 'write-configuration-state') done.push(`reasons ${[...(effect.unanswered ?? [])].join(' ')}`)
   }
   const absent: string[] = []
   const announced: SpeakerMetrics['announced'] = (now) => {
     counted = now
   }
-  const subject = createReporter({
-    node: 'a',
-    clock,
-    log,
-    metrics: { announced, moved() {}, take() {} } as Partial<SpeakerMetrics> as SpeakerMetrics,
-    facts: clusterFacts({ services: new Map(SERVICES.map((view) => [view.key, view])) }),
+  const facts = clusterFacts({ services: new Map(SERVICES.map((view) => [view.key, view])) })
+  const parts = { node: 'a', clock, log, facts, here: new AnnouncedHere('a'), perform }
+  const unanswered = { text: (service: ServiceKey) => reasons.get(service), onChange() {} }
+  const statuses = createStatuses({ ...parts, observed: links, unanswered, nodeReport: new NodeReport('a', perform) })
+  const subject = new Reporter({
+    ...parts,
+    statuses,
+    metrics: { ...speakerMetrics('0', 'a'), announced, take() {}, announcementIgnored: () => done.push('counted') },
     decisions: () => decisions,
     interfaces: links.interfaces,
-    lastMove: () => undefined,
-    unanswered: (service) => reasons.get(service),
-    reportUnanswered: async (now) => void done.push(`reasons ${[...now].join(' ')}`),
     absentNodes: () => absent,
     isAlone: () => false,
-    perform,
   })
   const owner = (service: ServiceKey, now: string | undefined, before?: string, address = VIP): OwnerChange => ({
     address,
@@ -56,18 +58,19 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     member: undefined,
   })
   return {
-    ...subject,
+    other: subject.receive.bind(subject),
+    unanswered: statuses.review,
     counted: () => Array.from(counted(), ({ service, ip }) => `${service} ${ip}`),
     owner,
     absent,
-    decided: () => subject.decided(news.splice(0)),
+    decided: () => subject.noteDecisions(news.splice(0)),
     answering(changed: ReadonlyMap<Ip, readonly string[]>) {
       links.take({ type: 'answering', addresses: changed })
-      subject.answering(changed.keys())
+      subject.receive({ type: 'answering', addresses: changed })
     },
     owners(changes: readonly OwnerChange[]) {
-      subject.decided(news.splice(0)) // the worker also learns of nothing before
-      subject.owners(changes)
+      subject.noteDecisions(news.splice(0)) // the worker also learns of nothing before
+      subject.receive({ type: 'owners', changes })
     },
     decide(service: ServiceKey, ips: readonly Ip[] | undefined, candidates: readonly string[] = ['a', 'b']) {
       const nothing = { pool: 'web', advertisements: [], outOfTheRunning: [] }
@@ -171,6 +174,16 @@ test('an address of ours without an answering link is not counted, and is as soo
   expect(counted()).toEqual([`shop/http ${OTHER}`])
   answering(new Map([[VIP, ['eth7']]])) // it was plugged in
   expect(counted()).toEqual([`shop/http ${VIP}`, `shop/http ${OTHER}`])
+})
+
+test('an ignored announcement is an event at its holder, and a count at the speaker that asked', () => {
+  const log = quietLog()
+  const { decide, owners, owner, other, done } = reporter(log)
+  decide('shop/http', [VIP])
+  owners([owner('shop/http', 'a')])
+  for (const holder of ['a', 'b'])
+    other({ type: 'announcement-ignored', address: VIP, holder, mac: ETH0.mac, link: 'eth0', times: 3 })
+  expect([done().slice(1), log.warned[0]]).toEqual([['announcementIgnored shop/http', 'counted'], 'announcement ignored'])
 })
 
 test('pods that come and go cause no line; a cable does', () => {

@@ -6,6 +6,7 @@ import type { ClusterFacts } from '@clarion/cluster'
 import { type Effect, ROUTER_REMEDY, type ServiceKey } from '@clarion/core'
 import type { IgnoredRequest } from '@clarion/l2'
 import type { Log } from '@clarion/program'
+import { recordEvent } from '../announcer.ts'
 import type { AnnouncementDecision } from './decider.ts'
 
 const REASON = 'routerNotAnswering'
@@ -21,7 +22,7 @@ interface RouterReportOptions {
 
 /** The returned function takes the present list, which the worker sends every second. */
 export function createRouterReport(options: RouterReportOptions): (ignored: readonly IgnoredRequest[]) => void {
-  const { node, log, facts, decisions, perform } = options
+  const { node, log, decisions } = options
   let reported: ReadonlySet<string> = new Set()
 
   const logByRouter = (requests: readonly IgnoredRequest[]): void => {
@@ -32,10 +33,9 @@ export function createRouterReport(options: RouterReportOptions): (ignored: read
     }
   }
 
-  const recordEvent = (service: ServiceKey, { address, link, router }: IgnoredRequest): void => {
-    const uid = facts.services.get(service)?.uid
+  const warnService = (service: ServiceKey, { address, link, router }: IgnoredRequest): void => {
     const message = `router ${router} answers node "${node}" on interface "${link}", but not its requests from "${address}", so clients may not reach that IP: ${ROUTER_REMEDY}`
-    if (uid !== undefined) void perform({ do: 'record-event', service, uid, type: 'Warning', reason: REASON, message })
+    recordEvent(options, { service, type: 'Warning', reason: REASON, message })
   }
 
   return (ignored) => {
@@ -47,7 +47,7 @@ export function createRouterReport(options: RouterReportOptions): (ignored: read
     const byAddress = Map.groupBy(news, ({ address }) => address)
     for (const decision of decisions().values()) {
       const ips = 'candidates' in decision ? decision.ips : []
-      for (const request of ips.flatMap((ip) => byAddress.get(ip) ?? [])) recordEvent(decision.service, request)
+      for (const request of ips.flatMap((ip) => byAddress.get(ip) ?? [])) warnService(decision.service, request)
     }
   }
 }

@@ -44,9 +44,9 @@ function speakers(...nodes: readonly string[]) {
         conflict: () => undefined,
       },
       gossip: true,
-      changed: () => changed.push(node),
     }),
   )
+  for (const one of all) one.onChange((service) => changed.push(service))
   return {
     lines: () => lines.splice(0),
     changed: () => changed.splice(0).length,

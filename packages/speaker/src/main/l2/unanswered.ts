@@ -37,8 +37,6 @@ export interface UnansweredOptions {
   readonly observed: Pick<Observed, 'members' | 'heardNodes' | 'links' | 'interfaces' | 'owner' | 'conflict'>
   /** Without gossip, speakers are known by their pods. */
   readonly gossip: boolean
-  /** The text for this Service changed. */
-  readonly changed: (service: ServiceKey) => void
 }
 
 export interface UnansweredServices {
@@ -48,13 +46,16 @@ export interface UnansweredServices {
   why(decision: AnnouncementDecision): Unanswered | undefined
   /** The same as a sentence, if this speaker must report it. */
   text(service: ServiceKey): string | undefined
+  /** Sets the one listener, which hears of each Service whose text has changed. */
+  onChange(listener: (service: ServiceKey) => void): void
 }
 
 export function createUnanswered(options: UnansweredOptions): UnansweredServices {
-  const { node, rank, clock, log, facts, decisions, configLoaded, observed, gossip, changed } = options
+  const { node, rank, clock, log, facts, decisions, configLoaded, observed, gossip } = options
   const said = new Map<ServiceKey, string>()
   let seen: ReadonlyMap<ServiceKey, string> = new Map()
   let isDue = false
+  let changed = (_: ServiceKey): void => {}
 
   const touch = () => {
     if (isDue) return
@@ -139,5 +140,5 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     return decision && why(decision) && said.get(service)
   }
 
-  return { touch, why, text }
+  return { touch, why, text, onChange: (listener) => (changed = listener) }
 }

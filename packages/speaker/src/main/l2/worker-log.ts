@@ -1,19 +1,12 @@
 import { SLOW_REMEDIES, type SlowInterface } from '@clarion/core'
-import { type Clock, createLimit, type Log, type lastingLog } from '@clarion/program'
+import { createLimit, lastingLog } from '@clarion/program'
 import type { FromWorker, UnheardMember } from '../../protocol.ts'
-import type { SpeakerMetrics } from '../metrics.ts'
+import type { AnnouncerOptions } from '../announcer.ts'
 
-interface WorkerLogOptions {
-  readonly clock: Clock
-  readonly log: Log
-  /** For lines that would repeat as long as their cause lasts. */
-  readonly lasting: ReturnType<typeof lastingLog>
-  readonly metrics: SpeakerMetrics
-}
+type WorkerLogOptions = Pick<AnnouncerOptions, 'clock' | 'log' | 'metrics'>
 
-type WorkerNews = Exclude<FromWorker, { type: 'owners' | 'answering' | 'left' | 'announcement-ignored' | 'interface-missing' }>
-
-export function createWorkerLog({ clock, log, lasting, metrics }: WorkerLogOptions): (message: WorkerNews) => void {
+export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (message: FromWorker) => void {
+  const lasting = lastingLog(log, clock)
   const linkLines = createLimit(LINK_LINES, 1 / 60)
   let lastUnheard = ''
   let lastSlow = ''
@@ -90,6 +83,11 @@ export function createWorkerLog({ clock, log, lasting, metrics }: WorkerLogOptio
         metrics.foreign()
         lasting.warn('another node claims our address', { ip: message.address, mac: message.mac, interface: message.link })
         return
+      case 'announcement-ignored': {
+        const { address: ip, holder, mac, link, times } = message
+        lasting.warn('announcement ignored', { ip, holder, mac, interface: link, times })
+        return
+      }
       case 'counters':
         metrics.take(message.counters)
         reportUnheard(message.counters.unheard ?? [])

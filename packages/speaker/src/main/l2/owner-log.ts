@@ -1,0 +1,49 @@
+/** The log lines about changes of an address's owner. */
+import type { Log } from '@clarion/program'
+import type { OwnerChange } from '../../protocol.ts'
+import type { AnnouncementDecision } from './decider.ts'
+
+const STAND_IN_REMEDY =
+  'a client repeated its request. Unless it was arping, a switch or router drops these answers: set --stand-in-during-updates=false'
+
+export function logGain(log: Log, node: string, change: OwnerChange, decision: AnnouncementDecision | undefined): void {
+  const { address: ip, service, before, because, member, link, standsInFor, waitedFor } = change
+  const fields = { op: 'announce', ip, service, because, member, interface: link, waitedFor }
+  if (standsInFor !== undefined) log.info('standing in', { ...fields, owner: node })
+  else if (before !== undefined && before !== node) log.info('took over', { ...fields, from: before, owner: node })
+  else log.info('announcing', { ...fields, owner: node, others: listOthers(node, decision) })
+}
+
+export function logLoss(log: Log, node: string, change: OwnerChange, decision: AnnouncementDecision | undefined): void {
+  const { address: ip, service, owner, silent, because, member } = change
+  const reason = whyWithdrawn(node, decision, silent ?? because)
+  log.info('withdrawn', { op: 'withdraw', ip, service, reason, member, newOwner: silent === undefined ? owner : undefined })
+}
+
+export function logEndOfStandIn(log: Log, { address: ip, service, because, member }: OwnerChange): void {
+  const remedy = because === 'StandInIgnored' ? STAND_IN_REMEDY : undefined
+  log.warn('stand-in ended', { op: 'announce', ip, service, reason: because, member, remedy })
+}
+
+/** Logs a change with which this node neither begins nor ends to answer. */
+export function logOtherChange(log: Log, node: string, change: OwnerChange): void {
+  const { address: ip, service, owner, before, silent, because: reason, member, link, holders = [] } = change
+  if (silent !== undefined) log.debug('not announced', { op: 'announce', ip, service, reason: silent })
+  else if (owner !== before) log.debug('owner changed', { ip, service, owner, before, reason })
+  else {
+    const fields = { op: 'announce', ip, service, reason, member, interface: link, holders: Object.fromEntries(holders) }
+    log[owner === node ? 'info' : 'debug']('announced on other interfaces', fields)
+  }
+}
+
+/** The worker sees only that the address is gone, or that another node has it. The decision about the Service may know why. */
+function whyWithdrawn(node: string, decision: AnnouncementDecision | undefined, seen: string): string {
+  if (decision !== undefined && 'why' in decision) return decision.why
+  return seen === 'AnotherHolds' && decision?.terminating?.includes(node) ? 'PodsTerminating' : seen
+}
+
+function listOthers(self: string, decision: AnnouncementDecision | undefined): readonly object[] {
+  if (decision === undefined || 'why' in decision) return []
+  const running = decision.candidates.filter((node) => node !== self).map((node) => ({ node, why: 'NotOwner' }))
+  return [...running, ...decision.outOfTheRunning]
+}

@@ -1,0 +1,77 @@
+/**
+ * Says for each Service that this node answers for it, or why no node does. A ServiceL2Status exists exactly while this node answers,
+ * because that is what it means to tools made for MetalLB. So the reasons go into the node's report.
+ */
+import type { ClusterFacts } from '@clarion/cluster'
+import type { Effect, ServiceKey } from '@clarion/core'
+import type { Clock } from '@clarion/program'
+import type { NodeReport } from '../node-report.ts'
+import type { AnnouncedHere } from './announced-here.ts'
+import { describeConflicts } from './conflict-report.ts'
+import type { Observed } from './observed.ts'
+import type { UnansweredServices } from './unanswered.ts'
+
+interface StatusesOptions {
+  readonly node: string
+  readonly clock: Clock
+  readonly facts: Pick<ClusterFacts, 'services'>
+  readonly here: Pick<AnnouncedHere, 'all'>
+  readonly observed: Pick<Observed, 'interfaces' | 'lastMove' | 'conflict'>
+  readonly unanswered: Pick<UnansweredServices, 'text' | 'onChange'>
+  readonly nodeReport: NodeReport
+  readonly perform: (effect: Effect) => Promise<void>
+}
+
+export interface Statuses {
+  /** Computes the Service's status and reason from the present state, and writes what has changed. */
+  review(service: ServiceKey): void
+  /** Deletes this node's statuses and reasons. */
+  end(): Promise<void>
+}
+
+export function createStatuses(options: StatusesOptions): Statuses {
+  const { node, clock, facts, here, observed, unanswered, nodeReport, perform } = options
+  const written = new Map<ServiceKey, string>()
+  const reasons = new Map<ServiceKey, string>()
+  let cancelReasons: (() => void) | undefined
+
+  /** The reasons of one turn of the loop share a write. */
+  const setReason = (service: ServiceKey, why: string | undefined): void => {
+    if (reasons.get(service) === why) return
+    if (why === undefined) reasons.delete(service)
+    else reasons.set(service, why)
+    cancelReasons ??= clock.after(0, () => {
+      cancelReasons = undefined
+      void nodeReport.write({ unanswered: new Map(reasons) })
+    })
+  }
+
+  const writeStatus = (service: ServiceKey, interfaces: readonly string[], why: string | undefined): void => {
+    const [address] = here.all.get(service) ?? []
+    const lastMove = address && observed.lastMove(address)
+    const text = [...interfaces, why, lastMove].join()
+    if (written.get(service) === text) return
+    written.set(service, text)
+    void perform({ do: 'write-l2-status', service, node, interfaces, unanswered: why, lastMove })
+  }
+
+  const review = (service: ServiceKey): void => {
+    const links = [...new Set((here.all.get(service) ?? []).flatMap(observed.interfaces))].sort()
+    const why = unanswered.text(service) ?? describeConflicts(facts.services.get(service)?.ips ?? [], observed)
+    setReason(service, links.length > 0 ? undefined : why)
+    if (links.length > 0) writeStatus(service, links, why)
+    else if (written.delete(service)) void perform({ do: 'delete-l2-status', service, node }) // An empty list would mean every interface.
+  }
+
+  unanswered.onChange(review)
+  return {
+    review,
+    async end() {
+      const hasReasons = reasons.size > 0 || cancelReasons !== undefined
+      cancelReasons?.()
+      const deletions = [...written.keys()].map((service) => perform({ do: 'delete-l2-status', service, node }))
+      written.clear()
+      await Promise.all([...deletions, hasReasons && nodeReport.write({ unanswered: new Map() })])
+    },
+  }
+}

@@ -1,0 +1,44 @@
+/** This speaker's ConfigurationState. Each part of the speaker sets its own fields, and every write has all of them. */
+import { isDeepStrictEqual } from 'node:util'
+import type { Effect, WriteConfigurationState } from '@clarion/core'
+
+type Fields = Pick<WriteConfigurationState, 'sessions' | 'unanswered' | 'lostNodes' | 'lacksGossipSecret'>
+
+export class NodeReport {
+  readonly #perform: (effect: Effect) => Promise<void>
+  #state: WriteConfigurationState
+  /** undefined until the first verdict on the configuration. Faults of Secrets and the node's state wait for that write. */
+  #configErrors: readonly string[] | undefined
+  #secretFaults: readonly string[] = []
+
+  constructor(node: string, perform: (effect: Effect) => Promise<void>) {
+    this.#perform = perform
+    this.#state = { do: 'write-configuration-state', name: `speaker-${node}`, result: 'Valid', errors: [], warnings: [] }
+  }
+
+  write(fields: Fields = {}): Promise<void> {
+    const errors = [...(this.#configErrors ?? []), ...this.#secretFaults]
+    this.#state = { ...this.#state, ...fields, result: errors.length > 0 ? 'Invalid' : 'Valid', errors }
+    return this.#perform(this.#state)
+  }
+
+  setVerdict(errors: readonly string[], warnings: readonly string[]): void {
+    this.#configErrors = errors
+    this.#state = { ...this.#state, warnings }
+    void this.write()
+  }
+
+  /** Says which Secrets of BGP passwords cannot be used. */
+  setSecretFaults(sentences: readonly string[]): void {
+    if (isDeepStrictEqual(sentences, this.#secretFaults)) return
+    this.#secretFaults = sentences
+    if (this.#configErrors !== undefined) void this.write()
+  }
+
+  setNodeState(fields: Pick<WriteConfigurationState, 'wait' | 'health'>): void {
+    const next = { ...this.#state, ...fields }
+    if (next.wait === this.#state.wait && next.health === this.#state.health) return
+    this.#state = next
+    if (this.#configErrors !== undefined) void this.write()
+  }
+}
