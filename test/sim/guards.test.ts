@@ -66,7 +66,9 @@ describe('mass release', () => {
     expect(NAMES.map(why)).toEqual(Array(6).fill('MassReleaseHeld'))
     expect(logged('MassReleaseHeld')).toHaveLength(1)
     expect(eventsOf('MassReleaseHeld')).toHaveLength(1)
-    expect(state()).toMatch(/"Invalid".*MassReleaseHeld: 6 of 6 Services would lose.*clarion\.dev\/confirm-release: [0-9a-f]{8}/)
+    expect(state()).toMatch(
+      /"Invalid".*MassReleaseHeld: 6 of the Services would lose.*clarion\.dev\/confirm-release: [0-9a-f]{8}/,
+    )
     addPool('web', '192.0.2.1-192.0.2.9')
     addService('g')
     await settle()

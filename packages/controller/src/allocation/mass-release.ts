@@ -62,10 +62,9 @@ export function createReleaseGuard(options: ReleaseGuardOptions): ReleaseGuard {
       cancel()
       const until = Math.min(...[...guard.waiting.values()].map((one) => one.until))
       cancel = guard.waiting.size === 0 ? () => {} : clock.after(Math.max(0, until - clock.now()), release.judge)
-      if (guard.blocked?.token !== before) {
-        report.releaseBlocked(guard.blocked)
-        config.noteHeldRelease(guard.blocked !== undefined)
-      }
+      if (guard.blocked?.token !== before) report.releaseBlocked(guard.blocked)
+      // A delayed release becomes a held one if further pools go.
+      config.noteHeldRelease(guard.blocked !== undefined || guard.waiting.size > 0)
       if (guard.blocked?.token !== before || [...guard.waiting.keys()].join() !== waited) changed()
     },
     noteService(key) {

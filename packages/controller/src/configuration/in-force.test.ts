@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { bgpObjects, peerObject } from '../../../core/src/config/testing/objects.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
+import { stage as allocatorStage, held } from '../testing/allocator-stage.ts'
 import { fakeCluster, poolsOf, service } from '../testing/fake-cluster.ts'
 import { ConfigInForce } from './in-force.ts'
 
@@ -206,4 +207,26 @@ test('a pool without advertisement is warned of as long as there are speakers', 
     return inForce.warnings
   })
   expect(warnings).toEqual([[], ['PoolNotAdvertised']])
+})
+
+test('a controller that starts after a pool has gone knows its Services from the copy', async () => {
+  const { keeping, become } = await stage(NEW, { former: OLD })
+  const pools: unknown[] = []
+  keeping.onAnnouncing((_kept, _config, formerOf) => pools.push(formerOf('shop/web')?.pools.length))
+  await become(OLD)
+  expect(pools).toEqual([1, undefined])
+})
+
+test('the copy keeps a pool while the release of its addresses is only delayed', async () => {
+  const clock = virtualClock()
+  const written: unknown[] = []
+  const perform = (effect: object) => 'objects' in effect && written.push(effect.objects)
+  const { cluster, rest } = allocatorStage(['192.0.2.0/24'], held, 0, (cluster) => new ConfigInForce({ cluster, clock, perform }))
+  for (const config of [NEW, OLD]) {
+    cluster.facts.config = config
+    cluster.tell({ kind: 'config' })
+    await rest()
+    clock.advance(2_000)
+  }
+  expect(written).toEqual([OLD])
 })

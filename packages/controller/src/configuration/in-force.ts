@@ -14,6 +14,8 @@ import {
   type ConfigFault,
   type ConfigRead,
   type Configuration,
+  type FormerConfigOf,
+  FormerPools,
   joinSpans,
   type KeepConfig,
   type KeptConfig,
@@ -58,7 +60,7 @@ interface ConfigInForceOptions {
   readonly isLeftToOthers?: () => boolean
 }
 
-type AnnouncingListener = (kept: KeptConfig, config: Configuration | undefined) => void
+type AnnouncingListener = (kept: KeptConfig, config: Configuration | undefined, formerOf: FormerConfigOf) => void
 
 /** The networks that the cluster itself uses, as far as the API reports them. Facts are live objects with getters, so they cannot be spread. */
 export function networksIn({
@@ -72,6 +74,7 @@ export function networksIn({
 export class ConfigInForce {
   readonly #options: ConfigInForceOptions
   readonly #keeper: ConfigKeeper
+  readonly #formerPools: FormerPools
   #allocating: Configuration | undefined
   #announcing: Configuration | undefined
   #validBgp: BgpObjects | undefined
@@ -92,6 +95,7 @@ export class ConfigInForce {
   constructor(options: ConfigInForceOptions) {
     const { cluster, clock, lead, copy } = options
     this.#options = options
+    this.#formerPools = new FormerPools(cluster.facts)
     this.#keeper = createConfigKeeper(cluster, clock, () => this.#readForAnnouncing(this.#keeper.look()))
     this.#startFrom(copy)
     this.#listDormantPeers()
@@ -112,11 +116,12 @@ export class ConfigInForce {
   /** Sets the listener for the configuration for announcing, and calls it at once. */
   onAnnouncing(listener: AnnouncingListener): void {
     this.#onAnnouncing = listener
-    listener(this.#keeper.now, this.#announcing)
+    listener(this.#keeper.now, this.#announcing, this.#formerPools.configOf)
   }
 
-  /** While a mass release is held, the copy keeps the pools that were deleted. */
+  /** While a release is held or delayed, the copy keeps the pools that were deleted. */
   noteHeldRelease(isHeld: boolean): void {
+    if (isHeld === this.#isReleaseHeld) return
     this.#isReleaseHeld = isHeld
     this.#writeCopyIn(GATHER_MS)
   }
@@ -183,9 +188,10 @@ export class ConfigInForce {
     const verdict = verdictOf(readConfig(objects, { nodes: this.#options.cluster.facts.nodes, before: this.#announcing }))
     if (!hasNewObjects && summarize(verdict) === summarize(this.#announcingVerdict)) return
     this.#announcingVerdict = verdict
+    if (this.#announcing && verdict.taken) this.#formerPools.noteChange(this.#announcing, verdict.taken)
     this.#announcing = verdict.taken ?? this.#announcing
     if (verdict.taken !== undefined && verdict.bgpFaults.length === 0) this.#validBgp = objects.bgp
-    this.#onAnnouncing(this.#keeper.now, this.#announcing)
+    this.#onAnnouncing(this.#keeper.now, this.#announcing, this.#formerPools.configOf)
     this.#writeCopyIn(GATHER_MS)
   }
 

@@ -15,6 +15,7 @@ import {
   type Configuration,
   conditionStep,
   type Decision,
+  type FormerConfigOf,
   isUncovered,
   type RemoveCondition,
   readUnanswered,
@@ -64,7 +65,7 @@ export interface AnnouncedConditions {
   /** The decision about its addresses changed. */
   decided(key: ServiceKey): void
   /** A configuration is in force from now on. */
-  use(config: Configuration): void
+  use(config: Configuration, formerOf?: FormerConfigOf): void
   /** The number of Services with an address that nothing announces. */
   readonly uncovered: Coverages['uncovered']
   /** The number of Services that a speaker should announce and none does; undefined while the speakers' reports are not known. */
@@ -273,9 +274,9 @@ export function startAnnounced(options: AnnouncedOptions): AnnouncedConditions {
         } else if (change.kind === 'health' && staleKinds(cluster).length === 0) together.hurry()
       }
     },
-    use(config) {
-      if (reaches.renew(config)) markAll()
-      for (const key of coverages.use(config)) mark(key, clock.now())
+    use(config, formerOf) {
+      if (reaches.renew(config, formerOf)) markAll()
+      for (const key of coverages.use(config, formerOf)) mark(key, clock.now())
     },
     uncovered: coverages.uncovered,
     silent: () =>

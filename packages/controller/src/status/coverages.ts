@@ -3,6 +3,7 @@ import {
   type Configuration,
   type Coverage,
   coverage,
+  type FormerConfigOf,
   isOurs,
   isUnpeered,
   poolOfAll,
@@ -16,7 +17,7 @@ export interface Coverages {
   get(key: ServiceKey): Coverage | undefined
   note(key: ServiceKey): void
   /** In force from now on. Returns the Services whose coverage changed. */
-  use(config: Configuration): readonly ServiceKey[]
+  use(config: Configuration, formerOf?: FormerConfigOf): readonly ServiceKey[]
   /** The number of Services with an address that nothing announces. */
   uncovered(): Readonly<Record<'NotAdvertised' | 'OnlyBGPAdvertised', number>>
   /** The number that a speaker should announce, and none does. */
@@ -30,10 +31,12 @@ export function createCoverages(
   isLeftToOthers: () => boolean = () => false,
 ): Coverages {
   const known = new Map<ServiceKey, Coverage>()
-  let config: Configuration | undefined
+  let inForce: Configuration | undefined
+  let formerOf: FormerConfigOf | undefined
 
   const look = (key: ServiceKey): Coverage | undefined => {
     const view = services.get(key)
+    const config = formerOf?.(key) ?? inForce
     if (config === undefined || view === undefined || view.ips.length === 0) return undefined
     if (!view.isLoadBalancer || !isOurs(view, lbClass)) return undefined
     const pool = poolOfAll(view, config.pools)
@@ -53,8 +56,9 @@ export function createCoverages(
   return {
     get: (key) => known.get(key),
     note: (key) => void renew(key),
-    use(now) {
-      config = now
+    use(now, former) {
+      inForce = now
+      formerOf = former
       return [...new Set([...services.keys(), ...known.keys()])].filter(renew)
     },
     uncovered() {

@@ -67,3 +67,16 @@ test('a node whose pod network restarts still sends its routes, and so does an u
   expect(await after({ health: new Map([['a', { reason: 'ForwardingOff', effect: 'RanksLast' }]]) })).toBe('')
   expect(await after({ waits: new Map() })).toBe('False shop/s0')
 })
+
+test('a routed Service whose pool is gone counts as announced while it has a session', async () => {
+  const { conditions, facts, world, advance } = announcedStage(1)
+  const { config, nodes } = routedFacts()
+  Object.assign(facts, { nodes, endpoints: new Map([['shop/s0', [endpoints('shop/s0', ['a'])]]]) })
+  conditions.use({ ...config, pools: [] }, () => config)
+  for (const session of [UP, down('NoAnswer')]) {
+    facts.sessions = new Map([['a', [session]]])
+    conditions.changed([{ kind: 'sessions' }])
+    await advance(10_000)
+  }
+  expect([world.written, conditions.silent()]).toEqual([['True shop/s0', 'False shop/s0'], 1])
+})

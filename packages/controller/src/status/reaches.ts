@@ -1,32 +1,50 @@
 /** Which BGP peers get the routes of each Service. The controller reads sessions and endpoints only once there is a BGPPeer. */
 
 import type { Cluster } from '@clarion/cluster'
-import { believedSessions, type Configuration, createReach, nodesAsReported, type Reach, type ServiceKey } from '@clarion/core'
+import {
+  believedSessions,
+  type Configuration,
+  createReach,
+  type FormerConfigOf,
+  nodesAsReported,
+  type Reach,
+  type ServiceKey,
+  withPeersOf,
+} from '@clarion/core'
 
 export interface Reaches {
   /** undefined: the reports of the speakers were not read yet. */
   get(key: ServiceKey): Reach | undefined
   /** Configuration, nodes, speakers or sessions have changed. Returns whether that can affect a Service. */
-  renew(config?: Configuration): boolean
+  renew(config?: Configuration, formerOf?: FormerConfigOf): boolean
 }
 
 export function createReaches(cluster: Cluster, lbClass: string | undefined): Reaches {
   let inForce: Configuration | undefined
-  let judge: ((key: ServiceKey) => Reach) | undefined
+  let formerOf: FormerConfigOf | undefined
+  let judge: ((key: ServiceKey) => Reach | undefined) | undefined
   const hasPeers = () => (inForce?.bgp?.peers.length ?? 0) > 0
 
   return {
     get: (key) => (hasPeers() ? judge?.(key) : { why: 'NoPeer' }),
-    renew(config = inForce) {
+    renew(config = inForce, former = formerOf) {
       const hadPeers = hasPeers()
       inForce = config
+      formerOf = former
       if (config === undefined || !hasPeers()) return hadPeers
       cluster.followSessions?.()
       const { services, endpoints, speakers } = cluster.facts
       const nodes = nodesAsReported(cluster.facts)
       const sessions = cluster.facts.sessions && believedSessions(cluster.facts.sessions, speakers)
       // Only speakers know --ignore-exclude-lb. One that obeys the label reports that it sends nothing.
-      judge = sessions && createReach({ services, endpoints, nodes, config, lbClass, ignoreExcludeLB: true }, sessions)
+      const facts = { services, endpoints, nodes, lbClass, ignoreExcludeLB: true }
+      const judges = new Map<Configuration, (key: ServiceKey) => Reach>()
+      judge = (key) => {
+        if (sessions === undefined) return undefined
+        const used = former?.(key) ?? config
+        if (!judges.has(used)) judges.set(used, createReach({ ...facts, config: withPeersOf(config, used) }, sessions))
+        return judges.get(used)?.(key)
+      }
       return true
     },
   }

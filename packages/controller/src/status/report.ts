@@ -64,7 +64,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
   const publish = () => {
     if (!leads() || verdict === undefined) return
-    const held = blocked === undefined ? [] : [`MassReleaseHeld: ${blockedSentence(blocked)}`]
+    const held = blocked === undefined ? [] : [`MassReleaseHeld: ${blockedSentence(blocked, { isLasting: true })}`]
     const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersSentence(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]

@@ -34,9 +34,9 @@ export function startStatus(context: Context, { config, allocator, report, probe
   cluster.onChange(announced.changed)
   allocator.onDecided(announced.decided)
   lead?.onChange((isLeading) => isLeading && announced.lead())
-  config.onAnnouncing((kept, inForce) => {
+  config.onAnnouncing((kept, inForce, formerOf) => {
     report.kept(kept)
-    if (inForce !== undefined) announced.use(inForce)
+    if (inForce !== undefined) announced.use(inForce, formerOf)
   })
   refused.onChange((keys) => {
     report.refusedWrites(refused.reasons())

@@ -20,7 +20,12 @@ export interface Stage {
 }
 
 /** `tick`: milliseconds that pass at each look at the clock. */
-export function stage(pools: readonly string[], prepare: (cluster: FakeCluster) => void, tick = 0): Stage {
+export function stage(
+  pools: readonly string[],
+  prepare: (cluster: FakeCluster) => void,
+  tick = 0,
+  configOf = (cluster: FakeCluster) => new ConfigInForce({ cluster, clock: virtualClock() }),
+): Stage {
   let now = 0
   const cluster = fakeCluster(pools)
   prepare(cluster)
@@ -29,7 +34,7 @@ export function stage(pools: readonly string[], prepare: (cluster: FakeCluster) 
   const timers: (() => void)[] = []
   const rest = () => new Promise<void>((resolve) => setImmediate(resolve))
   const allocator = startAllocator({
-    config: new ConfigInForce({ cluster, clock: virtualClock() }),
+    config: configOf(cluster),
     cluster,
     lbClass: undefined,
     wallNow: () => 0,

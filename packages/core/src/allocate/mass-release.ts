@@ -173,10 +173,10 @@ export function whyBlocked({ blocked, waiting }: Guard, view: ServiceView): With
     : { why: 'MassReleaseHeld', count: blocked.lost.size, token: blocked.token }
 }
 
-/** For the operator. */
-export function blockedSentence({ token, why, lost, assigned }: BlockedRelease): string {
+/** For the operator. A report that lasts leaves out the total, which is counted only when the release is judged. */
+export function blockedSentence({ token, why, lost, assigned }: BlockedRelease, { isLasting = false } = {}): string {
   const cause = why === 'NoPools' ? 'there is no address pool any more' : 'no pool has their addresses any more'
-  const release = `${lost.size} of ${assigned} Services would lose their addresses at once, because ${cause}`
+  const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${cause}`
   const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
   return `${release}. They keep them until the pools are back, ${confirm}`
 }

@@ -5,6 +5,7 @@ import {
   type ConfigFault,
   type ConfigObjects,
   type Configuration,
+  FormerPools,
   type KeptConfig,
   keptSentence,
   NO_BGP,
@@ -14,7 +15,6 @@ import {
   stateSentence,
 } from '@clarion/core'
 import { type Log, standingFaults } from '@clarion/program'
-import { FormerPools } from './former-pools.ts'
 import type { SpeakerMetrics } from './metrics.ts'
 import type { NodeReport } from './node-report.ts'
 

@@ -14,6 +14,7 @@ import {
   type ServiceKey,
   type SpeakerWait,
   whyUnfit,
+  withPeersOf,
 } from '@clarion/core'
 import { type Family, familyOf } from '@clarion/inet'
 import type { FromBgpWorker, PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
@@ -302,9 +303,3 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     }
   }
 }
-
-/** A former configuration gives only pools and advertisements, because routes go to the present peers. */
-const withPeersOf = ({ bgp }: Configuration, former: Configuration): Configuration => ({
-  ...former,
-  bgp: bgp && { ...bgp, advertisements: former.bgp?.advertisements ?? [] },
-})

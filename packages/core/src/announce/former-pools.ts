@@ -1,8 +1,13 @@
 /**
  * The Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long if a mass release is held.
- * Meanwhile speakers decide about it with the last configuration that had its pool, and with the present pods and nodes.
+ * Meanwhile speakers and controllers decide about it with the last configuration that had its pool, and with the present pods and nodes.
  */
-import { type Configuration, poolOfAll, type ServiceKey, type ServiceView, sameNames } from '@clarion/core'
+import { poolOfAll } from '../config/pool-of-all.ts'
+import type { Configuration, ServiceKey, ServiceView } from '../facts.ts'
+import { sameNames } from './table-entry.ts'
+
+/** Returns the last configuration that had the pool of a Service, if that pool is gone. */
+export type FormerConfigOf = (service: ServiceKey) => Configuration | undefined
 
 export class FormerPools {
   readonly #facts: { readonly services: ReadonlyMap<ServiceKey, ServiceView> }
@@ -27,3 +32,9 @@ export class FormerPools {
     return undefined
   }
 }
+
+/** A former configuration gives only pools and advertisements, because routes go to the present peers. */
+export const withPeersOf = ({ bgp }: Configuration, former: Configuration): Configuration => ({
+  ...former,
+  bgp: bgp && { ...bgp, advertisements: former.bgp?.advertisements ?? [] },
+})
