@@ -91,7 +91,8 @@ function scorePair({ client, address, samples, entries }: Pair): Score {
   let mac: string | undefined
   let servedBy: string | undefined
   for (const { at, ms, serving, isServable, answering } of samples) {
-    for (let entry = entries[next]; entry !== undefined && entry.at <= at; entry = entries[++next]) {
+    // An entry at the time of a sample belongs to the next one: an announcement leaves a queue at the instant when its stall ends.
+    for (let entry = entries[next]; entry !== undefined && entry.at < at; entry = entries[++next]) {
       mac = entry.mac
       const node = serving.get(mac) ?? servedBy
       if (servedBy !== undefined && node !== servedBy) moves++

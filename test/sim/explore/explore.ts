@@ -49,8 +49,12 @@ function beginSickEarlier(faults: readonly Fault[]): readonly Fault[] {
 
 const takesNetwork = (kind: Fault['kind']): boolean => kind === 'cable-out' || kind === 'uplink-cut'
 
-/** The breaches have the names of chaos/. */
-export function judgeCase({ nodes, hasGateway, faults }: Case, { score, byGossip, holders, told }: Outcome): string | undefined {
+/** The breaches have the names of chaos/. A stated limit that explains one is added to `excuses`. */
+export function judgeCase(
+  { nodes, hasGateway, faults }: Case,
+  { score, byGossip, holders, told }: Outcome,
+  excuses: string[] = [],
+): string | undefined {
   if (holders.length !== 1) return holders.length === 0 ? 'Unanswered' : 'AnsweredTwice'
   if (told !== holders[0]) return 'ClientNotTold'
   if (score.longest.ms > byGossip.longest.ms + BEYOND_GOSSIP_MS) return 'LongOutage'
@@ -58,14 +62,25 @@ export function judgeCase({ nodes, hasGateway, faults }: Case, { score, byGossip
   const hasNeed = faults.some(
     (fault) => hitsHolder(fault) && fault.kind !== 'long-queue' && (fault.kind !== 'pause' || fault.ms === LONG_MS),
   )
-  return score.moves > 0 && !hasNeed && !faults.some((fault) => isBlindStall(fault, { nodes, hasGateway, faults }))
-    ? 'NeedlessMove'
-    : undefined
+  if (score.moves === 0 || hasNeed) return undefined
+  const stalls = faults.filter(({ kind }) => kind === 'stalled')
+  if (stalls.some((stall) => isDeafStall(stall, faults)))
+    excuses.push('NeedlessMove: a blind takeover has waited in a stalled queue')
+  else if (stalls.some((stall) => isBlindStall(stall, { nodes, hasGateway, faults })))
+    excuses.push('NeedlessMove: a stall that nothing shows')
+  else return 'NeedlessMove'
+  return undefined
+}
+
+/** Limit: a node that receives nothing for long takes the address blindly. If its NIC stalls meanwhile, the announcement arrives later. */
+function isDeafStall(stall: Fault, faults: readonly Fault[]): boolean {
+  const silences = faults.filter(({ kind, ms }) => (kind === 'deaf' || kind === 'uplink-cut') && ms === LONG_MS)
+  const overlapping = silences.filter(({ at, ms }) => at < stall.at + stall.ms && stall.at < at + ms)
+  return overlapping.some(({ nodes }) => nodes.some((node) => stall.nodes.includes(node)))
 }
 
 /** Limit: only a gateway that has answered before, or two other nodes, show a node that its own card has stopped sending. */
 function isBlindStall(stall: Fault, { nodes, hasGateway, faults }: Case): boolean {
-  if (stall.kind !== 'stalled') return false
   const others = faults.filter((fault) => fault !== stall && fault.kind !== 'forwarding-off' && fault.kind !== 'long-queue')
   const hitsSameNode = (fault: Fault): boolean => fault.nodes.some((node) => stall.nodes.includes(node))
   if (hasGateway) return others.some((fault) => fault.kind === 'power-off' && hitsSameNode(fault))

@@ -25,8 +25,9 @@ for (const one of listCases(offsetsMs)) {
     [THIS_CODE, outcome.score],
     [GOSSIP_ALONE, outcome.byGossip],
   ])
-  scoreboard.add(`case ${++played}`, scores, [])
-  const breach = judgeCase(one, outcome)
+  const excuses: string[] = []
+  const breach = judgeCase(one, outcome, excuses)
+  scoreboard.add(`case ${++played}`, scores, excuses)
   if (breach === undefined) continue
   if (!failed.has(breach)) console.log(`# ${breach}\n${historyOf(one).join('\n')}\n`)
   failed.set(breach, (failed.get(breach) ?? 0) + 1)

@@ -25,3 +25,10 @@ test.each([
   },
   30_000,
 )
+
+test('an announcement that has waited in the queue counts as a move, and is reported as its limit', () => {
+  const one = { nodes: TWO, hasGateway: true, faults: [STALL, { ...STALL, kind: 'deaf' } as const] }
+  const [outcome, excuses] = [new SmallLan(one, () => {}).play(), []]
+  expect([outcome.score.moves, judgeCase(one, outcome, excuses)]).toEqual([2, undefined])
+  expect(excuses).toEqual([expect.stringContaining('waited in a stalled queue')])
+})
