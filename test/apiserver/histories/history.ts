@@ -1,5 +1,6 @@
 /** A history is a row of rounds. In each round something fails, and the operator changes objects meanwhile. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Router } from '@clarion/lab/bgp/routers'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { watchArp } from '@clarion/lab/instruments/instruments'
 import { type Dice, diceOf } from './dice.ts'
@@ -30,6 +31,7 @@ interface Play {
   readonly dice: Dice
   readonly operator: Operator
   readonly site: RoutedSite
+  readonly router: Router
   readonly judge: Judge
   readonly restartJudge: RestartJudge
   readonly tell: (step: string) => void
@@ -46,8 +48,9 @@ export async function playHistory(
   const [operator, site] = [new Operator(rig, dice), new RoutedSite(rig, dice)]
   const asked = [...ALL_ADDRESSES, ...NEAR_ADDRESSES]
   const judge = new Judge(rig.stage, await watchArp(rig.lan.watcher, asked, ASK_EVERY_MS, rig.stage.lifetime))
-  const restartJudge = new RestartJudge({ rig, site, judge, router: await site.begin() })
-  const play = { rig, dice, operator, site, judge, restartJudge, tell }
+  const router = await site.begin()
+  const restartJudge = new RestartJudge({ rig, site, judge, router })
+  const play = { rig, dice, operator, site, router, judge, restartJudge, tell }
   await operator.begin()
   await awaitWorking(play)
   const recoveriesMs: number[] = []
@@ -106,7 +109,7 @@ async function playRecovery(play: Play): Promise<number> {
   const standing: Fault[] = []
   const passing: Fault[] = []
   tell(await site.editCommunity())
-  await site.awaitKept()
+  await site.awaitEdit(play.router)
   if (happens(0.4)) standing.push(await site.mistypeBgp())
   if (happens(0.4)) standing.push(await site.holdRelease())
   const keepsConfig = standing.length > 0

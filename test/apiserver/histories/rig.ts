@@ -8,6 +8,7 @@
  */
 import { join } from 'node:path'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { OWN_SHARE } from '@clarion/lab/cluster/programs'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -22,7 +23,8 @@ export const PORT = 6443
 export const METRICS_PORTS = { speaker: 9120, controller: 9121 }
 const KUBERNETES = '10.96.0.1'
 const CONTROLLER = join(import.meta.dirname, '..', '..', '..', 'dist', 'controller.mjs')
-const READY_MS = 60_000
+/** A program may have to wait for an API server that starts on a busy machine. */
+const READY_MS = 180_000
 
 export interface RigOptions {
   readonly controllerArgs?: readonly string[]
@@ -101,7 +103,7 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf 
       'config loaded',
     )
   }
-  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, speakerArgs), 'joined')
+  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, speakerArgs, OWN_SHARE), 'joined')
   let cuts = 0
   return {
     stage,

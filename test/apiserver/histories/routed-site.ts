@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { bgpAdvertisement, bgpPeer } from '@clarion/lab/bgp/objects'
-import { type Router, startRouter } from '@clarion/lab/bgp/routers'
+import { type Router, readBirdRoutes, startRouter } from '@clarion/lab/bgp/routers'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import type { Host } from '@clarion/lab/network/topology'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -82,10 +82,16 @@ export class RoutedSite {
     return `set the community ${this.community}`
   }
 
-  /** Programs that start during a fault of the configuration know only the kept copy. */
-  async awaitKept(): Promise<void> {
-    const isKept = async () => (await this.#rig.stage.lane.ask('GET', KEPT_AT)).text.includes(this.community)
+  /** Waits until the kept copy and all speakers have the last edit. A program that gets it together with a mistake never sees it as valid. */
+  async awaitEdit(router: Router): Promise<void> {
+    const { stage, lan } = this.#rig
+    const isKept = async () => (await stage.lane.ask('GET', KEPT_AT)).text.includes(this.community)
+    const isSent = async () => {
+      const paths = [...readBirdRoutes(router).values()].flat().filter(({ communities }) => communities.includes(this.community))
+      return lan.nodes.every(({ ip }) => paths.some(({ nextHop }) => nextHop === ip))
+    }
     await eventually(`the community ${this.community} to be kept`, isKept)
+    await eventually(`the community ${this.community} to come from all nodes`, isSent)
   }
 
   async mistypeBgp(): Promise<Fault> {

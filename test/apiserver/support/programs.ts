@@ -24,7 +24,7 @@ export interface ApiPrograms {
     readonly preload?: readonly string[]
   }): Promise<RunningProgram>
   /** A speaker on a node of a LAN; its gossip is bound to the node's address. */
-  speaker(host: Host, kubeconfig: string, args?: readonly string[]): Program
+  speaker(host: Host, kubeconfig: string, args?: readonly string[], inside?: readonly string[]): Program
 }
 
 export function openApiPrograms(server: ApiServer, lifetime: Lifetime): ApiPrograms {
@@ -44,10 +44,10 @@ export function openApiPrograms(server: ApiServer, lifetime: Lifetime): ApiProgr
         },
       }
     },
-    speaker(host, kubeconfig, args = []) {
+    speaker(host, kubeconfig, args = [], inside = []) {
       const own = ['--node-name', host.name, '--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS, '--kubeconfig', kubeconfig]
       return start(
-        { name: `speaker ${host.name}`, host, ...nodeProgram(join(DIST, 'speaker.mjs'), [...own, ...args]), env },
+        { name: `speaker ${host.name}`, host, inside, ...nodeProgram(join(DIST, 'speaker.mjs'), [...own, ...args]), env },
         lifetime,
       )
     },
