@@ -92,16 +92,16 @@ for (const [version, what, isHalted] of [
       await waitForAddress(kubectl, another)
     }
 
-    /** The controller says so only after some seconds without a speaker's report, and its event outlasts the condition. */
-    const assertNeverDown = async () =>
-      assert.equal(
-        await use.cluster.kubectl(
-          'get events --field-selector type=Warning,involvedObject.name=echo,involvedObject.kind=Service -o jsonpath={..message}',
-        ),
-        '',
+    /** The controller's events show an earlier verdict too. MetalLB 0.13 reports no IPs, so it leaves the controller in doubt. */
+    const assertNothingDown = async (services: number) => {
+      const { down, announced } = JSON.parse(await shell('clarion doctor --no-connect -o json || true'))
+      assert.deepEqual(down, [])
+      if (version === OLD_METALLB_VERSION) return
+      const warnings = await use.cluster.kubectl(
+        'get events --field-selector type=Warning,involvedObject.kind=Service -o jsonpath={..message}',
       )
-    const findDown = async (): Promise<readonly string[]> =>
-      JSON.parse(await shell('clarion doctor --no-connect -o json || true')).down
+      assert.deepEqual([announced, warnings], [services, ''])
+    }
 
     before(async () => {
       module = await metallbModule((line) => console.log(`  ${line}`), version)
@@ -122,7 +122,7 @@ for (const [version, what, isHalted] of [
         await use.ownerAnswers(BACK_WITHIN)
         assert.equal((await images()).match(/metallb\/speaker/g)?.length, 3)
         assert.deepEqual((await kubectl(`-n ${NAMESPACE} logs -l component=speaker --tail=-1`)).match(/.*forbidden.*/g), null)
-        assert.deepEqual(await findDown(), [])
+        await assertNothingDown(2)
       })
 
     test('to Clarion', async () => {
@@ -131,8 +131,7 @@ for (const [version, what, isHalted] of [
       assert.doesNotMatch(await images(), /metallb/)
       const held = new RegExp(`${use.echo.address} +lan +default/echo +Assigned`)
       assert.match(await use.cluster.kubectl('get addressclaims'), held)
-      await assertNeverDown()
-      assert.deepEqual(await findDown(), [])
+      await assertNothingDown(isHalted ? 2 : 1)
       await served('ours')
     })
 

@@ -235,6 +235,7 @@ export const CHECKS = defineChecks({
   unanswered: {
     check: 'owners',
     find: findUnannounced,
+    doubt: (names) => `It is not known whether MetalLB announces ${names}.`,
     causes: OF_SERVICES,
     isDown: true,
     hasSection: true,

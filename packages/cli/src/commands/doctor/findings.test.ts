@@ -141,6 +141,16 @@ describe('findings about the cluster', () => {
     expect(levels(runChecks(evidence).filter(({ name }) => name === 'shop/gateway'))).toEqual(expected)
   })
 
+  test('an IP that one of MetalLB’s speakers may announce is not called down', async () => {
+    const cluster = await testCluster(LIVE)
+    Object.assign([...cluster.facts.speakers.values()][1] ?? {}, { isMetalLB: true, state: 'ready' })
+    const found = runChecks(await gatherEvidence(cluster, answers(state('n1', ['n1', 'n2'], []))))
+    expect(judgeInstallation(found, [], [])).toMatchObject({
+      down: [],
+      verdict: { message: expect.stringContaining('MetalLB announces shop/web') },
+    })
+  })
+
   test('a check that cannot succeed is skipped, and names the check before it', async () => {
     const findings = await examine([{ missing: ['OtherGossipKey: 192.0.2.13'] }, {}])
     const skipped = { level: 'skipped', message: 'solve the problem of the check "speakers" first' }

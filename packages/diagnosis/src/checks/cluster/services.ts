@@ -26,12 +26,20 @@ const UNREPORTED = {
   message: 'no speaker reports that it announces the IP',
   remedy: 'run clarion explain for the Service, which shows why each node does not',
 }
+/** MetalLB's speakers report no BGP sessions, and those of 0.13 report no IPs either. */
+const ONLY_UNREPORTED = [UNREPORTED.why, 'NoSessionReported']
+const PERHAPS_BY_METALLB = warning(
+  'no speaker reports its IP, but one of MetalLB’s may announce it without a report',
+  'test it from a client, and finish the migration',
+)
 const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 
 export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const around = { connection: evidence.connection, config: evidence.allocation.config }
+  const hasMetalLB = evidence.connection.facts.speakers.values().some(({ isMetalLB, state }) => isMetalLB && state === 'ready')
   return listUnannounced(evidence).map((view, i) => {
     const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
+    if (hasMetalLB && ONLY_UNREPORTED.includes(reason.why)) return { ...PERHAPS_BY_METALLB, name: view.key, is: 'service' }
     return { level: 'problem', name: view.key, is: 'service', state: 'not announced', ...reason }
   })
 }
