@@ -6,7 +6,7 @@
  *
  * An option: | type | length in units of 8 bytes | value |
  */
-import { type Drop, drop, type Ip, ipBytes, type Mac, putIpv6, putU16, u8, u16 } from '@clarion/inet'
+import { type Drop, drop, type Ip, ipBytes, type Mac, putIpv6, putU16, u8, u16, u32 } from '@clarion/inet'
 import { ETHERNET_HEADER, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { checksum } from './checksum.ts'
 import { putMac } from './put-mac.ts'
@@ -67,6 +67,7 @@ export type NdpFrameDrop =
   | 'ndp-checksum'
   | 'ndp-target-is-group'
   | 'ndp-source-is-group'
+  | 'ndp-ipv4-mapped' // ::ffff:0:0/96 is never on the wire (RFC 6890), and would be read as an IPv4 address
   | 'ndp-option-length'
   | 'ndp-check-not-to-group' // a duplicate check has no sender, and goes to the group of its target
   | 'ndp-check-with-mac'
@@ -126,8 +127,11 @@ function refusalOf(b: Uint8Array): NdpFrameDrop | undefined {
   if (u8(b, 55) !== 0) return 'ndp-code'
   if (checksum(b, SOURCE, MESSAGE + length, length + ICMPV6) !== 0) return 'ndp-checksum'
   if (u8(b, TARGET) === 0xff) return 'ndp-target-is-group'
-  return u8(b, SOURCE) === 0xff ? 'ndp-source-is-group' : undefined
+  if (u8(b, SOURCE) === 0xff) return 'ndp-source-is-group'
+  return isMapped(b, SOURCE) || isMapped(b, DESTINATION) || isMapped(b, TARGET) ? 'ndp-ipv4-mapped' : undefined
 }
+
+const isMapped = (b: Uint8Array, at: number): boolean => u32(b, at) === 0 && u32(b, at + 4) === 0 && u32(b, at + 8) === 0xffff
 
 export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
   const nonce = frame.kind === 'solicitation' ? frame.nonce : undefined
