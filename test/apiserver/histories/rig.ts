@@ -103,7 +103,9 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf 
       'config loaded',
     )
   }
-  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, speakerArgs, OWN_SHARE), 'joined')
+  // As in the manifests, a speaker with this flag waits for the gossip Secret. Without it, an early one would gossip without a key.
+  const flags = ['--ml-secret-key-path', lane.server.folder, ...speakerArgs]
+  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, flags, OWN_SHARE), 'joined')
   let cuts = 0
   return {
     stage,
