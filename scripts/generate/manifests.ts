@@ -5,7 +5,7 @@ import { parse } from 'yaml'
 import { ROOT } from '../tools.ts'
 import { applyPatch, type Patch } from './patches.ts'
 
-export const MANIFEST_FILE = join(ROOT, 'manifests', 'clarion.yaml')
+const MANIFEST_FILE = join(ROOT, 'manifests', 'clarion.yaml')
 /** These overlays have a manifest too, for those who install without kustomize. */
 const OVERLAYS = ['marking', 'monitors', 'prometheus']
 

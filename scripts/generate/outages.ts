@@ -19,7 +19,7 @@ interface Outage {
   readonly seconds: number | undefined
 }
 
-export function readOutages(results: string): readonly Outage[] {
+function readOutages(results: string): readonly Outage[] {
   return CONTENDERS.map(([row, name]) => {
     const line = results.split('\n').find((text) => text.startsWith(`| \`${row}\` |`))
     const [, seconds] = /first datagram p50 ([\d.]+) s/.exec(line ?? '') ?? []
@@ -34,7 +34,7 @@ export function renderOutages(): string {
 
 const [WIDTH, LEFT, RIGHT, ROW, HEAD] = [640, 190, 90, 26, 30]
 
-export function drawOutages(outages: readonly Outage[]): string {
+function drawOutages(outages: readonly Outage[]): string {
   const longest = Math.max(1, ...outages.map(({ seconds = 0 }) => seconds))
   const bars = outages.map(({ name, seconds }, i) => {
     const y = HEAD + i * ROW

@@ -14,7 +14,7 @@ const PORT = 6443
 const ETCD_URL = 'http://127.0.0.1:2379'
 const READY_WITHIN = 90_000 // ms
 const STOPPED_WITHIN = 2_000 // ms; by itself it waits a long time for its watches to end
-export const SERVICE_RANGES = '10.96.0.0/16,fd96::/112'
+const SERVICE_RANGES = '10.96.0.0/16,fd96::/112'
 /** By default a node is not ready after 50 s of silence, and its pods are evicted five minutes later. */
 const SHORT_GRACE_PERIOD = ['--node-monitor-grace-period=8s', '--node-monitor-period=1s']
 const SHORT_TOLERATIONS = ['--default-not-ready-toleration-seconds=5', '--default-unreachable-toleration-seconds=5']

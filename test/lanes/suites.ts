@@ -23,7 +23,7 @@ export const SUITE_ENV: Readonly<Record<Suite, NodeJS.ProcessEnv>> = {
 export const QUICK_ON_LAN = ['test/lan/failover.test.ts']
 
 /** Each of these lanes is a folder of test/. All other test files are the lane `unit`. */
-export const FOLDER_LANES = ['lan', 'apiserver', 'images', 'servers', 'kubernetes']
+const FOLDER_LANES = ['lan', 'apiserver', 'images', 'servers', 'kubernetes']
 
 /** These unit tests listen on further loopback addresses, or run Linux's programs. */
 const UNIT_ON_LINUX = [

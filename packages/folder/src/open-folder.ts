@@ -76,7 +76,7 @@ export interface OpenFolderParts {
 }
 
 /** The folder as a cluster. Looks at files run one after the other; writes run in parallel and are known at once. */
-export async function runFolder({
+async function runFolder({
   root,
   writer,
   reading,
@@ -194,7 +194,7 @@ export async function runFolder({
 }
 
 /** Removes the statuses of deleted pools. */
-export async function removeOrphanPools(root: string, facts: ClusterFacts, store: StateStore): Promise<void> {
+async function removeOrphanPools(root: string, facts: ClusterFacts, store: StateStore): Promise<void> {
   const names = await readdir(join(root, dirname(poolFile('any')))).catch(() => []) // none was written yet
   for (const name of names.filter((name) => !name.startsWith('.')).map((name) => basename(name, '.yaml'))) {
     const isThere = () => facts.config.pools.some((pool) => pool.name === name)

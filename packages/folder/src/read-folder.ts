@@ -53,7 +53,7 @@ interface Unreadable {
   readonly message: string
 }
 
-export const STANDARD_INPUT = '-'
+const STANDARD_INPUT = '-'
 
 /** As for `kubectl -f`: files, folders with their subfolders, and `-` for standard input. Rejects if a path does not exist. */
 export async function readSources(paths: readonly string[]): Promise<Sources> {

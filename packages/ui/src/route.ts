@@ -18,7 +18,7 @@ export const NO_FILTER: ServiceFilter = { text: '', namespace: '', inPool: '', s
 const FILTERS = Object.keys(NO_FILTER) as readonly (keyof ServiceFilter)[]
 const USUAL_SORT = 'External IP'
 /** Kubernetes allows 253 characters in a name, and 63 in its namespace. */
-export const LONGEST_VALUE = 320
+const LONGEST_VALUE = 320
 
 export const isFiltered = (filter: ServiceFilter): boolean => FILTERS.some((name) => filter[name] !== '')
 

@@ -5,7 +5,7 @@
 import { at, isPlainObject, type PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { keyOf, type Write } from '../support/witness.ts'
 
-export const POOL_ANNOTATION = 'metallb.io/ip-allocated-from-pool'
+const POOL_ANNOTATION = 'metallb.io/ip-allocated-from-pool'
 
 /** Addresses that the status shows. */
 export function statusAddresses(service: PlainObject): readonly string[] {

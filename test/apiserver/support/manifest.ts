@@ -23,7 +23,7 @@ export function inManifest(kind: string, name: string): PlainObject {
 }
 
 /** The plural name of a kind at the API server. */
-export const pluralOf = (kind: unknown): string => `${String(kind).toLowerCase().replace(/y$/, 'ie')}s`
+const pluralOf = (kind: unknown): string => `${String(kind).toLowerCase().replace(/y$/, 'ie')}s`
 
 /** The path for creating objects of its kind. */
 export function collectionAt(object: PlainObject): string {

@@ -9,7 +9,7 @@ import { inManifest } from '../support/manifest.ts'
 import type { ApiPrograms, RunningProgram } from '../support/programs.ts'
 
 export const WEBHOOK_CONFIGURATION = inManifest('ValidatingWebhookConfiguration', 'metallb-webhook-configuration')
-export const CONFIGURATIONS_AT = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
+const CONFIGURATIONS_AT = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
 export const CONFIGURATION_AT = `${CONFIGURATIONS_AT}/metallb-webhook-configuration`
 export const PEER_CRD_AT = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/bgppeers.metallb.io'
 

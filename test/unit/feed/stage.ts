@@ -17,7 +17,7 @@ const NODES = ['n1', 'n2', 'n3']
 
 type VirtualClock = ReturnType<typeof virtualClock>
 
-export function openSpeaker(node: string, clock: VirtualClock, members: readonly string[] = NODES) {
+function openSpeaker(node: string, clock: VirtualClock, members: readonly string[] = NODES) {
   const machine = { skewMs: 0, hasPower: true, hasStream: true, requests: 0 }
   const wallNow = () => clock.now() + machine.skewMs
   const observed = createObserved(wallNow)

@@ -61,7 +61,7 @@ export function readCertificates(texts: Partial<SecretTexts>): CertificatesRead 
 }
 
 /** A certificate with its key; undefined if one of them is unreadable or they do not belong together. */
-export function readServed({
+function readServed({
   'tls.crt': cert = '',
   'tls.key': key = '',
 }: Partial<SecretTexts>): { readonly certificate: X509Certificate; readonly served: Served } | undefined {
@@ -86,7 +86,7 @@ function keyOf(pem = ''): KeyObject | undefined {
   }
 }
 
-export function validityOf({ validFromDate, validToDate }: X509Certificate): Validity {
+function validityOf({ validFromDate, validToDate }: X509Certificate): Validity {
   return { notBefore: validFromDate.getTime(), notAfter: validToDate.getTime() }
 }
 

@@ -10,7 +10,7 @@ import {
 import type { WarnedKind } from './forewarn.ts'
 import type { Reply } from './serve-https.ts'
 
-export const CONVERT = '/convert'
+const CONVERT = '/convert'
 
 export type AskedKind = ConfigKind | WarnedKind
 

@@ -132,7 +132,7 @@ export function whyKept(
 }
 
 /** The limit of one pool. A claim is an object of the cluster, and an IPv6 pool has no end. */
-export const MOST_RESTING = 10_000
+const MOST_RESTING = 10_000
 
 export interface RestsToEnd {
   /** In the order in which they were released. */

@@ -105,7 +105,7 @@ const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${
  * The content of our annotations on an IPAddressPool. MetalLB accepts any pool with them, so an unreadable one causes a warning, and has no
  * effect.
  */
-export const REST_RELEASED = 'clarion.dev/rest-released'
+const REST_RELEASED = 'clarion.dev/rest-released'
 export const ORDER = 'clarion.dev/order'
 export const CONFLICT = 'clarion.dev/conflict'
 export const NETBOX_TAG = 'clarion.dev/netbox-tag'
@@ -126,10 +126,7 @@ export interface PoolAnnotations {
   readonly warnings: readonly ConfigFault[]
 }
 
-export function readPoolAnnotations(
-  annotations: Readonly<Record<string, string>>,
-  at: (field: string) => Place,
-): PoolAnnotations {
+function readPoolAnnotations(annotations: Readonly<Record<string, string>>, at: (field: string) => Place): PoolAnnotations {
   const warnings: ConfigFault[] = []
   const place = (name: string) => at(`metadata.annotations[${name}]`)
   const { [REST_RELEASED]: restText, [ORDER]: orderText, [CONFLICT]: conflictText } = annotations
@@ -190,7 +187,7 @@ export function parseRest(text: string): RestRule | undefined {
 // The Services that a pool is for: IPAddressPool, spec.serviceAllocation (metallb-compatibility.md#choosing-an-address).
 
 /** A pool is pinned as soon as the field exists: an empty one is for every Service, but is tried before pools that are not pinned. */
-export function readServiceAllocation(
+function readServiceAllocation(
   written: ServiceAllocationSpec | null | undefined,
   place: Place,
 ): { readonly allocation: PoolAllocation | undefined; readonly faults: readonly ConfigFault[] } {

@@ -43,7 +43,7 @@ export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigR
 }
 
 /** A warning for each pool whose addresses are announced for no Service. Without BGP objects these pools are unknown. */
-export function unannouncedPools({ pools, l2Advertisements, bgp }: Configuration): readonly ConfigFault[] {
+function unannouncedPools({ pools, l2Advertisements, bgp }: Configuration): readonly ConfigFault[] {
   if (bgp === undefined) return []
   const byL2 = new Set(l2Advertisements.flatMap((advertisement) => [...advertisement.pools]))
   const withPeer = bgp.advertisements.filter((advertisement) => bgp.peers.some((peer) => isForPeer(advertisement, peer)))

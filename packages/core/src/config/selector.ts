@@ -121,7 +121,7 @@ const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])
 const SUBDOMAIN_LENGTH = 253
 
 /** Why this is no label key, as a sentence; undefined if it is one. */
-export function whyNoLabelKey(key: string): string | undefined {
+function whyNoLabelKey(key: string): string | undefined {
   const slash = key.indexOf('/')
   const prefix = slash < 0 ? undefined : key.slice(0, slash)
   if (prefix !== undefined && !(prefix.length <= SUBDOMAIN_LENGTH && SUBDOMAIN.test(prefix))) {
@@ -131,7 +131,7 @@ export function whyNoLabelKey(key: string): string | undefined {
 }
 
 /** Why this is no label value, as a sentence; undefined if it is one. An empty value is one. */
-export function whyNoLabelValue(value: string): string | undefined {
+function whyNoLabelValue(value: string): string | undefined {
   return value === '' || isName(value) ? undefined : `${quote(value)} is not a label value`
 }
 

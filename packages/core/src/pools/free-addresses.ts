@@ -75,7 +75,7 @@ function reachOf(cidr: Cidr): number {
 // Reserved addresses of a CIDR are not chosen automatically, in use or not.
 
 /** No more than this is ever in use of a larger block, so the lowest free one is among these. */
-export const REACH = 2 ** MOST_BITS
+const REACH = 2 ** MOST_BITS
 
 /** First and last, counted from the CIDR's first address. */
 export interface FreeRange {

@@ -197,7 +197,7 @@ export function poolFile(pool: string): string {
 /** The change that an effect makes to the file of a claim. Disk and facts are the same here: the rule is applied and the file written in one step. */
 
 /** `file`: its present content; undefined if there is none. */
-export function editOfClaim(effect: ClaimEffect, file: PlainObject | undefined, on: FolderWriter): Edit {
+function editOfClaim(effect: ClaimEffect, file: PlainObject | undefined, on: FolderWriter): Edit {
   if (effect.do === 'claim-address') return create(effect, file, on)
   const claim = on.facts.claims.get(effect.address)
   if (file === undefined || claim === undefined) return refuse('NotFound', `${effect.address} is not claimed`)

@@ -22,7 +22,7 @@ export const ETHERTYPE_HEARTBEAT = 0x88b5
 /** A group address that is locally administered: it has the letters C, L and A. */
 export const HEARTBEAT_GROUP = '03:43:4c:41:00:01' as Mac
 export const MOST_REPORTS = 32
-export const MOST_HOLDS = 40
+const MOST_HOLDS = 40
 /** The limit of a frame, with its Ethernet header. */
 export const MOST_BYTES = 1_200
 

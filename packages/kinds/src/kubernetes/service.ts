@@ -240,7 +240,7 @@ function parseAll(texts: readonly string[]): readonly Ip[] | undefined {
 }
 
 /** The terms on which a Service may share an address. */
-export function viewSharing({ metadata, spec }: ServiceObject): Pick<ServiceView, 'ports' | 'sharingKey' | 'backendKey'> {
+function viewSharing({ metadata, spec }: ServiceObject): Pick<ServiceView, 'ports' | 'sharingKey' | 'backendKey'> {
   return {
     ports: portTexts(spec.ports),
     sharingKey: keyOf(annotated(metadata.annotations, 'allow-shared-ip')),

@@ -139,7 +139,7 @@ const ERROR = 1
 const PORT_LENGTH = 2 // each channel begins with the port's number, little-endian
 
 /** The one forwarded port of a WebSocket as a stream. It ends with an error if the far side sends one. */
-export function channelOf(socket: WebSocket): Duplex {
+function channelOf(socket: WebSocket): Duplex {
   const begun = new Set<number>()
   const stream = new Duplex({
     read() {},

@@ -307,7 +307,7 @@ export function isLasting(failure: ApiFailure | undefined): boolean {
   return failure?.status === 404 || failure?.status === 403
 }
 
-export function staleReasonOf({ status, reason }: ApiFailure): StaleReason {
+function staleReasonOf({ status, reason }: ApiFailure): StaleReason {
   if (status === 404) return 'Missing'
   if (status === 403) return 'Forbidden'
   if (status === 401 || reason === 'NoCredentials') return 'Unauthorized'

@@ -170,7 +170,7 @@ export interface Making {
 }
 
 /** Creates the Secret unless there is one. A missing Deployment is no owner. */
-export async function createGossipSecret(effect: MakeGossipSecret, { client, namespace }: Making): Promise<Outcome> {
+async function createGossipSecret(effect: MakeGossipSecret, { client, namespace }: Making): Promise<Outcome> {
   let uid: string | undefined
   if (effect.deployment !== undefined) {
     const path = `/apis/apps/v1/namespaces/${namespace}/deployments/${effect.deployment}`

@@ -11,7 +11,7 @@ const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
 
 /** A request of a host without an address, before it takes one: no cache learns from it. */
-export function probeOf(address: Ip, mac: Mac): Uint8Array {
+function probeOf(address: Ip, mac: Mac): Uint8Array {
   return familyOf(address) === 'ipv6' ? encodeNdpFrame(ndpProbe(address, mac)) : arpRequest(address, mac, NO_IP)
 }
 

@@ -10,7 +10,7 @@ import { repeatedIpv4At, repeatedMacAt } from './repeated.ts'
 
 export const ARP_REQUEST = 1 // RFC 826, ares_op$REQUEST
 export const ARP_REPLY = 2 // RFC 826, ares_op$REPLY
-export const ARP_LENGTH = 28
+const ARP_LENGTH = 28
 const HTYPE_PTYPE = 0x0001_0800 // ares_hrd$Ethernet, ether_type$DOD_INTERNET
 const HL_PL = 0x0604 // bytes of a MAC, bytes of an IPv4 address
 

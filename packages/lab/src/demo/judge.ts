@@ -3,7 +3,7 @@ import { type ArpRecord, conflicts, SILENCE_MS } from '../judges/history.ts'
 import type { StageWatch } from './stage.ts'
 
 /** How long two machines may answer for a moving address. Longer is a fault. */
-export const MOST_CONFLICT_MS = 2_000
+const MOST_CONFLICT_MS = 2_000
 
 /** The longest time with two answering machines; 0 if there was always one. */
 export const longestConflict = (records: readonly ArpRecord[], ip: string): number =>

@@ -25,7 +25,7 @@ export function diffLinks(before: ReadonlyMap<number, Link>, after: ReadonlyMap<
   return { added, removed: [...before.values()].filter((link) => !after.has(link.index)), changed }
 }
 
-export function sameLink(a: Link, b: Link): boolean {
+function sameLink(a: Link, b: Link): boolean {
   return (
     a.index === b.index &&
     a.name === b.name &&

@@ -26,7 +26,7 @@ export const withoutEffect = (about: string, noEffect: string, env?: string): Fl
 const NO_FRR = 'Clarion does not use FRR'
 
 /** The same for a variable without a flag. */
-export const variableWithoutEffect = (env: string, noEffect: string): Flag<string> => ({
+const variableWithoutEffect = (env: string, noEffect: string): Flag<string> => ({
   ...withoutEffect('', noEffect, env),
   onlyEnv: true,
 })

@@ -121,7 +121,7 @@ export function Command({ command }: { command: string }): VNode {
   )
 }
 
-export function CopyButton({ text, label, done }: { text: string; label: string; done: string }): VNode {
+function CopyButton({ text, label, done }: { text: string; label: string; done: string }): VNode {
   const [copied, setCopied] = useState('')
   return (
     <button type="button" title={text} onClick={() => navigator.clipboard.writeText(text).then(() => setCopied(text))}>

@@ -159,7 +159,7 @@ const FIELDS = { ipv4: 'aggregationLength', ipv6: 'aggregationLengthV6' } as con
 const LEAST = { ipv4: 1, ipv6: 0 } // as in MetalLB's schema, which has no least for IPv6
 const NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
 
-export function aggregationFaults(
+function aggregationFaults(
   spec: BGPAdvertisementSpec,
   at: (field: string) => Place,
   covered: ReadonlySet<string>,

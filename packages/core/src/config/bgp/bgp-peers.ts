@@ -159,10 +159,7 @@ const LEAST_HOLD = 3 * SECOND
 const LONGEST_CONNECT = 65_535 * SECOND
 
 /** If only one is given, it decides the other: a keepalive is a third of the hold time. */
-export function readTimers(
-  spec: BGPPeerSpec,
-  at: (field: string) => Place,
-): { timers: PeerTimers; faults: readonly ConfigFault[] } {
+function readTimers(spec: BGPPeerSpec, at: (field: string) => Place): { timers: PeerTimers; faults: readonly ConfigFault[] } {
   const faults: ConfigFault[] = []
   const read = (field: 'holdTime' | 'keepaliveTime' | 'connectTime', why: (ms: number) => string | undefined) => {
     const written = spec[field]
