@@ -105,7 +105,7 @@ function stage(heartbeats?: HeartbeatOptions) {
     kernelDrops: () => 0,
     close: () => void did.push('close'),
   }
-  const wire = {} as Required<ResponderOptions>
+  const wire = {} as Required<ResponderOptions> & { onReachable(is: boolean): void }
   const idle = { setMeta() {}, links() {}, podAddress() {}, addKey() {}, stop() {}, health: () => 0, members: () => [] }
   const fast = new Layer2(
     { node: 'a', gossip: {} as GossipOptions, exclude: [], heartbeats, refreshMs: 0 },
@@ -118,7 +118,10 @@ function stage(heartbeats?: HeartbeatOptions) {
       report: (message) => void reports.push(message),
     },
     {
-      createGossip: (): Gossip => ({ ...idle, open: async () => memberlist, contact: () => 'InTouch' }),
+      createGossip(_, { onReachable }): Gossip {
+        Object.assign(wire, { onReachable })
+        return { ...idle, open: async () => memberlist, contact: () => 'InTouch' }
+      },
       createResponder(options) {
         Object.assign(wire, options)
         return responder as unknown as Responder
@@ -467,4 +470,22 @@ test('an address that a client has asked for may exceed the share of the routerâ
   wire.onAnswered(VIP, 'eth0', client)
   wire.onAnswered(OTHER, 'eth0', speaker)
   expect([VIP, OTHER].map((address) => wire.mostRouterEntries('eth0', address))).toEqual([512, 256])
+})
+
+test('a node that gossip cannot reach withdraws its addresses, because the others take them', async () => {
+  const { wire, table, serving } = stage()
+  await serving()
+  expect(table.size).toBe(2)
+  wire.onReachable(false)
+  expect(table.size).toBe(0)
+})
+
+test('the first of hundreds of candidates keeps its name, and gets the address when it joins', async () => {
+  const { fast, member, speaking, serving } = stage()
+  await serving()
+  const others = Array.from({ length: 300 }, (_, i) => `n${i}`)
+  fast.handle({ type: 'table', deltas: [{ do: 'set', entry: entry(VIP, ...others, 'a') }] })
+  expect(speaking()).toEqual(['eth0'])
+  member('join', 'n0', 'alive', 'a', 'n0')
+  expect(speaking()).toBeUndefined()
 })
