@@ -12,7 +12,7 @@ test('frames arrive while lists, memberships and closing wait for a lock of the 
   const library = join(folder, 'held-lock.so')
   execFileSync('cc', ['-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'held-lock.c')])
   const { status, stderr } = spawnSync('unshare', ['--net', process.execPath, join(import.meta.dirname, 'behind-lock.ts')], {
-    env: { ...process.env, LD_PRELOAD: library, HELD_LOCK: join(folder, 'held') },
+    env: { ...process.env, LD_PRELOAD: `${process.env.LD_PRELOAD ?? ''} ${library}`, HELD_LOCK: join(folder, 'held') },
     encoding: 'utf8',
     timeout: 30_000,
   })
