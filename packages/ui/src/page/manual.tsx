@@ -9,7 +9,7 @@ const CITED_PAGE = /\bdocs(\/[\w/-]+\.md(?:#[\w-]+)?)/
 
 export const ManualLink = ({ path = '', text }: { path?: string; text: string }): VNode | null =>
   MANUAL_URL === '' ? null : (
-    <a class="name" href={MANUAL_URL + path} target="_blank" rel="noreferrer">
+    <a class="manual" href={MANUAL_URL + path} target="_blank" rel="noreferrer">
       {text}
     </a>
   )
