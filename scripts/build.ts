@@ -1,4 +1,11 @@
-/** Bundles the programs and the command line into dist/: one minified file each, the speaker's fast worker, the addons beside them. */
+/**
+ * Bundles the programs and the command line into dist/: one minified file each, the speaker's fast worker, the addons beside them.
+ *
+ * The bundles are plain ASCII, which V8 stores with one byte for each character. To save memory, that of the fast worker contains
+ * neither flags nor metrics. Node's mapped binary is half of a small speaker's memory. A smaller young generation, or V8 without its
+ * optimising compilers, would save a tenth at most, and cost speed. V8's `--memory-saver-mode` must stay off, because it multiplies
+ * the memory of a speaker with many Services.
+ */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'

@@ -11,7 +11,7 @@ fullnameOverride: ''
 loadBalancerClass: ''
 
 rbac:
-  # Create the roles of both programs, and add Clarion's kinds to the ClusterRoles view, edit and admin.
+  # Create the roles of both components, and add Clarion's kinds to the ClusterRoles view, edit and admin.
   create: true
 
 tls:
@@ -29,7 +29,7 @@ tls:
 prometheus:
   # Set the annotations `prometheus.io/*` on the pods. The scrape job still needs a token and HTTPS.
   scrapeAnnotations: false
-  # The HTTPS port on which both programs serve their metrics. `0` turns the metrics off.
+  # The HTTPS port on which both components serve their metrics. `0` turns the metrics off.
   metricsPort: 9120
   # Give Prometheus the RBAC permissions to find the pods and to read their metrics. This needs the next two values.
   rbacPrometheus: true
@@ -212,7 +212,7 @@ controller:
   # Only in Clarion. More flags, such as `--webhook-http2`. They override those that the chart sets.
   extraArgs: []
   image:
-    # The image. The chart of a release names the one that you built.
+    # The image. The chart of a release names that release's image.
     repository: localhost/clarion
     # The image's tag, or a digest such as `sha256:…`. The default is the chart's version.
     tag: ''
@@ -318,7 +318,7 @@ speaker:
   # Also announce from nodes with the label `node.kubernetes.io/exclude-from-external-load-balancers`.
   ignoreExcludeLB: false
   image:
-    # The image. The chart of a release names the one that you built.
+    # The image. The chart of a release names that release's image.
     repository: localhost/clarion
     # The image's tag, or a digest such as `sha256:…`. The default is the chart's version.
     tag: ''

@@ -1,4 +1,4 @@
-/** The breaches among the seeds 1 to 2,000 that are accepted limits. docs/design/histories.md#known-breaches explains how they are used. */
+/** The breaches among the seeds 1 to 2,000 that are accepted limits. test/chaos/README.md#known-breaches explains how they are used. */
 import type { Breach } from './judge-answers.ts'
 
 export interface AcceptedBreach {

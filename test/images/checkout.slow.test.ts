@@ -23,7 +23,7 @@ test('a fresh copy', { timeout: 1_200_000 }, async (t) => {
   await t.test('says that it is not built', () => assertRefused('node bin/clarion.mjs pools', 'npm run build'))
 
   await t.test('installs the command line', () => {
-    const [install] = readCommands('docs/command-line.md', 'Install the command line')
+    const [install] = readCommands('docs/reference/release.md', 'Install the command line from a checkout')
     assert.ok(shell(`${install}cd; clarion --version`).endsWith(`\n${VERSION}\n`))
   })
 

@@ -45,7 +45,7 @@ test('the quick start', { skip, timeout: 900_000 }, async (t) => {
   await t.test('goes on to a release, which each node pulls from a registry', async () => {
     const registry = await startRegistry({ host: lan.watcher }, lifetime)
     for (const { machine } of nodes) trustRegistry(machine, registry)
-    const push = readCommands('docs/install.md', 'Build and push the image')
+    const push = readCommands('docs/reference/release.md', 'Build and push the image')
       .join('')
       .trim()
       .replace('registry.example', registry.address)
@@ -53,8 +53,8 @@ test('the quick start', { skip, timeout: 900_000 }, async (t) => {
     await shell('kubectl apply -f release/manifests/clarion.yaml')
     await rolledOut(kubectl)
 
-    const [, installCommandLine] = readCommands('docs/command-line.md', 'Install the command line')
-    assert.match(await shell(`${installCommandLine}clarion explain hello`), /192\.0\.2\.240/)
+    const [installCommandLine] = readCommands('docs/command-line.md', 'Install the command line')
+    assert.match(await shell(`cd release/cli; ${installCommandLine}clarion explain hello`), /192\.0\.2\.240/)
     const events = (await kubectl(`-n ${NAMESPACE} get events -o wide`)).split('\n')
     const pulls = events.filter((line) => line.includes(`Successfully pulled image "${registry.address}/clarion:${VERSION}"`))
     for (const { host } of nodes) assert.match(pulls.join('\n'), new RegExp(`kubelet, ${host.name}\\b`))

@@ -63,6 +63,7 @@ const RELEASED_LINKS = {
   'docs/bgp.md': ['move-from-metallb', 'run-beside-calico', 'run-beside-calico-or-kube-router'],
   'docs/command-line.md': ['rights'],
   'docs/from-metallb.md': [
+    'go-back-with-helm',
     'migrate-a-helm-release',
     'migrate-a-manifest-installation',
     'migrate-from-another-load-balancer',
@@ -70,12 +71,22 @@ const RELEASED_LINKS = {
     'migrate-from-metallb-013',
     'migrate-other-installations',
     'migrate-with-flux-or-argo-cd',
+    'prepare',
   ],
+  'docs/install.md': ['requirements'],
   'docs/layer2.md': ['keep-connections-open', 'when-a-node-dies'],
   'docs/netbox.md': ['resolve-a-conflict'],
-  'docs/performance.md': ['limits'],
-  'docs/reference.md': ['configuration-faults'],
-  'docs/troubleshooting.md': ['run-the-next-test'],
+  'docs/network.md': ['routers'],
+  'docs/performance.md': ['a-node-dies', 'limits'],
+  'docs/pools.md': ['create-a-pool'],
+  'docs/recipes.md': ['spread-pods-over-nodes'],
+  'docs/reference.md': ['configuration-faults', 'webhooks'],
+  'docs/reference/configuration-faults.md': ['webhooks'],
+  'docs/reference/diagnosis.md': ['requests'],
+  'docs/reference/migration.md': ['differences', 'permissions'],
+  'docs/reference/other-load-balancers.md': ['migrate-from-another-load-balancer', 'migrate-from-kube-vip'],
+  'docs/reference/troubleshooting.md': ['results-of-the-next-test'],
+  'docs/troubleshooting.md': ['connections-open-but-get-no-reply', 'run-the-next-test'],
 }
 
 test.each(Object.entries(RELEASED_LINKS))('the links of released versions to %s still work', (page, headings) => {

@@ -48,13 +48,13 @@ spec:
               type: object
               properties:
                 receiveInterval:
-                  description: Shortest time between control packets that can be received; 300 where unset, in milliseconds.
+                  description: Shortest time between control packets that can be received, in milliseconds. The default is 300.
                   type: integer
                   format: int32
                   minimum: 10
                   maximum: 60000
                 transmitInterval:
-                  description: Shortest time between control packets to send; 300 where unset, in milliseconds.
+                  description: Shortest time between control packets to send, in milliseconds. The default is 300.
                   type: integer
                   format: int32
                   minimum: 10
@@ -66,7 +66,8 @@ spec:
                   minimum: 2
                   maximum: 255
                 echoInterval:
-                  description: Lets the router send echo packets, with this time between them; 50 with echoMode alone, in milliseconds.
+                  description: The shortest interval at which the router may send echo packets, in milliseconds. The default is 50 if
+                    echoMode is set.
                   type: integer
                   format: int32
                   minimum: 10

@@ -1,6 +1,6 @@
 /**
  * Clarion's client of the API server, and the `Cluster` that is built on it: watches fill the facts, and effects become patches.
- * docs/design/kubernetes-client.md explains why the transport and the reflector are our own.
+ * packages/kube/README.md explains why the transport and the reflector are our own.
  */
 
 export {

@@ -1,6 +1,11 @@
 /*
  * Answers that JavaScript has given. An equal message gets the same answer again at once, before JavaScript sees it, until `forget`.
  * Messages are equal with the same bytes, link, direction and tag. Each hash has one place: a newer answer replaces an older one.
+ *
+ * The first request of a client needs JavaScript, and so does every request
+ * - after any change of this node's addresses and links, because the speaker then makes the addon forget all answers;
+ * - while a heartbeat waits, because it may name another node;
+ * - behind a frame that JavaScript has not seen yet, and after a wait of 100 ms.
  */
 #include "link.h"
 

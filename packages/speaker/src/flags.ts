@@ -142,7 +142,7 @@ export const SPEAKER_FLAGS = {
     default: true,
     parse: boolean,
     about:
-      'give up IPs and lower BGP routes while kube-proxy or forwarding fails here and works on another node; false only reports it',
+      'give up IPs and de-preference BGP routes while kube-proxy or forwarding fails here and works on another node; false only reports it',
   } as Flag<boolean>,
   'wait-for-proxy': {
     env: 'CLARION_WAIT_FOR_PROXY',

@@ -51,12 +51,12 @@ const SET_BY_USERS: readonly Row[] = [
   [
     'clarion.dev/take-over',
     'BGPPeer',
-    '`"true"` lets speakers connect as soon as another program’s session has ended, instead of two minutes later. It also activates a peer that existed before an upgrade from 0.2.',
+    '`"true"` lets speakers connect as soon as another program’s session has ended, instead of two minutes later.',
   ],
   [
     'clarion.dev/default-gateway',
     'BGPPeer',
-    '`ipv4` or `ipv6` makes each node dial [its default gateways](reference/bgp.md#peer-with-the-default-gateway) of that family in the peer’s VRF. Only speakers up to 0.4 then use `peerAddress` or `interface`.',
+    '`ipv4` or `ipv6` makes each node connect to [its default gateways](reference/bgp.md#peer-with-the-default-gateway) of that family in the peer’s VRF. The peer must still have a `peerAddress` or `interface` of its own, which is ignored.',
   ],
   [
     'clarion.dev/graceful-restart-seconds',
@@ -108,7 +108,7 @@ const SET_BY_CLARION: readonly Row[] = [
   [
     'status.clarion.dev/netbox',
     'AddressReservation',
-    'Records the last successful sync of `clarion netbox`, its conflicts, a failure since then, the ranges that it has seen, why each entry is unavailable, the IPs whose records have a person’s data, and other clusters with the same tag.',
+    'Records the last successful sync of `clarion netbox`, what it found, and a failure since then.',
   ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],

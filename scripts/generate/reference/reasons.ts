@@ -82,7 +82,7 @@ const MOVES: Readonly<Record<Because, string>> = {
     'The owner’s speaker is being replaced, has crashed or pauses. This one answers for it, and traffic stays where it is.',
   SpeakerBack: 'The new speaker took the IP back from the one that stood in.',
   StandInTimeUp:
-    'The speaker was not back within 60 s of an update or 5 s of a crash, so the one that stood in took the traffic.',
+    'The speaker was not back within 60 s of an update or 6 s of a crash, so the one that stood in took the traffic.',
   StandInIgnored:
     'A client asked three times in 10 s, so it probably gets no replies from the speaker that stands in. `arping` causes this too.',
   AddressClaimed: 'Another machine announced the IP while a speaker stood in.',

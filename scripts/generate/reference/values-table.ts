@@ -1,7 +1,7 @@
 /** Every value of the chart with its default, and the comment above it in values.yaml. */
 import { isMap, isScalar, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { alertRules, valueKeyOf } from '../chart/alerts.ts'
-import { code, table } from './table.ts'
+import { code, type Row, table } from './table.ts'
 
 export interface ValueRow {
   readonly path: string
@@ -10,47 +10,43 @@ export interface ValueRow {
   readonly about: string
 }
 
-/** Each of the four probes has these fields, so values.yaml does not repeat their comments. */
-const PROBE_FIELDS: Readonly<Record<string, string>> = {
-  port: 'The port of the probe. Both probes of a program must use the same one.',
-  failureThreshold: 'The number of failures in a row after which the probe counts as failed.',
-  initialDelaySeconds: 'The seconds before the first probe.',
-  periodSeconds: 'The seconds between two probes.',
-  successThreshold: 'The number of successes in a row after which the probe counts as passed again.',
-  timeoutSeconds: 'The seconds after which one probe fails.',
-}
+/** Every probe and every alert has these fields, so the page describes them once. Each other value needs a comment. */
+const PROBE_FIELD = /Probe\.(port|\w+Threshold|\w+Seconds)$/
+const ALERT_FIELD = /prometheusRule\.(\w+)\.(?:enabled|labels\.severity)$/
 
 const SECTIONS = ['controller', 'speaker', 'prometheus']
 
-/** One table for the general values, and one for each of the large sections. */
+/** One table for the general values, one for each of the large sections, and the keys of the alerts. */
 export function valueTables(text: string): string {
-  const sectionOf = ({ path }: ValueRow): string | undefined => SECTIONS.find((section) => path.startsWith(`${section}.`))
-  const sections = Map.groupBy(valueRows(text), sectionOf)
-  return [undefined, ...SECTIONS]
-    .map((section) => {
-      const rows = (sections.get(section) ?? []).map(({ path, default: value, about }) => [
-        code(path),
-        code(value),
-        about || describeRepeated(path),
-      ])
-      const heading = section === undefined ? 'General values' : `Values under ${section}`
-      return `## ${heading}\n\n${table(['value', 'default', 'meaning'], rows)}`
-    })
-    .join('\n\n')
+  const values = valueRows(text)
+  const ownRows = values.filter(({ path, about }) => about !== '' || !(PROBE_FIELD.test(path) || ALERT_FIELD.test(path)))
+  const sections = Map.groupBy(ownRows, ({ path }) => SECTIONS.find((section) => path.startsWith(`${section}.`)))
+  const tables = [undefined, ...SECTIONS].map((section) => {
+    const heading = section === undefined ? 'General values' : `Values under ${section}`
+    return `## ${heading}\n\n${table(['value', 'default', 'meaning'], (sections.get(section) ?? []).map(describeValue))}`
+  })
+  return [...tables, describeAlerts(values)].join('\n\n')
 }
 
-/** Describes a field of a probe or of an alert. Every other value needs a comment. */
-function describeRepeated(path: string): string {
-  const ofProbe = PROBE_FIELDS[/Probe\.(\w+)$/.exec(path)?.[1] ?? '']
-  if (ofProbe !== undefined) return ofProbe
-  const [, key, field] = /prometheusRule\.(\w+)\.(enabled|labels\.severity)$/.exec(path) ?? []
+function describeValue({ path, default: value, about }: ValueRow): Row {
+  if (about === '') throw new Error(`write a comment above ${path} in values.yaml`)
+  return [code(path), code(value), about]
+}
+
+function describeAlerts(values: readonly ValueRow[]): string {
+  const keys = new Set(values.flatMap(({ path }) => ALERT_FIELD.exec(path)?.[1] ?? []))
+  return [
+    'Turn an alert off with `prometheus.prometheusRule.KEY.enabled: false`, and set its severity with `KEY.labels.severity`, or in its `thresholds`.',
+    `The keys are ${[...keys].map(linkAlert).join(', ')}.`,
+  ].join('\n')
+}
+
+function linkAlert(key: string): string {
   const alert = alertRules()
     .map((rule) => String(rule.alert))
     .find((name) => valueKeyOf(name) === key)
-    ?.replace(/\d+Percent$/, '')
-  if (alert === undefined) throw new Error(`write a comment above ${path} in values.yaml`)
-  const link = `[${alert}](monitoring.md#${alert.toLowerCase()})`
-  return field === 'enabled' ? `Include the alert ${link}.` : `The severity of ${alert}.`
+  if (alert === undefined) throw new Error(`no alert has the key ${key} of values.yaml`)
+  return `[${code(key)}](monitoring.md#${alert.replace(/\d+Percent$/, '').toLowerCase()})`
 }
 
 export function valueRows(text: string): readonly ValueRow[] {

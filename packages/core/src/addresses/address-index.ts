@@ -4,6 +4,13 @@
  *
  * An address belongs to the holders of its claim; without one to the Services it was just planned for; without these to the oldest Service
  * whose status shows it, and those that may share it with that one (`occupancyOf`).
+ *
+ * For shared addresses there is an ordered list for each pool, family, key and set of backends, with the number of addresses on which
+ * each port is taken. For `least-recently-used` a second set of tries records which addresses were ever assigned, and a list has the
+ * released ones in order.
+ *
+ * An edit of pools keeps the index of each unchanged pool. Only Services with an address in a changed pool, and waiting Services, are
+ * planned again.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import {

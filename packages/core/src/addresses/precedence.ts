@@ -7,6 +7,11 @@
  *     4  Ordinary   cool-down, reservations and quotas decide
  *
  * The holders of a claim are not judged here, because the claim itself keeps everyone else out (`whyNotShared`).
+ *
+ * Some small clusters give a Service a node's address on purpose. So row 1 leaves a node aside if the Service requests the address, or
+ * if the pool has only addresses of nodes in that family. The note of `clarion restore` also exempts a node's address if some Service
+ * will have it anyway: one has it now, or the backup leaves no other address of the pool free. That is usual on a rented server, whose
+ * pool includes its own IP.
  */
 import type { Ip } from '@clarion/inet'
 import type { ServiceKey, ServiceView } from '../facts.ts'

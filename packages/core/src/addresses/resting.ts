@@ -1,6 +1,12 @@
 /**
  * Released addresses in cool-down (annotation clarion.dev/rest-released of the pool): the claim stays without a holder, and the address is
  * kept for the Service that had it. An address that is planned for a Service does not rest any more.
+ *
+ * The claim of a resting address has the time at which it ends, so no controller has to remember it. These times are wall clock: a
+ * wrong clock makes a cool-down shorter or longer, and assigns no address twice.
+ *
+ * - Resting addresses are tried last, after all pools that the Service may use.
+ * - The current annotation decides whether the cool-down is strict. The annotation at the time of the release decides how long it is.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Rest, RestRule, ServiceView } from '../facts.ts'

@@ -9,6 +9,10 @@
  * pools are gone too, or have them, or the operator meant it.
  *
  * The guard never blocks a Service that is deleted, changes its type or requests something else: that is one Service, and its owner's wish.
+ *
+ * A restarted controller computes the same token. It does not know what was released in the minute before its start, because clocks of
+ * two processes are not compared. It does not know what was held either: if fewer than five of those Services are left, it releases
+ * their addresses.
  */
 
 import type { Ip } from '@clarion/inet'

@@ -8,6 +8,14 @@
  *
  * Each step is an ordinary decision with the ordinary writes, and follows from the present claims alone. So no address is doubled, and any
  * controller can go on where another has stopped.
+ *
+ * The Move names a Service until its status shows the addresses, so a new leader does not undo half a move. A claim with a Move rests
+ * when it loses its last holder, so no other Service gets the address.
+ *
+ * A Service steps aside only if every Service that it waits for, directly or not, has all its annotations and may have its addresses.
+ * From then on the controller needs nothing from the command. So a command that dies at any write leaves no Service without an
+ * address. The Services of a cycle move one after the other, so in a full pool the first has no address for as long as its cycle
+ * takes. The command rehearses these rules, and orders only moves that succeed.
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'

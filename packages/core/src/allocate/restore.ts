@@ -6,6 +6,18 @@
  * A restored claim awaits its Services for a day, and addresses/precedence.ts says what comes before it. For five minutes no other Service
  * can get the address. Then it rests until the day is over, as in a cool-down: it goes to another Service only if that one requests it or
  * finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
+ *
+ * The annotation `status.clarion.dev/backup` has a copy of what cannot be computed again. On a Service it holds the name and the
+ * addresses, and nothing that would differ after the Service is created again.
+ *
+ * - A Service without an address counts as restored if its annotation names one. If it names none, the Service counts as restored
+ *   while it has no condition, or one that says so.
+ * - A claim counts as restored if it lacks `status.since`, or if `metadata.managedFields` shows that another program created it.
+ *   Clocks cannot tell: a claim may be restored within a second of its creation.
+ * - Each change of a restored claim is one write, so no crash forgets its address. No status is written for a uid from the backup, so
+ *   the phase Releasing is not needed.
+ * - In the handover a Service replaces the holder of its name. The same write lists the holders that are still awaited, in
+ *   `status.clarion.dev/restore`.
  */
 
 import type { Ip } from '@clarion/inet'

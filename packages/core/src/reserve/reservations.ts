@@ -1,3 +1,25 @@
+/**
+ * Reads reservations, and says which one an address belongs to.
+ *
+ * - No address of a reservation is assigned automatically. It is requested, or bound by `autoBind`.
+ * - An exclusion counts before a Static reservation, whatever their age. Another machine has the address, so no team can use it.
+ * - Otherwise the older reservation counts, by creation time and uid, for each address. A later object does not change who may use an
+ *   address.
+ * - `serviceAllocation` of the pool counts before the reservation. Otherwise a reservation could give away a pool that is restricted.
+ * - `fromPool` chooses once, with uid and resourceVersion. If two controllers choose, the first write wins.
+ * - Events name a reservation only to Services that request it or may use it. Tenants do not learn about each other.
+ * - `mode` has no default, because a forgotten field would block Services.
+ *
+ * No Service gets an address that is not yet written to the status of its reservation. A Service that requests a reservation by name
+ * follows it to other addresses. Two controllers at one moment can choose one address for two reservations; the older reservation
+ * keeps it.
+ *
+ * Out of scope: moving a Service that has an address, the order of waiting Services, reserved ports.
+ *
+ * Reservations are disjoint ranges of addresses, so the reservation of an address is found in O(log n), and a /8 is one range. In the
+ * index of a pool they are runs of taken bits. A change of reservations rebuilds the index. A large IPv6 CIDR is split at a wide
+ * range, so that addresses behind it can be reached.
+ */
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place } from '../config/fault.ts'
 import type { LabelSelector } from '../config/objects.ts'

@@ -1,6 +1,9 @@
 /**
  * The addresses that a speaker holds on a link, and how others learn of them. Up to NAMED of them stand in each heartbeat. With more, a
  * heartbeat names the changes; count and digest of all addresses show whether a listener has missed one, and it requests the list then.
+ *
+ * A holder declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that
+ * the operator prefers, or if its card lacks the route and does not hear the card that has it.
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'

@@ -2,6 +2,21 @@
  * When nodes are silent, either they have failed, or this node has lost them together with the clients. Two guests of one hypervisor still
  * hear each other after its uplink has failed, so a witness proves nothing. The gateway tells the two sides apart, and without one the
  * larger side is right.
+ *
+ * A gateway is reliable if it has answered since its last check. A speaker is outnumbered in these cases, until the gateway has
+ * answered three times in a row:
+ * - Most nodes are silent at once.
+ * - Exactly half of four or more nodes are silent, and the gateway is reliable, so that its answer can decide.
+ * - The other one of two nodes is silent, the gateway is reliable, and our link has shown in the last 10 s that it loses frames:
+ *   probes of the gateway went unanswered, and then it heard again. Without this last condition, every failover between two nodes
+ *   would wait.
+ *
+ * It is apart in these cases:
+ * - A fifth of the nodes or more are missing, and a reliable gateway does not answer.
+ * - There is no reliable gateway, most nodes are missing, and another node is still heard.
+ *
+ * For example, two of three nodes that are cut off together take the third one's addresses at once, but lose them when the cut ends. A
+ * lost node is forgotten after a minute. From then on, only a silent gateway keeps the holds unconfirmed.
  */
 
 import type { Gateway } from './gateway.ts'

@@ -1,4 +1,4 @@
-/** The table of verdicts in docs/design/failover.md. Times in ms, intervals of 100. */
+/** Each verdict that member.ts lists. Times in ms, intervals of 100. */
 import type { Mac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'

@@ -1,4 +1,11 @@
-/** When a step of settle.ts is due on one link. Each wait has a name, and the latest one counts. */
+/**
+ * When a step of settle.ts is due on one link. Each wait has a name, and the latest one counts.
+ *
+ * timing.ts has the reasons for most of them. These are the others:
+ * - `WorseLink` lasts as long as a verdict, so that a fault of all nodes reaches the taker too.
+ * - `Failback` counts the time in which this node was a candidate, had its carrier, heard the holder and did not lose the address. New
+ *   facts do not shorten it.
+ */
 
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'

@@ -5,6 +5,14 @@
  *     requests ── some lack an answer ──▶ back-off ──▶ a probe from the node's own address ── the router answers ──▶ those requests again
  *
  * The probe keeps a cut-off node from repeating its claims, and it tells a dead router from a filter against spoofing.
+ *
+ * That filter is reported as `routerNotAnswering` after 8 to 15 s. A link-local router must also have answered the node's own address
+ * in the IP's prefix, because FreeBSD ignores all solicitations from a prefix that it lacks.
+ *
+ * The answer for an IPv6 address also reaches the node's kernel. If that forwards, it solicits the IP three times and drops the
+ * packet. These frames create no entry on other nodes, so a move causes no loop. Two nodes can still learn each other as the neighbour
+ * for the IP, from a ping or from a leaf's cache. They then pass the answer back and forth until its hop limit ends, like any packet
+ * that belongs to no Service. The table of `clarion pools -o nftables` drops it at once.
  */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'

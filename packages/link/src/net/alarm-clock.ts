@@ -1,6 +1,9 @@
 /**
  * A clock that wakes its thread only when a timer is due. Node's timers cannot do that: a cancelled one still wakes the thread, and others
  * fire up to 2 ms early, so their owner must wait again. Each heartbeat that arrives cancels a timer.
+ *
+ * The counters, the pass over the addresses and an empty turn of gossip have slack: they may wait for the wake-up of the next
+ * heartbeat. BGP and BFD use Node's timers.
  */
 import { type Clock, systemClock } from '@clarion/program/clock'
 import { loadNative, type Native } from './native.ts'

@@ -1,7 +1,10 @@
 # Chart values
 
-Values that MetalLB's chart also has keep their names, defaults and meaning. The chart refuses a key that looks like a typing error, and warns about other
+Values that MetalLB's chart also has keep their names, defaults and meaning, except that `speaker.gratuitousARPInterval: 0` does not turn periodic announcements off. The chart refuses a key that looks like a typing error, and warns about other
 unknown keys, such as those of FRR.
+
+Each `livenessProbe` and `readinessProbe` also takes Kubernetes' thresholds and times, and a `port`, which must be the same for both.
+[values.yaml](../../charts/clarion/values.yaml) has their defaults.
 
 {{values}}
 

@@ -8,16 +8,23 @@
 | 130 | Ctrl-C interrupted `restore` before it had finished. |
 | 141 | The reader of a pipe stopped early, as `head` does. |
 
+## Namespaces
+
 - The commands read the namespace, the class and the speakers' flags from the installed pods. With several installations, or with `plan --offline`, give
   `--namespace`, `--lb-class` and `--ignore-exclude-lb` yourself.
-- `explain --connect` exits with 1 if it reaches no port of the Service. In the JSON of `doctor` and of `explain` for a Service, `verdict.outcome` is
-  [`Works`, `Fails` or `CannotTell`](diagnosis.md#results).
 - `doctor`, `owners` and `addresses` cover all namespaces, so `-A` is accepted but not needed. If `-n` names a namespace without Clarion, they and `explain` take it
   as the namespace of the Services, and `doctor` still checks Clarion itself. Clarion's own namespace selects that installation, and limits nothing.
+
+## addresses and netbox
+
 - `addresses -o netbox` writes NetBox's bulk import format, with the role `vip`. Used IPs are `active`, reserved ones `reserved`, and those in cool-down
   `deprecated`. NetBox permits duplicates of the role `vip`, so a second import doubles every record. [`clarion netbox`](../netbox.md) keeps records current.
 - `netbox` ends with 1 after a conflict, and with 2 after a failure. It fails if an answer takes more than 30 s or has more than 16 MiB, or if a tag is on
   more than 200 prefixes and ranges, or covers more than 100,000 objects. It writes records for 40 s, and leaves the rest to the next sync. It uses no proxy.
+- The action `keep` takes an IP with [your own data](netbox.md#add-your-own-data-to-a-record) out of automatic assignment.
+
+## backup and restore
+
 - `backup` fails if there is no pool, so that an empty cluster does not replace a good backup. It must be allowed to list BGPPeers, BFDProfiles and
   Communities, which the role `clarion-view` does not permit. `restore` creates the pools only if no claim and no reservation was refused.
 - `restore` also reads the output of `kubectl get -o yaml`, and folders of such files. It leaves out an object that would make the configuration invalid, such
@@ -25,8 +32,11 @@
   `Awaited` assumes the Service's former manifest. `restore` moves running Services only with `--move`. The result `NotMoved` means that the controller did not make a move in time.
 - `restore --move` does not bring back a saved cool-down of an IP that another Service has by now. In a pool with a strict cool-down, each spare IP that a
   Service has used during a swap stays blocked until its cool-down ends.
-- `netbox` reports `NotAdopted` if this cluster holds IPs that another cluster has recorded with the same tag. Its action `keep` takes an IP with
-  [your own data](netbox.md#add-your-own-data-to-a-record) out of automatic assignment.
+
+## explain, owners and ui
+
+- `explain --connect` exits with 1 if it reaches no port of the Service. In the JSON of `doctor` and of `explain` for a Service, `verdict.outcome` is
+  [`Works`, `Fails` or `CannotTell`](diagnosis.md#results).
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s. If your login expires, the page turns grey until you log in again.
@@ -56,7 +66,7 @@ Service. `-o json` has the fields `service`, `node`, `outcome`, `seconds`, `shar
 | `BackWithinSecond` | Heartbeats move the IP, and it reaches only living pods. |
 | `BackAfterGossip` | A speaker sends no heartbeats, so the IP moves after about 7 s. |
 | `BackAfterBFD`, `BackAfterHoldTime` | The router uses the dead node until BFD or the hold time ends the session. |
-| `ShareFailsUntilMarked` | Other nodes send connections to the dead pods until the controller marks them NotReady, after about 3 s. The death of a control plane can take 21 s. |
+| `ShareFailsUntilMarked` | Other nodes send connections to the dead pods until the controller marks them NotReady, after about 3 s. For a control-plane node, the prediction allows up to 21 s. |
 | `ShareFailsUntilNoticed` | They do so until Kubernetes notices the loss, after about 50 s. The row says why marking cannot act. |
 | `ShareFailsUntilNodeReturns` | Nothing ends it: Kubernetes stops with the node, the Service has `publishNotReadyAddresses` or an EndpointSlice of your own, or the hold time is 0. |
 | `DownUntilPodReplaced` | All pods run on the node. A Deployment replaces them after about six minutes. |

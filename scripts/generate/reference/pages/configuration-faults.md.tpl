@@ -1,6 +1,6 @@
-# Configuration faults
+# Validation errors
 
-The ConfigurationStates and the log field `fault` name these faults, and `clarion plan` finds them before you apply a change. In the messages, … stands
+The ConfigurationStates and the log field `fault` name these errors, and `clarion plan` finds them before you apply a change. In the messages, … stands
 for names and values of your objects.
 
 | effect | meaning |
@@ -14,11 +14,11 @@ for names and values of your objects.
 
 ## Webhooks
 
-The controller validates pools, advertisements, BGP objects, reservations and quotas, but not Services. It reports all faults at once, also with
+The controller validates pools, advertisements, BGP objects, reservations and quotas, but not Services. It reports all errors at once, also with
 `--dry-run=server`.
 
 - Pools, advertisements and BGP objects must be in Clarion's namespace.
-- Faults that existed before an edit do not count, so you can fix objects one by one.
+- Errors that existed before an edit do not count, so you can fix objects one by one.
 - A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
 - While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
 - If two controllers accept two overlapping pools at the same moment, the last valid configuration stays in force.

@@ -3,7 +3,7 @@
 A flag takes precedence over its variable, and an empty variable counts as not set. In the chart, `controller.extraArgs` and `speaker.extraArgs` set
 flags that have no value of their own.
 
-## Flags of both programs
+## Flags of both components
 
 {{common flags}}
 

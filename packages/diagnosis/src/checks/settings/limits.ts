@@ -8,7 +8,7 @@ import { type Finding, ok, problem } from '../finding.ts'
 const MIB = 2 ** 20
 /** Below one core, the main thread alone can use up the quota, and the kernel then stops the fast worker too. */
 const LEAST_CORES = 1
-/** docs/performance.md#limits states the same figures. */
+/** The formula of docs/production.md#size-the-pods begins 16Mi higher, which leaves room for full caches. */
 const LEAST_MIB = 128
 const MIB_PER_SERVICE = 192 / 10_000
 const MIB_PER_NODE = 16 / 1_000

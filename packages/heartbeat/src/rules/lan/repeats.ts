@@ -1,6 +1,10 @@
 /**
  * The one place that decides to announce an address again. The election, rivals, verification and gossip only say that clients may have a
  * wrong entry. While another machine is known to have the address, only the policy `defend` of its pool permits a repetition.
+ *
+ * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a deaf
+ * member has announced them, and when gossip loses an unheard one. With thousands of addresses, those that clients have just requested
+ * go first (`requested.ts`).
  */
 import type { Ip } from '@clarion/inet'
 import { DEFEND_EVERY_MS } from '../timing.ts'

@@ -4,6 +4,13 @@
  *
  * Cilium's health port answers before the node forwards, so after a boot its taint counts too. The taint needs no limit, because it only
  * makes the node the last choice.
+ *
+ * With the taint, the speaker takes no address from a living candidate, and offers others the addresses that it has. It lowers its
+ * routes and withholds none, because no other node may have a session. Each speaker decides this for itself, so the ranking stays that
+ * of earlier releases.
+ *
+ * The waits after a boot stand in the speaker's ConfigurationState, where the controller and the commands read them. The wait for an
+ * endpoint is over before a report could be read, so the speaker only logs if it runs out.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
