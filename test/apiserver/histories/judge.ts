@@ -57,7 +57,8 @@ export class Judge {
   /** The MACs that answer for each address now. */
   answers(): ReadonlyMap<string, ReadonlySet<string>> {
     const since = epoch() - LATELY_MS
-    const lately = this.#lan.records().filter(({ kind, at }) => kind === 'answer' && at > since)
+    const records = this.#lan.records()
+    const lately = records.slice(records.findLastIndex(({ at }) => at <= since) + 1).filter(({ kind }) => kind === 'answer')
     const byAddress = Map.groupBy(lately, ({ ip }) => ip)
     return new Map(Array.from(byAddress, ([ip, all]) => [ip, new Set(all.map(({ mac }) => mac))]))
   }
@@ -137,6 +138,7 @@ export class Judge {
 
 async function awaitNone(findBreaches: () => readonly string[]): Promise<void> {
   const end = performance.now() + WITHIN_MS
-  while (findBreaches().length > 0 && performance.now() < end) await sleep(100)
-  assert.deepEqual(findBreaches(), [])
+  let breaches = findBreaches()
+  while (breaches.length > 0 && performance.now() < end) breaches = await sleep(100).then(findBreaches)
+  assert.deepEqual(breaches, [])
 }
