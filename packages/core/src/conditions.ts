@@ -2,12 +2,7 @@
  * The conditions of a Service that are ours. `clarion leave` removes them all.
  *
  * `clarion.dev/AddressAssigned` becomes True in the patch that writes the status, so it costs no request. All other conditions are
- * written when no assignment is open, four at a time and at a limited rate. Conditions and events do not name Services of other
- * namespaces; the log does.
- *
- * `clarion.dev/Announced` follows the ServiceL2Status objects and the BGP sessions that the speakers report. Reports from nodes that
- * are not ready count only if there is no other report. The condition is then Unknown (`NodeNotReady`). Reports of a speaker whose
- * container does not run never count.
+ * written when no assignment is open. Conditions and events do not name Services of other namespaces; the log does.
  */
 import type { ConditionView, ServiceView } from './facts.ts'
 

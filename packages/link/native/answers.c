@@ -6,6 +6,9 @@
  * - after any change of this node's addresses and links, because the speaker then makes the addon forget all answers;
  * - while a heartbeat waits, because it may name another node;
  * - behind a frame that JavaScript has not seen yet, and after a wait of 100 ms.
+ *
+ * Most of the remaining time passes before the thread is awake, and in sending. The kernel's own answers stay faster, because it gives
+ * them where the frame arrives, without waking a thread.
  */
 #include "link.h"
 

@@ -1,9 +1,3 @@
-/**
- * Waits for a date of the wall clock.
- *
- * The API server writes the creation times from which the waits of a restore count, and it judges the webhooks' certificate. So the
- * controller takes the time from the header `Date` of its answers whenever its own clock differs by more than 3 s.
- */
 import type { Clock } from './clock.ts'
 
 /** A step of the wall clock is noticed within this time. */

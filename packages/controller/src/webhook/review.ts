@@ -3,7 +3,7 @@
  *
  * Most of the time of a webhook call is the API server's own: it answers a consistent list from its cache only when it knows that the
  * cache is current, which takes up to 100 ms for a kind without changes. So the controller lists only the kinds that can refuse an
- * object. One list serves all calls that wait. API servers give up after 10 s, and then refuse the object.
+ * object. API servers give up after 10 s, and then refuse the object.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigObjects, StoredObjects } from '@clarion/core'

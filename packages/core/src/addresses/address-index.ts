@@ -6,11 +6,10 @@
  * whose status shows it, and those that may share it with that one (`occupancyOf`).
  *
  * For shared addresses there is an ordered list for each pool, family, key and set of backends, with the number of addresses on which
- * each port is taken. For `least-recently-used` a second set of tries records which addresses were ever assigned, and a list has the
+ * each port is taken. For `least-recently-used` a set of bit tries records which addresses were ever assigned, and a list has the
  * released ones in order.
  *
- * An edit of pools keeps the index of each unchanged pool. Only Services with an address in a changed pool, and waiting Services, are
- * planned again.
+ * An edit of pools keeps the index of each unchanged pool.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import {

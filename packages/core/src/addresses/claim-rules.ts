@@ -5,7 +5,7 @@
  * Resting claims have no holder, so no status is written from them. One claim can have several holders one after the other, with the
  * same uid. The mark of the holder tells them apart: a controller that was paused before its deletion has an old mark and is refused.
  *
- * Shared claims. All holders have one sharing key and the same backends, and no port twice. Each change of the holders is valid for
+ * The holders of a shared claim have one sharing key and the same backends, and no port twice. Each change of the holders is valid for
  * one version of the claim only, so two Services cannot join with one port at the same moment. A holder that leaves is marked with the
  * resourceVersion of its Service. Until it is removed, its ports are taken, no status is written from it, and it cannot come back. A
  * deleted Service needs no mark, because no status is written for its uid again.

@@ -6,9 +6,6 @@
  * Pools always stay. The controller's guard decides whether a Service keeps its address, and the Service's status shows the result.
  * Advertisements: an operator who deletes the only one means it, but the deletion of a CRD also deletes them one by one. A moment later the
  * difference shows. So they stay for that moment, and for good if the kind is gone, was found empty as a whole, or the pools went too.
- *
- * Kept advertisements cover only the pools of addresses that were in use at their deletion, and end with the last of these addresses.
- * While no Service has an address, nothing is kept.
  */
 import { keepBgp, type OpenDeletions } from './bgp/keep-bgp.ts'
 import { DELIBERATE_MS, type Signs } from './deletion.ts'

@@ -11,8 +11,7 @@
  * objects by removing it. Without an objection the holder changes to a long Lease; after one it tries again a minute later. A wrong
  * `alone` only delays a takeover, because every observer waits for the duration that the Lease states.
  *
- * - A renewal never states a duration that ends before the writes that may be open. So a new standby's takeover is quick only after
- *   about seven seconds.
+ * - Writes under the long Lease may still be open, so a new standby's takeover is quick only after about seven seconds.
  * - A controller before 0.6 does not object. It waits for the stated duration, and takes over within 14 s.
  * - A controller that stops releases the Lease, unless a write has failed within the last duration and may still be done.
  * - A deleted Lease is waited out for its last known duration. A controller that never saw it waits 3 s, and may then write beside a

@@ -31,7 +31,8 @@ export const NO_LOST_REPORT: LostReport = { lost: [], heardAt: new Map(), minori
 
 /**
  * A speaker that hears a majority reports the nodes that are silent now. Without a majority it adds no node. It keeps its report through a
- * stall of another speaker, because the controller would otherwise begin its probes again.
+ * stall of another speaker, because the controller would otherwise begin its probes again. Among three nodes, one death and one stall
+ * already cost the majority.
  */
 export function findLostNodes({ self, speakers, heard, rank, now }: Hearing, last: LostReport): LostReport {
   const living = new Set([self, ...heard].filter((node) => speakers.has(node)))

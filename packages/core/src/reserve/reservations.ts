@@ -16,9 +16,8 @@
  *
  * Out of scope: moving a Service that has an address, the order of waiting Services, reserved ports.
  *
- * Reservations are disjoint ranges of addresses, so the reservation of an address is found in O(log n), and a /8 is one range. In the
- * index of a pool they are runs of taken bits. A change of reservations rebuilds the index. A large IPv6 CIDR is split at a wide
- * range, so that addresses behind it can be reached.
+ * In the index of a pool, reservations are runs of taken bits. A change of reservations rebuilds the index. A large IPv6 CIDR is
+ * split at a wide range, so that addresses behind it can be reached.
  */
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place } from '../config/fault.ts'
@@ -181,8 +180,7 @@ function placeOf({ name }: ReservationView, field = ''): Place {
   return { object: `AddressReservation/${name}`, field }
 }
 
-// Which reservation an address belongs to, in O(log n) of the number of entries. Where two reservations overlap, an exclusion
-// counts before a Static reservation, and otherwise the older one.
+// Which reservation an address belongs to, in O(log n) of the number of entries.
 
 /** A span that is one reservation's. */
 export interface Stretch extends Span {

@@ -2,7 +2,7 @@
  * The condition clarion.dev/Announced of a Service: whether a node answers for its addresses, in the words of the answering speaker. It is
  * derived from the speakers' reports about themselves (ServiceL2Status), so it is as true as they are: the last report of a dead node's
  * speaker stays until it is removed. It does not count once the node is not ready. If no other node announces then, the state is unknown: a
- * speaker goes on when only its kubelet has stopped.
+ * speaker goes on when only its kubelet has stopped. Reports of a speaker whose container does not run never count.
  *
  * It is also true if BGP sends the routes to a peer. The message then names no nodes, so the reboot of a node rewrites no Service.
  *

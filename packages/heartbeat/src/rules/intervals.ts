@@ -2,8 +2,7 @@
  * The time between the heartbeats of each link. It is the longest of three needs: the profile, the budget of frames, and the gap that a
  * bond leaves when it changes its card. Heartbeats state it, so each member is judged by the silence that its own link needs.
  *
- * Heartbeats run on links that an advertisement selects, and on those of the gossip address and of BGP sessions. They name their
- * cluster by the uid of Service `default/kubernetes`, and for ten minutes after a change by both uids.
+ * Heartbeats run on links that an advertisement selects, and on those of the gossip address and of BGP sessions.
  */
 import { BOND_GAP_INTERVALS, INTERVAL_STEP_MS, LONGEST_BOND_INTERVAL_MS } from './timing.ts'
 

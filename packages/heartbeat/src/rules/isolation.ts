@@ -3,9 +3,8 @@
  * first. But heartbeats and ARP also pass where no IP packet does, for example when a VPN takes the routes of a node. So a node is isolated too
  * if gossip leaves it alone while two others gossip.
  *
- * After a failed probe, or 2 s without an answer, a speaker dials the members in turn, and is alone if none answers for 1.5 s
- * (`contact.ts` of the speaker). Until one answers, its heartbeats do not say that it gossips, so a fault of all isolates no node.
- * Every ack or nack counts as an answer, however late, because a full queue is no fault.
+ * While a speaker doubts its contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault of all
+ * isolates no node.
  */
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'

@@ -188,7 +188,8 @@ export class LinkRules implements LinkView {
 
   /**
    * Returns how long the answer to a request must wait. The request may be the first frame after a cut, in which this node took the address
-   * blindly. The real holder is then heard within an interval.
+   * blindly. The real holder is then heard within an interval. The price is that the true last survivor on a quiet LAN answers that one
+   * request 0.35 s late.
    */
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)

@@ -1,21 +1,14 @@
 /**
  * The members on one link: the contents of their heartbeats, requests for signs of life, verdicts, and the reports of ours.
  *
- * Once a kernel has answered, one speaker probes it every 150 ms and reports each answer in a heartbeat. The others probe only if that
- * report is late. A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, and gives its verdicts after
- * 2 s.
- *
- * If two members do not hear each other, the first witness relays their holds, and they count as heard.
+ * A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, and gives its verdicts after 2 s.
  *
  * The grace and the wait for a proof begin again only once for each member, however often we are interrupted. A speaker reads all
  * waiting heartbeats before each verdict and each answer to a client, and frames count from the time at which the kernel received
  * them.
  *
- * A recorded heartbeat could be replayed, so a new speaker counts only after it has returned a nonce. There is one exception: if its
- * heartbeat has waited in our socket for 2 s, we were paused, and its holds end ours at once.
- *
- * A starting speaker has heard no member. If no peer answers its gossip, but one accepts the connection, that peer may be paused and
- * gets the same 2 s (`rejoin.ts` of the speaker).
+ * A new speaker counts only after it has returned a nonce (net/lives.ts). There is one exception: if its heartbeat has waited in our
+ * socket for 2 s, we were paused, and its holds end ours at once.
  */
 
 import type { Ip, Mac } from '@clarion/inet'

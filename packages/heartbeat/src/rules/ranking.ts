@@ -1,13 +1,11 @@
 /**
- * Orders the candidates for one address on one link: by the operator's objects, by what their links can serve, and then by MetalLB's order.
+ * Orders the candidates for one address on one link: by the operator's objects, by what their links can serve, and then by MetalLB's
+ * order.
  *
- * A sick node may still forward, unlike the worse ones. A node with `NetworkUnavailable` keeps what it holds for 30 s, because Calico
- * sets the condition in each update. Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All
- * speakers must rank alike, so they also count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
+ * Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All speakers must rank alike, so they
+ * also count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
  *
- * Among the cards of one node, the one with the route to the address comes first, then one in its subnet, then one with any address. A
- * card lacks the route if it hears nodes of a subnet that its node reaches by another card. It takes only what nobody else takes, and
- * so does a node whose kube-proxy is not ready.
+ * Among the cards of one node, the one with the route to the address comes first, then one in its subnet, then one with any address.
  */
 import { familyOf } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'

@@ -7,13 +7,8 @@
  *
  * While members are overdue, the gateway and the link's counter show whether frames arrive.
  *
- * A takeover is always announced once. Its repetitions go out only while the link is `Open` and frames arrive, and a node that has
- * just become apart holds them back too. Otherwise a blind node would mislead the clients at the moment when its cut ends. A node that
- * is just back announces nothing again until it has the members' lists of holds, or 10 s have passed.
- *
- * A blind holder also delays its answers while it listens, because a client's request may be the first frame after its cut. It then
- * hears the real holder, and stops. The true last survivor on a quiet LAN answers that one request 0.35 s late, so this doubt ends 9 s
- * after the silence began.
+ * A takeover is always announced once. Its repetitions go out only while the link is `Open` and frames arrive. Otherwise a blind node
+ * would mislead the clients at the moment when its cut ends.
  */
 import type { Announcements } from './announcements.ts'
 import type { Common, FailoverLink } from './common.ts'

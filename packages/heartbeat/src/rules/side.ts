@@ -8,8 +8,7 @@
  * - Most nodes are silent at once.
  * - Exactly half of four or more nodes are silent, and the gateway is reliable, so that its answer can decide.
  * - The other one of two nodes is silent, the gateway is reliable, and our link has shown in the last 10 s that it loses frames:
- *   probes of the gateway went unanswered, and then it heard again. Without this last condition, every failover between two nodes
- *   would wait.
+ *   probes of the gateway went unanswered, and then it heard again.
  *
  * It is apart in these cases:
  * - A fifth of the nodes or more are missing, and a reliable gateway does not answer.

@@ -3,9 +3,8 @@
  * connections stay where they are. kernels.ts watches the absent node, and this file says when a stand-in must end.
  *
  * Only a terminating pod declares a restart, because a node's shutdown sends SIGTERM too. An undeclared stand-in keeps its hold
- * unconfirmed, so a holder that was paused briefly wins. Each stand-in has a time limit. A stand-in also ends when the absent kernel
- * stops answering, gossip loses a leaving speaker, the operator's objects reject that node, a third MAC claims the address, or a
- * client keeps asking. It ends by taking the address again.
+ * unconfirmed, so a holder that was paused briefly wins. A stand-in ends by taking the address again: for a `StandInEnd`, or when the
+ * operator's objects reject the absent node.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, NodeId } from '../wire/heartbeat.ts'

@@ -2,13 +2,6 @@
  * The holder with the higher term keeps the address. It should be the one that the clients have used. A takeover raises the term
  * above all that were heard, but a node that is cut off takes addresses too, and a successor that has restarted has heard no terms. So the two
  * lowest terms say that a holder doubts itself.
- *
- * - `TakenBlind`. It takes the address while the link is cut off, or is outnumbered while it recovers, or while it must look for a
- *   rival first.
- * - `LinkAway`. The link becomes `Away`, or is `Away` when the former holder stops.
- * - `LongPause`. The speaker has paused for 2 s.
- * - `LinkConfirmed`. The link has worked for 15 intervals, and the hold is no stand-in. A better hold must have had its chance: no
- *   verdict is open again, and no member's list of holds is missing (for 10 s at most).
  */
 import type { Ip } from '@clarion/inet'
 
@@ -29,12 +22,13 @@ const always = (next: Standing) => ({ none: next, Unused: next, Doubted: next, C
 /** The next standing by event and present standing. A missing one changes nothing. */
 const TRANSITIONS = {
   Taken: always('Confirmed'),
-  TakenBlind: always('Unused'),
+  TakenBlind: always('Unused'), // The link is cut off, or outnumbered while it recovers, or a rival may answer.
   RetakenBlind: always('Doubted'), // The address was ours before the carrier went.
   ClientAnswered: { Unused: 'Doubted' },
-  LinkAway: { Confirmed: 'Doubted' },
+  LinkAway: { Confirmed: 'Doubted' }, // The link becomes Away, or is Away when the former holder stops.
   LongPause: { Doubted: 'Unused', Confirmed: 'Unused' },
   RivalAnswers: { Doubted: 'Unused', Confirmed: 'Unused' },
+  // Never for a stand-in. A better hold must have had its chance: no verdict is open again, and no member's list is awaited.
   LinkConfirmed: { Unused: 'Confirmed', Doubted: 'Confirmed' },
 } as const
 

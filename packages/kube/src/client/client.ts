@@ -93,7 +93,10 @@ export class ApiClient {
     return this.#transport.returned
   }
 
-  /** Milliseconds since the epoch: our own time, unless the server's clock differs much from it. */
+  /**
+   * Milliseconds since the epoch: our own time, unless the server's clock differs much from it. The server's clock wins because it
+   * sets the creation times from which the waits of a restore count, and judges the webhooks' certificate.
+   */
   serverNow(): number {
     const own = this.#wallNow()
     const servers = this.#transport.serverNow() ?? own

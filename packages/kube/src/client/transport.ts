@@ -7,10 +7,6 @@
  *     a request has no answer, or gets a 401 or a 5xx       the watches move, and other open requests may finish
  *
  * A GOAWAY is no failure: the watches stay on their connection, and later requests get a new one. Nor is the 5xx for a foreign webhook.
- *
- * A request that the server did not process is repeated up to eight times, and a read whose answer broke off up to twice.
- *
- * A command that ends by itself sends no pings. Like kubectl, it waits up to 30 s for a link that loses packets.
  */
 
 import type { Agent } from 'node:http'

@@ -1,8 +1,7 @@
 /**
- * ConfigurationState `controller` and `speaker-NODE` have a condition with MetalLB's type and field manager. The result is `Invalid`
- * when it names a configuration error, and `Valid` otherwise. Of the BGP objects only a Community makes the controller `Invalid`.
- * `errorSummary` has MetalLB's whole sentence for a missing profile, Secret or community, an unusable Secret, and a peer that exists
- * twice. A new pod adopts the object of its predecessor.
+ * The ConfigurationStates `controller` and `speaker-NODE` have a condition with MetalLB's type and field manager. Of the BGP objects
+ * only a Community makes the controller `Invalid`. `errorSummary` has MetalLB's whole sentence for a missing profile, Secret or
+ * community, an unusable Secret, and a peer that exists twice.
  */
 import { DONE } from '@clarion/cluster'
 import type { Outcome, WriteConfigurationState } from '@clarion/core'

@@ -1,6 +1,7 @@
 /**
  * The back-off of every write that repairs what somebody else has changed. A person's edit is corrected at once. A program that undoes
- * each repair gets them at longer and longer intervals, and is reported once.
+ * each repair gets them at longer and longer intervals, and is reported once. The annotations of a Service are given up instead, because the
+ * Service belongs to that program, and keeps its address without them.
  */
 import { crc32 } from 'node:zlib'
 import type { RecordOperatorEvent } from '@clarion/core'

@@ -6,8 +6,7 @@
  *
  * The probe keeps a cut-off node from repeating its claims, and it tells a dead router from a filter against spoofing.
  *
- * That filter is reported as `routerNotAnswering` after 8 to 15 s. A link-local router must also have answered the node's own address
- * in the IP's prefix, because FreeBSD ignores all solicitations from a prefix that it lacks.
+ * That filter is reported as `routerNotAnswering` after 8 to 15 s. router-prefixes.ts has a further condition for link-local routers.
  *
  * The answer for an IPv6 address also reaches the node's kernel. If that forwards, it solicits the IP three times and drops the
  * packet. These frames create no entry on other nodes, so a move causes no loop. Two nodes can still learn each other as the neighbour

@@ -1,9 +1,4 @@
-/**
- * The gossip secret and its keys. It comes from the mounted file, as in MetalLB; without one, from the Secret of our namespace.
- *
- * The short key of MetalLB 0.13 is also accepted while we are forbidden to watch pods, because the role of 0.13 has that effect in a
- * rollback.
- */
+/** The gossip secret and its keys. It comes from the mounted file, as in MetalLB; without one, from the Secret of our namespace. */
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

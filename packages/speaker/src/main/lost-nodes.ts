@@ -1,11 +1,4 @@
-/**
- * Reports the nodes whose heartbeats have stopped, so that the controller can mark their pods.
- *
- * Among three nodes, one death and one stalled speaker cost the majority. A speaker therefore keeps its report for 3 s without a
- * majority, and reports the silent nodes as soon as the majority is back. After a longer gap the switch may have failed, and its ports
- * return one by one, so nodes that were not heard since get 5 s more. A speaker never reports a node that it has not heard since its
- * own start, because that node may be on another LAN.
- */
+/** Reports the nodes whose heartbeats have stopped, so that the controller can mark their pods. */
 import { hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { findLostNodes, type LostReport, NO_LOST_REPORT } from '@clarion/core'

@@ -2,10 +2,9 @@
  * The fast worker passes messages and links to its announcers. On real sockets it runs in a thread of its own (worker.ts), on memory twins
  * in simulations; nothing in it waits for the main thread.
  *
- * The main thread has a lower priority (a nice value higher by 10), and the worker handles many addresses in small portions, so that
- * heartbeats go out in between. Otherwise 10,000 new Services on a busy node silence its heartbeats for up to three seconds, and
- * others take its addresses. The main thread lowers its priority only when the worker has joined gossip. Until then the worker waits
- * for the table, so a lower priority would delay the first answer on a busy node.
+ * The main thread has a lower priority (speaker.ts), and the worker handles many addresses in small portions, so that heartbeats go
+ * out in between. Otherwise 10,000 new Services on a busy node silence its heartbeats for up to three seconds, and others take its
+ * addresses.
  */
 import type { Ip } from '@clarion/inet'
 import type { WatchLinks } from '@clarion/link/net'

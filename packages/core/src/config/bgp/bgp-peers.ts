@@ -1,9 +1,4 @@
-/**
- * BGPPeers as the rules see them (metallb-compatibility.md#refused-configuration).
- *
- * A peer for default gateways still needs an address or an interface, because speakers up to 0.4 ignore the annotation, and refuse all
- * BGP objects if a peer has neither. An existing peer can keep its `peerAddress` for them.
- */
+/** BGPPeers as the rules see them (metallb-compatibility.md#refused-configuration). */
 import { type Family, type Ip, parseIp } from '@clarion/inet'
 import { parseDuration } from '../duration.ts'
 import { byText, type ConfigFault, faultAt, namesTwice, type Place, quote } from '../fault.ts'

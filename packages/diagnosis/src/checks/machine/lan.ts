@@ -1,7 +1,3 @@
-/**
- * Judges the answers to this machine's ARP requests. If several machines answer for an IP, each is asked by unicast for two unrelated
- * addresses. One that answers for both counts as proxy ARP, and gets only a note.
- */
 import type { SpeakerState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { ifRead, isUnread, type Reading } from '../../cluster/reading.ts'

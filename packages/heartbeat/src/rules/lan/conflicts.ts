@@ -6,8 +6,9 @@
  *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again by unicast, while another machine answers
  *       └───── had before ──▶ announced ── 5 s ──▶ probed
  *
- * Only the confirmation of an answer comes from 0.0.0.0. It is unicast, and goes to a machine that has just shown that its own check
- * is over. Heartbeats name yielded addresses, so a successor checks them before it announces.
+ * Probes come from the node's own address if it has one in the subnet. The confirmation of an answer may come from 0.0.0.0, because it
+ * is unicast, and goes to a machine that has just shown that its own check is over. Heartbeats name yielded addresses, so a successor
+ * checks them before it announces.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { CHECK_CLAIMED_AFTER_MS, CHECK_CONFLICT_EVERY_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'

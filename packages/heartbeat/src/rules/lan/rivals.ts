@@ -7,12 +7,9 @@
  *                                          ▲      │ a rival answers                                          │ a rival answers
  *                                no answer └── OtherSpeakerAnswers ◀───────────── after our patience ────────┘
  *
- * - A rival is known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy
- *   silences nothing.
- * - The worse candidate gives way at once, and so do a node that reaches nobody by gossip and a card without IPv6. The better one
- *   gives way after 3 s.
- * - A vacant address is checked first if a living candidate is not heard, and so is one whose holder's kernel still answers. A check
- *   that a lost carrier cuts short is not repeated for 10 s.
+ * A rival is known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy
+ * silences nothing. A vacant address is checked first if a living candidate is not heard, and so is one whose holder's kernel still
+ * answers.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {

@@ -1,4 +1,7 @@
-/** An upgrade must not begin to peer unasked: BGPPeers that an earlier Clarion ignored stay dormant until they are annotated. */
+/**
+ * An upgrade must not begin to peer unasked: BGPPeers that an earlier Clarion ignored stay dormant until they are annotated. The
+ * controller lists them under `dormant-peers` in the ConfigMap `clarion-kept-configuration`.
+ */
 import type { Cluster, DormantPeers } from '@clarion/cluster'
 import type { Clock } from '@clarion/program'
 

@@ -1,6 +1,7 @@
 /**
  * Finds out whether this node still reaches any member. A failed probe leaves open which of two nodes has the fault, and gossip's verdicts
- * about all members take many seconds. So the members are dialled in turn until one answers.
+ * about all members take many seconds. So the members are dialled in turn until one answers. Every ack or nack counts, however late,
+ * because a full queue is no fault.
  *
  *     InTouch ── a probe fails or is overdue ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch     Any answer leads back, also to a probe.
  */

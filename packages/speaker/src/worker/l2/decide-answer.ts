@@ -1,13 +1,11 @@
 /**
- * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the present state alone.
+ * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the
+ * present state alone.
  *
  * Reports read the same decision. Each reason for the silence of a holder ends by itself:
  * - `BeingChecked`: when the LAN has had its time to answer, mostly after 0.3 s.
  * - `Rejoining`: when gossip has met a member after the carrier came back, or after 2.5 s.
  * - `OtherSpeakerAnswers`, `AddressConflict`: unless the other machine answers the next request.
- *
- * An event only says which addresses to compare. A pass also compares all of them, a thousand a second. It counts its corrections, and
- * tests expect none.
  */
 import type { Silence } from '@clarion/heartbeat'
 import type { Mac } from '@clarion/inet'

@@ -3,10 +3,8 @@
  *
  *     waiting ── the table is complete ──▶ joining ── a member knows us, or a deadline ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
  *
- * - A speaker joins gossip when it can serve: its facts are read, the table is sent, and the links are open.
- * - It joins twice. Members that had declared it dead learn from the second exchange that it lives. It takes addresses only then.
- * - Without any carrier it releases all addresses at once. When a carrier is back beside speakers without heartbeats, it joins first.
- * - After SIGTERM it announces its leave and answers until it hears the successor of each address, for at most a second.
+ * Without any carrier it releases all addresses at once. When a carrier is back beside speakers without heartbeats, it joins first.
+ * After SIGTERM it announces its leave and answers until it hears the successor of each address, for at most a second.
  */
 import type { Clock } from '@clarion/program'
 import type { Member, MemberEvent, Memberlist } from 'memberlist-ts'
