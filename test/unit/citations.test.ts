@@ -62,6 +62,7 @@ test('each citation leads to a page and a heading', () => {
 const RELEASED_LINKS = {
   'docs/bgp.md': ['move-from-metallb', 'run-beside-calico', 'run-beside-calico-or-kube-router'],
   'docs/command-line.md': ['rights'],
+  'docs/configuration-faults.md': ['validation-errors'],
   'docs/from-metallb.md': [
     'go-back-with-helm',
     'migrate-a-helm-release',
