@@ -86,12 +86,13 @@ export function openApiCluster(options: ApiClusterOptions): Cluster {
   const follower = { client, clock, random }
 
   for (const kind of kinds) {
+    const restorer = kind === 'AddressReservation' || kind === 'AddressQuota' ? performing.operatorRestorers[kind] : undefined
     reflectors.set(
       kind,
       new Reflector({
         client,
         collection: collectionOf(kind, { namespace, speakerSelector, secretName: gossipSecret }),
-        sink: facts.stores[kind],
+        sink: restorer?.shareWatch(facts.stores[kind]) ?? facts.stores[kind],
         clock,
         random,
         timing,

@@ -95,6 +95,8 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
   const restorers = {
     state: openRestorer('ConfigurationState', { fieldSelector: `metadata.name=${writer}` }),
     pools: openRestorer('IPAddressPool', {}),
+    AddressReservation: openRestorer('AddressReservation', {}),
+    AddressQuota: openRestorer('AddressQuota', {}),
     bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
     l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }
@@ -111,6 +113,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     bgpStatuses,
     states,
     poolRestorer: restorers.pools,
+    operatorRestorers: restorers,
     latest,
     claims: new Serial(),
     namespace,

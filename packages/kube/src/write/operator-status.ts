@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util'
 import { DONE, refuse } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
 import {
+  at,
   BACKUP,
   CONTROLLER_MANAGER,
   choiceBackup,
@@ -21,9 +23,11 @@ import { type Performing, writeWithLease } from './performing.ts'
  * The status of an AddressReservation or AddressQuota. It is read first: for the dates of its conditions, and so that chosen addresses
  * stay, whatever the facts were.
  */
-export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Performing): Promise<Outcome> {
+export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Performing, writeAgain: () => void): Promise<Outcome> {
   const kind = KIND_OF_STATUS[effect.do]
   const path = `${pathOf(kind)}/${effect.name}`
+  const restorer = on.operatorRestorers[kind]
+  restorer.forget(effect.name)
   const there = await on.client.request({ method: 'GET', path })
   if (!there.ok) return outcomeOf(there)
   const before = isPlainObject(there.body) ? there.body : undefined
@@ -43,7 +47,17 @@ export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Perfo
   // An edit since our read may change no fact, so nothing but a repetition would write the status.
   if (!answer.ok) return answer.status === 409 ? refuse('Unavailable', answer.message) : outcomeOf(answer)
   on.facts.stores[kind].put(answer.body)
+  const written = readOwnStatus(answer.body, effect)
+  restorer.keep(effect.name, answer.body, writeAgain, (object) => isDeepStrictEqual(readOwnStatus(object, effect), written))
   return effect.do === 'write-reservation-status' ? backUpChoice(answer.body, on) : DONE
+}
+
+/** Returns the status without the conditions that other programs have added. */
+function readOwnStatus(object: unknown, effect: WriteOperatorStatus): unknown {
+  const status = at(object, 'status')
+  if (!isPlainObject(status) || !Array.isArray(status.conditions)) return status
+  const isOurs = (condition: unknown) => effect.conditions.some(({ type }) => type === at(condition, 'type'))
+  return { ...status, conditions: status.conditions.filter(isOurs) }
 }
 
 /** The status subresource of a CRD cannot write annotations, so the copy of the choice takes a second write. */

@@ -103,8 +103,8 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
       )
     case 'write-reservation-status':
     case 'write-quota-status':
-      return on.latest.run(report(`${effect.do} ${effect.name}`, { endsWith: ['NotFound', 'Conflict'] }), () =>
-        writeOperatorStatus(effect, on),
+      return writeReport(report(`${effect.do} ${effect.name}`, { endsWith: ['NotFound', 'Conflict'] }), on, (writeAgain) =>
+        writeOperatorStatus(effect, on, writeAgain),
       )
     case 'write-configuration-state':
       return writeReport(report(`ConfigurationState ${effect.name}`), on, (writeAgain) =>

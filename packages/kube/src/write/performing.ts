@@ -21,6 +21,7 @@ export interface Performing {
   readonly bgpStatuses: ServiceStatuses<WriteBgpStatus> | undefined
   readonly states: ConfigurationStatesOptions
   readonly poolRestorer: Pick<Restorer, 'keep'>
+  readonly operatorRestorers: Readonly<Record<'AddressReservation' | 'AddressQuota', Restorer>>
   readonly latest: Latest
   /** By address: Services that begin to share one at the same time do not conflict. */
   readonly claims: Serial

@@ -28,6 +28,7 @@ export class Restorer {
   /** The last version of objects that did not look intact. It may be a step of our own writes, so it is judged again after the pause. */
   readonly #doubted = new Map<string, unknown>()
   #isWatching = false
+  #onUnkept: (object: unknown) => void = () => {}
   #cancelRestore: (() => void) | undefined
 
   /** `report` is called if somebody undoes each repair. A program that does not lead forgets a changed object, because its successor has written it. */
@@ -53,6 +54,35 @@ export class Restorer {
     this.#isWatching = true
   }
 
+  /** Sets the one listener, which gets each object of a list that is not kept. */
+  onUnkept(listener: (object: unknown) => void): void {
+    this.#onUnkept = listener
+  }
+
+  /** Reads along with the watch that feeds this sink, and starts none itself. Such objects are the operator's, so a deleted one is forgotten. */
+  shareWatch(other: Sink): Sink {
+    const own = this.#createSink()
+    this.#isWatching = true
+    return {
+      begin(rewound) {
+        other.begin(rewound)
+        own.begin(rewound)
+      },
+      put(object, listVersion) {
+        other.put(object, listVersion)
+        own.put(object, listVersion)
+      },
+      end(listVersion) {
+        other.end(listVersion)
+        own.end(listVersion)
+      },
+      remove: (object) => {
+        other.remove(object)
+        this.forget(nameOf(object))
+      },
+    }
+  }
+
   forget(name: string): void {
     this.#kept.delete(name)
   }
@@ -75,6 +105,7 @@ export class Restorer {
         listed?.add(uidOf(object))
         const name = nameOf(object)
         const kept = this.#kept.get(name)
+        if (kept === undefined && listVersion !== undefined) this.#onUnkept(object)
         // A list that should have our write, and has an older version, comes from a restored etcd.
         const mustBeListed = kept !== undefined && listVersion !== undefined && (isRewound || !isNewer(kept.version, listVersion))
         if (mustBeListed && isNewer(kept.version, versionOf(object))) this.#noteGone(name)

@@ -43,7 +43,7 @@ function server(losesAnswer = false) {
     },
   }
   const owner = new Owner(client, 'x', undefined)
-  const restorer = { keep() {}, forget() {} }
+  const restorer = { keep() {}, forget() {}, onUnkept() {} }
   const hash = (text: string) => Buffer.from(text).toString('hex')
   return {
     objects,

@@ -27,7 +27,7 @@ export interface StatusesOptions {
   readonly instance: string
   readonly owner: Owner
   readonly latest: Latest
-  readonly restorer: Pick<Restorer, 'keep' | 'forget'>
+  readonly restorer: Pick<Restorer, 'keep' | 'forget' | 'onUnkept'>
   readonly hash: (text: string) => string
 }
 
@@ -82,11 +82,18 @@ export class ServiceStatuses<Write extends AboutService> {
     this.#kind = kind
     this.#options = options
     this.#path = pathOf(kind.kind, options.namespace)
+    const removeWhile = (item: unknown, isLeft: () => boolean) =>
+      this.#removeLeft(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE)))
     this.former = new FormerStatuses({
       ...options,
       list: (labelSelector) => this.#list({ labelSelector }),
-      remove: (item, isLeft) =>
-        this.#removeLeft(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE))),
+      remove: removeWhile,
+    })
+    // A restore of etcd can bring back a status that this speaker has deleted.
+    options.restorer.onUnkept((item) => {
+      const service = serviceOf(item)
+      const isUnwanted = () => textAt(item, 'metadata', 'name') === this.#nameOf(service) && !this.#writeAgain.has(service)
+      if (isUnwanted()) void removeWhile(item, isUnwanted)
     })
   }
 
