@@ -17,12 +17,13 @@ const DEATH = {
   answers: { n3: 'silent' } as Readonly<Record<string, ProbeAnswer>>,
   unready: [] as readonly string[],
   leaving: [] as readonly string[],
+  speakers: NODES,
   notReady: false,
   isStale: false,
   outcome: DONE,
 }
 
-function factsOf({ reports, unready, leaving, notReady, isStale }: typeof DEATH): MarkingFacts {
+function factsOf({ reports, unready, leaving, speakers, notReady, isStale }: typeof DEATH): MarkingFacts {
   const backends = NODES.map((node) => ({
     node,
     pod: { namespace: 'shop', name: node, uid: node },
@@ -31,7 +32,7 @@ function factsOf({ reports, unready, leaving, notReady, isStale }: typeof DEATH)
   return {
     reports: new Map(Object.entries(reports)),
     speakers: new Map(
-      NODES.map((node) => [node, { node, ip: node as Ip, state: leaving.includes(node) ? 'terminating' : 'ready' }]),
+      speakers.map((node) => [node, { node, ip: node as Ip, state: leaving.includes(node) ? 'terminating' : 'ready' }]),
     ),
     nodes: new Map([['n3', { notReady }]]),
     services: new Map([['shop/web', WEB]]),
@@ -247,6 +248,14 @@ test.each<[string, readonly string[], Partial<typeof DEATH>]>([
   await play(21_000, change)
   expect(seen.blocked).toEqual(blocked)
   await play(10_000, { answers: {} })
+  expect(seen.blocked).toEqual([])
+})
+
+test('no node stays blocked when all speakers are gone', async () => {
+  const { play, seen } = await begin([], { n3: 'silent' })
+  await play(21_000, { reports: {} })
+  expect(seen.blocked).toEqual(['n3'])
+  await play(11_000, { speakers: [] })
   expect(seen.blocked).toEqual([])
 })
 

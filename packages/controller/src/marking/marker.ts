@@ -91,6 +91,7 @@ export class Marker {
       round.push(probe(ip, gossipPort, CALM_ANSWER_WITHIN_MS).then((answer) => this.#noteCalmProbe(node, answer)))
     }
     if (round.length > 0) void Promise.all(round).then(() => this.#isStopped || this.#onBlocked(this.#blocked.find(port.facts())))
+    if (port.facts().speakers.size === 0) this.#onBlocked([])
     this.#cancelPeriod ??= clock.after(CALM_PROBE_EVERY_MS, () => {
       this.#cancelPeriod = undefined
       this.#probed.clear()
