@@ -9,6 +9,18 @@ test('a refusal is one line', async () => {
   expect(await readFile('/no/such/tls.crt').catch(describeFatal)).toMatch(/^ENOENT.*tls.crt'$/)
 })
 
+test('so is a folder in place of a file, a mistyped URL, and a missing addon in a worker', async () => {
+  expect(await readFile('/').catch(describeFatal)).toMatch(/^EISDIR.*read$/)
+  expect(
+    await Promise.resolve('https://host:port')
+      .then((text) => new URL(text))
+      .catch(describeFatal),
+  ).toBe('Invalid URL')
+  const source = 'throw Object.assign(new Error("no addon"), { code: "ADDON_MISSING" })'
+  const [error] = await once(new Worker(source, { eval: true }), 'error')
+  expect(describeFatal(error)).toBe('no addon')
+})
+
 test('a bug has its stack, also one of a worker', async () => {
   expect(describeFatal(new Error('bug'))).toMatch(/bug\n.*error-of.test.ts/)
   const [error] = await once(new Worker('(function answer(link) { return link.name })()', { eval: true }), 'error')

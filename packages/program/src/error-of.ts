@@ -19,9 +19,13 @@ export function messageOf(error: unknown): string {
 /** A program cannot start with these flags or files. The message is one sentence for the operator. */
 export class StartRefused extends Error {}
 
+/** A folder in place of a file, a mistyped URL, and the faults of @clarion/link. An error from a worker keeps its code, but not its class. */
+const REFUSAL_CODES: readonly unknown[] = ['EISDIR', 'ERR_INVALID_URL', 'ADDON_MISSING', 'ADDON_UNUSABLE', 'SOCKET_REFUSED']
+
 /** A refusal is one sentence, also one of the operating system about a file. Any other error is a bug, whose report needs the stack. */
 export function describeFatal(error: unknown): string {
   if (typeof error !== 'object' || error === null) return String(error)
-  const isRefusal = error instanceof StartRefused || ('syscall' in error && 'path' in error)
+  const isRefusal =
+    error instanceof StartRefused || ('syscall' in error && 'path' in error) || REFUSAL_CODES.includes(codeOf(error))
   return !isRefusal && 'stack' in error ? String(error.stack) : messageOf(error)
 }
