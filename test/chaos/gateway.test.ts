@@ -45,6 +45,14 @@ test('the last survivor asks twice a second, also when it has forgotten the hear
   expect(await countProbes(10_000)).toBeGreaterThan(15)
 })
 
+test('a speaker that starts from kept facts knows no pods, and yet is not the only one', async () => {
+  const { countProbes, play } = await begin(2)
+  await play(10_000) // The speaker keeps its facts in this time.
+  await play(1_000, 'power-off n2', 'crash n1', 'api-away n1')
+  await play(15_000, 'end crash n1')
+  expect(await countProbes(10_000)).toBeGreaterThan(15)
+})
+
 test('a node without an address on the LAN takes over as fast as any, and deletes the status of the dead owner', async () => {
   const { play, nodes, effects } = await begin(2, 'two-networks', 'lan-without-address', 'listed-interface')
   expect(await play(500, `power-off ${nodes[0]}`)).toEqual([nodes[1]])

@@ -85,3 +85,14 @@ test('a writer that reports no outcome loses its turn, and closing ends all turn
   refusals.close()
   expect([server.done, clock.waiting()]).toEqual([1, 0])
 })
+
+test('a refused write stays listed and repeated during an outage, and an outage alone adds none', async () => {
+  const { clock, refusals, write } = stage()
+  const repeated: string[] = []
+  const noteOutage = (object: string) =>
+    refusals.note({ object, effect: 'write-status' }, refuse('Unavailable', 'no answer'), () => repeated.push(object))
+  write('shop/refused')
+  expect(['shop/refused', 'shop/new'].map(noteOutage)).toEqual([true, false])
+  await clock.pass(2_000)
+  expect(repeated).toEqual(['shop/refused'])
+})

@@ -1,3 +1,4 @@
+import { Refusals, refuse } from '@clarion/cluster'
 import type { ClaimView, Outcome } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { beforeEach, expect, test } from '@jest/globals'
@@ -35,6 +36,7 @@ beforeEach(() => {
   completion = createClaimCompletion({
     claims,
     clock,
+    refusals: new Refusals({ clock, random: () => 0, log() {} }),
     leads: () => leads,
     atRest: () => atRest,
     perform: async ({ address }) => {
@@ -95,3 +97,24 @@ test('a refused write is reported and tried again after a while', async () => {
   await clock.pass(3_000)
   expect(written).toHaveLength(2)
 })
+
+test.each([false, true])(
+  'forbidden completions cost one request a second, and are done later; in a new term: %s',
+  async (isNewTerm) => {
+    answer = refuse('Forbidden', 'no')
+    await clock.pass(5_500)
+    written = []
+    await clock.pass(60_000)
+    expect(written).toHaveLength(60)
+    if (isNewTerm) {
+      leads = false
+      await clock.pass(5_000)
+      expect([written.length, clock.waiting()]).toEqual([60, 0])
+      leads = true
+      completion.lead()
+    }
+    answer = { done: true }
+    await clock.pass(5_000)
+    expect([...claims.values()].filter(({ isIncomplete }) => isIncomplete)).toEqual([])
+  },
+)

@@ -1,3 +1,4 @@
+import { Refusals, refuse } from '@clarion/cluster'
 import { AddressIndex, type EndRest, type Outcome, type PoolView, type Rest, readConfig } from '@clarion/core'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { type VirtualClock, virtualClock } from 'memberlist-ts'
@@ -42,6 +43,7 @@ beforeEach(() => {
   resting = createRestTimer({
     index,
     clock,
+    refusals: new Refusals({ clock, random: () => 0, log() {} }),
     wallNow,
     leads: () => leads,
     isHeld: () => isHeld,
@@ -123,4 +125,20 @@ describe('a resting address', () => {
     await clock.pass(3_000)
     expect(ended.length).toBe(2)
   })
+})
+
+test.each([
+  [true, 0],
+  [false, 50],
+])('refused ends of rests cost one request a second; then it leads: %s, and %i stay', async (leadsLater, left) => {
+  answer = refuse('Forbidden', 'no')
+  for (let i = 0; i < 50; i++) rests(`192.0.2.${i}`, until(1_000))
+  await clock.pass(5_000)
+  ended = []
+  await clock.pass(60_000)
+  expect(ended).toHaveLength(60)
+  answer = { done: true }
+  leads = leadsLater
+  await clock.pass(5_000)
+  expect([index.resting.size, clock.waiting()]).toEqual([left, 0])
 })

@@ -118,6 +118,15 @@ test('the way back deletes no object that exists today, or might', () => {
   expect(added.filter((one) => /clarion-view|^Secret/.test(one))).toEqual(['ClusterRole/clarion-view'])
 })
 
+test.each([
+  [{}, true],
+  [ARGO, true],
+  [FLUX, false],
+])('the way back deletes the added roles unless the tool prunes them: %j', (marks, deletes) => {
+  const { stepsBack } = listSteps(compare(marks), { files, hasBgpPeers: false })
+  expect(stepsBack.flatMap((one) => one.commands).some((command) => /delete .*ClusterRole/i.test(command))).toBe(deletes)
+})
+
 test.each([[{}], [HELM], [FLUX], [ARGO]])(
   'the way back leaves what a newer MetalLB may need, and ends with one leave: %j',
   (marks) => {
