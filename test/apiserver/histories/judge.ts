@@ -54,9 +54,9 @@ export class Judge {
     })
   }
 
-  /** The MACs that answer for each address now. */
-  answers(): ReadonlyMap<string, ReadonlySet<string>> {
-    const since = epoch() - LATELY_MS
+  /** The MACs that have answered for each address since shortly before this time. */
+  answers(from = epoch()): ReadonlyMap<string, ReadonlySet<string>> {
+    const since = from - LATELY_MS
     const records = this.#lan.records()
     const lately = records.slice(records.findLastIndex(({ at }) => at <= since) + 1).filter(({ kind }) => kind === 'answer')
     const byAddress = Map.groupBy(lately, ({ ip }) => ip)

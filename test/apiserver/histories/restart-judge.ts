@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { conditionsOf, type PlainObject, textAt } from '@clarion/kinds'
 import { type Router, readBirdRoutes, type ShownPath } from '@clarion/lab/bgp/routers'
+import { epoch } from '@clarion/lab/instruments/epoch'
 import type { Host } from '@clarion/lab/network/topology'
 import { isInLanPool, type Judge } from './judge.ts'
 import { ANNOUNCED, deleteReports, labelOf, listComparable, type Reports, readReports } from './reports.ts'
@@ -88,8 +89,9 @@ export class RestartJudge {
 
   async #look(living: readonly Host[]): Promise<Look> {
     const { rig, site, judge, router } = this.#parts
+    const began = epoch() // On a busy machine this process reads the LAN's records late.
     const all = await readReports(rig, living)
-    const [answers, addresses] = [judge.answers(), judge.addresses()]
+    const [answers, addresses] = [judge.answers(began), judge.addresses()]
     // Only a new owner deletes the status of a dead node, and a deleted Service has none.
     const counts = (one: PlainObject) =>
       addresses.has(labelOf(one, 'service-name')) || living.some(({ name }) => name === labelOf(one, 'node'))
