@@ -96,7 +96,7 @@ export class RestartJudge {
     const counts = (one: PlainObject) =>
       addresses.has(labelOf(one, 'service-name')) || living.some(({ name }) => name === labelOf(one, 'node'))
     const reports = { ...all, l2Statuses: all.l2Statuses.filter(counts) }
-    const routes = readBirdRoutes(router)
+    const routes = await readBirdRoutes(router)
     const nodesWith = (isIt: (node: Host) => boolean | undefined) => rig.lan.nodes.filter(isIt).map(({ name }) => name)
     const breaches = [...addresses].flatMap(([service, ip]) => {
       if (ip === undefined) return `NotServed: ${service} has no address`

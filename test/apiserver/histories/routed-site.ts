@@ -87,7 +87,8 @@ export class RoutedSite {
     const { stage, lan } = this.#rig
     const isKept = async () => (await stage.lane.ask('GET', KEPT_AT)).text.includes(this.community)
     const isSent = async () => {
-      const paths = [...readBirdRoutes(router).values()].flat().filter(({ communities }) => communities.includes(this.community))
+      const routes = await readBirdRoutes(router)
+      const paths = [...routes.values()].flat().filter(({ communities }) => communities.includes(this.community))
       return lan.nodes.every(({ ip }) => paths.some(({ nextHop }) => nextHop === ip))
     }
     await eventually(`the community ${this.community} to be kept`, isKept)

@@ -1,13 +1,15 @@
 /** FRR and BIRD in a network namespace, with their files in a temporary folder. */
+import { execFile } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { OWN_SHARE } from '../cluster/programs.ts'
 import { eventually } from '../machine/eventually.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
 import { type Program, start } from '../machine/processes.ts'
 import { ensure, type Requirement } from '../machine/requirements.ts'
-import { run } from '../machine/run.ts'
+import { run, SYSTEM_ENV } from '../machine/run.ts'
 import { findPrivileges } from '../network/privileges.ts'
 import type { Host } from '../network/topology.ts'
 import { ROUTER } from './routed-lan.ts'
@@ -80,9 +82,11 @@ protocol bgp tor {
 }
 `
 
-/** BIRD's whole table, by prefix. */
-export function readBirdRoutes(bird: Router): ReadonlyMap<string, readonly ShownPath[]> {
-  const [, ...routes] = bird.command('show route all').split(/^(?=\S+\/\d+ )/m)
+/** BIRD's whole table, by prefix. It does not block, because the caller may also run a proxy. */
+export async function readBirdRoutes({ folder }: Router): Promise<ReadonlyMap<string, readonly ShownPath[]>> {
+  const args = ['-s', join(folder, 'bird.ctl'), 'show route all']
+  const { stdout } = await promisify(execFile)('birdc', args, { env: SYSTEM_ENV, timeout: 30_000 })
+  const [, ...routes] = stdout.split(/^(?=\S+\/\d+ )/m)
   return new Map(routes.map((text) => [text.slice(0, text.indexOf(' ')), text.split('BGP.origin').slice(1).map(readBirdPath)]))
 }
 
