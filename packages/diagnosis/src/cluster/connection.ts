@@ -168,7 +168,7 @@ async function connectApiServer(options: ClusterOptions, reading: KindsToRead): 
   }
 }
 
-export function refuseCluster(error: unknown): never {
+function refuseCluster(error: unknown): never {
   const why = error instanceof Error ? error.message : String(error)
   const remedy =
     error instanceof NoKubeconfig ? ' Name one with --kubeconfig, or a folder of manifests with --cluster folder:PATH.' : ''

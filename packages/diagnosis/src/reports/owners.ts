@@ -161,7 +161,7 @@ function byServiceThenAddress(a: OwnerReport, b: OwnerReport): number {
 }
 
 /** The member is the subject of MemberLost and its kin. For BetterCandidate it is the former owner. */
-export function describeBecause({ because, member }: Pick<OwnerReport, 'because' | 'member'>): string {
+function describeBecause({ because, member }: Pick<OwnerReport, 'because' | 'member'>): string {
   return [because ?? [], member ?? []].flat().join(because === 'BetterCandidate' ? ', from ' : ' ')
 }
 

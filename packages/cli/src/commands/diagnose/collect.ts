@@ -119,7 +119,7 @@ const METALLB = [
   'servicebgpstatuses',
 ]
 
-export function sourcesIn(namespace: string): readonly CollectedFile[] {
+function sourcesIn(namespace: string): readonly CollectedFile[] {
   const list = (file: string, path: string): CollectedFile => ({
     file: `${file}.json`,
     path: `${path}${path.includes('?') ? '&' : '?'}limit=${MOST_OBJECTS}`,
@@ -141,7 +141,7 @@ export const SERVICES: CollectedFile = {
   file: 'services.json',
   path: `/api/v1/services?fieldSelector=spec.type%3DLoadBalancer&limit=${MOST_OBJECTS}`,
 }
-export const SERVICE_EVENTS: CollectedFile = {
+const SERVICE_EVENTS: CollectedFile = {
   file: 'service-events.json',
   path: `/api/v1/events?fieldSelector=involvedObject.kind%3DService&limit=${MOST_OBJECTS}`,
 }
