@@ -60,13 +60,13 @@ describe('the pool CRD deleted under assigned Services', { timeout: 180_000 }, (
   test('takes no address; ConfigurationState and an event report it, with a token', async () => {
     await stage.lane.admin('DELETE', `${CRDS}/${NAME}`)
     const { summary } = await stage.stateSays('controller', 'Invalid', /confirm-release/)
-    assert.match(summary, new RegExp(`${SERVICES} of ${SERVICES} Services`))
+    assert.match(summary, new RegExp(`${SERVICES} of the Services`))
     await controller.log.message('watch stale', { within: READY_MS }, (f) => f.kind === 'IPAddressPool' && f.reason === 'Missing')
     const { status, words } = await controller.ready()
     assert.deepEqual([status, words], [503, ['IPAddressPool: Missing']])
     await nothingLost()
     const events = await stage.lane.admin('GET', `/api/v1/namespaces/${NAMESPACE}/events`)
-    assert.match(JSON.stringify(events), /Services would lose their addresses at once/)
+    assert.match(JSON.stringify(events), new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses at once`))
   })
 
   test('a Service that is deleted meanwhile is released all the same', async () => {
