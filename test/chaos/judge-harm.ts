@@ -6,7 +6,7 @@
  */
 import { isAmong } from './history.ts'
 import { type Breach, reaches } from './judge-answers.ts'
-import { allCards, CLIENTS, GATEWAY, gatewaysOf, lanCard, passes } from './network.ts'
+import { allCards, CLIENTS, gatewaysOf, lanCard, passes } from './network.ts'
 import type { Harm, World } from './stages/stage.ts'
 
 /** `worlds` are those of the last seconds. */
@@ -40,7 +40,6 @@ function findLimit(harm: Harm, world: World): string | undefined {
     return servesAll(world, harm.by) && !hearEachOther ? 'no heartbeats between two nodes that serve' : undefined
   }
   if (facts.has('arp-suppression') && facts.nodes.includes(harm.machine)) return 'a caching leaf'
-  if (facts.has('lan-without-address') && harm.address === GATEWAY.ipv4) return 'a gateway that is asked from 0.0.0.0'
   const isSpare = allCards(facts).some(({ mac, ips }) => ips.length === 0 && harm.from.includes(mac))
   return isSpare && harm.machine === 'laptop' ? 'a card without an address' : undefined
 }
