@@ -34,7 +34,7 @@ interface Connection {
   readonly wallNow: () => number
 }
 
-/** What all parts of the controller share. */
+/** All parts of the controller share these. */
 export interface Context extends Program, Connection {
   readonly leads: () => boolean
   /** Writes a report or an event, and logs a failure. */

@@ -1,4 +1,4 @@
-/** What belongs to the controller's process: its flags, log, metrics and clock, and the parts that it must stop. */
+/** The controller's process: its flags, log, metrics and clock, and the parts that it must stop. */
 import { aborted } from 'node:util'
 import { type Clock, createLog, type Log, lastingLog, namespaceOr, systemClock, VERSION } from '@clarion/program'
 import type { ControllerFlags } from './flags.ts'

@@ -38,7 +38,7 @@ interface Look {
   readonly lines: ReadonlySet<string>
 }
 
-/** What the LAN and the router show of one Service. */
+/** One Service, as the LAN and the router show it. */
 interface OnWire {
   readonly service: string
   readonly ip: string

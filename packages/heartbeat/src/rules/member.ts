@@ -40,7 +40,7 @@ export interface Kernel {
   unanswered: number
 }
 
-/** What this speaker makes of a member (verdict.ts). `Lost` lasts until `Heard`, unless it is only presumed. */
+/** This speaker's verdict on a member (verdict.ts). `Lost` lasts until `Heard`, unless it is only presumed. */
 export type Verdict =
   | 'Heard' // Its heartbeats arrive, and report ours.
   | 'MissesUs' // Its heartbeats arrive, but ours reach nobody.

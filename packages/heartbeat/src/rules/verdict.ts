@@ -27,7 +27,7 @@ import {
 /** The last report of a witness about a silent member. */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
 
-/** What this speaker knows of itself and the nodes that it hears (side.ts). */
+/** The facts about this speaker and the nodes that it hears (side.ts). */
 export interface OwnSide {
   /** Most nodes are silent, and no gateway answers steadily. */
   readonly isOutnumbered: boolean
@@ -35,7 +35,7 @@ export interface OwnSide {
   readonly isApart: boolean
 }
 
-/** What this speaker knows of its own link. */
+/** The facts about this speaker's own link. */
 export interface OwnLink {
   /** The time of the last frame of any type. */
   readonly arrivedAt: number

@@ -10,7 +10,7 @@ Each `livenessProbe` and `readinessProbe` also takes Kubernetes' thresholds and 
 
 ## Pools in the values
 
-The chart can be a second release that holds only your configuration. Whoever upgrades it must be allowed to read CRDs, reservations and quotas.
+The chart can be a second release that holds only your configuration. To upgrade it, you must be allowed to read CRDs, reservations and quotas.
 Install it in the same namespace, once the first release is ready:
 
 ```yaml

@@ -1,4 +1,4 @@
-/** What the speaker's tests need beside core's sample views: a cluster's facts and health, a link, and a log. */
+/** The speaker's tests need these beside core's sample views: a cluster's facts and health, a link, and a log. */
 
 import type { ClusterFacts, ClusterHealth } from '@clarion/cluster'
 import type { ConfigObjects, ServiceView } from '@clarion/core'
