@@ -8,6 +8,7 @@ import type { Programs } from '@clarion/lab/cluster/programs'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, judge, type Program, start } from '@clarion/lab/machine/processes'
+import { ipBatch } from '@clarion/lab/machine/run'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { addRouter, type LanRouter } from '@clarion/lab/network/router'
@@ -22,7 +23,9 @@ const WATCH_MS = 12_000
 /** The speakers hear each other again after this time, and have room for their next probes. */
 const CALM_MS = 4_000
 
-describe('beside NetworkManager and dhcpcd', { skip: whyNoLan() ?? whyNoDaemons() ?? false, timeout: 600_000 }, () => {
+const skip = whyNoLan() ?? whyNoDaemons() ?? false
+
+describe('beside NetworkManager and dhcpcd', { skip, timeout: 600_000 }, () => {
   const lifetime = openLifetime()
   let lan: Lan
   let router: LanRouter
@@ -137,4 +140,28 @@ describe('beside NetworkManager and dhcpcd', { skip: whyNoLan() ?? whyNoDaemons(
     const { output } = judge(lan.client, 'arping', ['-r', '-i', 'eth0', '-c', '2', printer.ip])
     assert.deepEqual(new Set(output.trim().split('\n')), new Set([printer.mac]))
   })
+})
+
+test('a gateway with dhcpcd keeps its address when nodes without one search for it', { skip, timeout: 300_000 }, async (t) => {
+  const lifetime = openLifetime()
+  t.after(() => lifetime.end())
+  const lan = buildLan({ prefix: 'clarion-gateway', nodes: 2, lifetime })
+  const gateway = lan.watcher
+  const dhcpcd = await startDhcpcd(gateway, GATEWAY, lifetime)
+  const script = `exec tcpdump -Z root --immediate-mode -lenpi eth0 'arp src ${gateway.ip} and arp dst 0.0.0.0' 2>&1`
+  const answers = start({ name: 'tcpdump', host: gateway, command: 'sh', args: ['-c', script] }, lifetime).log
+  await answers.waitFor(({ text }) => text.includes('listening on'), { what: 'its start', within: 30_000 })
+  for (const { ns, ip } of lan.nodes)
+    ipBatch(ns, [`address delete ${ip}/24 dev eth0`, `route add default via ${gateway.ip} dev eth0 onlink`])
+
+  const nodes = lan.nodes.map((node) => ({ ...node, ip: node.ip6 })) // They gossip over IPv6.
+  const programs = prepareCluster(nodes, lifetime)
+  writeServices(programs, SERVICES)
+  await waitForMembers(nodes.map((node) => programs.speaker(node)))
+  for (const { name, mac } of nodes)
+    await answers.waitFor(({ text }) => text.includes(`> ${mac}`), { what: `an answer to ${name}`, within: 30_000 })
+  await sleep(CALM_MS) // Their next probes must do no harm either.
+
+  assert.doesNotMatch(dhcpcd.log.lines.map(({ text }) => text).join('\n'), /claims/)
+  assert.ok(hasAddress(gateway))
 })
