@@ -10,10 +10,11 @@
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
 import { canAsk, findGatewayToAsk, type Link } from '@clarion/link/rules'
-import { GatewayProbe } from './gateway-probe.ts'
-import { type Neighbour, openNeighbour } from './neighbour.ts'
+import { type Answer, type Neighbour, openNeighbour } from './neighbour.ts'
 import { type SwitchTestOptions, SwitchTests } from './switch-tests.ts'
 
+/** After a gateway has answered, only that one gets requests. After so many without an answer, all get them, to find its new place. */
+const UNANSWERED = 2
 /** The socket for a node is closed so long after the last request. */
 const IDLE_MS = 5_000
 
@@ -49,8 +50,10 @@ export interface LinkProbe {
 interface Probed {
   link: Link
   /** undefined: the link has no gateway. */
-  gateway: GatewayProbe | undefined
+  gateway: Neighbour | undefined
   readonly nodes: Map<Ip, { readonly neighbour: Neighbour; readonly cancelIdle: () => void }>
+  gatewayMac: Mac | undefined
+  unanswered: number
   received: number | undefined
   lookedAt: number
   readonly tests: SwitchTests
@@ -64,32 +67,39 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     stop(link.index)
     onFault(link.name, why instanceof Error ? why.message : String(why))
   }
-  const listenToNode = (link: Link, ip: Ip, isAnonymous = false): Neighbour =>
+  const listen = (link: Link, ip: Ip, hear: (answer: Answer, at: number) => void, isAnonymous = false): Neighbour =>
     openNeighbour(link, ip, {
       open,
       isAnonymous,
-      onAnswer: ({ source }, ageMs) => onNode(link.index, ip, source, clock.now() - ageMs),
+      onAnswer: (answer, ageMs) => hear(answer, clock.now() - ageMs),
       onClosed: (why) => fail(link, why),
     })
+  const hearGateway = (index: number, mac: Mac, at: number): void => {
+    const asked = probed.get(index)
+    if (asked === undefined) return
+    asked.gatewayMac = mac
+    asked.unanswered = 0
+    onGateway(index, at)
+  }
   const start = (link: Link) => {
     try {
       const gateway = findGatewayToAsk(link)
-      const onClosed = (why: string): void => fail(link, why)
       const asked: Probed = {
         link,
         gateway: undefined,
         nodes: new Map(),
+        gatewayMac: undefined,
+        unanswered: 0,
         received: counters.received(link.index),
         lookedAt: clock.now(),
         tests: new SwitchTests(link, {
           ...options,
           onPassed: (...passed) => onSwitchTest(link.index, ...passed),
-          onClosed,
+          onClosed: (why) => fail(link, why),
         }),
       }
       probed.set(link.index, asked)
-      asked.gateway =
-        gateway && new GatewayProbe(link, gateway, { open, clock, onClosed, onAnswer: (at) => onGateway(link.index, at) })
+      asked.gateway = gateway && listen(link, gateway, ({ mac }, at) => hearGateway(link.index, mac, at))
     } catch (error) {
       fail(link, error)
     }
@@ -127,12 +137,12 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     },
     askGateway(index) {
       const asked = probed.get(index)
-      asked?.gateway?.ask(asked.link)
+      asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
     },
     greet(index) {
       const asked = probed.get(index)
-      if (asked?.gateway !== undefined && familyOf(asked.gateway.ip) === 'ipv4')
-        asked.gateway.neighbour.ask(asked.link, options.group)
+      const gateway = asked && findGatewayToAsk(asked.link)
+      if (gateway !== undefined && familyOf(gateway) === 'ipv4') asked?.gateway?.ask(asked.link, options.group)
     },
     testSwitch(index, test, ip, mac) {
       const asked = probed.get(index)
@@ -149,7 +159,8 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       const { link, nodes, tests } = asked
       tests.abort()
       try {
-        const neighbour = nodes.get(ip)?.neighbour ?? listenToNode(link, ip, isAnonymous)
+        const neighbour =
+          nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), isAnonymous)
         nodes.get(ip)?.cancelIdle()
         nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
         neighbour.ask(link, mac)

@@ -4,7 +4,7 @@ import type { OpenPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { ndpProbe } from '../rules/answer-ndp.ts'
-import { ownAddress } from '../rules/question.ts'
+import { ALL_HOSTS_MAC, ownAddress } from '../rules/question.ts'
 import { NDP_TARGET } from '../rules/table.ts'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import { decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
@@ -68,7 +68,7 @@ function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean
       ...(to && { destinationMac: to, destination: ip }),
     })
   const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: isAnonymous ? NO_IP : source, targetMac: NO_MAC, targetIp: ip }
-  return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
+  return encodeArpFrame({ destination: to ?? (arp.senderIp === NO_IP ? ALL_HOSTS_MAC : BROADCAST_MAC), arp })
 }
 
 /** The MAC of the neighbour, if the frame is its answer. */

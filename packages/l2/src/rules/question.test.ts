@@ -1,4 +1,4 @@
-import { BROADCAST_MAC, type Ip, type Mac } from '@clarion/inet'
+import { BROADCAST_MAC, type Ip, type Mac, macAt } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
@@ -26,4 +26,14 @@ test.each([
 ])('%s has no signature', (_, destination, op, targetMac) => {
   const { arp } = decodeArpFrame(questionOf(LINK, VIP)) as ArpFrame
   expect(signatureOf({ destination, arp: { ...arp, op, targetMac } })).toBeUndefined()
+})
+
+test.each([
+  ['192.0.2.1', 'an address', LINK.addresses, 'ff:ff:ff:ff:ff:ff'],
+  ['192.0.2.1', 'no address', [], '01:00:5e:00:00:01'],
+  ['192.0.2.2', 'no address', [], 'ff:ff:ff:ff:ff:ff'],
+  ['fe80::1', 'no address', [], '33:33:ff:00:00:01'],
+])('only a gateway is asked by multicast, and only from 0.0.0.0: %s, from a link with %s', (address, _, addresses, to) => {
+  const link = { ...LINK, addresses, gateways: ['192.0.2.1', 'fe80::1'] as Ip[] }
+  expect(macAt(questionOf(link, address as Ip), 0)).toBe(to)
 })

@@ -10,15 +10,18 @@ import { ndpProbe } from './answer-ndp.ts'
 const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
 
-/** A request of a host without an address, before it takes one: no cache learns from it. */
-function probeOf(address: Ip, mac: Mac): Uint8Array {
-  return familyOf(address) === 'ipv6' ? encodeNdpFrame(ndpProbe(address, mac)) : arpRequest(address, mac, NO_IP)
-}
+/**
+ * A request from 0.0.0.0 for a gateway goes to the group of all hosts (RFC 1112 §4), which Linux answers. A router with dhcpcd would take a
+ * broadcast for a conflict, and give its address up.
+ */
+export const ALL_HOSTS_MAC = '01:00:5e:00:00:01' as Mac
 
 /** A request of a client, from an address of the link: switches that answer for others answer only these. Without an address it is a probe. */
-export function questionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
-  const source = ownAddress(addresses, address)
-  return source === undefined ? probeOf(address, mac) : requestFrom(source, mac, address)
+export function questionOf(link: Pick<Link, 'mac' | 'addresses' | 'gateways'>, address: Ip): Uint8Array {
+  const source = ownAddress(link.addresses, address)
+  if (source !== undefined) return requestFrom(source, link.mac, address)
+  const isIpv4Gateway = familyOf(address) === 'ipv4' && link.gateways.includes(address)
+  return isIpv4Gateway ? quietQuestionTo(ALL_HOSTS_MAC, link, address) : quietQuestionOf(link, address)
 }
 
 /** An ordinary request to all. The host that has `address` notes that `source` is at this MAC. */
