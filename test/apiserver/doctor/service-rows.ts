@@ -165,7 +165,7 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   },
   {
     name: 'the Service should share the only IP, and has the policy Local',
-    says: /services +default\/shop: no address .*cannot share 192\.0\.2\.160.*the same externalTrafficPolicy/s,
+    says: /services +default\/shop: no address .*cannot share 192\.0\.2\.160.*set externalTrafficPolicy: Cluster/s,
     allSay: /cannot share 192\.0\.2\.160/,
     async arrange(site) {
       await site.apply(pool('extra', { addresses: ['192.0.2.160/32'], autoAssign: false }))
