@@ -1,9 +1,11 @@
 import { expect, test } from '@jest/globals'
+import { endpoints } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import type { OwnerChange } from '../../protocol.ts'
 import { createTally } from '../../worker/l2/tally.ts'
+import { PIECE } from '../table-sender.ts'
 import { bgpStage } from '../testing/bgp-stage.ts'
-import { WHOLE } from '../testing/sample-facts.ts'
+import { servedService, WHOLE } from '../testing/sample-facts.ts'
 
 const VIP = ip('192.0.2.40')
 
@@ -73,4 +75,19 @@ test('a report that comes after the Service has lost its pods is logged with tha
     ['announcing', { others: [] }],
     ['withdrawn', { reason: 'NoEndpoints' }],
   ])
+})
+
+test('the first piece of a table already names its final size', () => {
+  const pieces: unknown[] = []
+  const { main, facts } = bgpStage('unread', {
+    send: (message) => void (message.type === 'table' && pieces.push([message.deltas.length, message.finalSize])),
+  })
+  facts.config = { ...WHOLE, bgp: undefined }
+  for (let i = 0; i < PIECE; i++) {
+    const service = servedService(`s${i}`, `192.0.2.${100 + i}`)
+    facts.services.set(service.key, service)
+    facts.endpoints.set(service.key, [endpoints(service.key, ['n1'])])
+  }
+  main.serve(undefined)
+  expect(pieces).toEqual([[PIECE, PIECE + 1]])
 })

@@ -84,7 +84,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   let revision: bigint | undefined
   const table = new TableSender<TableDelta>((deltas, isLast) => {
     if (isLast) revision = cluster.revision?.()
-    send({ type: 'table', deltas, revision: isLast ? revision : undefined })
+    send({ type: 'table', deltas, finalSize: decider.table().size, revision: isLast ? revision : undefined })
   }, clock)
   /** Time alone makes facts newer: the server's bookmarks show it. */
   let cancelRevision = () => {}

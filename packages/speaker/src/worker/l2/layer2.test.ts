@@ -472,6 +472,17 @@ test('an address that a client has asked for may exceed the share of the routerâ
   expect([VIP, OTHER].map((address) => wire.mostRouterEntries('eth0', address))).toEqual([512, 256])
 })
 
+test('speakers share the routerâ€™s entries from the first piece of a large table, until it shrinks', async () => {
+  const { fast, wire, member, serving } = stage()
+  await serving()
+  member('update', 'b', 'alive', 'a', 'b')
+  const shares = [600, 2].map((finalSize) => {
+    fast.handle({ type: 'table', deltas: [], finalSize })
+    return wire.mostRouterEntries('eth0', VIP)
+  })
+  expect(shares).toEqual([256, 512])
+})
+
 test('a node that gossip cannot reach withdraws its addresses, because the others take them', async () => {
   const { wire, table, serving } = stage()
   await serving()

@@ -59,6 +59,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   #hostLinks: ReadonlyMap<number, Link> = new Map()
   #ignored: readonly IgnoredLink[] = []
   #isReopening = false
+  #finalTableSize = 0
 
   constructor(options: WorkerOptions, ground: Layer2Ground, make = { createGossip, createResponder }) {
     const { node, heartbeats: timing } = options
@@ -145,7 +146,8 @@ export class Layer2 implements Announcer<Layer2Message> {
     }
   }
 
-  #applyTable({ deltas, revision }: Extract<Layer2Message, { type: 'table' }>): void {
+  #applyTable({ deltas, finalSize = 0, revision }: Extract<Layer2Message, { type: 'table' }>): void {
+    this.#finalTableSize = finalSize
     if (revision !== undefined) this.#election.setSpeaker({ revision })
     if (this.#links.select(deltas)) {
       const countsNow = ({ link, why }: IgnoredLink): boolean => countsByName(why) && this.#links.selectedNames.has(link.name)
@@ -257,7 +259,7 @@ export class Layer2 implements Announcer<Layer2Message> {
       mayRepeat: (link) => this.#heartbeats === undefined || this.#election.rules.mayRepeat(indexOf(link), clock.now()),
       isPlain: (link) => rulesOn(link)?.switchCache.kindAt(clock.now()) === 'Plain',
       mostRouterEntries: (link, address) => {
-        const cluster = { addresses: this.#election.table.size, speakers: this.#speakers.count }
+        const cluster = { addresses: Math.max(this.#election.table.size, this.#finalTableSize), speakers: this.#speakers.count }
         return shareRouterEntries(cluster, rulesOn(link)?.requested.has(address) === true)
       },
       // Announcements share the budget of the probes.
