@@ -6,13 +6,13 @@ import { metallbObject } from '@clarion/lab/bgp/objects'
 import { listIpv4Services, prepareCluster, waitForMembers, writeServices } from '@clarion/lab/cluster/announce-services'
 import type { Programs } from '@clarion/lab/cluster/programs'
 import { eventually } from '@clarion/lab/machine/eventually'
-import { openLifetime } from '@clarion/lab/machine/lifetime'
+import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, judge, type Program, start } from '@clarion/lab/machine/processes'
 import { ipBatch } from '@clarion/lab/machine/run'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { addRouter, type LanRouter } from '@clarion/lab/network/router'
-import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
+import { buildLan, type Host, type Lan, setSysctl } from '@clarion/lab/network/topology'
 import { hasAddress, startDhcpcd, startNetworkManager, whyNoDaemons } from './network-daemons.ts'
 import { runDoctor } from './run-doctor.ts'
 
@@ -142,13 +142,11 @@ describe('beside NetworkManager and dhcpcd', { skip, timeout: 600_000 }, () => {
   })
 })
 
-test('a gateway with dhcpcd keeps its address when nodes without one search for it', { skip, timeout: 300_000 }, async (t) => {
-  const lifetime = openLifetime()
-  t.after(() => lifetime.end())
-  const lan = buildLan({ prefix: 'clarion-gateway', nodes: 2, lifetime })
+/** The nodes lose their IPv4 addresses, and the watcher becomes their gateway. Resolves when it has answered each speaker. */
+async function startWithoutAddresses(lan: Lan, lifetime: Lifetime): Promise<void> {
   const gateway = lan.watcher
-  const dhcpcd = await startDhcpcd(gateway, GATEWAY, lifetime)
-  const script = `exec tcpdump -Z root --immediate-mode -lenpi eth0 'arp src ${gateway.ip} and arp dst 0.0.0.0' 2>&1`
+  for (const name of ['all', 'eth0']) setSysctl(gateway.ns, `ipv4/conf/${name}/rp_filter`, 0)
+  const script = `exec tcpdump -Z root --immediate-mode -lenpi eth0 'arp src ${gateway.ip} and not arp dst net 192.0.2' 2>&1`
   const answers = start({ name: 'tcpdump', host: gateway, command: 'sh', args: ['-c', script] }, lifetime).log
   await answers.waitFor(({ text }) => text.includes('listening on'), { what: 'its start', within: 30_000 })
   for (const { ns, ip } of lan.nodes)
@@ -160,8 +158,32 @@ test('a gateway with dhcpcd keeps its address when nodes without one search for 
   await waitForMembers(nodes.map((node) => programs.speaker(node)))
   for (const { name, mac } of nodes)
     await answers.waitFor(({ text }) => text.includes(`> ${mac}`), { what: `an answer to ${name}`, within: 30_000 })
-  await sleep(CALM_MS) // Their next probes must do no harm either.
+}
 
-  assert.doesNotMatch(dhcpcd.log.lines.map(({ text }) => text).join('\n'), /claims/)
-  assert.ok(hasAddress(gateway))
+describe('the gateway of nodes without an address', { skip, timeout: 300_000 }, () => {
+  test('keeps its own with dhcpcd when the speakers start', async (t) => {
+    const lifetime = openLifetime()
+    t.after(() => lifetime.end())
+    const lan = buildLan({ prefix: 'clarion-gateway', nodes: 2, lifetime })
+    const dhcpcd = await startDhcpcd(lan.watcher, GATEWAY, lifetime)
+    await startWithoutAddresses(lan, lifetime)
+    await sleep(CALM_MS) // Their next probes must do no harm either.
+
+    assert.doesNotMatch(dhcpcd.log.lines.map(({ text }) => text).join('\n'), /claims/)
+    assert.ok(hasAddress(lan.watcher))
+  })
+
+  test('keeps its own when NetworkManager reconnects, while the last speaker asks twice a second', async (t) => {
+    const lifetime = openLifetime()
+    t.after(() => lifetime.end())
+    const lan = buildLan({ prefix: 'clarion-gateway', nodes: 2, lifetime })
+    const nmcli = await startNetworkManager(lan.watcher, GATEWAY, lifetime)
+    await startWithoutAddresses(lan, lifetime)
+    faultsOf(lan).cutUplink(lan.node('n1'))
+
+    for (let round = 0; round < 5; round++) {
+      nmcli('connection up lan')
+      await eventually('the gateway to have its address', async () => hasAddress(lan.watcher), 15_000)
+    }
+  })
 })

@@ -1,7 +1,7 @@
 /**
  * How a machine reacts to a probe from no address for one of its own. While it checks that address itself, any such probe is a conflict
  * (RFC 5227 §2.1.1, RFC 4862 §5.4.3). Later it defends an IPv4 address once in ten seconds, and gives it up the second time (RFC 5227 §2.4).
- * Like dhcpcd, it counts a probe by broadcast as an attack, but not one by multicast.
+ * Like dhcpcd, it counts a probe to all as an attack.
  */
 import type { Clock } from '@clarion/program'
 import type { HeardProbe } from './host.ts'

@@ -1,5 +1,5 @@
 /** ARP and neighbour discovery of a machine without a speaker, on sockets of either stage. */
-import { BROADCAST_MAC, type Ip, isDrop, type Mac, macAt } from '@clarion/inet'
+import { type Ip, isDrop, macAt } from '@clarion/inet'
 import { ndpAnnouncement, ndpProbe } from '@clarion/l2/rules'
 import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeNdpFrame, encodeArpFrame, encodeNdpFrame } from '@clarion/l2/wire'
 import { question } from '@clarion/lab/instruments/arp-frame'
@@ -38,7 +38,6 @@ export interface Host {
 }
 
 const CHATTER_EVERY_MS = 500
-const ALL_HOSTS = '01:00:5e:00:00:01' as Mac
 const UNUSED = '192.0.2.9'
 
 export function openHost(
@@ -53,7 +52,7 @@ export function openHost(
   let occupied: readonly string[] = []
   const has = (address: string) => ips.includes(address) || occupied.includes(address)
   /** A switch floods frames for unknown MACs, and a NIC filters those and the speakers' group. */
-  const isForUs = (to: string): boolean => to === mac || to === BROADCAST_MAC || to === ALL_HOSTS || to.startsWith('33:33:')
+  const isForUs = (to: string): boolean => to === mac || to === 'ff:ff:ff:ff:ff:ff' || to.startsWith('33:33:')
   const listen = (etherType: number, read: (bytes: Uint8Array) => void): PacketSocket =>
     open(link, {
       etherType,
@@ -71,7 +70,7 @@ export function openHost(
     const corrects = senderIp === targetIp || isInPool(senderIp) // RFC 826: a host corrects its entry from the sender of any request.
     if (isAnswer ? targetMac === mac : corrects) onClaim({ address: senderIp, mac: senderMac, from: macAt(bytes, 6), isAnswer })
     if (op === ARP_REQUEST && senderIp !== targetIp && has(targetIp)) {
-      if (senderIp === '0.0.0.0') onProbe({ address: targetIp, from: senderMac, isToAll: frame.destination === BROADCAST_MAC })
+      if (senderIp === '0.0.0.0') onProbe({ address: targetIp, from: senderMac, isToAll: frame.destination !== mac })
       const reply = { op: ARP_REPLY, senderMac: mac, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
       arp.send(encodeArpFrame({ destination: senderMac, arp: reply }))
     }
@@ -90,7 +89,6 @@ export function openHost(
       ndp.send(encodeNdpFrame({ ...ndpAnnouncement(target, mac), ...toSender }))
     }
   })
-  arp.join(ALL_HOSTS)
   const joinGroupOf = (address: string) => ndp.join(ndpProbe(address as Ip, mac).destinationMac)
   if (ipv6 !== '') joinGroupOf(ipv6)
 

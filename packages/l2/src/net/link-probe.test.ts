@@ -12,7 +12,6 @@ import { createLinkProbe } from './link-probe.ts'
 
 const GATEWAY = ip('192.0.2.1')
 const GROUP = mac('03:43:4c:41:00:01')
-const ALL_HOSTS = '01:00:5e:00:00:01'
 const eth0 = aLink({
   index: 2,
   mac: mac('02:00:00:00:00:11'),
@@ -39,7 +38,7 @@ function lan(link = eth0) {
       onFrame({ bytes }) {
         const frame = decodeArpFrame(bytes)
         if (isDrop(frame) || frame.arp.op !== ARP_REQUEST || !router.is || router.mac !== at) return
-        if (![at, 'ff:ff:ff:ff:ff:ff', ALL_HOSTS].includes(frame.destination)) return
+        if (![at, 'ff:ff:ff:ff:ff:ff'].includes(frame.destination)) return
         const { senderMac, senderIp, targetIp } = frame.arp
         asked.push(`${senderIp} asks ${frame.destination} for ${targetIp}`)
         const arp = { op: ARP_REPLY, senderMac: at, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
@@ -48,7 +47,6 @@ function lan(link = eth0) {
       onDrop() {},
       onClosed() {},
     })
-    socket.join(mac(ALL_HOSTS))
   }
   for (const last of ['01', '02']) open(mac(`02:00:00:00:00:${last}`))
   const probe = createLinkProbe({
@@ -167,21 +165,13 @@ test.each([
   expect([asked, told]).toEqual([[`${sender} asks ${node.mac} for ${address}`], [`${address} from ${node.mac} on 2 @0`]])
 })
 
-test('a link without an address asks its gateway from 0.0.0.0, but never a node', () => {
+test('a link without an address asks its gateway from the dummy address, but never a node', () => {
   const { clock, asked, router: node, probe } = lan({ ...eth0, addresses: [] })
   probe.askNode(2, ip('192.0.2.12'), node.mac)
   probe.askGateway(2)
   probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
   clock.advance(1)
-  expect(asked).toEqual([`0.0.0.0 asks ${ALL_HOSTS} for 192.0.2.1`])
-})
-
-test('a link without an address finds the new MAC of its gateway without a broadcast', () => {
-  const { asked, router, look } = lan({ ...eth0, addresses: [] })
-  look()
-  router.mac = mac('02:00:00:00:00:02')
-  for (let i = 0; i < 4; i++) look()
-  expect(asked).toEqual([ALL_HOSTS, ALL_HOSTS, router.mac].map((to) => `0.0.0.0 asks ${to} for 192.0.2.1`))
+  expect(asked).toEqual(['192.0.0.8 asks ff:ff:ff:ff:ff:ff for 192.0.2.1'])
 })
 
 test('a decoy reaches no node, and the test from 0.0.0.0 does, each time', () => {

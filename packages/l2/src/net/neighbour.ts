@@ -4,7 +4,7 @@ import type { OpenPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { ndpProbe } from '../rules/answer-ndp.ts'
-import { ALL_HOSTS_MAC, ownAddress } from '../rules/question.ts'
+import { sourceForNeighbour } from '../rules/question.ts'
 import { NDP_TARGET } from '../rules/table.ts'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import { decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
@@ -33,10 +33,6 @@ export interface NeighbourOptions {
   readonly onClosed: (why: string) => void
 }
 
-/** Like the kernel, it takes any address of the link if none is in the neighbour's subnet. */
-const sourceFor = ({ addresses }: Link, ip: Ip): Ip | undefined =>
-  ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip
-
 export function openNeighbour(
   link: Link,
   ip: Ip,
@@ -59,7 +55,7 @@ export function openNeighbour(
 }
 
 function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
-  const [{ mac }, source = NO_IP] = [link, sourceFor(link, ip)]
+  const [{ mac }, source = NO_IP] = [link, sourceForNeighbour(link, ip)]
   if (familyOf(ip) === 'ipv6')
     return encodeNdpFrame({
       ...ndpProbe(ip, mac),
@@ -68,7 +64,7 @@ function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean
       ...(to && { destinationMac: to, destination: ip }),
     })
   const arp = { op: ARP_REQUEST, senderMac: mac, senderIp: isAnonymous ? NO_IP : source, targetMac: NO_MAC, targetIp: ip }
-  return encodeArpFrame({ destination: to ?? (arp.senderIp === NO_IP ? ALL_HOSTS_MAC : BROADCAST_MAC), arp })
+  return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
 }
 
 /** The MAC of the neighbour, if the frame is its answer. */

@@ -62,7 +62,7 @@ export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip
 export const canAsk = ({ addresses }: Link, ip: Ip): boolean =>
   addresses.some((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)
 
-/** Returns the gateway that the link probes. If it has an address for none, it asks from 0.0.0.0, because its takeovers need the answer. */
+/** Returns the gateway that the link probes. If it has an address for none, it still asks by ARP, because its takeovers need the answer. */
 export function findGatewayToAsk(link: Link): Ip | undefined {
   const ipv4 = link.gateways.filter((ip) => familyOf(ip) === 'ipv4')
   return [...ipv4, ...link.gateways].find((ip) => canAsk(link, ip)) ?? ipv4[0]
