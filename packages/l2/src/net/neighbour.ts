@@ -4,7 +4,7 @@ import type { OpenPacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { ndpProbe } from '../rules/answer-ndp.ts'
-import { sourceForNeighbour } from '../rules/question.ts'
+import { ownAddress } from '../rules/question.ts'
 import { NDP_TARGET } from '../rules/table.ts'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import { decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
@@ -12,6 +12,11 @@ import { decodeNdpFrame, encodeNdpFrame } from '../wire/ndp.ts'
 
 const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
+/**
+ * A link without IPv4 asks from the dummy address of RFC 7600. After a request from 0.0.0.0 a router may give its address up, and the
+ * address of another link could draw the node's own traffic to this one.
+ */
+const DUMMY_IP = '192.0.0.8' as Ip
 
 export interface Neighbour {
   /** Without the neighbour's MAC the request goes to all. */
@@ -32,6 +37,10 @@ export interface NeighbourOptions {
   readonly onAnswer: (answer: Answer, ageMs: number) => void
   readonly onClosed: (why: string) => void
 }
+
+/** Like the kernel, it takes any address of the link if none is in the neighbour's subnet. */
+const sourceFor = ({ addresses }: Link, ip: Ip): Ip | undefined =>
+  ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip
 
 export function openNeighbour(
   link: Link,
@@ -55,7 +64,7 @@ export function openNeighbour(
 }
 
 function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
-  const [{ mac }, source = NO_IP] = [link, sourceForNeighbour(link, ip)]
+  const [{ mac }, source = DUMMY_IP] = [link, sourceFor(link, ip)]
   if (familyOf(ip) === 'ipv6')
     return encodeNdpFrame({
       ...ndpProbe(ip, mac),

@@ -3,7 +3,7 @@ import type { Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import { type ArpFrame, decodeArpFrame } from '../wire/arp-frame.ts'
-import { questionOf, questionToHost, quietQuestionOf, signatureOf, sourceForNeighbour } from './question.ts'
+import { questionOf, questionToHost, quietQuestionOf, signatureOf } from './question.ts'
 
 const [VIP, OWNER, SIGNATURE] = ['192.0.2.40' as Ip, '02:00:00:00:00:12' as Mac, '02:aa:bb:cc:dd:ee' as Mac]
 const LINK = { mac: '02:00:00:00:00:11', addresses: [{ ip: '192.0.2.11', prefixLength: 24 }] } as unknown as Link
@@ -24,26 +24,6 @@ test.each([
   ['a refresh that names the owner', OWNER, ARP_REQUEST, OWNER],
   ['a reply', BROADCAST_MAC, ARP_REPLY, OWNER],
 ])('%s has no signature', (_, destination, op, targetMac) => {
-  const { arp } = decodeArpFrame(questionOf({ ...LINK, gateways: [] }, VIP)) as ArpFrame
+  const { arp } = decodeArpFrame(questionOf(LINK, VIP)) as ArpFrame
   expect(signatureOf({ destination, arp: { ...arp, op, targetMac } })).toBeUndefined()
-})
-
-const linkWith = (ips: readonly string[]) => ({
-  ...LINK,
-  addresses: ips.map((ip) => ({ ip: ip as Ip, prefixLength: 24 })),
-  gateways: ['192.0.2.1' as Ip],
-})
-
-test.each([
-  ['192.0.2.1', ['198.51.100.11', '192.0.2.11'], '192.0.2.11'],
-  ['192.0.2.1', ['fe80::11', '198.51.100.11'], '198.51.100.11'],
-  ['192.0.2.1', ['192.0.2.1'], '192.0.0.8'],
-  ['192.0.2.1', [], '192.0.0.8'],
-  ['192.0.2.2', [], '0.0.0.0'],
-])('the gateway is never asked from 0.0.0.0: a request for %s on a link with %j is from %s', (address, ips, sender) => {
-  expect(decodeArpFrame(questionOf(linkWith(ips), address as Ip))).toMatchObject({ arp: { senderIp: sender } })
-})
-
-test('IPv6 has no dummy address', () => {
-  expect(sourceForNeighbour(linkWith(['192.0.2.11']), 'fe80::1' as Ip)).toBeUndefined()
 })

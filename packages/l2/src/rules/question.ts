@@ -9,23 +9,16 @@ import { ndpProbe } from './answer-ndp.ts'
 
 const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
-const DUMMY_IP = '192.0.0.8' as Ip // RFC 7600 reserves it for senders that have no IPv4 address
 
-/** A request of a client, from an address of the link: switches that answer for others answer only these. Without an address it is a probe. */
-export function questionOf(link: Pick<Link, 'mac' | 'addresses' | 'gateways'>, address: Ip): Uint8Array {
-  const source = link.gateways.includes(address) ? sourceForNeighbour(link, address) : ownAddress(link.addresses, address)
-  return source === undefined ? quietQuestionOf(link, address) : requestFrom(source, link.mac, address)
+/** A request of a host without an address, before it takes one: no cache learns from it. */
+function probeOf(address: Ip, mac: Mac): Uint8Array {
+  return familyOf(address) === 'ipv6' ? encodeNdpFrame(ndpProbe(address, mac)) : arpRequest(address, mac, NO_IP)
 }
 
-/**
- * Returns the sender of a request for a neighbour's own address. Like the kernel, it takes any address of the link if none is in the subnet.
- * A link without IPv4 takes the dummy address. After a request from 0.0.0.0 a router may give its address up, and the address of another
- * link could draw the node's own traffic to this one.
- */
-export function sourceForNeighbour({ addresses }: Pick<Link, 'addresses'>, neighbour: Ip): Ip | undefined {
-  const own = ownAddress(addresses, neighbour)
-  if (own !== undefined || familyOf(neighbour) === 'ipv6') return own
-  return addresses.find(({ ip }) => familyOf(ip) === 'ipv4' && ip !== neighbour)?.ip ?? DUMMY_IP
+/** A request of a client, from an address of the link: switches that answer for others answer only these. Without an address it is a probe. */
+export function questionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
+  const source = ownAddress(addresses, address)
+  return source === undefined ? probeOf(address, mac) : requestFrom(source, mac, address)
 }
 
 /** An ordinary request to all. The host that has `address` notes that `source` is at this MAC. */
