@@ -150,7 +150,7 @@ async function startWithoutAddresses(lan: Lan, lifetime: Lifetime): Promise<void
   const answers = start({ name: 'tcpdump', host: gateway, command: 'sh', args: ['-c', script] }, lifetime).log
   await answers.waitFor(({ text }) => text.includes('listening on'), { what: 'its start', within: 30_000 })
   for (const { ns, ip } of lan.nodes)
-    ipBatch(ns, [`address delete ${ip}/24 dev eth0`, `route add default via ${gateway.ip} dev eth0 onlink`])
+    ipBatch(ns, [`address delete ${ip}/24 dev eth0`, 'route add 192.0.2.0/24 dev eth0', `route add default via ${gateway.ip}`])
 
   const nodes = lan.nodes.map((node) => ({ ...node, ip: node.ip6 })) // They gossip over IPv6.
   const programs = prepareCluster(nodes, lifetime)
@@ -161,7 +161,7 @@ async function startWithoutAddresses(lan: Lan, lifetime: Lifetime): Promise<void
 }
 
 describe('the gateway of nodes without an address', { skip, timeout: 300_000 }, () => {
-  test('keeps its own with dhcpcd when the speakers start', async (t) => {
+  test('keeps its own with dhcpcd when the speakers start, and when it restarts during a failover', async (t) => {
     const lifetime = openLifetime()
     t.after(() => lifetime.end())
     const lan = buildLan({ prefix: 'clarion-gateway', nodes: 2, lifetime })
@@ -170,6 +170,11 @@ describe('the gateway of nodes without an address', { skip, timeout: 300_000 }, 
     await sleep(CALM_MS) // Their next probes must do no harm either.
 
     assert.doesNotMatch(dhcpcd.log.lines.map(({ text }) => text).join('\n'), /claims/)
+
+    await dhcpcd.kill()
+    const restarted = startDhcpcd(lan.watcher, GATEWAY, lifetime)
+    faultsOf(lan).cutUplink(lan.node('n1'))
+    await restarted
     assert.ok(hasAddress(lan.watcher))
   })
 

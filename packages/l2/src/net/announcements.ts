@@ -9,6 +9,7 @@ import { createRefresh, type Refresh } from '../rules/refresh.ts'
 import { RouterPrefixes } from '../rules/router-prefixes.ts'
 import { findRouter, MOST_ROUTER_ENTRIES, PROBE_MS } from '../rules/router-requests.ts'
 import { isReady, type ResponderView } from './link-socket.ts'
+import { DUMMY_IP } from './neighbour.ts'
 import type { QuestionOptions, Questions } from './questions.ts'
 
 /** The part of a link's budget for refreshing, and the frames per address. */
@@ -25,6 +26,8 @@ export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'po
   readonly mayRepeat?: (link: string) => boolean
   /** True: no leaf with a cache lies between the nodes of the link, so its router gets no solicitations. */
   readonly isPlain?: (link: string) => boolean
+  /** True: a link without an address can ask the router from the dummy address. Otherwise it must ask from 0.0.0.0. */
+  readonly answersDummy?: (link: string, router: Ip) => boolean
   readonly onAnnounced: (address: Ip, link: string) => void
 }
 
@@ -112,7 +115,8 @@ export class Announcements {
   }
 
   async #probeRouter(link: string, router: Ip): Promise<void> {
-    const answers = await this.#questions.whoHas([router], link)
+    const sender = this.#options.answersDummy?.(link, router) ? DUMMY_IP : undefined
+    const answers = await this.#questions.whoHas([router], link, sender)
     if (!answers.has(router)) return
     this.beacons.hearRouter(link, router, this.#options.clock.now())
     this.sendSoon()

@@ -30,7 +30,7 @@ function lan(link = eth0) {
   const host = memoryHost([plug])
   const told: string[] = []
   const asked: string[] = []
-  const router = { is: true, mac: mac('02:00:00:00:00:01') }
+  const router = { is: true, mac: mac('02:00:00:00:00:01'), answersTo: undefined as Ip | undefined }
   const open = (at: Mac) => {
     const port = wire.attach(aLink({ index: 9, mac: at }))
     const socket = port.open(port.link, {
@@ -41,7 +41,13 @@ function lan(link = eth0) {
         if (![at, 'ff:ff:ff:ff:ff:ff'].includes(frame.destination)) return
         const { senderMac, senderIp, targetIp } = frame.arp
         asked.push(`${senderIp} asks ${frame.destination} for ${targetIp}`)
-        const arp = { op: ARP_REPLY, senderMac: at, senderIp: targetIp, targetMac: senderMac, targetIp: senderIp }
+        const arp = {
+          op: ARP_REPLY,
+          senderMac: at,
+          senderIp: targetIp,
+          targetMac: senderMac,
+          targetIp: router.answersTo ?? senderIp,
+        }
         socket.send(encodeArpFrame({ destination: senderMac, arp }))
       },
       onDrop() {},
@@ -172,6 +178,32 @@ test('a link without an address asks its gateway from the dummy address, but nev
   probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
   clock.advance(1)
   expect(asked).toEqual(['192.0.0.8 asks ff:ff:ff:ff:ff:ff for 192.0.2.1'])
+})
+
+test('a link without an address counts only answers to the dummy address, and remembers them through a silence', () => {
+  const { told, router, probe, look } = lan({ ...eth0, addresses: [] })
+  router.answersTo = ip('192.0.2.128')
+  look()
+  expect([told, probe.answersDummy(2, GATEWAY)]).toEqual([[], false])
+  router.answersTo = undefined
+  look()
+  router.is = false
+  for (let i = 0; i < 4; i++) look()
+  expect(probe.answersDummy(2, GATEWAY)).toBe(true)
+  expect([probe.answersDummy(2, ip('192.0.2.2')), probe.answersDummy(3, GATEWAY)]).toEqual([false, false])
+})
+
+test('the gateway is heard after the link gets an address, and after it loses it', () => {
+  const bare = { ...eth0, addresses: [] }
+  const { told, probe, look } = lan(bare)
+  for (const link of [bare, eth0, bare]) {
+    probe.setLinks([link])
+    expect(probe.answersDummy(2, GATEWAY)).toBe(false)
+    look()
+    probe.setLinks([{ ...link }])
+    expect(probe.answersDummy(2, GATEWAY)).toBe(link === bare)
+  }
+  expect(told.filter((line) => line.startsWith('gateway'))).toHaveLength(3)
 })
 
 test('a decoy reaches no node, and the test from 0.0.0.0 does, each time', () => {

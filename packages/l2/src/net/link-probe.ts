@@ -39,6 +39,8 @@ export interface LinkProbe {
   /** It costs some ten microseconds. */
   countFrames(linkIndex: number): void
   askGateway(linkIndex: number): void
+  /** The link has no address from which to ask this gateway, and the gateway has answered the dummy address. */
+  answersDummy(linkIndex: number, gateway: Ip): boolean
   /** Sends the ARP request for the gateway to the group. */
   greet(linkIndex: number): void
   testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
@@ -118,7 +120,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       const next = new Map(links.map((link) => [link.index, link]))
       for (const [index, { link }] of probed) {
         const now = next.get(index)
-        if (now?.mac !== link.mac || findGatewayToAsk(now) !== findGatewayToAsk(link)) stop(index)
+        if (now?.mac !== link.mac || !asksAlike(now, link)) stop(index)
       }
       for (const link of links) {
         const known = probed.get(link.index)
@@ -138,6 +140,10 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     askGateway(index) {
       const asked = probed.get(index)
       asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
+    },
+    answersDummy(index, gateway) {
+      const asked = probed.get(index)
+      return asked?.gatewayMac !== undefined && findGatewayToAsk(asked.link) === gateway && !canAsk(asked.link, gateway)
     },
     greet(index) {
       const asked = probed.get(index)
@@ -172,6 +178,12 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       for (const index of [...probed.keys()]) stop(index)
     },
   }
+}
+
+/** Both links ask the same gateway, and both or neither have an address for that. */
+function asksAlike(one: Link, other: Link): boolean {
+  const gateway = findGatewayToAsk(one)
+  return gateway === findGatewayToAsk(other) && (gateway === undefined || canAsk(one, gateway) === canAsk(other, gateway))
 }
 
 function closeNode({ nodes }: Probed, ip: Ip): void {

@@ -1,7 +1,7 @@
 /** Asks one neighbour for its own address, by ARP or neighbour discovery. An answer shows that its kernel runs and that frames pass. */
 import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac, macAt } from '@clarion/inet'
 import type { OpenPacketSocket } from '@clarion/link/net'
-import type { Link } from '@clarion/link/rules'
+import { canAsk, type Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { ndpProbe } from '../rules/answer-ndp.ts'
 import { ownAddress } from '../rules/question.ts'
@@ -16,7 +16,7 @@ const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no ad
  * A link without IPv4 asks from the dummy address of RFC 7600. After a request from 0.0.0.0 a router may give its address up, and the
  * address of another link could draw the node's own traffic to this one.
  */
-const DUMMY_IP = '192.0.0.8' as Ip
+export const DUMMY_IP = '192.0.0.8' as Ip
 
 export interface Neighbour {
   /** Without the neighbour's MAC the request goes to all. */
@@ -39,8 +39,8 @@ export interface NeighbourOptions {
 }
 
 /** Like the kernel, it takes any address of the link if none is in the neighbour's subnet. */
-const sourceFor = ({ addresses }: Link, ip: Ip): Ip | undefined =>
-  ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip
+const sourceFor = ({ addresses }: Link, ip: Ip): Ip =>
+  ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip ?? DUMMY_IP
 
 export function openNeighbour(
   link: Link,
@@ -48,10 +48,12 @@ export function openNeighbour(
   { open, isAnonymous = false, onAnswer, onClosed }: NeighbourOptions,
 ): Neighbour {
   const isIpv6 = familyOf(ip) === 'ipv6'
+  // A router may ignore the dummy address, and answer other requests of this node. Its silence must then mean nothing.
+  const onlyTo = isAnonymous ? NO_IP : canAsk(link, ip) ? undefined : DUMMY_IP
   const socket = open(link, {
     etherType: isIpv6 ? ETHERTYPE_IPV6 : ETHERTYPE_ARP,
     onFrame({ bytes, ageMicros }) {
-      const mac = answerOf(ip, bytes, isAnonymous)
+      const mac = answerOf(ip, bytes, onlyTo)
       if (mac !== undefined) onAnswer({ mac, source: macAt(bytes, 6) }, ageMicros / 1_000)
     },
     onDrop() {}, // the responder's socket counts the same frames
@@ -64,7 +66,7 @@ export function openNeighbour(
 }
 
 function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
-  const [{ mac }, source = DUMMY_IP] = [link, sourceFor(link, ip)]
+  const [{ mac }, source] = [link, sourceFor(link, ip)]
   if (familyOf(ip) === 'ipv6')
     return encodeNdpFrame({
       ...ndpProbe(ip, mac),
@@ -77,13 +79,13 @@ function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean
 }
 
 /** The MAC of the neighbour, if the frame is its answer. */
-function answerOf(ip: Ip, bytes: Uint8Array, isAnonymous: boolean): Mac | undefined {
+function answerOf(ip: Ip, bytes: Uint8Array, onlyTo: Ip | undefined): Mac | undefined {
   if (familyOf(ip) === 'ipv6') {
     const frame = decodeNdpFrame(bytes)
     const isAnswer = !isDrop(frame) && frame.kind === 'advertisement' && frame.solicited && frame.target === ip
     return isAnswer ? (frame.linkMac ?? frame.sourceMac) : undefined
   }
   const frame = decodeArpFrame(bytes)
-  if (isDrop(frame) || (isAnonymous && frame.arp.targetIp !== NO_IP)) return undefined
+  if (isDrop(frame) || (onlyTo !== undefined && frame.arp.targetIp !== onlyTo)) return undefined
   return frame.arp.op === ARP_REPLY && frame.arp.senderIp === ip ? frame.arp.senderMac : undefined
 }

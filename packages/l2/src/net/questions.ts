@@ -5,7 +5,7 @@ import type { Link } from '@clarion/link/rules'
 import { isHost } from '../rules/answer-arp.ts'
 import type { PortBudget } from '../rules/beacons.ts'
 import { type AddressClaimed, createForeignWatch, type Foreign } from '../rules/foreign.ts'
-import { questionOf, questionToHost, quietQuestionOf, quietQuestionTo } from '../rules/question.ts'
+import { questionOf, questionToHost, quietQuestionOf, quietQuestionTo, requestFrom } from '../rules/question.ts'
 import { PROBE_MS } from '../rules/router-requests.ts'
 import { Confirmations } from './confirmations.ts'
 import { isReady, type LinkSocket, type ResponderView } from './link-socket.ts'
@@ -74,10 +74,11 @@ export class Questions {
     return this.probe(addresses, { link, waitMs: CONFLICT_MS, frameOf, counts })
   }
 
-  /** Asks on one link as a client does. */
-  whoHas(addresses: readonly Ip[], link: string): Promise<Answers> {
+  /** Asks on one link as a client does, by default from an address of that link. */
+  whoHas(addresses: readonly Ip[], link: string, sender?: Ip): Promise<Answers> {
     const counts: Terms['counts'] = ({ senderMac }) => !this.#view.ownMacs.has(senderMac)
-    return this.probe(addresses, { link, waitMs: PROBE_MS, frameOf: questionOf, counts })
+    const frameOf: Terms['frameOf'] = sender === undefined ? questionOf : ({ mac }, address) => requestFrom(sender, mac, address)
+    return this.probe(addresses, { link, waitMs: PROBE_MS, frameOf, counts })
   }
 
   /** Probes the first PROBES_AT_ONCE addresses, and resolves after the time for answers. */

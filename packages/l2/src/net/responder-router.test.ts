@@ -218,3 +218,17 @@ test.each([
   await clock.pass(10_000)
   expect([timesOf('update').length, timesOf('router').length]).toEqual([updates, 1])
 })
+
+test.each([
+  [true, '192.0.0.8'],
+  [false, '0.0.0.0'],
+])('a link without an address repeats a lost request; the router answers the dummy address: %s', async (answers, sender) => {
+  const { responder, clock, router } = behindRouter({ answersDummy: () => answers })
+  responder.setLinks([{ ...eth0, addresses: [], routed: addresses }])
+  router.takes = () => false
+  responder.announce(IPV4, 'all')
+  await clock.pass(30_000)
+  router.takes = () => true
+  await clock.pass(9_000)
+  expect([...router.entries]).toEqual([sender, IPV4])
+})

@@ -154,6 +154,8 @@ export class Heartbeats {
     return worst
   }
 
+  answersDummy = (link: number, gateway: Ip): boolean => this.#probe?.answersDummy(link, gateway) === true
+
   kernelDrops = (): number => this.#links.values().reduce((sum, { port }) => sum + port.kernelDrops(), 0)
 
   /** Passes on all waiting ones. `lateMs`: a timer woke this speaker so late. */
