@@ -6,14 +6,14 @@ import { settleOwners } from './follow-owners.ts'
 import { GATEWAY, isInPool } from './network.ts'
 
 async function begin(count: number, ...setting: readonly string[]) {
-  const probes = new Set<Uint8Array>()
+  const probes = new Map<Uint8Array, string>()
   const effects: string[] = []
   const cluster = await settleOwners(count, ['gateway ipv4', ...setting], {
     onEffect: (node, effect) => effects.push(`${node} ${effect.do}`),
     onFrame(bytes) {
       const frame = decodeArpFrame(bytes)
       if (isDrop(frame) || frame.arp.op !== ARP_REQUEST) return
-      if (frame.arp.targetIp === GATEWAY.ipv4 && !isInPool(frame.arp.senderIp)) probes.add(bytes)
+      if (frame.arp.targetIp === GATEWAY.ipv4 && !isInPool(frame.arp.senderIp)) probes.set(bytes, frame.arp.senderIp)
     },
   })
   const countProbes = async (ms: number, ...changes: readonly string[]) => {
@@ -21,7 +21,7 @@ async function begin(count: number, ...setting: readonly string[]) {
     await cluster.play(ms, ...changes)
     return probes.size
   }
-  return { ...cluster, countProbes, effects }
+  return { ...cluster, countProbes, effects, listSenders: () => [...new Set(probes.values())].sort() }
 }
 
 test('the only node asks once a minute, and after a new carrier until it has an answer', async () => {
@@ -58,4 +58,13 @@ test('a node without an address on the LAN takes over as fast as any, and delete
   expect(await play(500, `power-off ${nodes[0]}`)).toEqual([nodes[1]])
   await play(15_000)
   expect(effects).toContain(`${nodes[1]} delete-former-l2-statuses`)
+})
+
+test.each([
+  ['has answered the dummy address', [], ['192.0.0.8']],
+  ['has never answered', ['silent-gateway'], ['0.0.0.0', '192.0.0.8']],
+])('the senders of probes without an address, when a request is lost to a gateway that %s', async (_, setting, senders) => {
+  const { countProbes, listSenders } = await begin(2, 'two-networks', 'lan-without-address', 'listed-interface', ...setting)
+  await countProbes(65_000, 'silent-gateway', 'service s2 ipv4')
+  expect(listSenders()).toEqual(senders)
 })

@@ -90,7 +90,7 @@ export class MemoryNetwork {
         name: card.name,
         mac: card.mac as Mac,
         addresses: [...card.ips, ...(setting.has('without-ipv6', card.machine) ? [] : [linkLocalOf(card)])].map(inSubnet),
-        routed: card.ips.map(inSubnet),
+        routed: (card.ips.length > 0 ? card.ips : gatewaysOf(setting, card)).map(inSubnet),
         gateways: gatewaysOf(setting, card) as readonly Ip[],
       })
       this.#cards.set(card.mac, { card, port: switches[card.network].attach(link) })

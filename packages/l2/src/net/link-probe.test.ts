@@ -172,7 +172,8 @@ test.each([
 })
 
 test('a link without an address asks its gateway from the dummy address, but never a node', () => {
-  const { clock, asked, router: node, probe } = lan({ ...eth0, addresses: [] })
+  const addresses = [{ ip: ip('fe80::11'), prefixLength: 64 }]
+  const { clock, asked, router: node, probe } = lan({ ...eth0, addresses, gateways: [GATEWAY] })
   probe.askNode(2, ip('192.0.2.12'), node.mac)
   probe.askGateway(2)
   probe.testSwitch(2, 'decoy', ip('192.0.2.12'), node.mac)
@@ -204,6 +205,15 @@ test('the gateway is heard after the link gets an address, and after it loses it
     expect(probe.answersDummy(2, GATEWAY)).toBe(link === bare)
   }
   expect(told.filter((line) => line.startsWith('gateway'))).toHaveLength(3)
+})
+
+test('follows the default route to another gateway, and asks none after the link is gone', () => {
+  const { asked, probe, look } = lan()
+  for (const links of [[{ ...eth0, gateways: [ip('192.0.2.2')] }], []]) {
+    probe.setLinks(links)
+    look()
+  }
+  expect(asked).toEqual(['192.0.2.11 asks ff:ff:ff:ff:ff:ff for 192.0.2.2'])
 })
 
 test('a decoy reaches no node, and the test from 0.0.0.0 does, each time', () => {
