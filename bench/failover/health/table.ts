@@ -70,4 +70,7 @@ ARP entry. All programs have their default settings, so keepalived has no script
 
 \`pfifo_fast\` holds a second of traffic or more. If the machine's kernel lacks \`fq_codel\`, those rows run in User-Mode Linux, where all nodes share one slow CPU.
 MetalLB is left out there, because its API server would have to share that CPU too.
+
+The time of a death varies widely there. A speaker may wait for the CPU between its verdict and its announcement. At 1 Mbit/s, \`fq_codel\` also drops
+some ARP frames, because one datagram takes longer than the queue's target delay of 5 ms. If it drops the first announcement, a later frame moves the IP.
 `
