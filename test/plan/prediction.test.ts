@@ -52,6 +52,16 @@ test('an address that leaves the externalIPs of a Service is not free yet for a 
   expect(dependsOnOrder).toMatchObject([{ service: 'shop/new', otherwise: [['192.0.2.3']] }])
 })
 
+test.each([
+  [4, 'Moved'],
+  [5, 'Held'],
+])('beside an owner who gives up an address, %i Services of a renumbered pool are %s', async (count, expected) => {
+  const others = Array.from({ length: count }, (_, n) => service(`other${n}`))
+  const cluster = [pool('lan', { addresses: ['192.0.2.8/29'] }), service('a'), ...others]
+  const { changes } = await plan(cluster, [pool('lan', { addresses: ['192.0.2.16/29'] }), requesting('a', 99)])
+  expect(changes.map(({ change }) => change)).toEqual([expected === 'Held' ? 'Held' : 'Lost', ...others.map(() => expected)])
+})
+
 const EDITS = process.env.CLARION_LONG ? 1_000 : process.env.CLARION_QUICK ? 10 : 50
 
 test(`the controller ends as predicted after each of ${EDITS} random edits`, async () => {

@@ -27,9 +27,7 @@ const MOST_GROUPS = 8
 
 export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   const edits = findEdits(scene)
-  const rehearsal = new Rehearsal(scene)
-  const standing = findUnmatched(rehearsal.index)
-  const ending = rehearseGroups(rehearsal, [edits])
+  const { rehearsal, standing, ending } = rehearseReportedOrder(scene, edits)
   if (ending.blocked !== undefined) rehearsal.confirmRelease()
   const confirmed = ending.blocked && rehearseGroups(rehearsal, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
@@ -43,6 +41,30 @@ export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   }
   const unmatched = findUnmatched(ending.index).filter((one) => !standing.some((old) => isDeepStrictEqual(old, one)))
   return { ...ending, confirmed, alternatives, unmatched }
+}
+
+interface Rehearsed {
+  readonly rehearsal: Rehearsal
+  /** The reservations and quotas that had no pool before the edits. */
+  readonly standing: readonly Unmatched[]
+  readonly ending: Ending
+}
+
+/**
+ * An operator relies on a predicted hold. But edited Services that arrive first can give up their addresses, and leave too few for it.
+ * Then the prediction is for that order, in which the others lose their addresses.
+ */
+function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed {
+  const rehearse = (...groups: readonly (readonly Edit[])[]): Rehearsed => {
+    const rehearsal = new Rehearsal(scene)
+    return { rehearsal, standing: findUnmatched(rehearsal.index), ending: rehearseGroups(rehearsal, groups) }
+  }
+  const together = rehearse(edits)
+  const isOfHeldService = ({ name }: Edit) => together.ending.blocked?.lost.has(name)
+  const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
+  if (held === undefined) return together
+  const ownersFirst = rehearse(held, others)
+  return ownersFirst.ending.blocked === undefined ? ownersFirst : together
 }
 
 export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (decision && 'ips' in decision ? decision.ips : [])
