@@ -19,7 +19,10 @@ export type Lease = Controller & LeaseView
 export async function listLeases(client: ApiClient, force: boolean): Promise<readonly Lease[]> {
   const listed = await readObjects(client, '/apis/coordination.k8s.io/v1/leases')
   if ('failure' in listed && force) return []
-  if ('failure' in listed) throw new CommandRefused(`The Leases cannot be read: ${listed.failure}. To continue, add --force.`)
+  if ('failure' in listed)
+    throw new CommandRefused(
+      `The Leases cannot be read: ${listed.failure}. You need to list them in all namespaces. If no controller runs, you can add --force.`,
+    )
   return listed.objects.flatMap((object) => {
     const { data } = leaseSchema.safeParse(object)
     if (!data?.metadata.name.startsWith(leaseName(''))) return []
