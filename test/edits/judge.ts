@@ -107,10 +107,9 @@ function judgeFailedPlan(trial: Trial): readonly Finding[] {
 
 /** These Services have kept IPs that the plan said they would lose. */
 function excuseSpared(trial: Trial, spared: readonly string[]): Exception | undefined {
-  const { site, edited, before, after } = trial
+  const { site, edited, planned, before, after } = trial
   if (after.token === undefined) return spared.every((name) => isQueued(edited, after, name)) ? 'FullReservation' : undefined
-  const kept = Object.keys(site.services).filter((name) => ipsIn(before, name).length > 0 && !hasLost(before, after, name))
-  if (kept.some((name) => isEdited(name, site, edited))) return 'OwnerInCount'
+  if (planned.report.warnings.some((warning) => /another order.*confirm a mass release/.test(warning))) return 'OwnerInCount'
   return spared.some((name) => !isRequestMet(site, before, name)) ? 'OpenRequest' : excuseHold(trial)
 }
 

@@ -90,8 +90,13 @@ export class EditStage {
     const objects = file.map((manifest) => ({ line: 1, value: JSON.parse(JSON.stringify(manifest)) }))
     const sources = { files: new Map([['edit', { objects }]]), unread: [] }
     const connection = { name: 'the cluster', facts: this.sim.folder.facts, unread: new Map() as ClusterConnection['unread'] }
-    const options = { ...PLAN_OPTIONS, now: this.sim.clock.now(), mostOrders: 0 } // The judge reads no warnings.
-    const report = planEdit({ ...objectsOf(sources), sources }, connection as ClusterConnection, options)
+    const options = { ...PLAN_OPTIONS, now: this.sim.clock.now() }
+    const planWith = (more: object): PlanReport =>
+      planEdit({ ...objectsOf(sources), sources }, connection as ClusterConnection, { ...options, ...more })
+    // Other orders take time, and only add warnings. The judge needs those only beside an owner's edit.
+    const quick = planWith({ mostOrders: 0 })
+    const needsWarnings = isFailure(quick, false) && quick.hold === null && file.some(({ kind }) => kind === 'Service')
+    const report = needsWarnings ? planWith({}) : quick
     return { code: Number(isFailure(report, false)), report }
   }
 

@@ -58,8 +58,9 @@ test.each([
 ])('beside an owner who gives up an address, %i Services of a renumbered pool are %s', async (count, expected) => {
   const others = Array.from({ length: count }, (_, n) => service(`other${n}`))
   const cluster = [pool('lan', { addresses: ['192.0.2.8/29'] }), service('a'), ...others]
-  const { changes } = await plan(cluster, [pool('lan', { addresses: ['192.0.2.16/29'] }), requesting('a', 99)])
+  const { changes, warnings } = await plan(cluster, [pool('lan', { addresses: ['192.0.2.16/29'] }), requesting('a', 99)])
   expect(changes.map(({ change }) => change)).toEqual([expected === 'Held' ? 'Held' : 'Lost', ...others.map(() => expected)])
+  expect(warnings.join().includes('holds them back')).toBe(expected === 'Moved')
 })
 
 const EDITS = process.env.CLARION_LONG ? 1_000 : process.env.CLARION_QUICK ? 10 : 50

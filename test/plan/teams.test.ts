@@ -65,6 +65,18 @@ test('six owners who name a reservation before it exists move at once when it co
   expect(listIps(stage)).toEqual([16, 17, 18, 19, 20, 21].map((n) => `192.0.2.${n}`))
 })
 
+test.each([
+  ['requests a new IP', [service('e', { loadBalancerIP: '198.51.100.9' })]],
+  ['replaces it with another', [service('f'), service('e', { type: 'ClusterIP' })]],
+])('four Services stay held if the owner of the fifth %s at once', async (_, edit) => {
+  const four = SIX.slice(0, 4)
+  const stage = await start(...[...four, 'e'].map((name) => service(name)))
+  const before = listIps(stage, four)
+  await stage.apply([pool('lan', { addresses: ['198.51.100.0/24'] })], 100)
+  await stage.apply(edit)
+  expect(listIps(stage)).toEqual([...before, expect.stringContaining('198.51.100.')])
+})
+
 const forWeb = (name: string, addresses: string[], more = {}) =>
   reservation(name, { addresses, autoBind: [{ namespace: 'shop', name: 'web' }], ...more })
 const EXPIRED = { expires: '2020-01-01T00:00:00Z' }

@@ -13,6 +13,8 @@ export interface Prediction extends Ending {
   readonly confirmed: Ending | undefined
   /** For each Service whose result depends on the order: its addresses in other orders. */
   readonly alternatives: ReadonlyMap<ServiceKey, readonly (readonly Ip[])[]>
+  /** No release is held, but in another order one is. */
+  readonly mayBeHeld: boolean
   /** The reservations and quotas that the edits leave without their pool. */
   readonly unmatched: readonly Unmatched[]
 }
@@ -31,7 +33,9 @@ export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   if (ending.blocked !== undefined) rehearsal.confirmRelease()
   const confirmed = ending.blocked && rehearseGroups(rehearsal, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
+  let mayBeHeld = false
   for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(mostOrders)) {
+    mayBeHeld ||= ending.blocked === undefined && other.blocked !== undefined
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
       const known = alternatives.get(key) ?? []
@@ -40,7 +44,7 @@ export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
     }
   }
   const unmatched = findUnmatched(ending.index).filter((one) => !standing.some((old) => isDeepStrictEqual(old, one)))
-  return { ...ending, confirmed, alternatives, unmatched }
+  return { ...ending, confirmed, alternatives, mayBeHeld, unmatched }
 }
 
 interface Rehearsed {

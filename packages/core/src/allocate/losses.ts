@@ -34,6 +34,8 @@ export interface Losses {
   /** Services that have an address. */
   readonly assigned: number
   readonly lost: readonly Loss[]
+  /** Services that may keep the addresses in their status. */
+  readonly spared: readonly ServiceView[]
 }
 
 export class LossFinder {
@@ -69,16 +71,22 @@ export class LossFinder {
   /** O(Services). `now` is in milliseconds since the epoch. */
   findAll(services: Iterable<ServiceView>, now: number): Losses {
     const lost: Loss[] = []
+    const spared: ServiceView[] = []
     let assigned = 0
     for (const view of services) {
       if (!isOurs(view, this.#lbClass)) continue
       const has = assignedTo(this.#index, view)
-      if (has.length > 0) assigned++
+      if (has.length === 0) continue
+      assigned++
       this.#noteIfMet(view, has)
+      if (this.#mayKeep(view, has)) {
+        if (isSameSet(has, view.ips)) spared.push(view)
+        continue
+      }
       const loss = this.find(view, now, has)
       if (loss !== undefined) lost.push(loss)
     }
-    return { assigned, lost }
+    return { assigned, lost, spared }
   }
 
   find(view: ServiceView, now: number, has = assignedTo(this.#index, view)): Loss | undefined {

@@ -40,7 +40,7 @@ const at = (now: number, more: Partial<Circumstances> = {}): Circumstances => ({
 
 describe('a configuration that takes addresses', () => {
   test.each([true, false])('takes nothing if the pools have everything (claims: %s)', (claimed) => {
-    expect(losses(many(3), [web], claimed)).toEqual({ assigned: 3, lost: [] })
+    expect(losses(many(3), [web], claimed)).toEqual({ assigned: 3, lost: [], spared: many(3) })
   })
   test.each([true, false])('takes addresses that no pool has any more (claims: %s)', (claimed) => {
     const { assigned, lost } = losses(many(3), [pool('web', ['198.51.100.2/32'])], claimed)

@@ -53,7 +53,7 @@ export const NOTHING_BLOCKED: Guard = { blocked: undefined, allowed: new Map(), 
 /** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
 export function judgeRelease(
   guard: Guard,
-  { assigned, lost: all }: Losses,
+  { assigned, lost: all, spared }: Losses,
   { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: Circumstances,
 ): Guard {
   const recent = new Map([...guard.allowed].filter(([, at]) => now - at < TOGETHER_MS))
@@ -64,7 +64,7 @@ export function judgeRelease(
   const ids = new Set(lost.map(idOf))
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
-  if (noPools || (count >= MANY && count > SHARE * (assigned + gone)) || isStillHeld(guard, { assigned, lost }, now)) {
+  if (noPools || (count >= MANY && count > SHARE * (assigned + gone)) || isStillHeld(guard, lost, spared, now)) {
     const token = tokenOf(lost, hash)
     if (token === confirmed) return { ...judged, confirmed: new Set([...leaving, ...lost.map(textOf)]) }
     const held = new Map(lost.map(({ view }) => [view.key, view]))
@@ -77,11 +77,11 @@ export function judgeRelease(
   return { ...judged, waiting }
 }
 
-function idOf({ view }: Loss): string {
+function idOf({ view }: Pick<Loss, 'view'>): string {
   return `${view.key} ${view.uid}`
 }
 
-function holdingOf(loss: Loss): string {
+function holdingOf(loss: Pick<Loss, 'view'>): string {
   return [idOf(loss), ...loss.view.ips].join(' ')
 }
 
@@ -90,13 +90,13 @@ function textOf(loss: Loss): string {
 }
 
 /**
- * A blocked release stays so while it shrinks, as when some of its Services are deleted, or its pools are restored one by one. But if an edit
- * saves Services, and all the others joined a moment ago, the release was a step of a smaller edit: to rename a pool, one deletes it first.
+ * A blocked release stays so while it shrinks, as when owners move or delete some of its Services, or its pools are restored one by one. But if
+ * an edit saves the addresses of some, and all the others joined a moment ago, the release was a step of a smaller edit: to rename a pool, one
+ * deletes it first.
  */
-function isStillHeld({ blocked }: Guard, { assigned, lost }: Losses, now: number): boolean {
+function isStillHeld({ blocked }: Guard, lost: readonly Loss[], spared: readonly ServiceView[], now: number): boolean {
   if (blocked?.why !== 'OutsidePools') return false
-  const deleted = Math.max(0, blocked.assigned - assigned)
-  const areSomeSaved = lost.length + deleted < blocked.lost.size
+  const areSomeSaved = spared.some((view) => blocked.since.has(holdingOf({ view })))
   const joinedAt = lost.flatMap((loss) => blocked.since.get(holdingOf(loss)) ?? [])
   return joinedAt.some((at) => !areSomeSaved || now - at >= DELIBERATE_MS)
 }

@@ -52,7 +52,7 @@
 
 With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
 
-- It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse.
+- It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse or in a hold.
   If edited Services can prevent a hold by arriving first, it shows that order.
 - A Service that is already pending does not count as affected.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.

@@ -22,6 +22,8 @@ import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
 import { findWidenings, warnOfWidenings } from './widenings.ts'
 
+const MAY_BE_HELD = 'if the edits take effect in another order, the controller holds them back until you confirm a mass release'
+
 /** `before` undefined: the folder alone, with everything new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {
   const { cluster, namespace, folder, lbClass, unread, now = Date.now() } = options
@@ -52,6 +54,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...warnOfLostProtocols(announcements, facts, read.config),
     ...warnOfWidenings(widenings),
     ...dependsOnOrder.filter(({ worse }) => worse).map(orderWarning),
+    ...(then.mayBeHeld ? [MAY_BE_HELD] : []),
   ]
   return { ...about, warnings, changes, unchanged, hold, afterConfirmation, dependsOnOrder }
 }
