@@ -56,6 +56,20 @@ describe('six Services name a reservation whose range moves', () => {
     await stage.apply([service('other', { type: 'ClusterIP' })])
     expect([listIps(stage), findToken(stage)?.length]).toEqual([before, 8])
   })
+
+  test.each([
+    ['makes room for them is held with them', '192.0.2.16', { addresses: ['192.0.2.0/26'] }, true],
+    ['frees another address is not held', '192.0.2.17', { addresses: ['192.0.2.0/26'] }, false],
+    ['leaves no pool for their range is not held', '192.0.2.16', { addresses: ['192.0.2.0/28'] }, false],
+  ])('a loss that %s', async (_, ip, edited, isHeld) => {
+    const stage = await open()
+    const dual = { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv4', 'IPv6'] }
+    await stage.apply([service('other', dual, { annotations: { 'metallb.io/loadBalancerIPs': `${ip},2001:db8::1` } })])
+    await stage.apply([service('filler', { loadBalancerIP: '192.0.2.16' })])
+    await stage.apply([team('192.0.2.16')])
+    await stage.apply([pool('lan', edited)])
+    expect(listIps(stage, ['other'])[0] === ip).toBe(isHeld)
+  })
 })
 
 test('six owners who name a reservation before it exists move at once when it comes', async () => {

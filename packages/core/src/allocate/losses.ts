@@ -72,6 +72,7 @@ export class LossFinder {
   findAll(services: Iterable<ServiceView>, now: number): Losses {
     const lost: Loss[] = []
     const spared: ServiceView[] = []
+    const others: ServiceView[] = []
     let assigned = 0
     for (const view of services) {
       if (!isOurs(view, this.#lbClass)) continue
@@ -84,9 +85,10 @@ export class LossFinder {
         continue
       }
       const loss = this.find(view, now, has)
-      if (loss !== undefined) lost.push(loss)
+      if (loss === undefined) others.push(view)
+      else lost.push(loss)
     }
-    return { assigned, lost, spared }
+    return { assigned, lost: [...lost, ...this.#findFollowing(lost, others)], spared }
   }
 
   find(view: ServiceView, now: number, has = assignedTo(this.#index, view)): Loss | undefined {
@@ -94,6 +96,26 @@ export class LossFinder {
     const decision = decide(view, this.#index, now)
     const ips = has.filter((ip) => !decision.ips.includes(ip))
     if (ips.length === 0 || this.#isWished(view, has, decision.ips)) return undefined
+    return this.#lossOf(view, ips)
+  }
+
+  /**
+   * A Service stays outside its edited reservation while that is full. If these losses make room there, it follows. It counts with them,
+   * because a hold that began after their release could not be undone.
+   */
+  #findFollowing(lost: readonly Loss[], views: readonly ServiceView[]): readonly Loss[] {
+    const freed = lost.flatMap(({ ips }) => ips)
+    return [...Map.groupBy(views, ({ request }) => this.#index.restraints.reserved.get(request.reservation ?? ''))].flatMap(
+      ([reservation, queued]) => {
+        const room = reservation && freed.find((ip) => reservationHas(reservation, ip) && this.#index.poolAt(ip) !== undefined)
+        if (room === undefined) return []
+        const following = queued.filter((view) => this.#isOffered([room], view) && !this.#isWished(view, view.ips, [room]))
+        return following.map((view) => this.#lossOf(view, view.ips))
+      },
+    )
+  }
+
+  #lossOf(view: ServiceView, ips: readonly Ip[]): Loss {
     return { view, ips, claims: this.#claimsOf(view).flatMap(({ address, uid }) => (ips.includes(address) ? uid : [])) }
   }
 
