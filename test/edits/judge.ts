@@ -109,7 +109,11 @@ function judgeFailedPlan(trial: Trial): readonly Finding[] {
 function excuseSpared(trial: Trial, spared: readonly string[]): Exception | undefined {
   const { site, edited, planned, before, after } = trial
   if (after.token === undefined) return spared.every((name) => isQueued(edited, after, name)) ? 'FullReservation' : undefined
-  if (planned.report.warnings.some((warning) => /another order.*confirm a mass release/.test(warning))) return 'OwnerInCount'
+  const isWarned = planned.report.warnings.some((warning) => /another order.*confirm a mass release/.test(warning))
+  const hasEditedHolder = Object.keys(site.services).some(
+    (name) => isEdited(name, site, edited) && ipsIn(before, name).length > 0,
+  )
+  if (isWarned && hasEditedHolder) return 'OwnerInCount'
   return spared.some((name) => !isRequestMet(site, before, name)) ? 'OpenRequest' : excuseHold(trial)
 }
 

@@ -63,6 +63,15 @@ test.each([
   expect(warnings.join().includes('holds them back')).toBe(expected === 'Moved')
 })
 
+test('new Services beside the renumbering of an unused pool cause no warning of a hold', async () => {
+  const added = Array.from({ length: 6 }, (_, n) => service(`new${n}`))
+  const { warnings } = await plan(
+    [pool('lan', { addresses: ['192.0.2.8/29'] })],
+    [pool('lan', { addresses: ['192.0.2.16/29'] }), ...added],
+  )
+  expect(warnings.join()).not.toContain('holds them back')
+})
+
 const EDITS = process.env.CLARION_LONG ? 1_000 : process.env.CLARION_QUICK ? 10 : 50
 
 test(`the controller ends as predicted after each of ${EDITS} random edits`, async () => {

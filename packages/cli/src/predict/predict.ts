@@ -13,7 +13,7 @@ export interface Prediction extends Ending {
   readonly confirmed: Ending | undefined
   /** For each Service whose result depends on the order: its addresses in other orders. */
   readonly alternatives: ReadonlyMap<ServiceKey, readonly (readonly Ip[])[]>
-  /** No release is held, but in another order one is. */
+  /** No release is held, but another order holds a Service that has an address today. */
   readonly mayBeHeld: boolean
   /** The reservations and quotas that the edits leave without their pool. */
   readonly unmatched: readonly Unmatched[]
@@ -33,9 +33,10 @@ export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   if (ending.blocked !== undefined) rehearsal.confirmRelease()
   const confirmed = ending.blocked && rehearseGroups(rehearsal, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
+  const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
   for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(mostOrders)) {
-    mayBeHeld ||= ending.blocked === undefined && other.blocked !== undefined
+    mayBeHeld ||= ending.blocked === undefined && other.blocked?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
       const known = alternatives.get(key) ?? []

@@ -22,7 +22,8 @@ import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
 import { findWidenings, warnOfWidenings } from './widenings.ts'
 
-const MAY_BE_HELD = 'if the edits take effect in another order, the controller holds them back until you confirm a mass release'
+const MAY_BE_HELD =
+  'if the edits take effect in another order, the controller holds them back until you confirm a mass release: apply them in steps, and plan each step'
 
 /** `before` undefined: the folder alone, with everything new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {
