@@ -37,6 +37,16 @@ describe('six Services name a reservation whose range moves', () => {
     expect(decideAll({ ...facts, complete: true, isReleaseHeld: true }, undefined).blocked?.token).toBe(findToken(stage))
   })
 
+  test('commands name the token of the controller, although an owner waits for one of their addresses', async () => {
+    const stage = await open()
+    const door = (...addresses: string[]) => reservation('door', { addresses, autoBindNamespaces: ['blog'] })
+    await stage.apply([door('203.0.113.1'), service('late', {}, { namespace: 'blog' })])
+    await stage.apply([service('late', {}, { namespace: 'blog', annotations: { 'clarion.dev/reservation': 'door' } })])
+    await stage.apply([MOVED, door('192.0.2.8')])
+    const { blocked } = decideAll({ ...stage.facts, complete: true, isReleaseHeld: true }, undefined)
+    expect([blocked?.lost.size, blocked?.token]).toEqual([7, findToken(stage)])
+  })
+
   test.each(['192.0.2.16/29', '192.0.2.16'])('a confirmed move to %s does not cover the next release', async (range) => {
     const stage = await open()
     await stage.apply([team(range)])

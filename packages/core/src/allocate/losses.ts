@@ -28,6 +28,8 @@ export interface Loss {
   readonly ips: readonly Ip[]
   /** The uids of their claims: they make a token valid once. */
   readonly claims: readonly string[]
+  /** It happens only after the other losses. A command may find more of these than the controller, so no token depends on them. */
+  readonly isFollowing?: boolean
 }
 
 export interface Losses {
@@ -110,7 +112,7 @@ export class LossFinder {
         const room = reservation && freed.find((ip) => reservationHas(reservation, ip) && this.#index.poolAt(ip) !== undefined)
         if (room === undefined) return []
         const following = queued.filter((view) => this.#isOffered([room], view) && !this.#isWished(view, view.ips, [room]))
-        return following.map((view) => this.#lossOf(view, view.ips))
+        return following.map((view) => ({ ...this.#lossOf(view, view.ips), isFollowing: true }))
       },
     )
   }

@@ -158,5 +158,6 @@ export function blockedSentence({ token, why, lost, assigned }: BlockedRelease, 
 export const CONFIRM_RELEASE = 'clarion.dev/confirm-release'
 
 function tokenOf(lost: readonly Loss[], hash: Circumstances['hash']): string {
-  return hash(lost.map(textOf).sort().join('\n')).slice(0, 8)
+  const direct = lost.filter(({ isFollowing }) => !isFollowing)
+  return hash(direct.map(textOf).sort().join('\n')).slice(0, 8)
 }
