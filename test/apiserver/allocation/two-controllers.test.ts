@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freeze } from '@clarion/lab/machine/processes'
-import { inside } from '../support/lane.ts'
+import { CLAIMS_AT, inside } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
-import { ALL_SERVICES, LEASE_AT, openStage, type Stage } from '../support/stage.ts'
+import { ALL_SERVICES, LEASE_AT, listOf, openStage, type Stage } from '../support/stage.ts'
 import { unfinished, upheavals } from './assignments.ts'
 
 const READY_MS = 30_000
@@ -21,6 +21,8 @@ describe('two controllers', { timeout: 180_000 }, () => {
   /** Behind the proxy, which records its requests. */
   let one: RunningProgram
   let other: RunningProgram
+  /** The witness has a watch for each kind, so it can hear of a status before the earlier claim. */
+  const findUnfinished = async () => unfinished(stage.services(), listOf(await stage.lane.admin('GET', CLAIMS_AT)))
 
   before(async () => {
     stage = await openStage(['192.0.2.0/24'])
@@ -81,7 +83,7 @@ describe('two controllers', { timeout: 180_000 }, () => {
       upheavals(services).filter((line) => !line.endsWith(`default/torn loses ${torn}`)),
       [],
     )
-    assert.deepEqual(unfinished(stage.services(), stage.claims()), [])
+    assert.deepEqual(await findUnfinished(), [])
   })
 
   test('the leader killed: the next assignment comes from the other one, in time', async () => {
@@ -104,6 +106,6 @@ describe('two controllers', { timeout: 180_000 }, () => {
     await stage.assigned('last')
     const took = performance.now() - asked
     console.log(`  figures: leader stopped, next assignment ${Math.round(took)} ms after its end`)
-    assert.deepEqual(unfinished(stage.services(), stage.claims()), [])
+    assert.deepEqual(await findUnfinished(), [])
   })
 })
