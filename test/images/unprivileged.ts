@@ -34,8 +34,8 @@ export interface Unprivileged {
   end(): void
 }
 
-/** The assembler and the linker come with the compiler. */
-export const IN_README = ['node', 'npm', 'npx', 'cc', 'c++', 'as', 'ld']
+/** The assembler, the linker and readelf come with the compiler. */
+export const IN_README = ['node', 'npm', 'npx', 'cc', 'c++', 'as', 'ld', 'readelf']
 const ON_EVERY_LINUX =
   'sh cat chrt dirname env gzip ldd mkdir mount mv readlink rm sed setpriv setsid sleep tar true uname unshare'.split(' ')
 
