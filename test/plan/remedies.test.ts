@@ -1,5 +1,5 @@
 /** Each case causes a refusal of Service shop/web, does what the printed remedy says, and sees the real controller give the address. */
-import type { Decision, Refusal } from '@clarion/core'
+import type { Refusal } from '@clarion/core'
 import { familyOf } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
@@ -271,14 +271,17 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
     : 'its thousand Services need the long run',
 }
 
-/** Collects the reasons of `explain` and of the controller from the last manifest on. Some last only between two writes. */
-async function causeRefusal(manifests: readonly Manifest[], amend: StageOptions['amend']) {
-  const decisions: (Decision | undefined)[] = []
+/** Looks for this reason in `explain` and in the controller from the last manifest on. Some last only between two writes. */
+async function causeRefusal(why: string, manifests: readonly Manifest[], amend: StageOptions['amend']) {
+  const around = { namespace: NAMESPACE, nodes: new Map() }
+  let remedy: string | undefined
   let isWatching = false
   const explain = () => {
-    if (!isWatching) return
+    if (!isWatching || remedy !== undefined) return
     const explained = decideAll(stage.facts, undefined, { now: stage.now() }).decisions
-    decisions.push(explained.get('shop/web'), stage.decisions().get('shop/web'))
+    remedy = [explained.get('shop/web'), stage.decisions().get('shop/web')]
+      .map((one) => one && (decisionReason(one, around) ?? lossReason(one, around)))
+      .find((reason) => reason?.why === why)?.remedy
   }
   const stage = openStage({ amend, beforeWrite: explain })
   for (const manifest of manifests.slice(0, -1)) await stage.apply([manifest], 1_000)
@@ -288,8 +291,7 @@ async function causeRefusal(manifests: readonly Manifest[], amend: StageOptions[
   await applied
   explain()
   isWatching = false
-  const around = { namespace: NAMESPACE, nodes: new Map() }
-  return { stage, reasons: decisions.map((one) => one && (decisionReason(one, around) ?? lossReason(one, around))) }
+  return { stage, remedy: remedy ?? `no ${why}` }
 }
 
 for (const [why, cases] of Object.entries(CASES)) {
@@ -301,8 +303,7 @@ for (const [why, cases] of Object.entries(CASES)) {
     test.each(rows)(
       '%s',
       async (words, cause, way, amend) => {
-        const { stage, reasons } = await causeRefusal(cause, amend)
-        const remedy = reasons.find((reason) => reason?.why === why)?.remedy ?? `no ${why}`
+        const { stage, remedy } = await causeRefusal(why, cause, amend)
         expect(remedy).toContain(words)
         await stage.apply(typeof way === 'function' ? way(remedy) : way, words.startsWith('wait') ? 700_000 : 90_000)
         expect(stage.decisions().get('shop/web')).toMatchObject({
