@@ -73,7 +73,7 @@ export const RESERVED_BUGS: readonly Bug[] = [
 ]
 
 export const RESTING_BUGS: readonly Bug[] = [
-  { name: 'an old mark frees a claim', where: 'one address that rests', breaks: /I1/, strict: { deleteMark: false } },
+  { name: 'an old mark frees a claim', where: 'a Service that keeps moving', breaks: /I1/, strict: { deleteMark: false } },
   { name: 'a claim rests before the status is cleared', where: 'one address that rests', breaks: /I1/, rework: deleteFirst },
   {
     name: 'a resting claim is used without a change',

@@ -43,7 +43,17 @@ const SOME: Omit<Profile, 'name'> = {
   strangers: true,
 }
 
+/** Nearly every edit releases an address, so a late write often meets the next release of its claim. */
+const RESTLESS: Omit<Profile, 'name'> = {
+  ...ONE,
+  keys: ['shop/a'],
+  shapes: [{ ask: [A] }, { ask: [B] }],
+  pools: [[pool('p', [`${A}/31`], { rest })]],
+  meets: [],
+}
+
 export const RESTING_PROFILES: readonly Profile[] = [
   { name: 'one address that rests', ...ONE },
   { name: 'addresses that rest', ...SOME },
+  { name: 'a Service that keeps moving', ...RESTLESS },
 ]

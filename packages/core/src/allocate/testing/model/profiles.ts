@@ -20,6 +20,7 @@ export type ProfileName =
   | 'set apart, by one'
   | 'one address that rests'
   | 'addresses that rest'
+  | 'a Service that keeps moving'
 
 export interface Profile {
   readonly name: ProfileName
