@@ -1,0 +1,186 @@
+import { createHash } from 'node:crypto'
+import { describe, expect, test } from '@jest/globals'
+import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
+import type { PoolView, ServiceView } from '../facts.ts'
+import { reservation } from '../reserve/testing/objects.ts'
+import { ReleaseGate } from './release-gate.ts'
+import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
+
+const NO_DOUBTS = { factsComplete: true, otherAllocatorActive: false }
+const lan = pool('lan', ['192.0.2.0/24'])
+const dmz = pool('dmz', ['203.0.113.0/24'])
+const lanFrom = (first: number) => pool('lan', [`192.0.2.${first}-192.0.2.255`])
+const configOf = (pools: readonly PoolView[]) => ({ pools, l2Advertisements: [], bgp: undefined })
+const reserve = (name: string, ...addresses: string[]) => reservation(name, { addresses, allow: [{ namespaces: ['shop'] }] })
+const at = (host: number, more: Partial<ServiceFields> = {}) =>
+  service({ name: `s${host}`, ips: [`192.0.2.${host}`], from: 'lan', ...more })
+const six = (more: Partial<ServiceFields> = {}) => [1, 2, 3, 4, 5, 6].map((host) => at(host, more))
+
+/** Starts a gate as the controller does. Every Service has the claims of its addresses, unless `isClaimed` is false. */
+function startGate(
+  views: readonly ServiceView[],
+  { pools = [lan, dmz], reserved = [reserve('door', '192.0.2.0/29')], isReleaseHeld = false, isClaimed = true } = {},
+) {
+  const services = new Map(views.map((view) => [view.key, view]))
+  const claimed = views.flatMap((view) => view.ips.map((ip) => [ip, claim(ip, view, { pool: 'lan' })] as const))
+  const claims = new Map(isClaimed ? claimed : [])
+  const index = rebuildAddressIndex({ services, claims, config: configOf(pools), namespaces: new Map(), lbClass: undefined })
+  index.useReservations(reserved)
+  const state = { now: 0, confirmed: undefined as string | undefined, judgements: 0 }
+  const gate = new ReleaseGate({
+    services,
+    index,
+    lbClass: undefined,
+    isReleaseHeld,
+    circumstances: () => ({ ...state, hash: (text) => createHash('sha256').update(text).digest('hex') }),
+    wallNow: () => state.now,
+    onJudged: () => state.judgements++,
+  })
+  gate.judgeLosses()
+  return {
+    gate,
+    index,
+    state,
+    editService(view: ServiceView) {
+      services.set(view.key, view)
+      index.noteService(view.key, view)
+      gate.losses.noteService(view.key, view)
+    },
+    countHeld() {
+      gate.judgeLosses()
+      return gate.guard.blocked?.lost.size ?? 0
+    },
+    whyKept: (view: ServiceView) =>
+      gate.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
+  }
+}
+
+describe('doubts', () => {
+  const view = at(1)
+  test.each([
+    [{ factsComplete: false }, { takes: true }, 'FactsIncomplete'],
+    [{ factsComplete: false }, { loses: view.ips }, 'FactsIncomplete'],
+    [{ factsComplete: false }, { shows: true }, undefined],
+    [{ otherAllocatorActive: true }, { shows: true }, 'OtherAllocatorActive'],
+    [{ otherAllocatorActive: true }, { takes: true }, undefined],
+    [{}, { view: undefined, loses: view.ips, takes: true }, undefined],
+  ])('%j with the intent %j: %s', (doubts, more, why) => {
+    const intent = { key: view.key, view, loses: [], takes: false, shows: false, ...more }
+    const { gate } = startGate([view], { pools: [] })
+    expect(gate.whyWithheld(intent, { ...NO_DOUBTS, ...doubts })?.why).toBe(why)
+  })
+})
+
+describe('a held release', () => {
+  test('lets an owner move, and keeps the others', () => {
+    const { editService, whyKept } = startGate(six(), { pools: [dmz] })
+    const moving = at(1, { askPool: 'dmz' })
+    editService(moving)
+    expect([moving, at(2)].map(whyKept)).toEqual([undefined, 'MassReleaseHeld'])
+  })
+
+  test('has the same token in any order of the Services', () => {
+    const [one, other] = [six(), six().reverse()].map((views) => startGate(views, { pools: [dmz] }).gate.guard.blocked?.token)
+    expect([one, one]).toEqual([expect.any(String), other])
+  })
+
+  test('is not judged again for each Service, neither before nor after its confirmation', () => {
+    const { gate, state, whyKept } = startGate(six(), { pools: [dmz] })
+    expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
+    state.confirmed = gate.guard.blocked?.token
+    gate.judgeLosses()
+    expect([six().filter(whyKept), state.judgements]).toEqual([[], 2])
+  })
+
+  test('stays while the pools are unknown', () => {
+    const { index, countHeld } = startGate([at(1)], { pools: [] })
+    index.usePools(undefined)
+    expect(countHeld()).toBe(1)
+  })
+
+  test.each([
+    ['was found at the start', [dmz], 2],
+    ['has just begun', [lan], 0],
+  ])('that %s is partly undone', (_, pools, held) => {
+    const { index, countHeld } = startGate(six(), { pools })
+    index.usePools(configOf([dmz]))
+    expect(countHeld()).toBe(6)
+    index.usePools(configOf([lanFrom(3)]))
+    expect(countHeld()).toBe(held)
+  })
+
+  test('is a share of the Services that have an address, however many are pending', () => {
+    const pending = Array.from({ length: 60 }, (_, i) => service({ name: `pending${i}` }))
+    expect(startGate([...six(), ...pending], { pools: [dmz] }).countHeld()).toBe(6)
+  })
+})
+
+describe('a loss that no judgement has seen', () => {
+  test('waits, and then passes for a minute without another judgement', () => {
+    const { gate, index, state, whyKept } = startGate(six())
+    index.usePools(configOf([lanFrom(2)]))
+    expect(whyKept(at(1))).toBe('PoolJustGone')
+    state.now = 10_000
+    gate.judgeLosses()
+    state.now = 69_999
+    expect([whyKept(at(1)), state.judgements]).toEqual([undefined, 3])
+    state.now = 70_000
+    expect(whyKept(at(1))).toBe('PoolJustGone')
+  })
+
+  test('passes at once if the address has no claim', () => {
+    const { editService, whyKept } = startGate(six())
+    const foreign = service({ name: 'foreign', ips: ['198.51.100.1'] })
+    editService(foreign)
+    expect(whyKept(foreign)).toBeUndefined()
+  })
+})
+
+describe('Services that are outside their reservation at the start', () => {
+  test.each([
+    ['are held if their addresses have left the pools', { pools: [dmz] }, 6],
+    ['move if their addresses have no claims', { pools: [dmz], isClaimed: false }, 0],
+    ['move if the pools still have their addresses', {}, 0],
+    ['are held for a command if the controller reports a hold', { isReleaseHeld: true }, 6],
+  ])('%s', (_, options, held) => {
+    const reserved = [reserve('door', '203.0.113.0/29')]
+    expect(startGate(six({ askReservation: 'door' }), { reserved, ...options }).countHeld()).toBe(held)
+  })
+})
+
+describe('Services that wait for room in their edited reservation', () => {
+  const queued = six({ askReservation: 'door' })
+  const leaving = service({ name: 'leaving', ips: ['203.0.113.1'], from: 'dmz', labels: { app: 'old' }, askReservation: 'gate' })
+  const before = [reserve('door', '192.0.2.0/29'), reserve('gate', '203.0.113.1')]
+  const after = [reserve('door', '203.0.113.1'), reserve('gate', '203.0.113.9')]
+
+  test.each([
+    ['count with the loss that makes room', {}, 7],
+    [
+      'do not count if the freed address is outside the reservation',
+      { reserved: after.with(0, reserve('door', '198.51.100.1')) },
+      0,
+    ],
+    ['do not count if the freed address has left the pools', { pools: [lan, pool('dmz', ['203.0.113.8/29'])] }, 0],
+    [
+      'do not count if its pool is not for them',
+      { pools: [lan, { ...dmz, allocation: pinned({ serviceLabels: ['app=old'] }) }] },
+      0,
+    ],
+  ])('%s', (_, edit, held) => {
+    const { pools, reserved } = { pools: [lan, dmz], reserved: after, ...edit }
+    const { index, countHeld } = startGate([...queued, leaving], { reserved: before })
+    index.usePools(configOf(pools))
+    index.useReservations(reserved)
+    expect(countHeld()).toBe(held)
+  })
+
+  test('a command prints the token of the controller, although it also counts an owner who has joined the queue', () => {
+    const joined = at(20, { askReservation: 'door' })
+    const controller = startGate([...queued, leaving, joined], { reserved: before })
+    controller.index.useReservations(after)
+    const command = startGate([...queued, leaving, joined], { reserved: after, isReleaseHeld: true })
+    expect([controller.countHeld(), command.countHeld()]).toEqual([7, 8])
+    expect(command.gate.guard.blocked?.token).toBe(controller.gate.guard.blocked?.token)
+  })
+})
