@@ -46,6 +46,7 @@ describe('losses', () => {
     ['the pool of its one family is deleted', { was: { ...DUAL, ips: [V4], policy: 'PreferDualStack' }, pools: [dmz] }],
     ['the pool of its requested address is deleted', { was: { ask: [V4] }, pools: [dmz] }],
     ['the pool is deleted while it names an unknown one', { was: { askPool: 'typo' }, pools: [dmz] }],
+    ['the pool is deleted while it names an unknown reservation', { was: { askReservation: 'typo' }, pools: [dmz] }],
     ['the pool excludes it while it names an unknown one', { was: { askPool: 'typo' }, pools: FOR_WEB }],
     ['the pool is deleted, and its owner changes a label', { owner: { labels: { version: '2' } }, pools: [dmz] }],
     ['the pool is deleted, and its owner pins the address', { owner: { ask: [V4] }, pools: [dmz] }],
@@ -59,6 +60,7 @@ describe('losses', () => {
     ['another pool', { owner: { askPool: 'dmz' } }],
     ['a reservation', { owner: { askReservation: 'door' }, reserved: '203.0.113.9' }],
     ['another family', { owner: { families: ['ipv6'] } }],
+    ['a second family', { owner: { ...DUAL, ips: [V4] } }],
     ['only one family', { was: DUAL, owner: { families: ['ipv4'], policy: 'SingleStack' } }],
   ])('an owner who requests %s moves, also out of a deleted pool', (_, edit) => {
     for (const pools of [[lan, dmz], [dmz]]) expect(judge({ ...edit, pools })).toEqual({ isLoss: [false, false], asks: true })
@@ -74,9 +76,22 @@ describe('losses', () => {
     ['it is no load balancer any more', { owner: { type: 'ClusterIP' }, pools: [] }],
     ['it has another class', { owner: { class: 'theirs' }, pools: [] }],
     ['it is in the middle of a move', { was: { ips: [V4, '192.0.2.2'] } }],
+    ['it is in the middle of a move in one of two families', { was: { ...DUAL, ips: [V4, V6, '192.0.2.2'] } }],
     ['its reservation has nothing else for it', { was: { askReservation: 'door' }, reserved: '198.51.100.1' }],
   ])('it is no loss if %s', (_, edit) => {
     expect(judge(edit).isLoss).toEqual([false, false])
+  })
+
+  test('a new Service of the same name is not compared with the former one', () => {
+    expect(judge({ was: { ask: [V4] }, owner: { uid: 'second', ask: [] }, pools: [dmz] }).isLoss).toEqual([true, true])
+  })
+
+  test('an owner asks to move by naming a reservation that has only one of two addresses', () => {
+    expect(judge({ was: DUAL, owner: { askReservation: 'door' } }).asks).toBe(true)
+  })
+
+  test('an owner does not ask to move by naming the pool that has the address now', () => {
+    expect(judge({ owner: { askPool: 'low' }, pools: SPLIT })).toEqual({ isLoss: [false, false], asks: false })
   })
 
   test('only a running controller knows that the reservation was edited, and not the Service', () => {

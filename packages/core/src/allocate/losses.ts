@@ -28,14 +28,14 @@ export interface Loss {
   readonly ips: readonly Ip[]
   /** The uids of their claims: they make a token valid once. */
   readonly claims: readonly string[]
-  /** It happens only after the other losses. A command may find more of these than the controller, so no token depends on them. */
-  readonly isFollowing?: boolean
 }
 
 export interface Losses {
   /** Services that have an address. */
   readonly assigned: number
   readonly lost: readonly Loss[]
+  /** Moves that owners have asked for, and that these losses make room for. A command may take them for losses. */
+  readonly wished: readonly Loss[]
   /** Services that may keep the addresses in their status. */
   readonly spared: readonly ServiceView[]
 }
@@ -90,7 +90,12 @@ export class LossFinder {
       if (loss === undefined) others.push(view)
       else lost.push(loss)
     }
-    return { assigned, lost: [...lost, ...this.#findFollowing(lost, others)], spared }
+    const wished: Loss[] = []
+    for (const [view, room] of this.#findFollowing(lost, others)) {
+      const moves = this.#isWished(view, view.ips, [room]) ? wished : lost
+      moves.push(this.#lossOf(view, view.ips))
+    }
+    return { assigned, lost, wished, spared }
   }
 
   find(view: ServiceView, now: number, has = assignedTo(this.#index, view)): Loss | undefined {
@@ -102,19 +107,23 @@ export class LossFinder {
   }
 
   /**
-   * A Service stays outside its edited reservation while that is full. If these losses make room there, it follows. It counts with them,
-   * because a hold that began after their release could not be undone.
+   * A Service stays outside its edited reservation while that is full. If these losses make room there, it follows, and may make room for
+   * others. They all count with the losses, because a hold that began after their release could not be undone. Returns each with its room.
    */
-  #findFollowing(lost: readonly Loss[], views: readonly ServiceView[]): readonly Loss[] {
-    const freed = lost.flatMap(({ ips }) => ips)
-    return [...Map.groupBy(views, ({ request }) => this.#index.restraints.reserved.get(request.reservation ?? ''))].flatMap(
-      ([reservation, queued]) => {
+  #findFollowing(lost: readonly Loss[], views: readonly ServiceView[]): ReadonlyMap<ServiceView, Ip> {
+    const queues = Map.groupBy(views, ({ request }) => this.#index.restraints.reserved.get(request.reservation ?? ''))
+    const following = new Map<ServiceView, Ip>()
+    let freed = lost.flatMap(({ ips }) => ips)
+    while (freed.length > 0) {
+      const next = [...queues].flatMap(([reservation, queued]) => {
         const room = reservation && freed.find((ip) => reservationHas(reservation, ip) && this.#index.poolAt(ip) !== undefined)
         if (room === undefined) return []
-        const following = queued.filter((view) => this.#isOffered([room], view) && !this.#isWished(view, view.ips, [room]))
-        return following.map((view) => ({ ...this.#lossOf(view, view.ips), isFollowing: true }))
-      },
-    )
+        return queued.filter((view) => !following.has(view) && this.#isOffered([room], view)).map((view) => ({ view, room }))
+      })
+      for (const { view, room } of next) following.set(view, room)
+      freed = next.flatMap(({ view }) => view.ips)
+    }
+    return following
   }
 
   #lossOf(view: ServiceView, ips: readonly Ip[]): Loss {

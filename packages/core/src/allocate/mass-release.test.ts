@@ -40,7 +40,7 @@ const at = (now: number, more: Partial<Circumstances> = {}): Circumstances => ({
 
 describe('a configuration that takes addresses', () => {
   test.each([true, false])('takes nothing if the pools have everything (claims: %s)', (claimed) => {
-    expect(losses(many(3), [web], claimed)).toEqual({ assigned: 3, lost: [], spared: many(3) })
+    expect(losses(many(3), [web], claimed)).toEqual({ assigned: 3, lost: [], wished: [], spared: many(3) })
   })
   test.each([true, false])('takes addresses that no pool has any more (claims: %s)', (claimed) => {
     const { assigned, lost } = losses(many(3), [pool('web', ['198.51.100.2/32'])], claimed)
@@ -146,6 +146,31 @@ describe('held back', () => {
     expect(judgeRelease(first, losses([one, ...rest], [web]), at(1)).waiting.size).toBe(0)
   })
 
+  test('released Services count in the total, and for a minute from their release', () => {
+    const without = (first: number) => [pool('web', [`198.51.100.${first}-198.51.100.254`])]
+    const once = judgeRelease(NOTHING_BLOCKED, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
+    const next = [6, 7].map((first) => judgeRelease(once, losses(many(50).slice(3), without(first)), at(149_999)))
+    expect(next.map(({ blocked }) => blocked?.lost.size)).toEqual([undefined, 3])
+  })
+
+  test('a partial undo keeps the rest if any of it has been held for ten seconds', () => {
+    const keeping = (...ranges: string[]) =>
+      losses(many(20), [
+        pool(
+          'web',
+          ranges.map((range) => `198.51.100.${range}`),
+        ),
+      ])
+    const old = judgeRelease(NOTHING_BLOCKED, keeping('8/29', '16/29'), at(0))
+    const grown = judgeRelease(old, keeping('8/29', '16/30'), at(20_000))
+    expect(judgeRelease(grown, keeping('2-198.51.100.19'), at(20_001)).blocked?.lost.size).toBe(2)
+    expect(judgeRelease(grown, keeping('1-198.51.100.19'), at(20_001)).blocked).toBeUndefined()
+  })
+
+  test('nothing is held without pools if no Service has an address', () => {
+    expect(judgeRelease(NOTHING_BLOCKED, losses([], []), at(0, { noPools: true })).blocked).toBeUndefined()
+  })
+
   test('no Service waits if only the final state matters', () => {
     expect(judgeRelease(NOTHING_BLOCKED, losses(many(3), [other]), at(0, { delayMs: 0 })).waiting.size).toBe(0)
   })
@@ -240,6 +265,13 @@ describe('a Service in a blocked release', () => {
   ])('is not blocked if it %s', (_, more) => {
     const [changed] = many(1, more)
     expect(changed && whyBlocked(guard, changed)).toBeUndefined()
+  })
+  test.each([
+    ['NoPools', 'there is no address pool'],
+    ['OutsidePools', 'the pools or reservations no longer'],
+  ] as const)('a lasting sentence names the cause %s, and no total', (why, cause) => {
+    const sentence = guard.blocked && blockedSentence({ ...guard.blocked, why }, { isLasting: true })
+    expect(sentence).toContain(`9 of the Services would lose their addresses at once, because ${cause}`)
   })
   test('the sentence has the count and the token', () => {
     expect(guard.blocked && blockedSentence(guard.blocked)).toContain(`9 of 9 Services would lose their addresses at once`)

@@ -53,7 +53,7 @@ export const NOTHING_BLOCKED: Guard = { blocked: undefined, allowed: new Map(), 
 /** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
 export function judgeRelease(
   guard: Guard,
-  { assigned, lost: all, spared }: Losses,
+  { assigned, lost: all, wished, spared }: Losses,
   { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: Circumstances,
 ): Guard {
   const recent = new Map([...guard.allowed].filter(([, at]) => now - at < TOGETHER_MS))
@@ -65,7 +65,7 @@ export function judgeRelease(
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
   if (noPools || (count >= MANY && count > SHARE * (assigned + gone)) || isStillHeld(guard, lost, spared, now)) {
-    const token = tokenOf(lost, hash)
+    const token = tokenOf([...lost, ...wished], hash)
     if (token === confirmed) return { ...judged, confirmed: new Set([...leaving, ...lost.map(textOf)]) }
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     const joinedAt = isStart ? Number.NEGATIVE_INFINITY : now
@@ -157,7 +157,7 @@ export function blockedSentence({ token, why, lost, assigned }: BlockedRelease, 
 
 export const CONFIRM_RELEASE = 'clarion.dev/confirm-release'
 
-function tokenOf(lost: readonly Loss[], hash: Circumstances['hash']): string {
-  const direct = lost.filter(({ isFollowing }) => !isFollowing)
-  return hash(direct.map(textOf).sort().join('\n')).slice(0, 8)
+/** A token covers every Service that the release may move, so it is the same for a command, which cannot tell who has asked for that. */
+function tokenOf(moves: readonly Loss[], hash: Circumstances['hash']): string {
+  return hash(moves.map(textOf).sort().join('\n')).slice(0, 8)
 }

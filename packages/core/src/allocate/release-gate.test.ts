@@ -81,7 +81,30 @@ describe('a held release', () => {
 
   test('has the same token in any order of the Services', () => {
     const [one, other] = [six(), six().reverse()].map((views) => startGate(views, { pools: [dmz] }).gate.guard.blocked?.token)
-    expect([one, one]).toEqual([expect.any(String), other])
+    expect([one, one]).toEqual([expect.stringMatching(/^[0-9a-f]{8}$/), other])
+  })
+
+  test('has another token if an address was claimed anew', () => {
+    const { gate, index } = startGate(six(), { pools: [dmz] })
+    const before = gate.guard.blocked?.token
+    const anew = claim('192.0.2.1', at(1), { pool: 'lan', uid: 'anew' })
+    index.noteClaim(anew.address, anew)
+    gate.judgeLosses()
+    expect([before, undefined]).not.toContain(gate.guard.blocked?.token)
+  })
+
+  test('keeps no Service that has stopped being a load balancer', () => {
+    expect(startGate(six(), { pools: [] }).whyKept(at(1, { type: 'ClusterIP' }))).toBeUndefined()
+  })
+
+  test('stays if an owner has the claim of a new address, and still shows the old one', () => {
+    const { index, countHeld } = startGate(six().slice(0, 5))
+    index.usePools(configOf([dmz]))
+    expect(countHeld()).toBe(5)
+    const moved = claim('203.0.113.1', at(1), { pool: 'dmz' })
+    index.noteClaim(moved.address, moved)
+    for (const ip of at(1).ips) index.noteClaim(ip, undefined)
+    expect(countHeld()).toBe(4)
   })
 
   test('is not judged again for each Service, neither before nor after its confirmation', () => {
@@ -173,6 +196,26 @@ describe('Services that wait for room in their edited reservation', () => {
     index.usePools(configOf(pools))
     index.useReservations(reserved)
     expect(countHeld()).toBe(held)
+  })
+
+  test('a queue for the addresses of another queue counts too, and an earlier token does not confirm it', () => {
+    const last = at(20, { askReservation: 'hatch' })
+    const hatch = reserve('hatch', '192.0.2.20')
+    const { gate, index, state, countHeld } = startGate([last, ...queued, leaving], { reserved: [...before, hatch] })
+    index.useReservations([...after, hatch])
+    expect(countHeld()).toBe(7)
+    state.confirmed = gate.guard.blocked?.token
+    index.useReservations([...after, reserve('hatch', '192.0.2.1')])
+    expect(countHeld()).toBe(8)
+    state.confirmed = gate.guard.blocked?.token
+    expect(countHeld()).toBe(0)
+  })
+
+  test('two queues that wait for each other count once', () => {
+    const last = at(20, { askReservation: 'hatch' })
+    const { index, countHeld } = startGate([last, ...queued, leaving], { reserved: [...before, reserve('hatch', '192.0.2.20')] })
+    index.useReservations([...after.with(0, reserve('door', '203.0.113.1', '192.0.2.20')), reserve('hatch', '192.0.2.1')])
+    expect(countHeld()).toBe(8)
   })
 
   test('a command prints the token of the controller, although it also counts an owner who has joined the queue', () => {
