@@ -41,6 +41,7 @@ export class LiveFacts implements ClusterFacts {
   config: ConfigObjects = { pools: [], l2Advertisements: [], bgp: undefined }
   gossipSecret: Uint8Array | undefined
   confirmedRelease: string | undefined
+  isReleaseHeld: boolean | undefined
   faults: readonly ObjectFault[] = []
 
   get complete(): boolean {
