@@ -1,5 +1,7 @@
 /** Edits that concern the ranges and quotas of teams, with the controller's real loop. */
 import { describe, expect, test } from '@jest/globals'
+import { renderPlan } from '../../packages/cli/src/commands/plan/render.ts'
+import { PLAIN } from '../../packages/cli/src/output/paint.ts'
 import { createForewarner } from '../../packages/controller/src/webhook/forewarn.ts'
 import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
 import { type Manifest, NAMESPACE, namespace, openStage, pool, quota, reservation, type Stage, service } from './stage.ts'
@@ -35,6 +37,16 @@ describe('six Services name a reservation whose range moves', () => {
     expect(listIps(stage)).toEqual(before)
     expect(hold).toContain(`confirm-release: ${findToken(stage)}`)
     expect(decideAll({ ...facts, complete: true, isReleaseHeld: true }, undefined).blocked?.token).toBe(findToken(stage))
+  })
+
+  test('the plan also counts a Service that follows them into their old range', async () => {
+    const stage = await open()
+    const door = (...addresses: string[]) => reservation('door', { addresses, autoBindNamespaces: ['blog'] })
+    await stage.apply([
+      door('192.0.2.40'),
+      service('next', {}, { namespace: 'blog', annotations: { 'clarion.dev/reservation': 'door' } }),
+    ])
+    expect(renderPlan(stage.plan([MOVED, door('192.0.2.8')]), PLAIN)).toContain('7 of 7 Services affected, 7 negatively.')
   })
 
   test('commands name the token of the controller, although an owner waits for one of their addresses', async () => {

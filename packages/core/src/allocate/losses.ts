@@ -70,7 +70,7 @@ export class LossFinder {
     }
   }
 
-  /** O(Services). `now` is in milliseconds since the epoch. */
+  /** O(Services), and that again for each reservation that Services wait for. `now` is in milliseconds since the epoch. */
   findAll(services: Iterable<ServiceView>, now: number): Losses {
     const lost: Loss[] = []
     const spared: ServiceView[] = []

@@ -54,7 +54,8 @@ function renderEffects(report: PlanReport, paint: Paint): string {
       ? `Clarion would refuse the configuration, and neither assign nor announce addresses until it is fixed:\n${lines}${warned.join('')}`
       : `The configuration would be refused, and the last valid one would stay in force:\n${lines}${warned.join('')}`
   }
-  const worse = changes.filter(({ problem }) => problem !== null)
+  const affected = [...changes, ...report.afterConfirmation]
+  const worse = affected.filter(({ problem }) => problem !== null)
   return [
     faults.length === 0 ? '' : `These objects would be refused; the others are checked without them:\n${lines}\n`,
     renderChanges(changes, paint),
@@ -64,8 +65,12 @@ function renderEffects(report: PlanReport, paint: Paint): string {
     orderNote(report),
     ...report.unchecked.map((what) => `${paint.dim('Not checked:')} ${what}\n`),
     ...(hold === null ? [] : [`The controller would hold this back: ${hold}.\n`, renderConfirmed(report, paint)]),
-    `${changes.length} of ${changes.length + unchanged} Services affected, ${worse.length} negatively.\n`,
+    `${countServices(affected)} of ${changes.length + unchanged} Services affected, ${countServices(worse)} negatively.\n`,
   ].join('')
+}
+
+function countServices(changes: readonly ServiceChange[]): number {
+  return new Set(changes.map(({ service }) => service)).size
 }
 
 function renderChanges(changes: readonly ServiceChange[], paint: Paint): string {
