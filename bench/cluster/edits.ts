@@ -11,6 +11,7 @@ import { BENCH_POOL, createService, createServices, deleteService, MERGE, well }
 import { openSetting, type Setting, SYSTEM, stop } from './setting.ts'
 import { table } from './table.ts'
 
+const GOAL = 1.1
 const POOL_PATH = `/apis/metallb.io/v1beta1/namespaces/${SYSTEM}/ipaddresspools/${BENCH_POOL}`
 const EDITS_PER_ROUND = 3
 const WITHIN_MS = 1_800_000
@@ -78,6 +79,11 @@ try {
 const rows = [...new Set(ours.map(({ what }) => what))].map((what) => {
   const median = (samples: readonly Sample[]) => summarize(samples.flatMap((one) => (one.what === what ? one.ms : []))).p50
   const [now, before] = [median(ours), median(released)]
-  return [what, `${now.toFixed(0)} ms`, `${before.toFixed(0)} ms`, (now / before).toFixed(2)]
+  return [
+    what,
+    `${now.toFixed(0)} ms`,
+    `${before.toFixed(0)} ms`,
+    `${(now / before).toFixed(2)}${now / before > GOAL ? ', missed' : ''}`,
+  ]
 })
-console.log(table([[`medians with ${services} Services`, 'this commit', RELEASED, 'ratio (goal: 1.10)'], ...rows]))
+console.log(table([[`medians with ${services} Services`, 'this commit', RELEASED, `ratio (goal: ${GOAL.toFixed(2)})`], ...rows]))
