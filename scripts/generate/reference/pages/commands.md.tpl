@@ -54,7 +54,8 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 
 - It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse or in a hold.
   If edited Services can prevent a hold by arriving first, it shows that order.
-- A Service that is already pending does not count as affected.
+- A Service that is already pending or unannounced does not count as affected. If clients reach it only because it shares the IP of an announced Service,
+  `plan` does not warn when that one leaves.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
 - All Services that name an edited reservation count towards a mass release, even if it has room for only one, or gets that room through the edit.
   Only the controller counts those that an earlier edit left outside it, so it may hold moves that `plan` shows as done.
