@@ -54,8 +54,9 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 
 - It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse or in a hold.
   If edited Services can prevent a hold by arriving first, it shows that order.
-- A Service that is already pending or unannounced does not count as affected. If clients reach it only because it shares the IP of an announced Service,
-  `plan` does not warn when that one leaves.
+- A Service that stays pending or unannounced does not count as affected. Clients can reach an unannounced Service if it shares the IP of an announced one,
+  and `plan` does not warn when the announced one gives up that IP.
+- After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
 - All Services that name an edited reservation count towards a mass release, even if it has room for only one, or gets that room through the edit.
   Only the controller counts those that an earlier edit left outside it, so it may hold moves that `plan` shows as done.
