@@ -59,6 +59,7 @@ async function measure(name: string): Promise<{ readonly code: number | null; re
 function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
   const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${printed.trim()}\n\`\`\`\n`
-  const file = `${name}${options.find((word) => word === '--shapes' || word === '--edits')?.slice(1) ?? ''}.md`
+  const variant = name === 'cluster' ? ['--shapes', '--edits', '--metallb'].find((word) => options.includes(word)) : undefined
+  const file = `${name}${variant?.slice(1) ?? ''}.md`
   saveIfAsked(join(ROOT, 'bench', 'results', file), text)
 }
