@@ -18,9 +18,10 @@ export const RELEASES = {
   '0.9': '90e5e9c',
   '0.10': '252f7a8',
   '0.11': 'e21e836',
+  '0.12': '643d0be',
 }
 /** The release that clusters run before this one. */
-export const RELEASED = RELEASES['0.11']
+export const RELEASED = RELEASES['0.12']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** They have `clarion backup`, but no late restore. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
