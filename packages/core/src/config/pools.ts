@@ -12,7 +12,7 @@ import {
 } from '@clarion/inet'
 import type { ConflictPolicy, NetBoxRule, PoolAllocation, PoolOrder, PoolView, RestRule } from '../facts.ts'
 import { parseDuration } from './duration.ts'
-import { byText, type ConfigFault, faultAt, itemOf, namesTwice, type Place, quote } from './fault.ts'
+import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place, quote } from './fault.ts'
 import type { ConfigObject, IPAddressPoolSpec, ServiceAllocationSpec } from './objects.ts'
 import { type AddressEntry, findOverlaps } from './overlaps.ts'
 import { readSelectors } from './selector.ts'
@@ -53,7 +53,7 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
   const pinned = readServiceAllocation(spec.serviceAllocation, at('spec.serviceAllocation'))
   const cidrs = entries.flatMap((entry) => entry.cidrs)
   const { autoAssign, avoidBuggyIPs: avoidBuggyIps } = spec
-  const { rest, order, conflict, netbox, warnings } = readPoolAnnotations(annotations ?? {}, at)
+  const warnings = entries.flatMap(doubtsAbout)
   const view = {
     name,
     labels,
@@ -62,14 +62,10 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
     autoAssign,
     avoidBuggyIps,
     allocation: pinned.allocation,
-    rest,
-    order,
-    ...(conflict && { conflict }),
-    ...(netbox && { netbox }),
-    ...(asksForSpares(annotations ?? {}) && { isShared: true as const }),
+    ...readPoolAnnotations(annotations ?? {}, at, warnings),
     ...(created && { created }),
   }
-  return { view, entries, faults: [...faults, ...pinned.faults], warnings: [...entries.flatMap(doubtsAbout), ...warnings] }
+  return { view, entries, faults: [...faults, ...pinned.faults], warnings }
 }
 
 /** Networks whose addresses no client on a LAN can reach. */
@@ -118,34 +114,36 @@ const LONGEST = 366 * 24 * 3_600_000
 const ORDERS: readonly PoolOrder[] = ['lowest', 'least-recently-used']
 const CONFLICT_POLICIES: readonly ConflictPolicy[] = ['warn', 'yield', 'defend']
 
-export interface PoolAnnotations {
-  readonly rest: RestRule | undefined
-  readonly order: PoolOrder
-  readonly conflict: ConflictPolicy | undefined
-  readonly netbox: NetBoxRule | undefined
-  readonly warnings: readonly ConfigFault[]
-}
+const NO_REST =
+  'is not a cool-down: write a duration from 1s to 8784h, such as 24h, or "24h,strict"; released addresses have no cool-down'
+const NO_ORDER = `is not an order: write ${ORDERS.join(' or ')}; the lowest free address is assigned`
+const NO_POLICY = `is no policy for conflicts: write ${CONFLICT_POLICIES.join(', ')}; conflicts are reported, and the address is announced`
 
-function readPoolAnnotations(annotations: Readonly<Record<string, string>>, at: (field: string) => Place): PoolAnnotations {
-  const warnings: ConfigFault[] = []
+/** An annotation that cannot be read adds to `warnings`. */
+function readPoolAnnotations(
+  annotations: Readonly<Record<string, string>>,
+  at: (field: string) => Place,
+  warnings: ConfigFault[],
+): Pick<PoolView, 'rest' | 'order' | 'conflict' | 'netbox' | 'isShared'> {
   const place = (name: string) => at(`metadata.annotations[${name}]`)
-  const { [REST_RELEASED]: restText, [ORDER]: orderText, [CONFLICT]: conflictText } = annotations
-  const rest = restText === undefined ? undefined : parseRest(restText)
-  if (restText !== undefined && rest === undefined) {
-    const what = `${quote(restText)} is not a cool-down: write a duration from 1s to 8784h, such as 24h, or "24h,strict"; released addresses have no cool-down`
-    warnings.push(faultAt(place(REST_RELEASED), 'RestInvalid', restText, what))
+  const read = <T>(name: string, parse: (text: string) => T | undefined, fault: ConfigFaultWord, what: string): T | undefined => {
+    const text = annotations[name]
+    if (text === undefined) return undefined
+    const value = parse(text.trim())
+    if (value === undefined) warnings.push(faultAt(place(name), fault, text, `${quote(text)} ${what}`))
+    return value
   }
-  const order = ORDERS.find((one) => one === orderText?.trim())
-  if (orderText !== undefined && order === undefined) {
-    const what = `${quote(orderText)} is not an order: write ${ORDERS.join(' or ')}; the lowest free address is assigned`
-    warnings.push(faultAt(place(ORDER), 'OrderInvalid', orderText, what))
+  const rest = read(REST_RELEASED, parseRest, 'RestInvalid', NO_REST)
+  const order = read(ORDER, (text) => ORDERS.find((one) => one === text), 'OrderInvalid', NO_ORDER) ?? 'lowest'
+  const conflict = read(CONFLICT, (text) => CONFLICT_POLICIES.find((one) => one === text), 'ConflictInvalid', NO_POLICY)
+  const netbox = readNetBoxRule(annotations, place, warnings)
+  return {
+    rest,
+    order,
+    ...(conflict && { conflict }),
+    ...(netbox && { netbox }),
+    ...(asksForSpares(annotations) && { isShared: true }),
   }
-  const conflict = CONFLICT_POLICIES.find((one) => one === conflictText?.trim())
-  if (conflictText !== undefined && conflict === undefined) {
-    const what = `${quote(conflictText)} is no policy for conflicts: write ${CONFLICT_POLICIES.join(', ')}; conflicts are reported, and the address is announced`
-    warnings.push(faultAt(place(CONFLICT), 'ConflictInvalid', conflictText, what))
-  }
-  return { rest, order: order ?? 'lowest', conflict, netbox: readNetBoxRule(annotations, place, warnings), warnings }
 }
 
 const TAG_SLUG = /^[\w-]{1,100}$/
