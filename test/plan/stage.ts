@@ -56,6 +56,7 @@ export interface Stage extends Pick<SimFolder, 'state'> {
   now(): number
   /** Applies the manifests together, and lets time pass. */
   apply(manifests: readonly Manifest[], ms?: number): Promise<void>
+  remove(manifests: readonly Manifest[], ms?: number): Promise<void>
   plan(manifests: readonly Manifest[]): PlanReport
 }
 
@@ -105,6 +106,10 @@ export function openStage({ amend, beforeWrite, onLog = () => {} }: StageOptions
         ages.set(id, creationTimestamp)
         folder.write(id, JSON.stringify({ ...manifest, metadata: { ...manifest.metadata, creationTimestamp } }))
       }
+      await clock.pass(ms)
+    },
+    async remove(manifests, ms = SETTLED_MS) {
+      for (const manifest of manifests) folder.write(idOf(manifest), undefined)
       await clock.pass(ms)
     },
     plan(manifests) {

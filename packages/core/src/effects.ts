@@ -6,7 +6,7 @@
 import type { Ip } from '@clarion/inet'
 import type { ConditionType } from './conditions.ts'
 import type { ConfigObjects } from './config/objects.ts'
-import type { ConditionView, Holder, PortText, Rest, ServiceKey, ServiceView, Sharing, SpeakerWait } from './facts.ts'
+import type { ConditionView, Holder, MetRequest, PortText, Rest, ServiceKey, ServiceView, Sharing, SpeakerWait } from './facts.ts'
 import type { NodeHealth } from './node-health.ts'
 import type { SessionReport } from './route/reach.ts'
 
@@ -91,6 +91,7 @@ export interface ClaimAddress {
   readonly sharing: Sharing | undefined
   /** Its ports on the address; empty where nothing is shared. */
   readonly ports: readonly PortText[]
+  readonly met?: MetRequest
 }
 
 /**

@@ -308,11 +308,19 @@ export interface Sharing {
   readonly backend: string
 }
 
+/** What a Service requested while its address met that request (addresses/met-request.ts). */
+export interface MetRequest {
+  readonly pool?: string | undefined
+  readonly reservation?: string | undefined
+}
+
 export interface Holder {
   readonly service: ServiceKey
   readonly uid: string
   /** Its ports on a shared address; empty where nothing is shared. */
   readonly ports: readonly PortText[]
+  /** Absent if the Service names no reservation, and no pool that was renamed. */
+  readonly met?: MetRequest
   /** The Service is giving the address up, and its ports are not free yet: since it had this resourceVersion. */
   readonly releasing?: string
 }

@@ -22,7 +22,7 @@ export {
   planAddresses,
   type Stretch,
 } from './addresses/address-plan.ts'
-export { type ClaimChange, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from './addresses/claim-rules.ts'
+export { type ClaimChange, editClaim, holderFor, whyNotEnded, whyNotFreed, whyNotMarked } from './addresses/claim-rules.ts'
 export type { Decision, Refusal } from './addresses/decision.ts'
 export { OF_NETBOX, OF_NODE } from './addresses/precedence.ts'
 export { rebuildAddressIndex } from './addresses/rebuild-index.ts'

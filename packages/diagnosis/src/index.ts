@@ -28,7 +28,7 @@ export {
   readFiles,
   whyUnread,
 } from './cluster/connection.ts'
-export { decideCluster, isOtherAllocatorActive, judgeable, rank, sha256, whyUnjudged } from './cluster/decide.ts'
+export { decideAll, decideCluster, isOtherAllocatorActive, judgeable, rank, sha256, whyUnjudged } from './cluster/decide.ts'
 export { followCluster, type LiveConnection } from './cluster/follow-cluster.ts'
 export {
   backsUpServices,

@@ -5,6 +5,7 @@ import {
   type ClaimView,
   type Effect,
   editClaim,
+  holderFor,
   type ServiceKey,
   type ServiceView,
   whyNotEnded,
@@ -47,8 +48,8 @@ const ASSIGNED = { phase: 'Assigned', rest: undefined } as const
 
 function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { version, now }: Moment): Changed {
   if (effect.do === 'claim-address') {
-    const { address, pool, sharing, service, serviceUid: uid, ports } = effect
-    return claim ? 'refused' : { address, pool, sharing, holders: [{ service, uid, ports }], uid: version, ...ASSIGNED }
+    const { address, pool, sharing } = effect
+    return claim ? 'refused' : { address, pool, sharing, holders: [holderFor(effect)], uid: version, ...ASSIGNED }
   }
   if (claim === undefined) return 'refused'
   switch (effect.do) {

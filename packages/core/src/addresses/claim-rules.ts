@@ -13,8 +13,19 @@
  * A claim records ports and key as they were when it was written. If the owner edits the Service, the claim follows, or the Service
  * moves. Until then the ports of both count as taken.
  */
-import type { ClaimEdit, EffectRefusal, EndRest, Freeing, JoinClaim, LeaveClaim, MarkLeaving, MarkReleasing } from '../effects.ts'
+import type {
+  ClaimAddress,
+  ClaimEdit,
+  EffectRefusal,
+  EndRest,
+  Freeing,
+  JoinClaim,
+  LeaveClaim,
+  MarkLeaving,
+  MarkReleasing,
+} from '../effects.ts'
 import type { ClaimView, Holder, Move, ServiceKey, Sharing } from '../facts.ts'
+import { isSameRecord } from './met-request.ts'
 
 /** A claim is one object, and objects have a greatest size. */
 export const MOST_HOLDERS = 1_000
@@ -45,8 +56,13 @@ export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
   }
 }
 
-function wake(claim: ClaimView, { serviceUid: uid, service, ports, sharing, pool = claim.pool }: JoinClaim): Edited {
-  return { pool, sharing, holders: [{ service, uid, ports }], wakes: true }
+/** The Service of this effect, as its claim lists it. */
+export function holderFor({ service, serviceUid: uid, ports, met }: ClaimAddress | JoinClaim): Holder {
+  return { service, uid, ports, ...(met && { met }) }
+}
+
+function wake(claim: ClaimView, edit: JoinClaim): Edited {
+  return { pool: edit.pool ?? claim.pool, sharing: edit.sharing, holders: [holderFor(edit)], wakes: true }
 }
 
 function join(claim: ClaimView, edit: JoinClaim): Edited {
@@ -57,7 +73,7 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
   if (mine?.releasing !== undefined) return no(`${service} is leaving the claim of ${claim.address}`)
   const isSame = isSameSharing(claim.sharing, sharing)
   const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
-  if (isThere && ending === undefined) return claim
+  if (isThere && isSameRecord(mine.met, edit.met) && ending === undefined) return claim
   if (others.length > 0) {
     if (sharing === undefined || !isSame) return no(`${claim.address} is shared by another key, or not at all`)
     if (mine === undefined && others.length >= MOST_HOLDERS) return no(`${claim.address} has ${others.length} holders`)
@@ -65,7 +81,7 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
     const clash = ports.find((port) => taken.has(port))
     if (clash !== undefined) return no(`port ${clash} is already in use on ${claim.address}`)
   }
-  const holder: Holder = { service, uid: serviceUid, ports }
+  const holder = holderFor(edit)
   const holders = mine === undefined ? [...others, holder] : staying.map((one) => (one === mine ? holder : one))
   return { pool, sharing, holders, ...(ending && { remainingMove: withoutService(ending, service) }) }
 }

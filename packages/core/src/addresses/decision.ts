@@ -128,8 +128,8 @@ export type Refusal =
 /** Nothing is done for now, and everything stays. */
 export type Withheld =
   | { readonly why: 'FactsIncomplete' }
-  | { readonly why: 'PoolJustGone' }
-  | { readonly why: 'MassReleaseHeld'; readonly count: number; readonly token: string }
+  | { readonly why: 'PoolJustGone'; readonly because: string }
+  | { readonly why: 'MassReleaseHeld'; readonly count: number; readonly token: string; readonly because: string }
   | { readonly why: 'OtherAllocatorActive' }
 
 /** The families of a Service, which its addresses must have. */

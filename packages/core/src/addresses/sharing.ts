@@ -153,7 +153,7 @@ export function isRecorded({ sharing, holders }: ClaimView, service: ServiceView
 export function unchangedHolders(a: ClaimView, b: ClaimView): readonly ServiceKey[] {
   if (a.uid !== b.uid || a.phase !== b.phase || a.pool !== b.pool || !isSameSharing(a.sharing, b.sharing)) return []
   if (a.holders.length === 1 || b.holders.length === 1) return []
-  const textOf = ({ service, uid, ports, releasing }: Holder) => JSON.stringify([service, uid, ports, releasing])
+  const textOf = ({ service, uid, ports, met, releasing }: Holder) => JSON.stringify([service, uid, ports, met, releasing])
   const texts = new Set(a.holders.map(textOf))
   return b.holders.flatMap((holder) => (texts.has(textOf(holder)) ? holder.service : []))
 }

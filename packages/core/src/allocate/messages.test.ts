@@ -44,7 +44,22 @@ describe('the condition', () => {
       refused({ why: 'RequestInvalid', message: 'no such thing' }, ips),
       { status: 'True', reason: 'Assigned', message: '192.0.2.1 of pool gold, kept: no such thing' },
     ],
-    ['one of thousands in a blocked release', refused({ why: 'MassReleaseHeld', count: 9, token: 'abc' }, ips), 'as-it-is'],
+    [
+      'held, without the count and the token',
+      refused({ why: 'MassReleaseHeld', count: 9, token: 'abc', because: 'a cause' }, ips),
+      {
+        status: 'True',
+        reason: 'Assigned',
+        message:
+          '192.0.2.1 of pool gold, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): a cause',
+      },
+    ],
+    [
+      'held, while its status is empty',
+      refused({ why: 'MassReleaseHeld', count: 9, token: 'abc', because: 'a cause' }),
+      'as-it-is',
+    ],
+    ['delayed', refused({ why: 'PoolJustGone', because: 'a cause' }, ips), 'as-it-is'],
     [
       'while the first configuration is refused',
       refused({ why: 'PoolsUnknown' }),

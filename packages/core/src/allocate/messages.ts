@@ -102,6 +102,7 @@ function warning(reason: string, message: string): ServiceEvent {
 /** Undefined: no condition. `as-it-is`: the present condition stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined
 
+const HELD = 'its release is held until the change is undone or an administrator confirms it (MassReleaseHeld)'
 const RESTORED = ' (restored from a backup)'
 
 /** Backups drop the condition, so it can remember what the Service's annotation cannot: that this very Service was restored. */
@@ -119,8 +120,10 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
       const { refusal, ips, pool } = decision
       const { why } = refusal
       if (why === 'PoolsUnknown' && view.ips.length > 0) return 'as-it-is'
-      if (why === 'FactsIncomplete' || why === 'MassReleaseHeld' || why === 'PoolJustGone') return 'as-it-is'
-      const no = sentenceFor(view, refusal)
+      if (why === 'FactsIncomplete' || why === 'PoolJustGone' || (why === 'MassReleaseHeld' && ips.length === 0))
+        return 'as-it-is'
+      // Count and token change with every Service of the hold, and would have all their conditions written again.
+      const no = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : sentenceFor(view, refusal)
       if (ips.length === 0) return unassignedBecause(view, why, no)
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
@@ -261,9 +264,9 @@ export function sentence(no: Refusal): string {
     case 'FactsIncomplete':
       return 'some objects cannot be read, so no address is released'
     case 'PoolJustGone':
-      return 'a recent change of pools, reservations or namespace labels takes its address away; it keeps the address until the release delay has passed'
+      return `it loses its address after the release delay, because ${no.because}`
     case 'MassReleaseHeld':
-      return `the configuration would release the addresses of ${no.count} Services at once, which is not confirmed (${no.token})`
+      return `${no.count} Services would lose their addresses at once, which is not confirmed (${no.token}); here ${no.because}`
     case 'OtherAllocatorActive':
       return 'another controller assigns addresses to Services of this class'
   }

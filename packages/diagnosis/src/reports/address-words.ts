@@ -98,11 +98,11 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
 }
 
 /** A held release comes first in every answer: the operator must decide it. */
-export function describeHeldRelease({ token, lost, assigned }: BlockedRelease, namespace: string): Reason {
-  const remedy = remedyFor({ why: 'MassReleaseHeld', count: lost.size, token }, namespace)
+export function describeHeldRelease({ token, lost, assigned, because }: BlockedRelease, namespace: string): Reason {
+  const remedy = remedyFor({ why: 'MassReleaseHeld', count: lost.size, token, because }, namespace)
   return {
     why: 'MassReleaseHeld',
-    message: `${lost.size} of ${assigned} Services keep addresses that their pool or reservation no longer gives them`,
+    message: `${lost.size} of ${assigned} Services would lose their addresses, because ${because}`,
     remedy: `run \`clarion plan\` to see what they would get. Then ${remedy}`,
   }
 }

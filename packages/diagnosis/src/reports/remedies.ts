@@ -104,9 +104,9 @@ const REFUSALS: Remedies = {
   RestoreUnderWay: () => 'wait a few seconds, or restore the pool of its former address',
   FactsIncomplete: () => 'fix the objects that cannot be read: the log of the controller names them',
   PoolJustGone: () =>
-    'restore the pool or reservation, or add the address to another one, or wait: it is released after the controller’s --release-delay-seconds',
+    'undo the change, or add the address to another pool, or wait: it is released after the controller’s --release-delay-seconds',
   MassReleaseHeld: ({ token }, namespace) =>
-    `restore the pools and reservations, or confirm: kubectl annotate namespace ${namespace} clarion.dev/confirm-release=${token} --overwrite`,
+    `undo the change of pools, reservations or labels, or confirm: kubectl annotate namespace ${namespace} clarion.dev/confirm-release=${token} --overwrite`,
   OtherAllocatorActive: () => 'stop the other controller, MetalLB’s or another of this class',
 }
 

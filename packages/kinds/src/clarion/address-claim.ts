@@ -4,6 +4,7 @@ import {
   type ClaimChange,
   type ClaimView,
   type Holder,
+  holderFor,
   type MarkReleasing,
   type Rest,
   type RestClaim,
@@ -14,6 +15,7 @@ import { clusterMeta, dnsLabel, immutable, int32, listMap, timestamp, validation
 import { portTexts, serviceKey } from '../kubernetes/service.ts'
 import { keyParts, type PlainObject, seconds } from '../plain.ts'
 import { BACKUP, readBackup } from './backup.ts'
+import { readMetRequests, requestNotesAfter } from './met-requests.ts'
 import { restoreNotesAfter, withRestoreNotes } from './restored-claim.ts'
 
 /** Canonical, or one address could have two claims. */
@@ -116,6 +118,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   const rest = phase === 'Resting' ? restOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
   const lacksText = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
   const lacksCopy = rest !== undefined && (isRestored || backup !== JSON.stringify(restStatus(rest)))
+  const met = readMetRequests(metadata.annotations)
   const view: ClaimView = {
     address,
     pool: spec.pool,
@@ -127,6 +130,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
             service: serviceKey(namespace, name),
             uid,
             ports: portTexts(ports ?? []),
+            ...(met?.[uid] && { met: met[uid] }),
             ...(releasing !== undefined && { releasing }),
           })),
     phase,
@@ -157,12 +161,13 @@ export function claimName(address: Ip): string {
 
 /** The claim to create. */
 export function claimObject(effect: ClaimAddress, now: number): PlainObject {
-  const { address, pool, service, serviceUid: uid, sharing, ports } = effect
+  const { address, pool, sharing } = effect
+  const holders = [holderFor(effect)]
   return {
     apiVersion: 'clarion.dev/v1alpha1',
     kind: 'AddressClaim',
-    metadata: { name: claimName(address) },
-    spec: { address, pool, ...(sharing && { sharing: { ...sharing } }), holders: holderObjects([{ service, uid, ports }]) },
+    metadata: { name: claimName(address), ...(effect.met && { annotations: requestNotesAfter([], holders) }) },
+    spec: { address, pool, ...(sharing && { sharing: { ...sharing } }), holders: holderObjects(holders) },
     status: { phase: 'Assigned', since: seconds(now) },
   }
 }
@@ -172,7 +177,11 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
   const { uid, resourceVersion, rest } = claim
   const { pool, sharing, holders, wakes } = change
   if (rest !== undefined && !wakes) return restingPatch(claim, rest)
-  const annotations = { ...(wakes && { [BACKUP]: null }), ...restoreNotesAfter(claim, change) }
+  const annotations = {
+    ...(wakes && { [BACKUP]: null }),
+    ...restoreNotesAfter(claim, change),
+    ...requestNotesAfter(claim.holders, holders),
+  }
   const begins = wakes || awaitedAfter(claim, holders)?.length === 0
   return {
     metadata: { uid, resourceVersion, ...(Object.keys(annotations).length > 0 && { annotations }) },
@@ -224,10 +233,10 @@ export function restPatch(claim: ClaimView, { rest }: RestClaim, now: number): P
   return restingPatch(claim, { ...rest, since: now })
 }
 
-function restingPatch({ uid, resourceVersion }: ClaimView, rest: Rest): PlainObject {
+function restingPatch({ uid, resourceVersion, holders }: ClaimView, rest: Rest): PlainObject {
   const status = restStatus(rest)
   return {
-    metadata: { uid, resourceVersion, annotations: { [BACKUP]: JSON.stringify(status) } },
+    metadata: { uid, resourceVersion, annotations: { [BACKUP]: JSON.stringify(status), ...requestNotesAfter(holders, []) } },
     spec: { holders: [] },
     status: { restored: null, ...status },
   }

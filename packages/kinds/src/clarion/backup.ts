@@ -12,6 +12,8 @@ import { at, isPlainObject, type PlainObject } from '../plain.ts'
 export const BACKUP = 'status.clarion.dev/backup'
 
 const LONGEST_BACKUP = 4_096 // characters: the largest choice of a reservation has 1,500
+/** Kubernetes allows no more for all annotations of an object. */
+export const LONGEST_ANNOTATION = 256 * 1_024
 
 /** Users can write the annotation. One that does not fit the schema counts as none. */
 export function readBackup<S extends z.ZodType>(

@@ -3,15 +3,12 @@ import { awaitedAfter, type ClaimChange, type ClaimView, type Move, withMove } f
 import { type Ip, parseIp } from '@clarion/inet'
 import * as z from 'zod'
 import type { PlainObject } from '../plain.ts'
-import { readBackup } from './backup.ts'
+import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
 
 /** `clarion restore` writes `overrides`. With each handover the controller notes which holders it still awaits. */
 export const RESTORE = 'status.clarion.dev/restore'
 /** `clarion restore --move` writes it, and the controller removes it. */
 export const MOVE = 'status.clarion.dev/move'
-
-/** Kubernetes allows no more for all annotations of an object. */
-const LONGEST = 256 * 1_024
 
 const names = z.array(z.string())
 const address = z.custom<Ip>((text) => typeof text === 'string' && parseIp(text) === text)
@@ -24,9 +21,9 @@ const moveSchema = z.object({
 })
 
 export function withRestoreNotes(claim: ClaimView, annotations: Readonly<Record<string, string>>): ClaimView {
-  const move = readBackup(annotations[MOVE], moveSchema, LONGEST)
+  const move = readBackup(annotations[MOVE], moveSchema, LONGEST_ANNOTATION)
   const moved = move === undefined ? claim : withMove(claim, move)
-  const note = readBackup(annotations[RESTORE], restoreSchema, LONGEST)
+  const note = readBackup(annotations[RESTORE], restoreSchema, LONGEST_ANNOTATION)
   // Another uid shows that a backup tool has copied the note of an earlier restore.
   if (note === undefined || (note.claimUid ?? claim.uid) !== claim.uid) return moved
   return { ...moved, awaited: note.awaited, overrides: note.overrides }

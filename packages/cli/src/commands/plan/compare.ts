@@ -14,9 +14,9 @@ import {
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
-import { decisionReason, judgeable, lossReason, reasonOf, type Surroundings } from '@clarion/diagnosis'
-import { addressesOf, type Prediction, predict } from '../../predict/predict.ts'
-import type { Ending } from '../../predict/rehearsal.ts'
+import { decideAll, decisionReason, judgeable, lossReason, reasonOf, type Surroundings } from '@clarion/diagnosis'
+import { addressesOf, findEdits, type Prediction, predict } from '../../predict/predict.ts'
+import type { Ending, Scene } from '../../predict/rehearsal.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'
@@ -36,19 +36,25 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     const unknown = { judged: false, changes: [], unchanged: 0, hold: null, afterConfirmation: [], dependsOnOrder: [] }
     return { ...about, faults: [...messagesOf(read.faults), ...faults], ...unknown }
   }
-  const then = predict({ before: before ?? after, after, lbClass, now }, options.mostOrders)
+  const scene = { before: before ?? after, after, lbClass, now }
+  const then = predict(scene, options.mostOrders)
   // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
-  const hold = then.blocked === undefined || lacksPools ? null : blockedSentence(then.blocked)
+  const said = then.blocked === undefined || lacksPools ? null : blockedSentence(then.blocked)
+  const isStanding = said !== null && isStandingHold(then, scene)
+  const hold = isStanding ? null : said
   const around = { namespace, nodes: after.nodes }
-  const { facts, announcements, widenings, changes: found, unchanged } = compareServices(before, after, then, options)
+  const { facts, announcements, widenings, changes: found, ...counts } = compareServices(before, after, then, options)
   const noPools = reasonOf({ why: 'NoPools' }, around)
-  const changes = found.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
+  const caused = found.filter(({ change }) => !isStanding || change !== 'Held')
+  const changes = caused.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
+  const unchanged = counts.unchanged + found.length - changes.length
   const afterConfirmation = hold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
   const dependsOnOrder = orderDependences(then, after)
   const warnings = [
     ...messagesOf(readConfig(judgeable(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
     ...standing,
+    ...(isStanding ? [`in the cluster: ${said}`] : []),
     ...warnOfUnmetRequests(before, after, then, around),
     ...then.unmatched.map(({ object, message }) => `${object}: ${message}`),
     ...warnOfExclusions(before, facts),
@@ -58,6 +64,14 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...(then.mayBeHeld ? [MAY_BE_HELD] : []),
   ]
   return { ...about, warnings, changes, unchanged, hold, afterConfirmation, dependsOnOrder }
+}
+
+/** Whether the edit changes only Services, and has no part in the hold. One team's hold must not stop the pipelines of the others. */
+function isStandingHold({ blocked }: Ending, scene: Scene): boolean {
+  const edits = findEdits(scene)
+  if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || blocked?.lost.has(name))) return false
+  const standing = decideAll(scene.before, scene.lbClass).blocked
+  return blocked?.lost.keys().every((key) => standing?.lost.has(key)) === true
 }
 
 function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, ending: Ending, options: ComparisonOptions) {

@@ -1,6 +1,6 @@
 /** The claims of a store, and the rules for their writers. */
 import type { Ip } from '@clarion/inet'
-import { type Edited, editClaim, whyNotEnded, whyNotFreed, whyNotMarked } from '../../addresses/claim-rules.ts'
+import { type Edited, editClaim, holderFor, whyNotEnded, whyNotFreed, whyNotMarked } from '../../addresses/claim-rules.ts'
 import { isHeldBy } from '../../addresses/sharing.ts'
 import type {
   ClaimAddress,
@@ -52,10 +52,11 @@ export class ClaimStore {
     if (claim !== undefined) this.#read.set(effect, claim)
   }
 
-  create({ address, pool, service, serviceUid, sharing, ports }: ClaimAddress): EffectRefusal | undefined {
+  create(effect: ClaimAddress): EffectRefusal | undefined {
+    const { address, pool, sharing } = effect
     if (this.all.has(address) && this.#strict.oneClaimEach) return 'AlreadyExists'
     const version = String(this.#around.nextVersion())
-    const holders = [{ service, uid: serviceUid, ports }]
+    const holders = [holderFor(effect)]
     const fresh = { phase: 'Assigned', rest: undefined, uid: `claim-${version}`, resourceVersion: version } as const
     this.put(address, { address, pool, sharing, holders, ...fresh })
     return undefined

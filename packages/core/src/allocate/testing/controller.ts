@@ -47,7 +47,8 @@ export class Controller extends IndexKeeper {
 
   /** An owner who has asked to move is not held, even while the blocked release still names the Service. */
   holdsBack(view: ServiceView): boolean {
-    return whyBlocked(this.guard, view) !== undefined && this.guarding.gate.losses.find(view, 0) !== undefined
+    const loss = this.guarding.gate.findLoss(view)
+    return loss !== undefined && whyBlocked(this.guard, loss) !== undefined
   }
 
   get busy(): readonly ServiceKey[] {

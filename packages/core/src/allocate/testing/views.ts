@@ -90,7 +90,8 @@ export function service(written: ServiceFields): ServiceView {
 }
 
 export function claim(address: string, holder: ServiceView, more: Partial<ClaimView> = {}): ClaimView {
-  const holders = [{ service: holder.key, uid: holder.uid, ports: [] }]
+  const { reservation } = holder.request
+  const holders = [{ service: holder.key, uid: holder.uid, ports: [], ...(reservation && { met: { reservation } }) }]
   const uid = `claim-${address}`
   const as = { pool: '', sharing: undefined, phase: 'Assigned', rest: undefined, uid, resourceVersion: '1' } as const
   return { address: ip(address), holders, ...as, ...more }

@@ -1,0 +1,25 @@
+/**
+ * The annotation in which an AddressClaim records the requests of its holders, as JSON by their uids. It is no field, because an older CRD
+ * would drop that. Releases before 0.13 leave it as it is, so it can name Services that are no holders any more.
+ *
+ *     status.clarion.dev/requests: '{"7d0c…": {"reservation": "team"}}'
+ */
+import type { Holder, MetRequest } from '@clarion/core'
+import * as z from 'zod'
+import type { PlainObject } from '../plain.ts'
+import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
+
+const REQUESTS = 'status.clarion.dev/requests'
+
+const schema = z.record(z.string(), z.object({ pool: z.string().optional(), reservation: z.string().optional() }))
+
+export function readMetRequests(annotations: Readonly<Record<string, string>>): Readonly<Record<string, MetRequest>> | undefined {
+  return readBackup(annotations[REQUESTS], schema, LONGEST_ANNOTATION)
+}
+
+/** The annotations that change with the holders, as part of a merge patch. */
+export function requestNotesAfter(before: readonly Holder[], holders: readonly Holder[]): PlainObject {
+  const records = holders.flatMap(({ uid, met }) => (met === undefined ? [] : [[uid, met]]))
+  if (records.length > 0) return { [REQUESTS]: JSON.stringify(Object.fromEntries(records)) }
+  return before.some(({ met }) => met !== undefined) ? { [REQUESTS]: null } : {}
+}

@@ -1,0 +1,152 @@
+/** Delays and holds as owners and operators meet them, with the controller's real loop. */
+import { describe, expect, test } from '@jest/globals'
+import { isFailure } from '../../packages/cli/src/commands/plan/plan.ts'
+import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
+import { textAt } from '../../packages/kinds/src/plain.ts'
+import { type Manifest, NAMESPACE, namespace, openStage, pool, reservation, type Stage, service } from './stage.ts'
+
+const SIX = ['a', 'b', 'c', 'd', 'e', 'f']
+const LAN = pool('lan', { addresses: ['192.0.2.0/26'] })
+const NEW = pool('new', { addresses: ['198.51.100.0/26'] })
+const team = (range: string) => reservation('team', { addresses: [range], allow: [{ namespaces: ['shop'] }] })
+const annotated = (annotations: object) => (name: string) => service(name, {}, { annotations })
+const ofTeam = annotated({ 'clarion.dev/reservation': 'team' })
+const labelled = (app: string) => (name: string) => service(name, {}, { labels: { app } })
+const forApp = (app: string) =>
+  pool('lan', { addresses: ['192.0.2.0/26'], serviceAllocation: { serviceSelectors: [{ matchLabels: { app } }] } })
+const confirm = (token: string | undefined) => namespace(NAMESPACE, {}, { annotations: { 'clarion.dev/confirm-release': token } })
+
+const listIps = ({ facts }: Stage) => SIX.flatMap((name) => facts.services.get(`shop/${name}`)?.ips ?? [])
+const readSummary = ({ state }: Stage) =>
+  textAt(state.get('.clarion/controller/configurationstates/controller.yaml'), 'status', 'errorSummary') ?? ''
+const findToken = (stage: Stage) => /confirm-release: (\w+)/.exec(readSummary(stage))?.[1]
+const readCondition = ({ facts }: Stage) => facts.services.get('shop/a')?.assignedCondition
+const listRecords = ({ state }: Stage) =>
+  [...state.values()].flatMap((object) => textAt(object, 'metadata', 'annotations', 'status.clarion.dev/requests') ?? [])
+
+async function start(...manifests: Manifest[]) {
+  const stage = openStage()
+  await stage.apply(manifests)
+  return { stage, before: listIps(stage) }
+}
+
+describe('labels are no request', () => {
+  const open = () => start(forApp('web'), NEW, ...SIX.map(labelled('web')))
+
+  test('one relabelled Service moves after the delay', async () => {
+    const { stage, before } = await open()
+    await stage.apply([labelled('wep')('a')], 9_000)
+    expect(listIps(stage)).toEqual(before)
+    await stage.apply([], 2_000)
+    expect(listIps(stage)).toEqual(before.with(0, '198.51.100.0'))
+  })
+
+  test('six are held, and each condition names the labels until the edit is undone', async () => {
+    const { stage, before } = await open()
+    await stage.apply(SIX.map(labelled('wep')))
+    const cause = 'the serviceSelectors of the pool do not match the labels of the Service'
+    expect(readSummary(stage)).toContain(`6 of the Services would lose their addresses at once, because ${cause}.`)
+    expect(readCondition(stage)).toMatchObject({
+      status: 'True',
+      reason: 'Assigned',
+      message: `192.0.2.0 of pool lan, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): ${cause}`,
+    })
+    await stage.apply(SIX.map(labelled('web')))
+    expect([listIps(stage), findToken(stage), readCondition(stage)?.message]).toEqual([
+      before,
+      undefined,
+      '192.0.2.0 of pool lan',
+    ])
+  })
+
+  test('a pool that follows their labels ends the hold', async () => {
+    const { stage, before } = await open()
+    await stage.apply(SIX.map(labelled('shop')), 3_000)
+    await stage.apply([forApp('shop')])
+    expect([listIps(stage), findToken(stage)]).toEqual([before, undefined])
+  })
+
+  test('those that are left of an old hold stay held', async () => {
+    const { stage, before } = await open()
+    await stage.apply(SIX.map(labelled('wep')), 3_000)
+    await stage.apply(SIX.slice(1).map(labelled('web')))
+    expect([listIps(stage), readSummary(stage)]).toEqual([before, expect.stringContaining('1 of the Services')])
+  })
+})
+
+describe('the record of a request', () => {
+  test('stands only on the claims of Services that name a reservation, and goes with the annotation', async () => {
+    const { stage } = await start(LAN, team('192.0.2.8/29'), ofTeam('a'), annotated({ 'metallb.io/address-pool': 'lan' })('b'))
+    const uid = stage.facts.services.get('shop/a')?.uid ?? ''
+    expect(listRecords(stage)).toEqual([JSON.stringify({ [uid]: { reservation: 'team' } })])
+    await stage.apply([service('a')])
+    expect(listRecords(stage)).toEqual([])
+  })
+
+  test('is added for a Service that names the reservation which has its IP already', async () => {
+    const { stage, before } = await start(LAN, ...SIX.map((name) => service(name)))
+    await stage.apply([team('192.0.2.0/29'), ...SIX.map(ofTeam)])
+    await stage.apply([team('192.0.2.8/29')])
+    expect([listIps(stage), findToken(stage)]).toEqual([before, decideAll(stage.facts, undefined).blocked?.token ?? 'a token'])
+  })
+
+  test('outlasts a reservation that is deleted and comes back with another range', async () => {
+    const { stage, before } = await start(LAN, team('192.0.2.8/29'), ...SIX.map(ofTeam))
+    await stage.remove([team('192.0.2.8/29')])
+    await stage.apply([team('192.0.2.16/29')])
+    expect([listIps(stage), findToken(stage)?.length]).toEqual([before, 8])
+  })
+
+  test('keeps the name of a renamed pool, also beside a sharer that requests none', async () => {
+    const sharing = (name: string) => ({ 'metallb.io/allow-shared-ip': name })
+    const requesters = SIX.map((name) => annotated({ ...sharing(name), 'metallb.io/address-pool': 'lan' })(name))
+    const { stage, before } = await start(LAN, ...requesters)
+    await stage.apply(SIX.map((name) => service(`${name}2`, { ports: [{ port: 81 }] }, { annotations: sharing(name) })))
+    await stage.remove([LAN], 100)
+    await stage.apply([pool('old', LAN.spec)])
+    expect(Array.from(stage.facts.claims.values(), ({ pool, holders }) => [pool, holders.length])).toEqual(
+      SIX.map(() => ['old', 2]),
+    )
+    await stage.apply([pool('lan', NEW.spec)])
+    expect([listIps(stage), readSummary(stage)]).toEqual([before, expect.stringContaining('the requested pool no longer has')])
+  })
+})
+
+describe('while a renumbered team is held', () => {
+  const toNew = annotated({ 'metallb.io/address-pool': 'new' })
+  async function open() {
+    const started = await start(LAN, team('192.0.2.8/29'), ...SIX.map(ofTeam), service('other'))
+    await started.stage.apply([NEW, team('198.51.100.8/29')])
+    return started
+  }
+
+  test.each(['other', 'a'])('the plan for a move of Service %s passes, and warns of the hold', async (name) => {
+    const { stage } = await open()
+    const report = stage.plan([toNew(name)])
+    expect(report.changes).toMatchObject([{ service: `shop/${name}`, change: 'Moved' }])
+    expect([report.hold, report.unchanged, isFailure(report, false)]).toEqual([null, 6, false])
+    expect(report.warnings).toContainEqual(expect.stringMatching(/^in the cluster: \d of 7 Services would lose/))
+  })
+
+  test.each([
+    ['nothing', [NEW]],
+    ['a pool', [pool('more', { addresses: ['203.0.113.0/28'] }), toNew('other')]],
+    [
+      'a Service that stays held',
+      [service('a', { ports: [{ port: 81 }] }, { annotations: { 'clarion.dev/reservation': 'team' } })],
+    ],
+  ])('a plan that changes %s fails', async (_, edit) => {
+    const { stage } = await open()
+    expect(isFailure(stage.plan(edit), false)).toBe(true)
+  })
+
+  test('its unused token confirms no other range', async () => {
+    const { stage, before } = await open()
+    const token = findToken(stage)
+    await stage.apply([team('198.51.100.16/29')])
+    await stage.apply([confirm(token)])
+    expect(listIps(stage)).toEqual(before)
+    await stage.apply([confirm(findToken(stage))])
+    expect(listIps(stage)).toContain('198.51.100.16')
+  })
+})
