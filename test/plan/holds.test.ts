@@ -38,7 +38,7 @@ describe('labels are no request', () => {
     await stage.apply([labelled('wep')('a')], 9_000)
     expect(listIps(stage)).toEqual(before)
     await stage.apply([], 2_000)
-    expect(listIps(stage)).toEqual(before.with(0, '198.51.100.0'))
+    expect(listIps(stage)).toEqual(['198.51.100.0', ...before.slice(1)])
   })
 
   test('six are held, and each condition names the labels until the edit is undone', async () => {
@@ -87,7 +87,7 @@ describe('the record of a request', () => {
     const { stage, before } = await start(LAN, ...SIX.map((name) => service(name)))
     await stage.apply([team('192.0.2.0/29'), ...SIX.map(ofTeam)])
     await stage.apply([team('192.0.2.8/29')])
-    expect([listIps(stage), findToken(stage)]).toEqual([before, decideAll(stage.facts, undefined).blocked?.token ?? 'a token'])
+    expect([listIps(stage), findToken(stage)]).toEqual([before, decideAll(stage.facts, undefined).hold?.token ?? 'a token'])
   })
 
   test('outlasts a reservation that is deleted and comes back with another range', async () => {

@@ -1,4 +1,4 @@
-/** The guards of the controller, on its real loop and a folder in memory: mass releases are blocked, another allocator is left alone. */
+/** The guards of the controller, on its real loop and a folder in memory: mass releases are held, another allocator is left alone. */
 
 import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { ipOf } from '@clarion/lab/sim/speaker'
@@ -102,7 +102,7 @@ describe('mass release', () => {
     expect(NAMES.map(why)).toEqual(Array(6).fill('NoPools'))
   })
 
-  test('a restart during a blocked release blocks it again, with the same token', async () => {
+  test('a restart during a hold keeps it, with the same token', async () => {
     removePool('web')
     await settle()
     const before = token()
@@ -121,7 +121,7 @@ describe('mass release', () => {
     expect([shown(), claimed(), why('a')]).toEqual([allOfThem, [], 'MassReleaseHeld'])
   })
 
-  test('a Service that is deleted, changes its type or requests something else is not blocked', async () => {
+  test('a Service that is deleted, changes its type or requests something else is not held', async () => {
     addPool('other', '203.0.113.1-203.0.113.9')
     await settle()
     removePool('web')
@@ -155,7 +155,7 @@ describe('mass release', () => {
     expect([shown(), why('a'), why('f')]).toEqual([allOfThem, 'Kept', 'MassReleaseHeld'])
   })
 
-  test('a blocked release stays blocked when some of its Services are deleted, and ends with the last one', async () => {
+  test('a hold lasts when some of its Services are deleted, and ends with the last one', async () => {
     addPool('other', '203.0.113.1-203.0.113.9')
     await settle()
     removePool('web')

@@ -33,14 +33,14 @@ export { isHeldBy } from './addresses/sharing.ts'
 export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
+export {
+  CONFIRM_RELEASE,
+  holdSentence,
+  type JudgedLosses,
+  type ReleaseHold,
+} from './allocate/judge-losses.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
 export { asksToMove } from './allocate/losses.ts'
-export {
-  type BlockedRelease,
-  blockedSentence,
-  CONFIRM_RELEASE,
-  type Guard,
-} from './allocate/mass-release.ts'
 export { assignedStep, isSaidToBeRestored, refusedWriteSentence, refusedWriteStep, sentence } from './allocate/messages.ts'
 export { whyNoWayOut } from './allocate/move-back.ts'
 export {
@@ -54,7 +54,7 @@ export {
   type WrittenStatus,
 } from './allocate/other-allocator.ts'
 export { allKeys, type Intent, plan, planOrder } from './allocate/plan.ts'
-export { ReleaseGate } from './allocate/release-gate.ts'
+export { ReleaseGuard } from './allocate/release-guard.ts'
 export { nextEndOfWait } from './allocate/restore.ts'
 export { type Announcement, announce, interfacesOn, listWanted, type NotAnnounced, withCordons } from './announce/announce.ts'
 export { anybodyServes, isSameForElections, NETWORK_RESTART_MS } from './announce/candidates.ts'
@@ -188,6 +188,7 @@ export {
   type Holder,
   isOurs,
   type Labels,
+  type MetRequest,
   type Move,
   type NodeView,
   type PoolView,

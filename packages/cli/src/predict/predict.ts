@@ -30,13 +30,13 @@ const MOST_GROUPS = 8
 export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   const edits = findEdits(scene)
   const { rehearsal, standing, ending } = rehearseReportedOrder(scene, edits)
-  if (ending.blocked !== undefined) rehearsal.confirmRelease()
-  const confirmed = ending.blocked && rehearseGroups(rehearsal, [])
+  if (ending.hold !== undefined) rehearsal.confirmRelease()
+  const confirmed = ending.hold && rehearseGroups(rehearsal, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
   for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(mostOrders)) {
-    mayBeHeld ||= ending.blocked === undefined && other.blocked?.lost.keys().some(hasAddress) === true
+    mayBeHeld ||= ending.hold === undefined && other.hold?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
       const known = alternatives.get(key) ?? []
@@ -65,11 +65,11 @@ function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed 
     return { rehearsal, standing: findUnmatched(rehearsal.index), ending: rehearseGroups(rehearsal, groups) }
   }
   const together = rehearse(edits)
-  const isOfHeldService = ({ name }: Edit) => together.ending.blocked?.lost.has(name)
+  const isOfHeldService = ({ name }: Edit) => together.ending.hold?.lost.has(name)
   const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
   if (held === undefined) return together
   const ownersFirst = rehearse(held, others)
-  return ownersFirst.ending.blocked === undefined ? ownersFirst : together
+  return ownersFirst.ending.hold === undefined ? ownersFirst : together
 }
 
 export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (decision && 'ips' in decision ? decision.ips : [])

@@ -143,7 +143,7 @@ test('a faulty configuration leaves the last valid one in force', async () => {
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status shop/blog 192.0.2.0'])
 })
 
-test('an address that is being given when the last pool is deleted is blocked like all others', async () => {
+test('an address that is being given when the last pool is deleted is held like all others', async () => {
   const { cluster, allocator, rest } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
   const given = { ...web, resourceVersion: '2', ips: [ip('192.0.2.0')], allocatedFromPool: 'p0' }
   cluster.answer = (effect) => {

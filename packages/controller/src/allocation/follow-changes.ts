@@ -12,7 +12,7 @@ interface AllocatorParts extends Loop, Parts {
 const JUDGED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
 
 export function followChanges(parts: AllocatorParts): (changes: readonly Change[]) => void {
-  const { cluster, index, guard, foreign, reserving, completion, retries } = parts
+  const { cluster, index, guard, losses, foreign, reserving, completion, retries } = parts
   const { report, leads, mark, markAll, markJudged } = parts
   const { facts } = cluster
 
@@ -30,7 +30,7 @@ export function followChanges(parts: AllocatorParts): (changes: readonly Change[
     } else if (change.kind === 'service') {
       foreign.note(change.key, facts.services.get(change.key), leads())
       if (index.noteService(change.key, facts.services.get(change.key))) mark(index.waiting)
-      guard.noteService(change.key)
+      losses.noteService(change.key)
       mark([change.key])
     } else if (change.kind === 'namespace') {
       index.noteNamespace(change.name, facts.namespaces.get(change.name))

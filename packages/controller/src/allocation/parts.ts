@@ -1,17 +1,17 @@
 /** The parts that work beside the allocator's loop, and how they are joined to it. */
 import type { Cluster, ObjectFault } from '@clarion/cluster'
-import type { AddressIndex, Decision, Effect, Outcome, ServiceKey } from '@clarion/core'
+import type { AddressIndex, Decision, Effect, Outcome, ReleaseGuard, ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import type { ConfigInForce, ConfigVerdict } from '../configuration/in-force.ts'
 import type { LeaderView } from '../leader/leader.ts'
 import { createClaimCompletion } from './complete-claims.ts'
 import { createEffectRunner, type EffectRunner } from './effect-runner.ts'
-import { createReleaseGuard, type GuardReport, type ReleaseGuard } from './mass-release.ts'
 import { createForeignWrites, type ForeignWrites, type OthersReport } from './other-allocator.ts'
 import { createOverwritten } from './overwritten.ts'
 import { createReserving, type Reserving, type ReservingReport } from './reserving.ts'
 import { createRestTimer } from './resting.ts'
 import { Retries } from './retries.ts'
+import { type GuardReport, type LossWatch, watchLosses } from './watch-losses.ts'
 
 export interface AllocatorOptions {
   readonly cluster: Cluster
@@ -52,6 +52,7 @@ export interface Loop extends AllocatorOptions {
 export interface Parts {
   /** Delays or holds the release of addresses. */
   readonly guard: ReleaseGuard
+  readonly losses: LossWatch
   /** Notices another allocator. */
   readonly foreign: ForeignWrites
   readonly runner: EffectRunner
@@ -69,7 +70,8 @@ export function createParts(loop: Loop & { readonly atRest: () => boolean; reado
   const { cluster, index, report, mark, markAll } = loop
   const { facts, refusals } = cluster
   const markWaiting = () => mark(index.waiting)
-  const guard = createReleaseGuard({ ...loop, facts, changed: markAll })
+  const losses = watchLosses({ ...loop, facts, changed: markAll })
+  const { guard } = losses
   const foreign = createForeignWrites({ ...loop, changed: markAll })
   const runner = createEffectRunner({ ...loop, foreign, freed: markWaiting })
   const perform = async (effect: Effect): Promise<Outcome> => {
@@ -80,10 +82,10 @@ export function createParts(loop: Loop & { readonly atRest: () => boolean; reado
   const shared = { ...loop, facts, refusals, perform, undone: report.undone, again: (key: ServiceKey) => mark([key]) }
   const timed = {
     retries: new Retries(shared),
-    guard,
+    losses,
     foreign,
     reserving: createReserving({ ...shared, chose: markWaiting, expired: markAll }),
-    resting: createRestTimer({ ...shared, isHeld: () => guard.now.blocked !== undefined }),
+    resting: createRestTimer({ ...shared, isHeld: () => guard.judged.hold !== undefined }),
     completion: createClaimCompletion({ ...shared, claims: facts.claims, record: (event) => void perform(event) }),
     overwritten: createOverwritten({
       ...shared,
@@ -96,6 +98,7 @@ export function createParts(loop: Loop & { readonly atRest: () => boolean; reado
   }
   return {
     ...timed,
+    guard,
     runner,
     stop() {
       for (const part of Object.values(timed)) part.stop()

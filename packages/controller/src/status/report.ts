@@ -3,15 +3,15 @@ import { isRefusal } from '@clarion/cluster'
 import {
   BLOCKED_NODE_MESSAGE,
   BLOCKED_NODE_REMEDY,
-  type BlockedRelease,
-  blockedSentence,
   type ConfigFault,
   type Decision,
   type Effect,
+  holdSentence,
   type KeptConfig,
   keptSentence,
   type Others,
   othersSentence,
+  type ReleaseHold,
   type ServiceKey,
   sentence,
 } from '@clarion/core'
@@ -48,7 +48,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   const leads = () => lead?.leads() !== false
   const poolStatus = createPoolStatus(clock, leads, perform)
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
-  let blocked: BlockedRelease | undefined
+  let hold: ReleaseHold | undefined
   let others: Others | undefined
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
@@ -64,7 +64,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
   const publish = () => {
     if (!leads() || verdict === undefined) return
-    const held = blocked === undefined ? [] : [`MassReleaseHeld: ${blockedSentence(blocked, { isLasting: true })}`]
+    const held = hold === undefined ? [] : [`MassReleaseHeld: ${holdSentence(hold, { isLasting: true })}`]
     const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersSentence(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
@@ -125,12 +125,12 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       }
       publish()
     },
-    releaseBlocked(now) {
-      const before = blocked
-      blocked = now
+    holdChanged(now) {
+      const before = hold
+      hold = now
       metrics.massReleaseHeld.set(now?.lost.size ?? 0)
       if (now !== undefined) {
-        const message = blockedSentence(now)
+        const message = holdSentence(now)
         log.error('mass release held', {
           event: 'MassReleaseHeld',
           reason: now.why,

@@ -1,9 +1,9 @@
 /** The words for the address plan, which `addresses`, `pools`, `explain` and the page share. */
 import {
   type AddressUse,
-  type BlockedRelease,
   type PlannedAddress,
   type PoolView,
+  type ReleaseHold,
   type Reservation,
   type Selector,
   whyNetBoxClosed,
@@ -98,7 +98,7 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
 }
 
 /** A held release comes first in every answer: the operator must decide it. */
-export function describeHeldRelease({ token, lost, assigned, because }: BlockedRelease, namespace: string): Reason {
+export function describeHeldRelease({ token, lost, assigned, because }: ReleaseHold, namespace: string): Reason {
   const remedy = remedyFor({ why: 'MassReleaseHeld', count: lost.size, token, because }, namespace)
   return {
     why: 'MassReleaseHeld',

@@ -35,7 +35,7 @@ describe('a remedy', () => {
   })
 
   test('names the namespace of this Clarion', () => {
-    const held = { why: 'MassReleaseHeld', count: 9, token: 'abc' } as const
+    const held = { why: 'MassReleaseHeld', count: 9, token: 'abc', because: 'a cause' } as const
     expect(remedyFor(held, 'other')).toContain('kubectl annotate namespace other clarion.dev/confirm-release=abc')
   })
 })

@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
 import {
   asksToMove,
-  blockedSentence,
   type ConfigFault,
   type Decision,
   exclusionWarnings,
+  holdSentence,
   isOurs,
   nameNodes,
   readConfig,
@@ -40,7 +40,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const then = predict(scene, options.mostOrders)
   // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
-  const said = then.blocked === undefined || lacksPools ? null : blockedSentence(then.blocked)
+  const said = then.hold === undefined || lacksPools ? null : holdSentence(then.hold)
   const isStanding = said !== null && isStandingHold(then, scene)
   const hold = isStanding ? null : said
   const around = { namespace, nodes: after.nodes }
@@ -67,11 +67,11 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
 }
 
 /** Whether the edit changes only Services, and has no part in the hold. One team's hold must not stop the pipelines of the others. */
-function isStandingHold({ blocked }: Ending, scene: Scene): boolean {
+function isStandingHold({ hold }: Ending, scene: Scene): boolean {
   const edits = findEdits(scene)
-  if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || blocked?.lost.has(name))) return false
-  const standing = decideAll(scene.before, scene.lbClass).blocked
-  return blocked?.lost.keys().every((key) => standing?.lost.has(key)) === true
+  if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || hold?.lost.has(name))) return false
+  const standing = decideAll(scene.before, scene.lbClass).hold
+  return hold?.lost.keys().every((key) => standing?.lost.has(key)) === true
 }
 
 function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, ending: Ending, options: ComparisonOptions) {

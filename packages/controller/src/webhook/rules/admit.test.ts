@@ -23,6 +23,7 @@ const allocatorOf = (views: readonly ServiceView[]) => ({
     namespaces: new Map(),
     reservations: new Map(),
     quotas: new Map(),
+    nodes: new Map(),
   },
   lbClass: undefined,
   now: 0,

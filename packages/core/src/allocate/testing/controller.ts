@@ -5,7 +5,7 @@ import { restsToEnd } from '../../addresses/resting.ts'
 import type { Effect, Outcome } from '../../effects.ts'
 import type { ServiceKey, ServiceView } from '../../facts.ts'
 import { reservationStatusIn } from '../../status/reservation-status.ts'
-import { type Guard, whyBlocked } from '../mass-release.ts'
+import { type JudgedLosses, whyKept } from '../judge-losses.ts'
 import { type Plan, plan } from '../plan.ts'
 import { EVENT_KINDS, type PoolList, type StoreEvent, type StoreEventKind } from './events.ts'
 import { IndexKeeper } from './index-keeper.ts'
@@ -19,7 +19,7 @@ export interface Habits {
    * list hides nothing.
    */
   readonly readsAnswers?: boolean
-  /** Mass releases are blocked; the time is in milliseconds. */
+  /** Mass releases are held; the time is in milliseconds. */
   readonly guardedAt?: () => number
   /** Called before each plan, with the plan's intent. */
   readonly watch?: (controller: Controller) => (planned: Plan) => void
@@ -41,14 +41,14 @@ export class Controller extends IndexKeeper {
     this.#habits = habits
   }
 
-  get guard(): Guard {
-    return this.guarding.gate.guard
+  get judged(): JudgedLosses {
+    return this.guarding.guard.judged
   }
 
-  /** An owner who has asked to move is not held, even while the blocked release still names the Service. */
+  /** An owner who has asked to move is not held, even while the hold still names the Service. */
   holdsBack(view: ServiceView): boolean {
-    const loss = this.guarding.gate.findLoss(view)
-    return loss !== undefined && whyBlocked(this.guard, loss) !== undefined
+    const loss = this.guarding.guard.findLoss(view)
+    return loss !== undefined && whyKept(this.judged, loss) !== undefined
   }
 
   get busy(): readonly ServiceKey[] {

@@ -1,31 +1,31 @@
-/** Why a controller writes less: a mass release is blocked, another allocator writes, or some objects could not be read. */
+/** Why a controller writes less: a mass release is held, another allocator writes, or some objects could not be read. */
 import type { AddressIndex } from '../../addresses/address-index.ts'
 import type { Withheld } from '../../addresses/decision.ts'
 import type { Intent } from '../plan.ts'
-import { ReleaseGate } from '../release-gate.ts'
+import { ReleaseGuard } from '../release-guard.ts'
 import type { LateFacts } from './late-facts.ts'
 
 export class Guarding {
-  readonly gate: ReleaseGate
+  readonly guard: ReleaseGuard
   distrust: 'OtherAllocatorActive' | 'FactsIncomplete' | undefined
 
-  /** `clock`: in milliseconds; without it nothing is blocked. `changed`: another release is blocked than before. */
+  /** `clock`: in milliseconds; without it nothing is held. `changed`: another release is held than before. */
   constructor(facts: LateFacts, index: AddressIndex, clock: (() => number) | undefined, changed: () => void) {
-    this.gate = new ReleaseGate({
+    this.guard = new ReleaseGuard({
       services: clock === undefined ? new Map() : facts.services,
       index,
       lbClass: undefined,
-      // No ten seconds pass in a history: delayed releases happen at once (mass-release.test.ts has the delay).
+      // No ten seconds pass in a history: delayed releases happen at once (judge-losses.test.ts has the delay).
       circumstances: () => ({ confirmed: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
       wallNow: () => 0,
-      onJudged: (now, before) => now.blocked?.token !== before.blocked?.token && changed(),
+      onJudged: (now, before) => now.hold?.token !== before.hold?.token && changed(),
     })
   }
 
   withhold(intent: Intent): Withheld | undefined {
     const factsComplete = this.distrust !== 'FactsIncomplete'
     const otherAllocatorActive = this.distrust === 'OtherAllocatorActive'
-    return this.gate.whyWithheld(intent, { factsComplete, otherAllocatorActive })
+    return this.guard.whyWithheld(intent, { factsComplete, otherAllocatorActive })
   }
 }
 

@@ -76,7 +76,7 @@ export class Store {
     this.events.clock.push({ kind: 'clock', version: ++this.#version })
   }
 
-  /** An operator confirms a blocked release. */
+  /** An operator confirms a hold. */
   confirm(token: string): void {
     this.events.confirmation.push({ kind: 'confirmation', version: ++this.#version, token })
   }

@@ -38,7 +38,7 @@ export class Ghost {
     this.#isAlone = isAlone
   }
 
-  /** Everything was at rest: each later change has a later reason, except for blocked releases. */
+  /** Everything was at rest: each later change has a later reason, except for holds. */
   rested(held: (view: ServiceView) => boolean): void {
     for (const view of this.#store.services.values()) if (!held(view)) this.#touched.delete(view.uid)
     this.#robbed.clear()

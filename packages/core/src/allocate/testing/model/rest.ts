@@ -33,8 +33,8 @@ export function checkRest(all: IdleCluster): void {
     const [kept, made] = [index, rebuildAddressIndex(facts)].map(written)
     if (kept !== made) throw new Error(`rest: the index kept by events says ${kept}, the facts ${made}`)
   }
-  // The guard counts anew at a start, and a blocked release may have become small.
-  const isHolding = all.controllers.some(({ guard }) => guard.blocked !== undefined)
+  // The guard counts anew at a start, and a hold may have become small.
+  const isHolding = all.controllers.some(({ judged }) => judged.hold !== undefined)
   for (const controller of isHolding ? all.controllers : [...all.controllers, all.fresh()]) {
     const again = [...controller.planFor(allKeys(controller.facts)).effects.values()].flat()
     const [write] = again.filter((effect) => effect.do !== 'record-event')

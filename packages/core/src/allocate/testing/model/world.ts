@@ -56,9 +56,9 @@ export class ModelWorld extends Surroundings {
     this.store.tick()
   }
 
-  /** An operator confirms a release that a controller reports as blocked. */
+  /** An operator confirms a release that a controller reports as held. */
   confirm(who: number): void {
-    const token = this.controllers[who]?.guard.blocked?.token
+    const token = this.controllers[who]?.judged.hold?.token
     if (token === undefined) return
     this.store.confirm(token)
     this.ghost.confirmed()

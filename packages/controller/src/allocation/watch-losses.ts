@@ -1,16 +1,16 @@
-/** The guard against mass release for the loop: judged again after relevant changes, reported on change. */
+/** Has the guard judge the losses again when a delay ends or a Service changes, and reports each change of the hold. */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import { type AddressIndex, type BlockedRelease, type Guard, ReleaseGate, type ServiceKey } from '@clarion/core'
+import { type AddressIndex, ReleaseGuard, type ReleaseHold, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import type { ConfigInForce } from '../configuration/in-force.ts'
 
 export interface GuardReport {
   /** The hold has begun or changed. Undefined says that it has ended. */
-  releaseBlocked(now: BlockedRelease | undefined): void
+  holdChanged(now: ReleaseHold | undefined): void
 }
 
-export interface ReleaseGuardOptions {
+export interface LossWatchOptions {
   readonly facts: Pick<ClusterFacts, 'services' | 'nodes' | 'confirmedRelease'>
   readonly config: Pick<ConfigInForce, 'noteHeldRelease'>
   readonly index: AddressIndex
@@ -27,51 +27,47 @@ export interface ReleaseGuardOptions {
 /** Changes that come together are judged together. */
 const GATHER_MS = 1_000
 
-export interface ReleaseGuard extends Pick<ReleaseGate, 'judgeLosses' | 'whyWithheld'> {
-  readonly now: Guard
+export interface LossWatch {
+  readonly guard: ReleaseGuard
   /** A Service has changed, so it may have gained or ended a loss. A standby plans nothing, and learns of that only here. */
   noteService(key: ServiceKey): void
   stop(): void
 }
 
-export function createReleaseGuard(options: ReleaseGuardOptions): ReleaseGuard {
+export function watchLosses(options: LossWatchOptions): LossWatch {
   const { facts, config, clock, hash, releaseDelayMs: delayMs, report, changed } = options
   let cancelWait: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
   let dependsOnFreeAddresses = false
-  const gate: ReleaseGate = new ReleaseGate({
+  const guard: ReleaseGuard = new ReleaseGuard({
     ...options,
     services: facts.services,
     nodes: facts.nodes,
     circumstances: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
-    onJudged({ blocked, waiting, confirmed }, before) {
+    onJudged({ hold, delayed, confirmed }, before) {
       cancelWait?.()
-      const until = Math.min(...waiting.values().map((one) => one.until))
-      if (waiting.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => gate.judgeLosses())
+      const until = Math.min(...delayed.values().map((one) => one.until))
+      if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.judgeLosses())
       // A Service that names a reservation leaves its address only if the reservation has a free one, which any Service may take.
       // If it stays after a confirmation, the recount keeps that confirmation from covering its next loss.
-      const namesReservation = blocked?.lost.values().some(({ request }) => request.reservation !== undefined) === true
+      const namesReservation = hold?.lost.values().some(({ request }) => request.reservation !== undefined) === true
       dependsOnFreeAddresses = namesReservation || (dependsOnFreeAddresses && confirmed.size > 0)
-      const isOtherRelease = blocked?.token !== before.blocked?.token || blocked?.because !== before.blocked?.because
-      if (isOtherRelease) report.releaseBlocked(blocked)
+      const isOtherHold = hold?.token !== before.hold?.token || hold?.because !== before.hold?.because
+      if (isOtherHold) report.holdChanged(hold)
       // A delayed release becomes a held one if further pools go.
-      config.noteHeldRelease(blocked !== undefined || waiting.size > 0)
-      if (isOtherRelease || [...waiting.keys()].join() !== [...before.waiting.keys()].join()) changed()
+      config.noteHeldRelease(hold !== undefined || delayed.size > 0)
+      if (isOtherHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
     },
   })
   return {
-    get now() {
-      return gate.guard
-    },
-    judgeLosses: () => gate.judgeLosses(),
-    whyWithheld: (intent, doubts) => gate.whyWithheld(intent, doubts),
+    guard,
     noteService(key) {
       const view = facts.services.get(key)
-      const losesClaim = view !== undefined && Boolean(gate.findLoss(view)?.claims.length)
-      if (!dependsOnFreeAddresses && !losesClaim && !gate.guard.blocked?.lost.has(key)) return
+      const losesClaim = view !== undefined && Boolean(guard.findLoss(view)?.claims.length)
+      if (!dependsOnFreeAddresses && !losesClaim && !guard.judged.hold?.lost.has(key)) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
-        gate.judgeLosses()
+        guard.judgeLosses()
       })
     },
     stop() {

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { PoolView, ServiceView } from '../facts.ts'
 import { reservation } from '../reserve/testing/objects.ts'
-import { ReleaseGate } from './release-gate.ts'
+import { ReleaseGuard } from './release-guard.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
 const NO_DOUBTS = { factsComplete: true, otherAllocatorActive: false }
@@ -17,8 +17,8 @@ const at = (host: number, more: Partial<ServiceFields> = {}) =>
   service({ name: `s${host}`, ips: [`192.0.2.${host}`], from: 'lan', ...more })
 const six = (more: Partial<ServiceFields> = {}) => [1, 2, 3, 4, 5, 6].map((host) => at(host, more))
 
-/** Starts a gate as the controller does. Every Service has the claims of its addresses, unless `isClaimed` is false. */
-function startGate(
+/** Starts a guard as the controller does. Every Service has the claims of its addresses, unless `isClaimed` is false. */
+function startGuard(
   views: readonly ServiceView[],
   {
     pools = [lan, dmz],
@@ -36,7 +36,7 @@ function startGate(
   const index = rebuildAddressIndex({ services, claims, config: configOf(pools), namespaces: new Map(), lbClass: undefined })
   index.useReservations(reserved)
   const state = { now: 0, confirmed: undefined as string | undefined, judgements: 0 }
-  const gate = new ReleaseGate({
+  const guard = new ReleaseGuard({
     services,
     nodes: new Map([['n1', { networks: nodeIps.flatMap((text) => parseCidr(text) ?? []) }]]),
     index,
@@ -45,9 +45,9 @@ function startGate(
     wallNow: () => state.now,
     onJudged: () => state.judgements++,
   })
-  gate.judgeLosses()
+  guard.judgeLosses()
   return {
-    gate,
+    guard,
     index,
     state,
     editService(view: ServiceView) {
@@ -55,11 +55,11 @@ function startGate(
       index.noteService(view.key, view)
     },
     countHeld() {
-      gate.judgeLosses()
-      return gate.guard.blocked?.lost.size ?? 0
+      guard.judgeLosses()
+      return guard.judged.hold?.lost.size ?? 0
     },
     whyKept: (view: ServiceView) =>
-      gate.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
+      guard.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
   }
 }
 
@@ -74,39 +74,39 @@ describe('doubts', () => {
     [{}, { view: undefined, loses: view.ips, takes: true }, undefined],
   ])('%j with the intent %j: %s', (doubts, more, why) => {
     const intent = { key: view.key, view, loses: [], takes: false, shows: false, ...more }
-    const { gate } = startGate([view], { pools: [] })
-    expect(gate.whyWithheld(intent, { ...NO_DOUBTS, ...doubts })?.why).toBe(why)
+    const { guard } = startGuard([view], { pools: [] })
+    expect(guard.whyWithheld(intent, { ...NO_DOUBTS, ...doubts })?.why).toBe(why)
   })
 })
 
 describe('a held release', () => {
   test('lets an owner move, and keeps the others', () => {
-    const { editService, whyKept } = startGate(six(), { pools: [dmz] })
+    const { editService, whyKept } = startGuard(six(), { pools: [dmz] })
     const moving = at(1, { askPool: 'dmz' })
     editService(moving)
     expect([moving, at(2)].map(whyKept)).toEqual([undefined, 'MassReleaseHeld'])
   })
 
   test('has the same token in any order of the Services', () => {
-    const [one, other] = [six(), six().reverse()].map((views) => startGate(views, { pools: [dmz] }).gate.guard.blocked?.token)
+    const [one, other] = [six(), six().reverse()].map((views) => startGuard(views, { pools: [dmz] }).guard.judged.hold?.token)
     expect([one, one]).toEqual([expect.stringMatching(/^[0-9a-f]{8}$/), other])
   })
 
   test('has another token if an address was claimed anew', () => {
-    const { gate, index } = startGate(six(), { pools: [dmz] })
-    const before = gate.guard.blocked?.token
+    const { guard, index } = startGuard(six(), { pools: [dmz] })
+    const before = guard.judged.hold?.token
     const anew = claim('192.0.2.1', at(1), { pool: 'lan', uid: 'anew' })
     index.noteClaim(anew.address, anew)
-    gate.judgeLosses()
-    expect([before, undefined]).not.toContain(gate.guard.blocked?.token)
+    guard.judgeLosses()
+    expect([before, undefined]).not.toContain(guard.judged.hold?.token)
   })
 
   test('keeps no Service that has stopped being a load balancer', () => {
-    expect(startGate(six(), { pools: [] }).whyKept(at(1, { type: 'ClusterIP' }))).toBeUndefined()
+    expect(startGuard(six(), { pools: [] }).whyKept(at(1, { type: 'ClusterIP' }))).toBeUndefined()
   })
 
   test('stays if an owner has the claim of a new address, and still shows the old one', () => {
-    const { index, state, countHeld } = startGate(six().slice(0, 5))
+    const { index, state, countHeld } = startGuard(six().slice(0, 5))
     index.usePools(configOf([dmz]))
     expect(countHeld()).toBe(5)
     state.now = 2_000
@@ -117,15 +117,15 @@ describe('a held release', () => {
   })
 
   test('is not judged again for each Service, neither before nor after its confirmation', () => {
-    const { gate, state, whyKept } = startGate(six(), { pools: [dmz] })
+    const { guard, state, whyKept } = startGuard(six(), { pools: [dmz] })
     expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
-    state.confirmed = gate.guard.blocked?.token
-    gate.judgeLosses()
+    state.confirmed = guard.judged.hold?.token
+    guard.judgeLosses()
     expect([six().filter(whyKept), state.judgements]).toEqual([[], 2])
   })
 
   test('stays while the pools are unknown', () => {
-    const { index, countHeld } = startGate([at(1)], { pools: [] })
+    const { index, countHeld } = startGuard([at(1)], { pools: [] })
     index.usePools(undefined)
     expect(countHeld()).toBe(1)
   })
@@ -135,7 +135,7 @@ describe('a held release', () => {
     ['has lasted two seconds', [lan], 2_000, 2],
     ['has just begun', [lan], 1_999, 0],
   ])('that %s is partly undone', (_, pools, now, held) => {
-    const { index, state, countHeld } = startGate(six(), { pools })
+    const { index, state, countHeld } = startGuard(six(), { pools })
     index.usePools(configOf([dmz]))
     expect(countHeld()).toBe(6)
     state.now = now
@@ -145,7 +145,7 @@ describe('a held release', () => {
 
   test('is a share of the Services that have an address, however many are pending', () => {
     const pending = Array.from({ length: 60 }, (_, i) => service({ name: `pending${i}` }))
-    expect(startGate([...six(), ...pending], { pools: [dmz] }).countHeld()).toBe(6)
+    expect(startGuard([...six(), ...pending], { pools: [dmz] }).countHeld()).toBe(6)
   })
 })
 
@@ -159,11 +159,11 @@ describe('the IP of a node in the status of six Services', () => {
     ['is a loss beside an IP of no node', { nodeIps: nodeIps.slice(1) }, 6],
     ['is a loss if it only begins a network of pods', { nodeIps: ['198.51.100.10/31', '198.51.100.12/30'] }, 6],
   ])('%s', (_, options, held) => {
-    expect(startGate(left, { nodeIps, isClaimed: false, ...options }).countHeld()).toBe(held)
+    expect(startGuard(left, { nodeIps, isClaimed: false, ...options }).countHeld()).toBe(held)
   })
 
   test('is a loss if Clarion has assigned it', () => {
-    expect(startGate([at(1)], { pools: [dmz], nodeIps: ['192.0.2.1/32'] }).whyKept(at(1))).toBe('PoolJustGone')
+    expect(startGuard([at(1)], { pools: [dmz], nodeIps: ['192.0.2.1/32'] }).whyKept(at(1))).toBe('PoolJustGone')
   })
 })
 
@@ -190,17 +190,17 @@ describe('a hold names its cause', () => {
       'no pool offers the address any more, or the requested reservation no longer has the address',
     ],
   ])('%j with %#', (request, options, because) => {
-    expect(startGate(six(request), options).gate.guard.blocked?.because).toBe(because)
+    expect(startGuard(six(request), options).guard.judged.hold?.because).toBe(because)
   })
 })
 
 describe('a loss that no judgement has seen', () => {
   test('waits, and then passes for a minute without another judgement', () => {
-    const { gate, index, state, whyKept } = startGate(six())
+    const { guard, index, state, whyKept } = startGuard(six())
     index.usePools(configOf([lanFrom(2)]))
     expect(whyKept(at(1))).toBe('PoolJustGone')
     state.now = 10_000
-    gate.judgeLosses()
+    guard.judgeLosses()
     state.now = 69_999
     expect([whyKept(at(1)), state.judgements]).toEqual([undefined, 3])
     state.now = 70_000
@@ -208,7 +208,7 @@ describe('a loss that no judgement has seen', () => {
   })
 
   test('passes at once if the address has no claim', () => {
-    const { editService, whyKept } = startGate(six())
+    const { editService, whyKept } = startGuard(six())
     const foreign = service({ name: 'foreign', ips: ['198.51.100.1'] })
     editService(foreign)
     expect(whyKept(foreign)).toBeUndefined()
@@ -223,7 +223,7 @@ describe('Services that are outside their reservation at the start', () => {
     ['are held if the pools still have their addresses', {}, 6],
   ])('%s', (_, options, held) => {
     const reserved = [reserve('door', '203.0.113.0/29')]
-    expect(startGate(six({ askReservation: 'door' }), { reserved, ...options }).countHeld()).toBe(held)
+    expect(startGuard(six({ askReservation: 'door' }), { reserved, ...options }).countHeld()).toBe(held)
   })
 })
 
@@ -248,7 +248,7 @@ describe('Services that wait for room in their edited reservation', () => {
     ],
   ])('%s', (_, edit, held) => {
     const { pools, reserved } = { pools: [lan, dmz], reserved: after, ...edit }
-    const { index, countHeld } = startGate([...queued, leaving], { reserved: before })
+    const { index, countHeld } = startGuard([...queued, leaving], { reserved: before })
     index.usePools(configOf(pools))
     index.useReservations(reserved)
     expect(countHeld()).toBe(held)
@@ -257,29 +257,29 @@ describe('Services that wait for room in their edited reservation', () => {
   test('a queue for the addresses of another queue counts too, and an earlier token does not confirm it', () => {
     const last = at(20, { askReservation: 'hatch' })
     const hatch = reserve('hatch', '192.0.2.20')
-    const { gate, index, state, countHeld } = startGate([last, ...queued, leaving], { reserved: [...before, hatch] })
+    const { guard, index, state, countHeld } = startGuard([last, ...queued, leaving], { reserved: [...before, hatch] })
     index.useReservations([...after, hatch])
     expect(countHeld()).toBe(7)
-    state.confirmed = gate.guard.blocked?.token
+    state.confirmed = guard.judged.hold?.token
     index.useReservations([...after, reserve('hatch', '192.0.2.1')])
     expect(countHeld()).toBe(8)
-    state.confirmed = gate.guard.blocked?.token
+    state.confirmed = guard.judged.hold?.token
     expect(countHeld()).toBe(0)
   })
 
   test('two queues that wait for each other count once', () => {
     const last = at(20, { askReservation: 'hatch' })
-    const { index, countHeld } = startGate([last, ...queued, leaving], { reserved: [...before, reserve('hatch', '192.0.2.20')] })
+    const { index, countHeld } = startGuard([last, ...queued, leaving], { reserved: [...before, reserve('hatch', '192.0.2.20')] })
     index.useReservations([...after.with(0, reserve('door', '203.0.113.1', '192.0.2.20')), reserve('hatch', '192.0.2.1')])
     expect(countHeld()).toBe(8)
   })
 
   test('a command prints the token of the controller, and neither counts an owner who has joined the queue', () => {
-    const controller = startGate([...queued, leaving, at(20)], { reserved: before })
+    const controller = startGuard([...queued, leaving, at(20)], { reserved: before })
     controller.index.useReservations(after)
-    const command = startGate([...queued, leaving, at(20)], { reserved: after })
+    const command = startGuard([...queued, leaving, at(20)], { reserved: after })
     for (const one of [controller, command]) one.editService(at(20, { askReservation: 'door' }))
     expect([controller.countHeld(), command.countHeld()]).toEqual([7, 7])
-    expect(command.gate.guard.blocked?.token).toBe(controller.gate.guard.blocked?.token)
+    expect(command.guard.judged.hold?.token).toBe(controller.guard.judged.hold?.token)
   })
 })

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { PoolView, ServiceView } from '../facts.ts'
+import { type Circumstances, holdSentence, type JudgedLosses, judgeLosses, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
 import { findLosses, type Losses } from './losses.ts'
-import { blockedSentence, type Circumstances, type Guard, judgeRelease, NOTHING_BLOCKED, whyBlocked } from './mass-release.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
 const web = pool('web', ['198.51.100.0/24'])
@@ -88,8 +88,8 @@ describe('a configuration that takes addresses', () => {
 
 describe('held back', () => {
   /** The first `lost` of `count` assigned Services lose their addresses. */
-  const held = (lost: number, count: number, before: Guard = NOTHING_BLOCKED, more: Partial<Circumstances> = {}) =>
-    judgeRelease(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).blocked
+  const held = (lost: number, count: number, before: JudgedLosses = NOTHING_JUDGED, more: Partial<Circumstances> = {}) =>
+    judgeLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).hold
 
   test.each([
     [4, 4, false],
@@ -104,23 +104,23 @@ describe('held back', () => {
   })
 
   test('all of it if no pool is left, even one address', () => {
-    const hold = judgeRelease(NOTHING_BLOCKED, losses(many(1), []), at(0, { noPools: true })).blocked
+    const hold = judgeLosses(NOTHING_JUDGED, losses(many(1), []), at(0, { noPools: true })).hold
     expect([hold?.why, hold?.lost.size]).toEqual(['NoPools', 1])
   })
 
   /** Ten seconds after these addresses lost their pool. */
-  const released = (lost: Losses) => judgeRelease(judgeRelease(NOTHING_BLOCKED, lost, at(-10_000)), lost, at(0))
+  const released = (lost: Losses) => judgeLosses(judgeLosses(NOTHING_JUDGED, lost, at(-10_000)), lost, at(0))
 
   test('pools deleted one by one count together, for a minute', () => {
     const services = many(40)
     const without = (first: number) => losses(services, [pool('web', [`198.51.100.${first}-198.51.100.254`])])
     const once = released(without(4))
-    expect([once.blocked, once.allowed.size]).toEqual([undefined, 3])
-    expect(judgeRelease(once, without(4), at(10)).blocked).toBeUndefined() // the same ones, not yet carried out
+    expect([once.hold, once.allowed.size]).toEqual([undefined, 3])
+    expect(judgeLosses(once, without(4), at(10)).hold).toBeUndefined() // the same ones, not yet carried out
     const rest = services.slice(3)
     const next = losses(rest, [pool('web', ['198.51.100.7-198.51.100.254'])])
-    expect(judgeRelease(once, next, at(10)).blocked?.lost.size).toBe(3)
-    expect(judgeRelease(once, next, at(60_000)).blocked).toBeUndefined()
+    expect(judgeLosses(once, next, at(10)).hold?.lost.size).toBe(3)
+    expect(judgeLosses(once, next, at(60_000)).hold).toBeUndefined()
   })
 
   test.each([
@@ -131,28 +131,28 @@ describe('held back', () => {
     const [one, ...rest] = many(3)
     if (one === undefined) throw new Error('none')
     const without = losses([one, ...rest], [left])
-    const first = judgeRelease(NOTHING_BLOCKED, without, at(0))
-    expect([first.blocked, whyBlocked(first, lossOf(one))]).toEqual([undefined, { why: 'PoolJustGone', because: 'so' }])
-    expect(whyBlocked(judgeRelease(first, without, at(9_999)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' })
-    const patient = judgeRelease(NOTHING_BLOCKED, without, at(0, { delayMs: 900_000 }))
-    expect([899_999, 900_000].map((now) => whyBlocked(judgeRelease(patient, without, at(now)), lossOf(one))?.why)).toEqual([
+    const first = judgeLosses(NOTHING_JUDGED, without, at(0))
+    expect([first.hold, whyKept(first, lossOf(one))]).toEqual([undefined, { why: 'PoolJustGone', because: 'so' }])
+    expect(whyKept(judgeLosses(first, without, at(9_999)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' })
+    const patient = judgeLosses(NOTHING_JUDGED, without, at(0, { delayMs: 900_000 }))
+    expect([899_999, 900_000].map((now) => whyKept(judgeLosses(patient, without, at(now)), lossOf(one))?.why)).toEqual([
       'PoolJustGone',
       undefined,
     ])
-    const gone = judgeRelease(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
-    expect([gone.blocked?.lost.size, whyBlocked(gone, lossOf(one))?.why]).toEqual([3, 'MassReleaseHeld'])
-    const meant = judgeRelease(first, without, at(10_000))
-    expect(whyBlocked(meant, lossOf(one))).toBeUndefined()
-    expect(whyBlocked(judgeRelease(meant, without, at(10_001)), lossOf(one))).toBeUndefined() // not carried out yet
-    expect(whyBlocked(judgeRelease(meant, without, at(70_000)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' }) // another address by now
-    expect(judgeRelease(first, losses([one, ...rest], [web]), at(1)).waiting.size).toBe(0)
+    const gone = judgeLosses(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
+    expect([gone.hold?.lost.size, whyKept(gone, lossOf(one))?.why]).toEqual([3, 'MassReleaseHeld'])
+    const meant = judgeLosses(first, without, at(10_000))
+    expect(whyKept(meant, lossOf(one))).toBeUndefined()
+    expect(whyKept(judgeLosses(meant, without, at(10_001)), lossOf(one))).toBeUndefined() // not carried out yet
+    expect(whyKept(judgeLosses(meant, without, at(70_000)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' }) // another address by now
+    expect(judgeLosses(first, losses([one, ...rest], [web]), at(1)).delayed.size).toBe(0)
   })
 
   test('released Services count in the total, and for a minute from their release', () => {
     const without = (first: number) => [pool('web', [`198.51.100.${first}-198.51.100.254`])]
-    const once = judgeRelease(NOTHING_BLOCKED, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
-    const next = [6, 7].map((first) => judgeRelease(once, losses(many(50).slice(3), without(first)), at(149_999)))
-    expect(next.map(({ blocked }) => blocked?.lost.size)).toEqual([undefined, 3])
+    const once = judgeLosses(NOTHING_JUDGED, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
+    const next = [6, 7].map((first) => judgeLosses(once, losses(many(50).slice(3), without(first)), at(149_999)))
+    expect(next.map(({ hold }) => hold?.lost.size)).toEqual([undefined, 3])
   })
 
   test('a partial undo keeps the rest if any of it has been held for two seconds', () => {
@@ -163,39 +163,35 @@ describe('held back', () => {
           ranges.map((range) => `198.51.100.${range}`),
         ),
       ])
-    const old = judgeRelease(NOTHING_BLOCKED, keeping('8/29', '16/29'), at(0))
-    const grown = judgeRelease(old, keeping('8/29', '16/30'), at(20_000))
-    expect(judgeRelease(grown, keeping('2-198.51.100.19'), at(20_001)).blocked?.lost.size).toBe(2)
-    expect(judgeRelease(grown, keeping('1-198.51.100.19'), at(20_001)).blocked).toBeUndefined()
+    const old = judgeLosses(NOTHING_JUDGED, keeping('8/29', '16/29'), at(0))
+    const grown = judgeLosses(old, keeping('8/29', '16/30'), at(20_000))
+    expect(judgeLosses(grown, keeping('2-198.51.100.19'), at(20_001)).hold?.lost.size).toBe(2)
+    expect(judgeLosses(grown, keeping('1-198.51.100.19'), at(20_001)).hold).toBeUndefined()
   })
 
   test('pools that are restored one by one keep a large release held', () => {
-    const all = judgeRelease(NOTHING_BLOCKED, losses(many(9), []), at(0, { noPools: true }))
+    const all = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
     const most = losses(many(9), [pool('web', ['198.51.100.3-198.51.100.254'])])
-    expect(judgeRelease(all, most, at(20_000)).blocked?.lost.size).toBe(2)
+    expect(judgeLosses(all, most, at(20_000)).hold?.lost.size).toBe(2)
   })
 
   test('an unused token confirms no other edit that takes the same addresses', () => {
-    const { token } = judgeRelease(NOTHING_BLOCKED, losses(many(6), [other]), at(0)).blocked ?? {}
-    expect(judgeRelease(NOTHING_BLOCKED, losses(many(6), []), at(0, { noPools: true, confirmed: token })).blocked).toBeDefined()
+    const { token } = judgeLosses(NOTHING_JUDGED, losses(many(6), [other]), at(0)).hold ?? {}
+    expect(judgeLosses(NOTHING_JUDGED, losses(many(6), []), at(0, { noPools: true, confirmed: token })).hold).toBeDefined()
   })
 
   test('nothing is held without pools if no Service has an address', () => {
-    expect(judgeRelease(NOTHING_BLOCKED, losses([], []), at(0, { noPools: true })).blocked).toBeUndefined()
+    expect(judgeLosses(NOTHING_JUDGED, losses([], []), at(0, { noPools: true })).hold).toBeUndefined()
   })
 
   test('no Service waits if only the final state matters', () => {
-    expect(judgeRelease(NOTHING_BLOCKED, losses(many(3), [other]), at(0, { delayMs: 0 })).waiting.size).toBe(0)
+    expect(judgeLosses(NOTHING_JUDGED, losses(many(3), [other]), at(0, { delayMs: 0 })).delayed.size).toBe(0)
   })
 
-  test('a controller that starts judges assigned addresses and pools: the same release is blocked, with the same token', () => {
+  test('a controller that starts judges assigned addresses and pools: the same release is held, with the same token', () => {
     const few = [pool('web', ['198.51.100.11-198.51.100.254'])]
-    const before = judgeRelease(
-      judgeRelease(NOTHING_BLOCKED, losses(many(20), [web]), at(0)),
-      losses(many(20), few),
-      at(10),
-    ).blocked
-    const after = judgeRelease(NOTHING_BLOCKED, losses(many(20), few), at(1e6)).blocked
+    const before = judgeLosses(judgeLosses(NOTHING_JUDGED, losses(many(20), [web]), at(0)), losses(many(20), few), at(10)).hold
+    const after = judgeLosses(NOTHING_JUDGED, losses(many(20), few), at(1e6)).hold
     expect(before?.lost.size).toBe(10)
     expect([after?.token, after?.lost.size]).toEqual([before?.token, 10])
   })
@@ -204,43 +200,41 @@ describe('held back', () => {
     const once = released(losses(many(40), [pool('web', ['198.51.100.5-198.51.100.254'])]))
     expect(once.allowed.size).toBe(4)
     const rest = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
-    expect(judgeRelease(once, rest, at(10)).blocked?.lost.size).toBe(4) // had it gone on
-    expect(judgeRelease(NOTHING_BLOCKED, rest, at(10)).blocked).toBeUndefined()
+    expect(judgeLosses(once, rest, at(10)).hold?.lost.size).toBe(4) // had it gone on
+    expect(judgeLosses(NOTHING_JUDGED, rest, at(10)).hold).toBeUndefined()
     const more = losses(many(40).slice(4), [pool('web', ['198.51.100.10-198.51.100.254'])])
-    expect(judgeRelease(NOTHING_BLOCKED, more, at(10)).blocked?.lost.size).toBe(5)
+    expect(judgeLosses(NOTHING_JUDGED, more, at(10)).hold?.lost.size).toBe(5)
   })
 
   test('until exactly that release is confirmed', () => {
     const first = held(10, 20)
     const token = first?.token ?? ''
     expect(token).toMatch(/^[0-9a-f]{8}$/)
-    expect(held(10, 20, NOTHING_BLOCKED, { confirmed: token })).toBeUndefined()
-    expect(held(11, 20, NOTHING_BLOCKED, { confirmed: token })?.token).not.toBe(token)
+    expect(held(10, 20, NOTHING_JUDGED, { confirmed: token })).toBeUndefined()
+    expect(held(11, 20, NOTHING_JUDGED, { confirmed: token })?.token).not.toBe(token)
   })
 
   test('a confirmed release goes on when it is judged again before it is done; more Services are held', () => {
     const lost = losses(many(20), [other])
-    const { token } = judgeRelease(NOTHING_BLOCKED, lost, at(0)).blocked ?? {}
-    const confirmed = judgeRelease(NOTHING_BLOCKED, lost, at(0, { confirmed: token }))
+    const { token } = judgeLosses(NOTHING_JUDGED, lost, at(0)).hold ?? {}
+    const confirmed = judgeLosses(NOTHING_JUDGED, lost, at(0, { confirmed: token }))
     const left = { ...lost, lost: lost.lost.slice(8) }
-    expect(judgeRelease(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ blocked: undefined, waiting: new Map() })
+    expect(judgeLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, waiting: new Map() })
     const more = losses(many(30).slice(8), [other])
-    expect(judgeRelease(confirmed, more, at(1, { confirmed: token })).blocked?.lost.size).toBe(10)
+    expect(judgeLosses(confirmed, more, at(1, { confirmed: token })).hold?.lost.size).toBe(10)
   })
 
   test('a token is valid once: new claims give another token', () => {
     const services = many(5)
     const again = losses(services, [other])
     const anew = { ...again, lost: again.lost.map((loss) => ({ ...loss, claims: ['made anew'] })) }
-    expect(judgeRelease(NOTHING_BLOCKED, again, at(0)).blocked?.token).not.toBe(
-      judgeRelease(NOTHING_BLOCKED, anew, at(0)).blocked?.token,
-    )
+    expect(judgeLosses(NOTHING_JUDGED, again, at(0)).hold?.token).not.toBe(judgeLosses(NOTHING_JUDGED, anew, at(0)).hold?.token)
   })
 
   test('a confirmed release does not count against the next one', () => {
     const { token } = held(5, 20) ?? {}
-    const guard = judgeRelease(
-      NOTHING_BLOCKED,
+    const guard = judgeLosses(
+      NOTHING_JUDGED,
       losses(many(20), [pool('web', ['198.51.100.6-198.51.100.254'])]),
       at(0, { confirmed: token }),
     )
@@ -249,47 +243,47 @@ describe('held back', () => {
 
   test('also if only a few of its Services are left, unless all pools were gone and others are there', () => {
     const [most, four] = [losses(many(20), [pool('web', ['198.51.100.6/32'])]), losses(many(4), [other])]
-    const some = judgeRelease(NOTHING_BLOCKED, most, at(0))
-    expect(judgeRelease(some, four, at(2_000)).blocked?.lost.size).toBe(4)
+    const some = judgeLosses(NOTHING_JUDGED, most, at(0))
+    expect(judgeLosses(some, four, at(2_000)).hold?.lost.size).toBe(4)
     const restored = losses(many(20), [pool('web', ['198.51.100.5-198.51.100.254'])])
-    expect(judgeRelease(judgeRelease(some, most, at(5_000)), restored, at(10_000)).blocked?.lost.size).toBe(4)
-    expect(judgeRelease(some, restored, at(1_999)).blocked).toBeUndefined() // It was a step of a small edit.
-    expect(judgeRelease(NOTHING_BLOCKED, four, at(1)).blocked).toBeUndefined()
-    const all = judgeRelease(NOTHING_BLOCKED, losses(many(4), []), at(0, { noPools: true }))
-    expect(judgeRelease(all, four, at(10_000)).blocked).toBeUndefined()
+    expect(judgeLosses(judgeLosses(some, most, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
+    expect(judgeLosses(some, restored, at(1_999)).hold).toBeUndefined() // It was a step of a small edit.
+    expect(judgeLosses(NOTHING_JUDGED, four, at(1)).hold).toBeUndefined()
+    const all = judgeLosses(NOTHING_JUDGED, losses(many(4), []), at(0, { noPools: true }))
+    expect(judgeLosses(all, four, at(10_000)).hold).toBeUndefined()
   })
 
   test('over when the pools are back', () => {
-    const guard = judgeRelease(NOTHING_BLOCKED, losses(many(9), []), at(0, { noPools: true }))
-    expect(judgeRelease(guard, losses(many(9), [web]), at(1)).blocked).toBeUndefined()
+    const guard = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
+    expect(judgeLosses(guard, losses(many(9), [web]), at(1)).hold).toBeUndefined()
   })
 })
 
-describe('a Service in a blocked release', () => {
-  const guard = judgeRelease(NOTHING_BLOCKED, losses(many(9), []), at(0, { noPools: true }))
+describe('a Service in a hold', () => {
+  const guard = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
   const [one] = many(1)
 
   test('keeps its addresses', () => {
-    expect(one && whyBlocked(guard, lossOf(one))).toEqual({
+    expect(one && whyKept(guard, lossOf(one))).toEqual({
       why: 'MassReleaseHeld',
       count: 9,
-      token: guard.blocked?.token,
+      token: guard.hold?.token,
       because: 'so',
     })
   })
   test.each<[string, Partial<ServiceFields>]>([
     ['is another one of the same name', { uid: 'second-life' }],
     ['had no address in it', { name: 'young' }],
-  ])('is not blocked if it %s', (_, more) => {
+  ])('is not held if it %s', (_, more) => {
     const [changed] = many(1, more)
-    expect(changed && whyBlocked(guard, lossOf(changed))).toBeUndefined()
+    expect(changed && whyKept(guard, lossOf(changed))).toBeUndefined()
   })
   test('a lasting sentence names the cause, and no total', () => {
-    const sentence = guard.blocked && blockedSentence(guard.blocked, { isLasting: true })
+    const sentence = guard.hold && holdSentence(guard.hold, { isLasting: true })
     expect(sentence).toContain('9 of the Services would lose their addresses at once, because there is no address pool')
   })
   test('the sentence has the count and the token', () => {
-    expect(guard.blocked && blockedSentence(guard.blocked)).toContain(`9 of 9 Services would lose their addresses at once`)
-    expect(guard.blocked && blockedSentence(guard.blocked)).toContain(`clarion.dev/confirm-release: ${guard.blocked?.token}`)
+    expect(guard.hold && holdSentence(guard.hold)).toContain(`9 of 9 Services would lose their addresses at once`)
+    expect(guard.hold && holdSentence(guard.hold)).toContain(`clarion.dev/confirm-release: ${guard.hold?.token}`)
   })
 })

@@ -1,16 +1,16 @@
-/** Every plan passes this gate. It finds the losses (losses.ts), has them judged (mass-release.ts), and withholds what must not happen yet. */
+/** Every plan passes the guard against mass release. It finds the losses (losses.ts), has them judged (judge-losses.ts), and withholds what must not happen yet. */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
+import { type Circumstances, isAllowed, type JudgedLosses, judgeLosses, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
 import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
-import { type Circumstances, type Guard, isAllowed, judgeRelease, NOTHING_BLOCKED, whyBlocked } from './mass-release.ts'
 import type { Intent } from './plan.ts'
 
-interface GateOptions extends LossFacts {
+interface GuardOptions extends LossFacts {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly circumstances: () => Omit<Circumstances, 'noPools' | 'isStart'>
   /** Milliseconds since the epoch. */
   readonly wallNow: () => number
-  readonly onJudged?: (now: Guard, before: Guard) => void
+  readonly onJudged?: (now: JudgedLosses, before: JudgedLosses) => void
 }
 
 export interface Doubts {
@@ -19,27 +19,27 @@ export interface Doubts {
   readonly otherAllocatorActive: boolean
 }
 
-export class ReleaseGate {
-  readonly #options: GateOptions
-  #guard = NOTHING_BLOCKED
+export class ReleaseGuard {
+  readonly #options: GuardOptions
+  #judged = NOTHING_JUDGED
 
-  constructor(options: GateOptions) {
+  constructor(options: GuardOptions) {
     this.#options = options
   }
 
-  get guard(): Guard {
-    return this.#guard
+  get judged(): JudgedLosses {
+    return this.#judged
   }
 
   /** Must be called at the start, after each edit of an operator, and when a wait ends. O(Services) */
   judgeLosses(): void {
     const { services, index, circumstances, wallNow, onJudged } = this.#options
     if (index.pools === undefined) return
-    const before = this.#guard
-    const isStart = before === NOTHING_BLOCKED
+    const before = this.#judged
+    const isStart = before === NOTHING_JUDGED
     const losses = findLosses(services.values(), this.#options, wallNow())
-    this.#guard = judgeRelease(before, losses, { ...circumstances(), noPools: index.pools.size === 0, isStart })
-    onJudged?.(this.#guard, before)
+    this.#judged = judgeLosses(before, losses, { ...circumstances(), noPools: index.pools.size === 0, isStart })
+    onJudged?.(this.#judged, before)
   }
 
   findLoss(view: ServiceView): Loss | undefined {
@@ -60,9 +60,8 @@ export class ReleaseGate {
   #whyKept(view: ServiceView): Withheld | undefined {
     const loss = this.findLoss(view)
     if (loss === undefined) return undefined
-    const isJudged =
-      whyBlocked(this.#guard, loss) !== undefined || isAllowed(this.#guard, loss, this.#options.circumstances().now)
+    const isJudged = whyKept(this.#judged, loss) !== undefined || isAllowed(this.#judged, loss, this.#options.circumstances().now)
     if (!isJudged && loss.claims.length > 0) this.judgeLosses()
-    return whyBlocked(this.#guard, loss)
+    return whyKept(this.#judged, loss)
   }
 }

@@ -24,7 +24,7 @@ const TOGETHER_MS = 60_000
 const STEP_MS = 2 * FOLLOW_MS
 
 /** These Services keep everything, until the edit is undone or the token is confirmed. */
-export interface BlockedRelease {
+export interface ReleaseHold {
   readonly token: string
   readonly why: 'NoPools' | 'OutsidePools'
   /** The causes of its losses, as the end of a sentence. */
@@ -35,38 +35,38 @@ export interface BlockedRelease {
   readonly since: ReadonlyMap<string, number>
 }
 
-export interface Guard {
-  readonly blocked: BlockedRelease | undefined
-  /** Services that lost addresses to a configuration without being blocked, and when. */
+export interface JudgedLosses {
+  readonly hold: ReleaseHold | undefined
+  /** Services that lost addresses to a configuration without being held, and when. */
   readonly allowed: ReadonlyMap<string, number>
   /** Services with a small loss, and until when they keep their addresses. */
-  readonly waiting: ReadonlyMap<ServiceKey, Waiting>
+  readonly delayed: ReadonlyMap<ServiceKey, Delay>
   /** The losses of a confirmed release that are not carried out yet: to release thousands takes a while. */
   readonly confirmed: ReadonlySet<string>
 }
 
-interface Waiting {
+interface Delay {
   readonly view: ServiceView
   readonly until: number
 }
 
-export const NOTHING_BLOCKED: Guard = { blocked: undefined, allowed: new Map(), waiting: new Map(), confirmed: new Set() }
+export const NOTHING_JUDGED: JudgedLosses = { hold: undefined, allowed: new Map(), delayed: new Map(), confirmed: new Set() }
 
 /** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
-export function judgeRelease(
-  guard: Guard,
+export function judgeLosses(
+  before: JudgedLosses,
   { assigned, lost: all, ranges }: Losses,
   { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: Circumstances,
-): Guard {
-  const recent = new Map([...guard.allowed].filter(([, at]) => now - at < TOGETHER_MS))
-  const leaving = new Set(all.map(textOf).filter((text) => guard.confirmed.has(text)))
-  const judged: Guard = { blocked: undefined, allowed: recent, waiting: new Map(), confirmed: leaving }
+): JudgedLosses {
+  const recent = new Map([...before.allowed].filter(([, at]) => now - at < TOGETHER_MS))
+  const leaving = new Set(all.map(textOf).filter((text) => before.confirmed.has(text)))
+  const judged: JudgedLosses = { hold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
   const lost = all.filter((loss) => !leaving.has(textOf(loss)))
   if (lost.length === 0) return judged
   const ids = new Set(lost.map(idOf))
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
-  const joinedAt = (id: string) => guard.blocked?.since.get(id) ?? now
+  const joinedAt = (id: string) => before.hold?.since.get(id) ?? now
   const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || ids.values().some((id) => now - joinedAt(id) >= STEP_MS)
   if (noPools || isLarge) {
     const token = hash([...lost.map(textOf), ...ranges].sort().join('\n')).slice(0, 8)
@@ -74,11 +74,11 @@ export function judgeRelease(
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     const since = new Map(isLarge ? ids.values().map((id) => [id, isStart ? Number.NEGATIVE_INFINITY : joinedAt(id)]) : [])
     const because = [...new Set(lost.map(({ because }) => because))].sort().join(', or ')
-    return { ...judged, blocked: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
+    return { ...judged, hold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
   }
-  const waiting = waitingFor({ ...guard, allowed: recent }, lost, now, delayMs)
-  for (const loss of lost) if (!waiting.has(loss.view.key)) recent.set(idOf(loss), now)
-  return { ...judged, waiting }
+  const delayed = findDelays({ ...before, allowed: recent }, lost, now, delayMs)
+  for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(idOf(loss), now)
+  return { ...judged, delayed }
 }
 
 function idOf({ view }: Loss): string {
@@ -90,17 +90,17 @@ function textOf(loss: Loss): string {
 }
 
 /** Each Service waits once: from the moment when its loss was first seen. */
-function waitingFor(
-  { waiting, allowed }: Guard,
+function findDelays(
+  { delayed, allowed }: JudgedLosses,
   lost: readonly Loss[],
   now: number,
   delayMs: number,
-): ReadonlyMap<ServiceKey, Waiting> {
+): ReadonlyMap<ServiceKey, Delay> {
   const open = lost.flatMap((loss) => {
     const { view } = loss
     if (allowed.has(idOf(loss))) return []
-    const before = waiting.get(view.key)
-    const until = before?.view.uid === view.uid ? before.until : now + delayMs
+    const running = delayed.get(view.key)
+    const until = running?.view.uid === view.uid ? running.until : now + delayMs
     return now < until ? [[view.key, { view, until }] as const] : []
   })
   return new Map(open)
@@ -120,22 +120,22 @@ export interface Circumstances {
 }
 
 /** Whether the guard has let this loss pass. */
-export function isAllowed({ allowed, confirmed }: Guard, loss: Loss, now: number): boolean {
+export function isAllowed({ allowed, confirmed }: JudgedLosses, loss: Loss, now: number): boolean {
   const at = allowed.get(idOf(loss))
   return confirmed.has(textOf(loss)) || (at !== undefined && now - at < TOGETHER_MS)
 }
 
 /** Why a Service keeps addresses that it would lose; undefined if it may lose them. */
-export function whyBlocked({ blocked, waiting }: Guard, { view, because }: Loss): Withheld | undefined {
-  const then = blocked?.lost.get(view.key) ?? waiting.get(view.key)?.view
+export function whyKept({ hold, delayed }: JudgedLosses, { view, because }: Loss): Withheld | undefined {
+  const then = hold?.lost.get(view.key) ?? delayed.get(view.key)?.view
   if (then?.uid !== view.uid) return undefined
-  return blocked === undefined
+  return hold === undefined
     ? { why: 'PoolJustGone', because }
-    : { why: 'MassReleaseHeld', count: blocked.lost.size, token: blocked.token, because }
+    : { why: 'MassReleaseHeld', count: hold.lost.size, token: hold.token, because }
 }
 
 /** For the operator. A report that lasts leaves out the total, which is counted only when the release is judged. */
-export function blockedSentence({ token, because, lost, assigned }: BlockedRelease, { isLasting = false } = {}): string {
+export function holdSentence({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
   const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${because}`
   const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
   return `${release}. They keep them until that change is undone, ${confirm}`
