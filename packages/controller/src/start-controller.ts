@@ -5,6 +5,7 @@ import { type Allocator, startAllocator } from './allocation/allocator.ts'
 import { ConfigInForce } from './configuration/in-force.ts'
 import { type ControllerHost, createContext } from './context.ts'
 import type { ControllerFlags } from './flags.ts'
+import { leadOnFreshFacts } from './leader/fresh-lead.ts'
 import { createReport, type Report } from './status/report.ts'
 import { type Status, startStatus } from './status/start-status.ts'
 
@@ -17,7 +18,8 @@ export interface Controller extends Pick<Allocator, 'started' | 'decisions'>, St
  * so they miss none.
  */
 export function startController(flags: ControllerFlags, host: ControllerHost, copy?: KeptConfigAnswer): Controller {
-  const context = createContext(flags, host)
+  const { lead } = host
+  const context = createContext(flags, { ...host, ...(lead && { lead: leadOnFreshFacts({ ...host, lead }) }) })
   if (copy !== undefined && 'unread' in copy) host.log.warn('kept configuration not read', { op: 'startup', error: copy.unread })
   const report = createReport(context)
   const config = new ConfigInForce({ ...context, copy })

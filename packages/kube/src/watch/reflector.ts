@@ -47,6 +47,8 @@ export interface ReflectorOptions {
   readonly absent?: ((failure: ApiFailure) => void) | undefined
   /** A refusal counts as absence too: older roles do not allow the kind. */
   readonly mayBeForbidden?: boolean | undefined
+  /** Called before the first object of a list that is older than what the server sent earlier. */
+  readonly rewound?: (() => void) | undefined
 }
 
 /** Follows a collection at the server: lists it, watches it, and begins again whenever necessary. */
@@ -54,6 +56,10 @@ export class Reflector {
   readonly #options: ReflectorOptions
   readonly #stop = new AbortController()
   readonly #read = Promise.withResolvers<void>()
+  /** It is resolved by the next list that is whole, or that the server refuses. */
+  #listed = Promise.withResolvers<void>()
+  /** It ends the wait after a failure. */
+  #waiting = new AbortController()
   #failures = 0
   #fruitless = 0
   #opened = false
@@ -98,16 +104,17 @@ export class Reflector {
       const begun = clock.now()
       const watched = this.#version !== undefined
       this.#opened = false
+      this.#waiting = new AbortController()
       const failure = watched ? await this.#watch() : await this.#list()
       if (this.#stop.signal.aborted) return
       const times = this.#count(failure, watched, clock.now() - begun)
-      if (times > 0) await this.#waitAfter(failure, times)
+      if (times > 0 && !this.#waiting.signal.aborted) await this.#waitAfter(failure, times)
     }
   }
 
   async #waitAfter(failure: ApiFailure | undefined, times: number): Promise<void> {
     const { client, clock, random } = this.#options
-    const { signal: stopped } = this.#stop
+    const { signal: stopped } = this.#waiting
     const ms = waitAfter(times, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
     if (failure === undefined || !isOutage(failure)) return pause(ms, clock, stopped)
     const due = clock.now() + ms
@@ -130,8 +137,22 @@ export class Reflector {
     this.#watching?.abort()
   }
 
+  /** Reads everything again at once. Resolves after that list, or when the server lacks or forbids the kind. */
+  readAnew(): Promise<void> {
+    this.relist()
+    this.#waiting.abort()
+    return this.#listed.promise
+  }
+
+  #noteListed(): void {
+    this.#listed.resolve()
+    this.#listed = Promise.withResolvers()
+  }
+
   stop(): void {
     this.#stop.abort()
+    this.#waiting.abort()
+    this.#listed.resolve()
     this.#watching?.abort()
   }
 
@@ -174,7 +195,9 @@ export class Reflector {
       const items = at(answer.body, 'items') ?? [] // an empty list may be null
       const version = textAt(answer.body, 'metadata', 'resourceVersion')
       if (version === undefined || !Array.isArray(items)) return this.#failed(noAnswer('NotAnswered', 'the answer is not a list'))
-      if (next === undefined) sink.begin(isNewer(this.#newest, version))
+      const isRewound = isNewer(this.#newest, version)
+      if (next === undefined && isRewound) this.#options.rewound?.()
+      if (next === undefined) sink.begin(isRewound)
       for (const item of items) sink.put(item, version)
       const more = textAt(answer.body, 'metadata', 'continue')
       if (more) {
@@ -188,6 +211,7 @@ export class Reflector {
       this.#whole = this.#doubt = this.#absent = false
       this.#options.onTrouble(undefined)
       this.#read.resolve()
+      if (!this.#again) this.#noteListed()
       return undefined
     }
   }
@@ -281,6 +305,7 @@ export class Reflector {
 
   #failed(failure: ApiFailure): ApiFailure {
     const { absent, mayBeForbidden = false } = this.#options
+    if (failure.status === 404 || (failure.status === 403 && !this.#mayBeStarting())) this.#noteListed()
     const keepsObjects = failure.status === 403 && this.#newest !== '0' && !this.#absent && this.#mayBeStarting()
     const isAbsent = failure.status === 404 || (failure.status === 403 && mayBeForbidden)
     if (isAbsent && !keepsObjects && absent !== undefined) return this.#isAbsent(failure, absent)

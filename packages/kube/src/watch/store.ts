@@ -13,6 +13,8 @@ export interface ObjectStoreOptions<V> {
   readonly fault: (where: string, message: string | undefined) => void
   /** The list is empty and was not before, or there are objects again. */
   readonly emptied: (lost: { readonly lost: number; readonly rewound: boolean } | undefined) => void
+  /** Called before an object goes back to an older version, which only a restore of etcd causes. */
+  readonly restored?: (() => void) | undefined
   /** Called before an object counts as deleted; if it returns false, the object stays until `drop`. */
   readonly mayGo?: ((key: string) => boolean) | undefined
 }
@@ -80,6 +82,7 @@ export class ObjectStore<V> implements Sink {
     const known = this.#items.get(key)
     // The same version is the same object: the watch repeats each of our own writes.
     if (known !== undefined && !isNewer(version, known.version) && !this.#rewound && !isRestored(version, known, listedAt)) return
+    if (known !== undefined && isNewer(known.version, version)) this.#options.restored?.()
     const projection = project(object)
     fault(`${kind} ${key}`, 'invalid' in projection ? projection.invalid : undefined)
     if ('invalid' in projection) return void this.#unreadable.add(key)
