@@ -5,7 +5,7 @@
 import { type ConfigItem, type ConfigKind, type ConfigLists, withItems } from '@clarion/kube'
 
 /** Other webhooks have mostly answered by then; an object that they refused is forgotten. */
-const REMEMBERED_MS = 2_000
+export const REMEMBERED_MS = 2_000
 const MOST = 1_000
 
 interface Allowed {

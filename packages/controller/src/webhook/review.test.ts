@@ -1,4 +1,4 @@
-import { NO_LISTS } from '@clarion/kube'
+import { type ConfigItem, configObjectsOf, NO_LISTS, readConfigItem, withItem } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { virtualClock } from 'memberlist-ts'
@@ -66,4 +66,41 @@ test('a stored object that cannot be read may lose its finalizers, but not get a
   const message = expect.stringMatching(/^BFDProfile\/slow: BFDProfile spec.echoInterval: /)
   expect(await update(profile(5, []))).toEqual({ warnings: [message] })
   expect(await update(profile(6, []))).toEqual({ refused: { code: 403, message }, warnings: [] })
+})
+
+test.each([
+  ['is stored meanwhile refuses', true],
+  ['was deleted does not refuse', false],
+])('an accepted pool that %s a second one that overlaps it', async (_, isStored) => {
+  const clock = virtualClock()
+  let lists = NO_LISTS
+  const review = createReviewer({
+    namespace: 'x',
+    list: async () => ({ lists, unreadable: [] }),
+    known: () => ({ config: configObjectsOf(NO_LISTS), claims: [], reservations: new Map(), namespaces: new Map() }),
+    clock,
+  })
+  const pool = (name: string, range: string) => ({
+    metadata: { name, namespace: 'x', resourceVersion: '1' },
+    spec: { addresses: [range] },
+  })
+  const create = (object: ReturnType<typeof pool>) =>
+    review('IPAddressPool', {
+      uid: 'u',
+      kind: 'IPAddressPool',
+      operation: 'CREATE',
+      namespace: 'x',
+      name: object.metadata.name,
+      object,
+      oldObject: undefined,
+      dryRun: false,
+    })
+  const first = pool('first', '192.0.2.0/28')
+  expect((await create(first)).refused).toBeUndefined()
+  const second = create(pool('second', '192.0.2.0/27'))
+  await clock.pass(100)
+  if (isStored)
+    lists = withItem(lists, 'IPAddressPool', 'first', readConfigItem('IPAddressPool', first) as ConfigItem<'IPAddressPool'>)
+  await clock.pass(1_900)
+  expect((await second).refused?.code).toBe(isStored ? 403 : undefined)
 })

@@ -18,7 +18,7 @@ import {
   readConfigItem,
 } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
-import { Admitted } from './admitted.ts'
+import { Admitted, REMEMBERED_MS } from './admitted.ts'
 import { admit, type ClusterState, kindsToList, type Proposal } from './rules/admit.ts'
 
 export interface ReviewOptions {
@@ -47,7 +47,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     return reads()
   }
 
-  return async (kind, request) => {
+  const review = async (kind: ConfigKind, request: AdmissionRequest, mayWait: boolean): Promise<AdmissionVerdict> => {
     const proposal = proposalOf(kind, request)
     if ('invalid' in proposal) {
       const message = `${kind}/${request.name}: ${proposal.invalid}`
@@ -63,13 +63,19 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
       lists = { ...lists, [one]: now.lists[one] }
       unreadable.push(...now.unreadable)
     }
-    lists = admitted.over(lists, kinds, clock.now())
-    const verdict = admit(proposal, { namespace, lists, unreadable, allocator, networks })
+    const stored: ClusterState = { namespace, lists, unreadable, allocator, networks }
+    const verdict = admit(proposal, { ...stored, lists: admitted.over(lists, kinds, clock.now()) })
+    // An accepted object that no list shows is about to be stored, or is deleted already. A later list tells which.
+    if (mayWait && verdict.refused !== undefined && admit(proposal, stored).refused === undefined) {
+      await new Promise<void>((resolve) => clock.after(REMEMBERED_MS, resolve))
+      return review(kind, request, false)
+    }
     const { item, old } = proposal
     if (verdict.refused === undefined && item !== undefined && !request.dryRun && kinds.includes(kind))
       admitted.remember(kind, request.name, item, old?.version ?? '', clock.now())
     return verdict
   }
+  return (kind, request) => review(kind, request, true)
 }
 
 function proposalOf<K extends ConfigKind>(kind: K, request: AdmissionRequest): Proposal<K> | { readonly invalid: string } {

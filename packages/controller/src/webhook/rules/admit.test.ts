@@ -7,7 +7,13 @@ import { admit, type ClusterState, kindsToList, type Proposal } from './admit.ts
 
 const HOME = 'metallb-system'
 
-function item(kind: 'IPAddressPool' | 'BGPAdvertisement' | 'BGPPeer', name: string, spec: object, labels = {}, annotations = {}) {
+function item(
+  kind: 'IPAddressPool' | 'L2Advertisement' | 'BGPAdvertisement' | 'BGPPeer',
+  name: string,
+  spec: object,
+  labels = {},
+  annotations = {},
+) {
   const read = readConfigItem(kind, { metadata: { name, namespace: HOME, labels, annotations, resourceVersion: '1' }, spec })
   if ('invalid' in read) throw new Error(read.invalid)
   return read
@@ -183,7 +189,7 @@ describe('a change of a pool in use', () => {
   test('that renames it warns only of Services that request the old name', () => {
     const [first = service({ name: 'a' }), ...others] = holders
     const views = [{ ...first, request: { ...first.request, pool: 'web' } }, ...others]
-    const twin = pool('office', '192.0.2.0/29')
+    const twin = pool('work', '192.0.2.0/29')
     expect(warn(remove(WEB), [twin], views)).toEqual([
       'IPAddressPool/web: for shop/a the address stays, but the requested pool is unknown',
     ])
@@ -242,4 +248,51 @@ test('faults above the limit are counted', () => {
   const many = Array.from({ length: 40 }, (_, i) => `x${i}`)
   const { refused } = admit(create(pool('a', ...many)), around(NO_LISTS))
   expect([lines(refused?.message).length, lines(refused?.message).at(-1)]).toEqual([33, 'and 8 more'])
+})
+
+describe('an edit that leaves a Service without an advertisement', () => {
+  const selecting = (tier: string) => [{ matchLabels: { tier } }]
+  const lan = (tier: string) => item('IPAddressPool', 'lan', { addresses: ['192.0.2.0/28'] }, { tier })
+  const advertising = (spec: object, name = 'ad') => item('L2Advertisement', name, spec)
+  const BY_LABEL = advertising({ ipAddressPoolSelectors: selecting('public') })
+  const SILENCED = ['for shop/web no advertisement is left, so no node announces the address']
+  const views = [
+    service({ name: 'web', ips: ['192.0.2.1'] }),
+    service({ name: 'pending' }),
+    service({ name: 'theirs', ips: ['192.0.2.2'], class: 'other' }),
+  ]
+
+  test.each([
+    ['the label of its pool changes', 'IPAddressPool', lan('public'), lan('private'), [], SILENCED],
+    [
+      'the selector of pools changes',
+      'L2Advertisement',
+      BY_LABEL,
+      advertising({ ipAddressPoolSelectors: selecting('x') }),
+      [],
+      SILENCED,
+    ],
+    [
+      'a selector of Services is added',
+      'L2Advertisement',
+      BY_LABEL,
+      advertising({ serviceSelectors: selecting('x') }),
+      [],
+      SILENCED,
+    ],
+    ['another advertisement stays', 'IPAddressPool', lan('public'), lan('private'), [advertising({}, 'all')], []],
+    ['it had none before', 'IPAddressPool', lan('private'), lan('secret'), [], []],
+  ] as const)('%s', (_, kind, old, edited, more, expected) => {
+    const stored = withItem(NO_LISTS, 'IPAddressPool', 'lan', lan('public') as ConfigItem<'IPAddressPool'>)
+    const lists = [BY_LABEL, ...more].reduce(
+      (all, one) => withItem(all, 'L2Advertisement', one.object.name, one as ConfigItem<'L2Advertisement'>),
+      stored,
+    )
+    const { name } = old.object
+    const { refused, warnings } = admit(
+      { kind, operation: 'UPDATE', namespace: HOME, name, item: edited, old },
+      around(lists, { allocator: allocatorOf(views) }),
+    )
+    expect([refused, warnings]).toEqual([undefined, expected.map((sentence) => `${kind}/${name}: ${sentence}`)])
+  })
 })

@@ -22,6 +22,7 @@ import {
   withItem,
 } from '@clarion/kube'
 import { type AllocatorState, warnOfPoolChange } from './loss-warnings.ts'
+import { warnOfSilence } from './silence-warnings.ts'
 
 export interface Proposal<K extends ConfigKind = ConfigKind> {
   readonly kind: K
@@ -73,7 +74,7 @@ export function admit<K extends ConfigKind>(proposal: Proposal<K>, around: Clust
   if (namespace !== around.namespace) return elsewhere(operation, around.namespace)
   const unreadable = around.unreadable.map((one) => `${one} cannot be read and is ignored`)
   const { faults, warnings } = item === undefined ? judgeDeletion(proposal, around) : judgeItem(item, proposal, around)
-  const ofServices = faults.length === 0 ? warnOfServices(proposal, around) : []
+  const ofServices = faults.length === 0 ? [...warnOfServices(proposal, around), ...warnOfSilenced(proposal, around)] : []
   return {
     refused: faults.length === 0 ? undefined : { code: 403, message: listed(textsOf(faults)) },
     warnings: [...ofServices, ...textsOf(warnings), ...unreadable],
@@ -122,6 +123,18 @@ function warnOfServices<K extends ConfigKind>(
   if (old === undefined && !allocator.facts.services.values().some(({ request }) => request.pool === name)) return []
   const poolsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one)).pools
   return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
+}
+
+const SELECTING: readonly ConfigKind[] = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement']
+
+/** A new object takes no advertisement away. */
+function warnOfSilenced<K extends ConfigKind>(
+  { kind, name, item, old }: Proposal<K>,
+  { lists, allocator }: ClusterState,
+): readonly string[] {
+  if (!SELECTING.includes(kind) || old === undefined || allocator === undefined) return []
+  const objectsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one))
+  return warnOfSilence(objectsWith(old), objectsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
 }
 
 function textsOf(faults: Verdict['faults']): readonly string[] {
