@@ -207,7 +207,8 @@ export class ConfigInForce {
     const { cluster, lead, perform } = this.#options
     const { objects } = this.#keeper.now
     const { taken, bgpFaults } = this.#announcingVerdict
-    const hasValidPools = taken !== undefined && objects.pools.length > 0
+    // Releases before 0.13 refuse twins, so after a rollback their speakers could not start from such a copy.
+    const hasValidPools = taken !== undefined && objects.pools.length > 0 && taken.pools.every(({ twins }) => twins === undefined)
     if (hasValidPools && bgpFaults.length === 0 && staleKinds(cluster).length === 0) this.#isCopyUnread = false
     if (this.#isCopyUnread) void this.#readCopyAgain()
     else if (hasValidPools && !this.#isReleaseHeld && lead?.leads() !== false)

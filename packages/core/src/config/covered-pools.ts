@@ -12,10 +12,17 @@ export interface Covering {
 export interface PoolIndex {
   readonly pools: readonly PoolView[]
   readonly names: ReadonlySet<string>
+  /** The pool that each name stands for. A twin stands for the pool that is in force. */
+  readonly meant: ReadonlyMap<string, string>
 }
 
 export function indexPools(pools: readonly PoolView[]): PoolIndex {
-  return { pools, names: new Set(pools.map(({ name }) => name)) }
+  const meant = pools.flatMap((pool) => withTwins(pool).map(({ name }) => [name, pool.name] as const))
+  return { pools, names: new Set(pools.map(({ name }) => name)), meant: new Map(meant) }
+}
+
+function withTwins(pool: PoolView): readonly PoolView[] {
+  return [pool, ...(pool.twins ?? [])]
 }
 
 /**
@@ -25,12 +32,13 @@ export function indexPools(pools: readonly PoolView[]): PoolIndex {
 export function readCoveredPools(
   { ipAddressPools, ipAddressPoolSelectors }: Covering,
   at: (field: string) => Place,
-  { pools, names: existing }: PoolIndex,
+  { pools, names: existing, meant }: PoolIndex,
 ): { readonly pools: ReadonlySet<string>; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), existing, ['PoolUnknown', 'IPAddressPool'])
+  const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), meant, ['PoolUnknown', 'IPAddressPool'])
   const { selectors, faults } = readSelectors(ipAddressPoolSelectors, at('spec.ipAddressPoolSelectors'))
-  const named = [...seen].filter((name) => existing.has(name))
-  const selected = selectors.length === 0 ? [] : pools.filter(({ labels }) => selectors.some((one) => matches(one, labels)))
+  const named = [...seen].flatMap((name) => meant.get(name) ?? [])
+  const isSelected = ({ labels }: PoolView) => selectors.some((one) => matches(one, labels))
+  const selected = selectors.length === 0 ? [] : pools.filter((pool) => withTwins(pool).some(isSelected))
   const all = ipAddressPools.length === 0 && ipAddressPoolSelectors.length === 0
   return {
     pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name)].sort(byText)),
@@ -43,7 +51,7 @@ export function readCoveredPools(
 export function readNames(
   written: readonly string[],
   place: Place,
-  existing: ReadonlySet<string>,
+  existing: Pick<ReadonlySet<string>, 'has'>,
   [unknown, kind]: readonly [word: 'PoolUnknown' | 'PeerUnknown', kind: string],
 ) {
   const seen = new Set<string>()

@@ -5,7 +5,6 @@
  *  - an edit of a pool is also compared with the advertisements; their faults are warnings, as are all faults that MetalLB accepts.
  */
 
-import { cidrText } from '@clarion/inet'
 import type { ClusterNetworks } from './cluster-networks.ts'
 import { type ConfigFault, type ConfigFaultWord, faultAt, nameNodes, sortFaults } from './fault.ts'
 import type {
@@ -19,7 +18,7 @@ import type {
   IPAddressPoolSpec,
   L2AdvertisementSpec,
 } from './objects.ts'
-import { readPools } from './pools.ts'
+import { findOverlapsOfPools } from './pools.ts'
 import { readConfig } from './read-config.ts'
 
 /** The existing objects. More kinds allow more warnings; refusals need the kinds that MetalLB lists for each (metallb-compatibility.md#admission). */
@@ -32,24 +31,18 @@ export interface Verdict {
 }
 
 /**
- * Compared with pools. A new pool may have the addresses of another one: this is how a tool that deletes last renames a pool. Until then the
- * configuration has a fault, and the last valid one stays in force.
+ * Compares it with pools. A new pool may have the addresses of another one, for a rename (twins.ts). An existing pool may not get them, because
+ * it might displace the pool that is in use.
  */
 export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing: Existing): Verdict {
   const after = { ...existing, pools: replaced(existing.pools, incoming) }
   const verdict = judge(existing, after, `IPAddressPool/${incoming.name}`)
-  const isNew = !existing.pools.some(({ name }) => name === incoming.name)
-  const former = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
-  if (former === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
-  const what = `IPAddressPool/${former.name} has the same addresses: no change of the configuration takes effect until one of the two is deleted`
-  const place = { object: `IPAddressPool/${incoming.name}`, field: 'spec.addresses' }
-  return { faults: [], warnings: sortFaults([...verdict.warnings, faultAt(place, 'PoolTwice', former.name, what)]) }
-}
-
-/** The addresses of a pool as one text; a pool with faults is like no other. */
-function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string | undefined {
-  const { pools, faults } = readPools([pool])
-  return faults.length > 0 ? pool.name : pools.flatMap(({ cidrs }) => cidrs.map(cidrText).sort()).join()
+  const old = existing.pools.find(({ name }) => name === incoming.name)
+  const isTwin = ({ fault }: ConfigFault) => fault === 'PoolTwice'
+  if (old === undefined || old.spec.addresses.join() === incoming.spec.addresses.join() || !verdict.warnings.some(isTwin))
+    return verdict
+  const overlaps = existing.pools.flatMap((pool) => (pool === old ? [] : findOverlapsOfPools([pool, incoming])))
+  return { faults: sortFaults([...verdict.faults, ...overlaps]), warnings: verdict.warnings.filter((one) => !isTwin(one)) }
 }
 
 /** Compares it with L2Advertisements and pools. */
@@ -99,7 +92,7 @@ export function validateBFDProfileDeletion(name: string, existing: Existing): Ve
 
 /** A fault that later objects may fix refuses nothing, and no webhook of MetalLB refuses pools because of echo mode. */
 const LATER: ReadonlySet<ConfigFaultWord> = new Set(['CommunityUnknown', 'ProfileUnknown', 'EchoWithIPv6'])
-/** A pool has this warning until its advertisement exists, which is mostly written after it: noise here. */
+/** A pool has this warning until its advertisement exists, which is mostly written after it. The webhook warns of silenced Services instead. */
 const TOO_EARLY: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdvertised', 'PoolOnlyBGPAdvertised'])
 
 /** Faults of objects of its own kind refuse it, if it causes them. */
