@@ -9,6 +9,7 @@ import {
   OLDER_RELEASES,
   RELEASE_WITHOUT_BGP,
   RELEASE_WITHOUT_GATEWAYS,
+  RELEASE_WITHOUT_REQUESTS,
   RELEASED,
   RELEASES_WITHOUT_MOVES,
   whyNoRelease,
@@ -62,6 +63,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/commands\/late-restore/, () => buildReleases(RELEASES_WITHOUT_MOVES)],
   [/upgrade|\/lan\/routers\.slow/, () => buildReleases([RELEASED])],
   [/upgrade-(controller|kept)/, () => buildReleases([RELEASE_WITHOUT_GATEWAYS])],
+  [/upgrade-requests/, () => buildReleases([RELEASE_WITHOUT_REQUESTS])],
   [/\/lan\/upgrade-kept/, () => buildReleases([RELEASE_WITHOUT_BGP])],
   [/\/lan\/upgrade\.slow/, () => buildReleases(OLDER_RELEASES)],
 ]

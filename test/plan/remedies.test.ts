@@ -230,12 +230,12 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   PoolChanged: [[[lan(), web(), DMZ, web({ [POOL]: 'dmz' })], NOTHING]],
   RequestChanged: [[[lan(), web(), web({ [IPS]: TWO })], NOTHING]],
   FactsIncomplete: [[[lan(), web(), holder({}, { ports: 'none' }), web({ [IPS]: TWO })], { 'fix the objects': [RELEASED] }]],
-  PoolJustGone: [[[lan(), web(), MOVED_LAN], { 'restore the pool': [lan()], 'to another one': [pool('dmz', SMALL)], wait: [] }]],
+  PoolJustGone: [[[lan(), web(), MOVED_LAN], { 'undo the change': [lan()], 'to another pool': [pool('dmz', SMALL)], wait: [] }]],
   MassReleaseHeld: [
     [
       [lan({ addresses: ['192.0.2.8/29'] }), web(), ...['a', 'b', 'c', 'd'].map((name) => service(name)), MOVED_LAN],
       {
-        'restore the pools': [lan({ addresses: ['192.0.2.8/29'] })],
+        'undo the change': [lan({ addresses: ['192.0.2.8/29'] })],
         '--overwrite': (remedy) => [
           namespace(NAMESPACE, {}, { annotations: { 'clarion.dev/confirm-release': /=(\w+)/.exec(remedy)?.[1] } }),
         ],

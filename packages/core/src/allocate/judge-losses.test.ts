@@ -219,7 +219,7 @@ describe('held back', () => {
     const { token } = judgeLosses(NOTHING_JUDGED, lost, at(0)).hold ?? {}
     const confirmed = judgeLosses(NOTHING_JUDGED, lost, at(0, { confirmed: token }))
     const left = { ...lost, lost: lost.lost.slice(8) }
-    expect(judgeLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, waiting: new Map() })
+    expect(judgeLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, delayed: new Map() })
     const more = losses(many(30).slice(8), [other])
     expect(judgeLosses(confirmed, more, at(1, { confirmed: token })).hold?.lost.size).toBe(10)
   })

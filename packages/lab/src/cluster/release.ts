@@ -25,6 +25,8 @@ export const RELEASED = RELEASES['0.12']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** They have `clarion backup`, but no late restore. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
+/** Its claims record no requests. */
+export const RELEASE_WITHOUT_REQUESTS = RELEASES['0.12']
 export const RELEASE_WITHOUT_GATEWAYS = RELEASES['0.4']
 export const RELEASE_WITHOUT_BGP = RELEASES['0.2']
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..')

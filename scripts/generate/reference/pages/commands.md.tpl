@@ -59,7 +59,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 - After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
 - All Services that name an edited reservation count towards a mass release, even if it has room for only one, or gets that room through the edit.
-  Only the controller counts those that an earlier edit left outside it, so it may hold moves that `plan` shows as done.
+- If you edit only Services, a hold of other Services causes only a warning.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
 - A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.
 - It does not check your RBAC permissions, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.

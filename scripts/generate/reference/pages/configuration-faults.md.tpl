@@ -7,7 +7,6 @@ for names and values of your objects.
 | --- | --- |
 | refused | The webhook refuses the object. If a faulty pool or L2Advertisement is stored anyway, the last valid configuration stays in force. |
 | BGP refused | The same, but only for the BGP objects, and only on the nodes that use the faulty one. Changes to pools and L2Advertisements still take effect. |
-| blocks changes | The object is accepted, but the last valid configuration stays in force until you fix it. |
 | warning | The configuration is in force, but it may not do what you want. |
 
 {{faults}}
@@ -20,5 +19,6 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 - Pools, advertisements and BGP objects must be in Clarion's namespace.
 - Errors that existed before an edit do not count, so you can fix objects one by one.
 - A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
+- An edit that leaves a Service without an advertisement gets a warning. The deletion of an advertisement gets none.
 - While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
 - If two controllers accept two overlapping pools at the same moment, the last valid configuration stays in force.

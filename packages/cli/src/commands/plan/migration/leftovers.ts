@@ -22,11 +22,12 @@ const service = z.object({
 type Service = z.output<typeof service>
 
 const KUBE_VIP_STEPS = 'docs/reference/other-load-balancers.md#migrate-from-kube-vip'
+const K3S_STEPS = 'docs/reference/platforms.md#replace-servicelb'
 
 const LEFTOVERS: readonly (readonly [isOn: (metadata: Service['metadata']) => boolean, text: string])[] = [
   [
     ({ finalizers }) => finalizers.includes('service.kubernetes.io/load-balancer-cleanup'),
-    `the finalizer service.kubernetes.io/load-balancer-cleanup of a cloud provider, such as kube-vip's, blocks the Service's deletion: remove it once that provider is gone (${KUBE_VIP_STEPS})`,
+    `the finalizer service.kubernetes.io/load-balancer-cleanup of a cloud provider, such as kube-vip's or K3s', blocks the Service's deletion: remove it once that provider is gone (${KUBE_VIP_STEPS}, ${K3S_STEPS})`,
   ],
   [
     ({ finalizers }) => finalizers.includes('finalizer.lb.kubesphere.io/v1alpha1'),

@@ -1,0 +1,82 @@
+/** The controllers of 0.12 and of this release take turns on claims that record a reservation. */
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { earlierRelease, RELEASE_WITHOUT_REQUESTS, whyNoRelease } from '@clarion/lab/cluster/release'
+import { nodeProgram, start } from '@clarion/lab/machine/processes'
+import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import { upheavals } from '../allocation/assignments.ts'
+import { RESERVATIONS_AT } from '../allocation/backup.ts'
+import { CLAIMS_AT, MERGE } from '../support/lane.ts'
+import { ALL_SERVICES, numberedNames, openStage } from '../support/stage.ts'
+
+const OPTIONS = { skip: whyNoRelease(RELEASE_WITHOUT_REQUESTS) ?? false, timeout: 300_000 }
+const TEAM = numberedNames('team', 6)
+const OF_TEAM = { 'clarion.dev/reservation': 'team' }
+const SHARED = { ...OF_TEAM, 'metallb.io/allow-shared-ip': 'key' }
+
+const listRecorded = (claim: PlainObject): readonly string[] =>
+  Object.keys(JSON.parse(textAt(claim, 'metadata', 'annotations', 'status.clarion.dev/requests') ?? '{}'))
+
+test('an upgrade records each reservation once, a rollback keeps every IP, and a hold outlasts a restart', OPTIONS, async (t) => {
+  const { dist } = earlierRelease(console.log, RELEASE_WITHOUT_REQUESTS)
+  const stage = await openStage(['192.0.2.128/26'])
+  t.after(() => stage.end())
+  const { lane, witness } = stage
+  const args = [
+    '--kubeconfig',
+    lane.server.kubeconfig('controller'),
+    '--port=0',
+    '--health-probe-port=0',
+    '--webhook-mode=disabled',
+  ]
+  const old = {
+    name: 'controller 0.12',
+    ...nodeProgram(join(dist, 'controller.mjs'), args),
+    env: { METALLB_NAMESPACE: NAMESPACE },
+  }
+  const serve = (...how: Parameters<typeof stage.makeService>) => stage.makeService(...how).then(() => stage.assigned(how[0]))
+  const awaitRecords = (count: number) =>
+    witness.until(`${count} records`, () => stage.claims().flatMap(listRecorded).length === count)
+  const countClaimWrites = () => witness.writes.filter(({ path }) => path === CLAIMS_AT).length
+  const spec = { mode: 'Static', addresses: ['192.0.2.160/28'], allow: [{ namespaces: ['default'] }] }
+  await lane.admin('POST', RESERVATIONS_AT, {
+    apiVersion: 'clarion.dev/v1alpha1',
+    kind: 'AddressReservation',
+    metadata: { name: 'team' },
+    spec,
+  })
+
+  const first = start(old, stage.lifetime)
+  for (const name of TEAM) await serve(name, {}, OF_TEAM)
+  const shared = await serve('http', {}, SHARED)
+  await serve('plain')
+  await first.stop()
+
+  const before = countClaimWrites()
+  const upgraded = await stage.programs.controller()
+  await awaitRecords(TEAM.length + 1)
+  await upgraded.stop()
+  assert.equal(countClaimWrites() - before, TEAM.length + 1)
+
+  const rolledBack = start(old, stage.lifetime)
+  assert.equal(await serve('https', { ports: [{ port: 443 }] }, SHARED), shared)
+  await rolledBack.stop()
+
+  const again = await stage.programs.controller()
+  await awaitRecords(TEAM.length + 2)
+  await lane.admin('PATCH', `${RESERVATIONS_AT}/team`, { spec: { addresses: ['192.0.2.176/28'] } }, MERGE)
+  const { summary } = await stage.stateSays('controller', 'Invalid', /8 of the Services .* reservation/)
+  await again.stop()
+  const restarted = await stage.programs.controller()
+  await restarted.log.message('mass release held', { within: 60_000 }, ({ token }) =>
+    summary.includes(`confirm-release: ${token}`),
+  )
+  await serve('later')
+  const changes = upheavals(witness.writes.filter(({ path }) => path === ALL_SERVICES))
+  assert.deepEqual(
+    changes.filter((text) => !text.endsWith('belongs to default/http and default/https')),
+    [],
+  )
+})
