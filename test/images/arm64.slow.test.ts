@@ -1,6 +1,7 @@
 /** The image for the other architecture, as far as this machine can test it: its programs start under qemu's user emulation, and load the addons. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { createHmac } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -57,6 +58,12 @@ describe('the image for arm64', { skip: whyNoEmulator() ?? false, timeout: 600_0
       assert.match(node('-p', `Object.keys(require(${JSON.stringify(join(rootfs, 'opt/clarion', addon))})).join()`), name)
     })
   }
+
+  test('signs with the OpenSSL of that Node', () => {
+    const addon = JSON.stringify(join(rootfs, 'opt/clarion/link.node'))
+    const script = `const code = Buffer.alloc(32); require(${addon}).openHmac(Buffer.from('key'))(Buffer.from('text'), code); code.toString('hex')`
+    assert.equal(node('-p', script), createHmac('sha256', 'key').update('text').digest('hex'))
+  })
 
   test('has a bill of materials', () => {
     const { components } = JSON.parse(image.sbom)

@@ -5,6 +5,7 @@ await inOwnNamespace(import.meta.filename, async () => {
   await import('./link/packet-socket.ts')
   await import('./link/addon.ts')
   await import('./link/alarm.ts')
+  await import('./link/hmac.ts')
   await import('./link/waits.ts')
   await import('./link/watch.ts')
 })

@@ -6,10 +6,11 @@ const HOUR = 3_600_000
 
 function waitFor(date: number) {
   jest.useFakeTimers()
-  const start = systemClock.now()
+  const clock = { ...systemClock, now: () => performance.now() } // The fake timers have a `performance` of their own.
+  const start = clock.now()
   const wall = { stepMs: 0 }
   const look = jest.fn()
-  const cancel = atDate({ clock: systemClock, wallNow: () => systemClock.now() - start + wall.stepMs }, date, look)
+  const cancel = atDate({ clock, wallNow: () => clock.now() - start + wall.stepMs }, date, look)
   const looksAfter = (ms: number): number => {
     jest.advanceTimersByTime(ms)
     return look.mock.calls.length

@@ -8,6 +8,9 @@ export interface Clock {
   readonly usesSlack?: boolean
 }
 
+/** Node's global is a getter, which costs more than reading the time. */
+const { performance } = globalThis
+
 export const systemClock: Clock = {
   now: () => performance.now(),
   after(ms, run) {

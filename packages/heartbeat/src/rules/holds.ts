@@ -100,7 +100,7 @@ export class OwnHolds extends HoldSet {
   named(now: number): readonly Hold[] {
     for (const [address, { until }] of this.#stopped) if (now >= until) this.#stopped.delete(address)
     if (this.size + this.#stopped.size > NAMED) return this.#changed()
-    this.#news.clear()
+    if (this.#news.size > 0) this.#news.clear() // V8 allocates a new table even for an empty map.
     this.#unsent = 0
     return this.#list([...this.#stopped.keys(), ...this.addresses()])
   }
@@ -108,10 +108,10 @@ export class OwnHolds extends HoldSet {
   #list(addresses: Iterable<Ip>): readonly Hold[] {
     const holds: Hold[] = []
     for (const address of addresses) {
-      const held = this.get(address)
-      const stopped = this.#stopped.get(address)
-      if (held !== undefined) holds.push({ address, ...held, stopped: false })
-      else if (stopped !== undefined) holds.push({ address, ...stopped.held, declined: false, stopped: true })
+      const stopped = !this.has(address)
+      const kept = stopped ? this.#stopped.get(address)?.held : this.get(address)
+      if (kept !== undefined)
+        holds.push({ address, term: kept.term, declined: kept.declined && !stopped, stopped, standsInFor: kept.standsInFor })
     }
     return holds
   }

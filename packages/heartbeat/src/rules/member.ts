@@ -86,9 +86,6 @@ export interface LinkMember {
   readonly kernel: Kernel
 }
 
-/** The name of a member on a link. */
-export const memberKey = (node: NodeId, linkIndex: number): string => `${node}/${linkIndex}`
-
 /** Its frames arrive, and its heartbeats report ours. */
 export const isHeard = (member: LinkMember, now: number): boolean => arrives(member, now) && now < leftOutAt(member)
 
@@ -168,7 +165,12 @@ export function hear(
     else member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
   }
   if (member.leftOutSince !== undefined) member.heardSince = at
-  return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, frameAt: at })
+  member.mac = from
+  member.boot = beat.boot
+  member.intervalMs = beat.intervalMs
+  member.beat = beat
+  member.frameAt = at
+  return member
 }
 
 /** Creates a member. `frameAt` stays LONG_AGO until we receive its own heartbeat. */

@@ -22,7 +22,6 @@ import {
   isFull,
   isHeard,
   type LinkMember,
-  memberKey,
   newMember,
   nextLook,
   REPORTED,
@@ -56,7 +55,7 @@ export interface MemberChange {
 
 export class Members {
   readonly #self: { readonly node: NodeId; readonly linkIndex: number }
-  readonly #members = new Map<string, LinkMember>()
+  readonly #members = new Set<LinkMember>()
   readonly #byNode = new Map<NodeId, LinkMember[]>()
   readonly #byAddress = new Map<Ip, LinkMember>()
   /** The time of the last heartbeat of another node. */
@@ -111,7 +110,7 @@ export class Members {
     from: Mac,
     at: number,
   ): { readonly member: LinkMember; readonly change: MemberChange | undefined } | undefined {
-    const known = this.#members.get(memberKey(beat.node, beat.linkIndex))
+    const known = this.#find(beat.node, beat.linkIndex)
     if (known === undefined && this.#members.size >= MOST) return undefined
     const member = known ?? this.#add(newMember(beat, from))
     if (beat.kind !== 'beat') return { member, change: undefined }
@@ -132,7 +131,7 @@ export class Members {
   /** The unreachable member that a witness reports as alive. */
   relayed(beat: Heartbeat, report: MemberReport, at: number): LinkMember | undefined {
     const { node, linkIndex } = report
-    const known = this.#members.get(memberKey(node, linkIndex))
+    const known = this.#find(node, linkIndex)
     if (known === undefined && this.#members.size >= MOST) return undefined
     const said = { ...beat, node, linkIndex, reports: [] }
     const member = known ?? this.#add(newMember(said, '' as Mac))
@@ -143,7 +142,7 @@ export class Members {
 
   /** The link is known to be gone: another one of this node. */
   lose(linkIndex: number): LinkMember | undefined {
-    const member = this.#members.get(memberKey(this.#self.node, linkIndex))
+    const member = this.#find(this.#self.node, linkIndex)
     if (member === undefined || member.verdict === 'Lost') return undefined
     member.lostSince = member.frameAt
     member.frameAt = Number.NEGATIVE_INFINITY
@@ -182,11 +181,11 @@ export class Members {
     const changes: MemberChange[] = []
     const due: LinkMember[] = []
     let witnesses: readonly LinkMember[] | undefined // when a hundred are silent at once, each is judged by the few others
-    for (const [key, member] of this.#members) {
+    for (const member of this.#members) {
       const silentMs = now - member.frameAt
       if (member.verdict === 'Lost') {
         if (silentMs > FORGET_MEMBER_AFTER_MS && member.relayedUntil < now) {
-          this.#forget(key, member)
+          this.#forget(member)
           forget(member)
         }
         continue
@@ -252,6 +251,10 @@ export class Members {
     }
   }
 
+  #find(node: NodeId, linkIndex: number): LinkMember | undefined {
+    return this.of(node).find((member) => member.linkIndex === linkIndex)
+  }
+
   #judge(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
     if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt) // Our stall must not use up its grace.
     if (verdict === member.verdict) return undefined
@@ -279,7 +282,7 @@ export class Members {
   /** A witness passes on no holds of a paused member, but it vouches for that one's kernel. */
   #followVouching({ reports, intervalMs }: Heartbeat, at: number): void {
     for (const { node, linkIndex, suspect, ageMs } of reports) {
-      const member = suspect && ageMs === 0 ? this.#members.get(memberKey(node, linkIndex)) : undefined
+      const member = suspect && ageMs === 0 ? this.#find(node, linkIndex) : undefined
       if (member !== undefined && member.relayedUntil > at) member.relayedUntil = at + RELAY_LASTS_INTERVALS * intervalMs
     }
   }
@@ -296,13 +299,13 @@ export class Members {
   }
 
   #add(member: LinkMember): LinkMember {
-    this.#members.set(memberKey(member.node, member.linkIndex), member)
+    this.#members.add(member)
     this.#byNode.set(member.node, [...this.of(member.node), member])
     return member
   }
 
-  #forget(key: string, member: LinkMember): void {
-    this.#members.delete(key)
+  #forget(member: LinkMember): void {
+    this.#members.delete(member)
     this.#forgetAddress(member)
     const others = this.of(member.node).filter((other) => other !== member)
     if (others.length > 0) this.#byNode.set(member.node, others)

@@ -142,9 +142,18 @@ export class Outbox {
     const { self, heartbeat, options } = this.#common
     const { address, lacksIpv6 } = this.#link.facts
     return {
-      ...heartbeat,
-      ...self,
+      // The fields are named one by one, because V8 builds an object with two spreads on a slow path.
       kind,
+      cluster: heartbeat.cluster,
+      boot: heartbeat.boot,
+      node: self.node,
+      ready: self.ready,
+      leaving: self.leaving,
+      isolated: self.isolated,
+      gossips: self.gossips,
+      passes: self.passes,
+      sick: self.sick,
+      revision: self.revision,
       linkIndex: this.#link.index,
       intervalMs: this.#link.intervalMs,
       lacksIpv6,

@@ -12,7 +12,21 @@
  * accepts, so that keys can be changed while speakers run: the first 16 bytes of HMAC-SHA-256 (RFC 2104 §5) over all before them. Padding
  * may follow.
  */
-import { type Drop, drop, type Ip, ipBytes, ipFromBytes, type Mac, putU16, putU32, startsWith, u8, u16, u32 } from '@clarion/inet'
+import {
+  concatBytes,
+  type Drop,
+  drop,
+  ipBytes,
+  ipFromBytes,
+  ipv4At,
+  type Mac,
+  putU16,
+  putU32,
+  startsWith,
+  u8,
+  u16,
+  u32,
+} from '@clarion/inet'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
 import type { Heartbeat, HeartbeatKind, HeartbeatWireDrop, Hold, MemberReport } from './heartbeat.ts'
 import { idAt, putId } from './ids.ts'
@@ -32,6 +46,7 @@ const REPORT = 14
 /** The place of the sender's node id, for filters of frames. */
 export const NODE_OFFSET = 16
 const CODE = 16
+const NO_NONCE = '0000000000000000'
 /** An old key, a new one, and the one after it. */
 const MOST_CODES = 3
 
@@ -64,13 +79,16 @@ export interface Authentication<Key = Uint8Array> {
   readonly hmac: Hmac<Key>
 }
 
-/** Holds without room are left out: count and digest show that there are more. */
-export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authentication<Key>): Uint8Array {
+/** Returns the part of `b` that it has written. Holds without room are left out: count and digest show that there are more. */
+export function encodeHeartbeat<Key>(
+  heartbeat: Heartbeat,
+  { keys, hmac }: Authentication<Key>,
+  b: Uint8Array = new Uint8Array(MOST_BYTES - ETHERNET_HEADER),
+): Uint8Array {
   const signing = keys.slice(0, MOST_CODES)
   const parts = encodeParts(heartbeat)
   const most = MOST_BYTES - ETHERNET_HEADER - signing.length * CODE - parts.length
   const reports = heartbeat.reports.slice(0, MOST_REPORTS)
-  const b = new Uint8Array(MOST_BYTES - ETHERNET_HEADER)
   b[0] = VERSION
   b[1] = KINDS.indexOf(heartbeat.kind)
   b[2] =
@@ -93,7 +111,7 @@ export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authe
   putU32(b, 46, Number(heartbeat.revision & 0xffff_ffffn))
   putU32(b, 50, heartbeat.holdCount)
   putU32(b, 54, heartbeat.holdDigest)
-  if (heartbeat.nonce !== undefined) putId(b, 58, heartbeat.nonce)
+  putId(b, 58, heartbeat.nonce ?? NO_NONCE)
   b[66] = reports.length
   let at = HEADER
   for (const report of reports) {
@@ -119,8 +137,8 @@ export function encodeHeartbeat<Key>(heartbeat: Heartbeat, { keys, hmac }: Authe
   putU16(b, 4, at)
   const signed = b.subarray(0, at)
   for (const key of signing) {
-    b.set(hmac(key, signed).subarray(0, CODE), at)
-    at += CODE
+    const code = hmac(key, signed)
+    for (let i = 0; i < CODE; i++) b[at++] = u8(code, i)
   }
   return b.subarray(0, at)
 }
@@ -139,8 +157,7 @@ export function decodeHeartbeat<Key>(
   if (b.length < length + codes * CODE) return drop('heartbeat-truncated')
   if (idAt(b, 8) !== cluster) return drop('heartbeat-foreign-cluster')
   const signed = b.subarray(0, length)
-  const given = b.subarray(length, length + codes * CODE)
-  if (!keys.some((key) => holdsCode(given, hmac(key, signed)))) return drop('heartbeat-not-authentic')
+  if (!keys.some((key) => holdsCode(b, length, codes, hmac(key, signed)))) return drop('heartbeat-not-authentic')
   return decodeBody(signed, cluster) ?? drop('heartbeat-malformed')
 }
 
@@ -150,10 +167,9 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
   const holdsFrom = HEADER + u8(b, 66) * REPORT
   if (kind === undefined || intervalMs === 0 || holdsFrom > b.length) return undefined
   const named = holdsAt(b, holdsFrom, u8(b, 67))
-  const parts = named && decodeParts(b.subarray(named.end), named.holds)
-  if (parts === undefined) return undefined
+  if (named === undefined) return undefined
   const flags = u8(b, 2)
-  return {
+  return decodeParts(b, named.end, {
     kind,
     ready: (flags & READY) !== 0,
     leaving: (flags & LEAVING) !== 0,
@@ -169,12 +185,11 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
     holdDigest: u32(b, 54),
     reports: reportsAt(b, u8(b, 66)),
     nonce: (flags & HAS_NONCE) === 0 ? undefined : idAt(b, 58),
-    // V8 adds each field that follows a spread by a slow path.
-    ...parts,
-    ...((flags & LACKS_IPV6) !== 0 && { lacksIpv6: true }),
-    ...((flags & GOSSIPS) !== 0 && { gossips: true }),
-    ...((flags & SICK) !== 0 && { sick: true }),
-  }
+    holds: named.holds,
+    lacksIpv6: (flags & LACKS_IPV6) !== 0 || undefined,
+    gossips: (flags & GOSSIPS) !== 0 || undefined,
+    sick: (flags & SICK) !== 0 || undefined,
+  })
 }
 
 function putReport(b: Uint8Array, at: number, { node, linkIndex, ageMs, arrives, heard, suspect }: MemberReport): void {
@@ -221,31 +236,22 @@ function holdsAt(
     const isIpv6 = word >= IS_IPV6
     const isSame = isIpv6 && (word & SAME_PREFIX) !== 0
     const width = isIpv6 && !isSame ? 16 : isIpv6 ? 8 : 4
-    const written = b.subarray(at + 4, at + 4 + width)
-    const address = addressOf(written, width, isSame ? prefix : undefined)
-    if (address === undefined || (isSame && prefix === undefined)) return undefined
-    if (width === 16) prefix = written.subarray(0, 8)
+    if (width === 16) prefix = b.subarray(at + 4, at + 12)
+    const end = at + 4 + width
+    const address = isIpv6 ? prefix && ipFromBytes(concatBytes(prefix, b.subarray(end - 8, end))) : ipv4At(b, at + 4)
+    if (address === undefined || end > b.length) return undefined
     holds.push({ address, term: word & MOST_TERM, declined: (word & DECLINED) !== 0, stopped: (word & STOPPED) !== 0 })
-    at += 4 + width
+    at = end
   }
   return { holds, end: at }
 }
 
-function addressOf(written: Uint8Array, width: number, prefix: Uint8Array | undefined): Ip | undefined {
-  if (written.length !== width) return undefined
-  if (prefix === undefined) return ipFromBytes(written)
-  const whole = new Uint8Array(16)
-  whole.set(prefix)
-  whole.set(written, 8)
-  return ipFromBytes(whole)
-}
-
 /** In constant time, wherever they differ. */
-function holdsCode(codes: Uint8Array, expected: Uint8Array): boolean {
+function holdsCode(b: Uint8Array, at: number, codes: number, expected: Uint8Array): boolean {
   let found = false
-  for (let from = 0; from < codes.length; from += CODE) {
+  for (let from = at; from < at + codes * CODE; from += CODE) {
     let difference = 0
-    for (let i = 0; i < CODE; i++) difference |= u8(codes, from + i) ^ u8(expected, i)
+    for (let i = 0; i < CODE; i++) difference |= u8(b, from + i) ^ u8(expected, i)
     if (difference === 0) found = true
   }
   return found

@@ -53,7 +53,7 @@ export interface Heartbeat {
   readonly ignored?: readonly IgnoredAnnouncement[]
   readonly left?: readonly LeftAddress[]
   /** Addresses of this speaker that clients have just requested: after its failure they are taken first. */
-  readonly requested?: readonly Ip[]
+  readonly requested?: readonly Ip[] | undefined
   /** The sender's kernel answers probes for this address of its own, also while its speaker is slow. */
   readonly address?: Ip | undefined
   /** The sender's pod is being replaced. Its node goes on forwarding, and answers probes for this address of its own. */

@@ -1,5 +1,5 @@
 /** The ids of clusters, nodes and boots: 8 bytes on the wire, 16 hexadecimal digits in values. */
-import { HEX, u8, u32 } from '@clarion/inet'
+import { HEX, u32 } from '@clarion/inet'
 
 /** Ids come from `idAt` or from Node's own digests: lower-case digits. */
 export function putId(b: Uint8Array, at: number, id: string): void {
@@ -14,7 +14,7 @@ function digitAt(id: string, i: number): number {
 /** Texts of ids, made once: a heartbeat names up to 32 nodes, always the same. A slot forgets its former id. */
 const ID_SLOTS = 4_096
 const idKeys = new Uint32Array(2 * ID_SLOTS)
-const ids: string[] = []
+const ids = new Array<string | undefined>(ID_SLOTS)
 
 export function idAt(b: Uint8Array, at: number): string {
   const [high, low] = [u32(b, at), u32(b, at + 4)]
@@ -23,13 +23,7 @@ export function idAt(b: Uint8Array, at: number): string {
   if (known !== undefined && idKeys[2 * slot] === high && idKeys[2 * slot + 1] === low) return known
   idKeys[2 * slot] = high
   idKeys[2 * slot + 1] = low
-  const made = newIdAt(b, at)
+  const made = Array.from(b.subarray(at, at + 8), (byte) => HEX[byte]).join('') // V8 compares a text from `+` on a slow path.
   ids[slot] = made
   return made
-}
-
-function newIdAt(b: Uint8Array, at: number): string {
-  let text = ''
-  for (let i = at; i < at + 8; i++) text += HEX[u8(b, i)]
-  return text
 }

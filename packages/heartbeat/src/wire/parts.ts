@@ -9,7 +9,7 @@
  *     6, address:                            | the node's own address, 4 or 16 |
  *     7, health:                             | a bit for each check that passes, 1 |
  */
-import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, putU16, u8, u16 } from '@clarion/inet'
+import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, u8, u16 } from '@clarion/inet'
 import type { Heartbeat, Hold, IgnoredAnnouncement, NodeId } from './heartbeat.ts'
 import { idAt, putId } from './ids.ts'
 
@@ -34,40 +34,30 @@ export const MOST_REQUESTED = 8
 /** The same for nodes that the sender stands in for. */
 export const MOST_ABSENT = 8
 
-type Parts = Pick<Heartbeat, 'ignored' | 'left' | 'requested' | 'restart' | 'address' | 'passes' | 'holds'>
+type Draft = { -readonly [K in keyof Heartbeat]: Heartbeat[K] }
 
 /** Empty without optional parts: the heartbeat is then the same as that of older speakers. */
-export function encodeParts({
-  ignored = [],
-  left = [],
-  requested = [],
-  restart,
-  address: own,
-  passes,
-  holds,
-}: Parts): Uint8Array {
-  const others = left.map((one) => ({ ...one, times: 0 }))
-  const addresses = requested.slice(0, MOST_REQUESTED).flatMap((address) => {
+export function encodeParts({ ignored, left, requested, restart, address, passes, holds }: Heartbeat): readonly number[] {
+  const bytes: number[] = []
+  const add = (part: number, body: ArrayLike<number>): void => {
+    if (body.length > 0) bytes.push(part, body.length >> 8, body.length & 0xff)
+    for (let i = 0; i < body.length; i++) bytes.push(body[i] ?? 0)
+  }
+  if (ignored !== undefined) add(IGNORED, machinesOf(ignored))
+  if (left !== undefined) add(LEFT, machinesOf(left.map((one) => ({ ...one, times: 0 }))))
+  if (requested !== undefined) add(REQUESTED, addressesOf(requested))
+  if (restart !== undefined) add(RESTART, ipBytes(restart))
+  if (holds.some(({ standsInFor }) => standsInFor !== undefined)) add(STAND_INS, standInsOf(holds))
+  if (address !== undefined) add(ADDRESS, ipBytes(address))
+  if (passes !== undefined) add(HEALTH, [passes])
+  return bytes
+}
+
+function addressesOf(all: readonly Ip[]): readonly number[] {
+  return all.slice(0, MOST_REQUESTED).flatMap((address) => {
     const bytes = ipBytes(address)
     return [bytes.length, ...bytes]
   })
-  return Uint8Array.from([
-    ...encodePart(IGNORED, machinesOf(ignored)),
-    ...encodePart(LEFT, machinesOf(others)),
-    ...encodePart(REQUESTED, addresses),
-    ...encodePart(RESTART, restart === undefined ? [] : [...ipBytes(restart)]),
-    ...encodePart(STAND_INS, standInsOf(holds)),
-    ...encodePart(ADDRESS, own === undefined ? [] : [...ipBytes(own)]),
-    ...encodePart(HEALTH, passes === undefined ? [] : [passes]),
-  ])
-}
-
-function encodePart(part: number, body: readonly number[]): readonly number[] {
-  if (body.length === 0) return []
-  const head = new Uint8Array(HEADER)
-  head[0] = part
-  putU16(head, 1, body.length)
-  return [...head, ...body]
 }
 
 function machinesOf(all: readonly IgnoredAnnouncement[]): readonly number[] {
@@ -92,30 +82,34 @@ function standInsOf(holds: readonly Hold[]): readonly number[] {
 const byteOfHold = (i: number): number => NODE_ID + (i >> 3)
 const bitOfHold = (i: number): number => 0x80 >> (i & 7)
 
-/** undefined: a known part is malformed. Bytes that are no whole part belong to a later release. */
-export function decodeParts(b: Uint8Array, holds: readonly Hold[]): Parts | undefined {
-  const parts = { holds }
-  for (let at = 0; at + HEADER <= b.length; ) {
+/** Adds the parts from this offset on. undefined: a known part is malformed. Bytes that are no whole part belong to a later release. */
+export function decodeParts(b: Uint8Array, from: number, beat: Draft): Heartbeat | undefined {
+  for (let at = from; at + HEADER <= b.length; ) {
     const end = at + HEADER + u16(b, at + 1)
     if (end > b.length) break
-    const part = end === at + HEADER ? {} : decodePart(u8(b, at), b.subarray(at + HEADER, end), holds)
-    if (Object.values(part).includes(undefined)) return undefined
-    Object.assign(parts, part)
+    if (end > at + HEADER && !decodePart(u8(b, at), b.subarray(at + HEADER, end), beat)) return undefined
     at = end
   }
-  return parts
+  return beat
 }
 
-/** The field of a malformed part is undefined. */
-function decodePart(part: number, body: Uint8Array, holds: readonly Hold[]): { [K in keyof Parts]?: Parts[K] | undefined } {
-  if (part === IGNORED) return { ignored: machinesIn(body) }
-  if (part === LEFT) return { left: machinesIn(body)?.map(({ address, mac }) => ({ address, mac })) }
-  if (part === REQUESTED) return { requested: addressesIn(body) }
-  if (part === RESTART) return { restart: ipFromBytes(body) }
-  if (part === ADDRESS) return { address: ipFromBytes(body) }
-  if (part === HEALTH) return { passes: u8(body, 0) }
-  if (part === STAND_INS) return { holds: withStandIns(body, holds) }
-  return {}
+/** False: the part is malformed. */
+function decodePart(part: number, body: Uint8Array, beat: Draft): boolean {
+  const set = <K extends keyof Draft>(field: K, value: Draft[K] | undefined): boolean => {
+    if (value !== undefined) beat[field] = value
+    return value !== undefined
+  }
+  if (part === IGNORED) return set('ignored', machinesIn(body))
+  if (part === LEFT)
+    return set(
+      'left',
+      machinesIn(body)?.map(({ address, mac }) => ({ address, mac })),
+    )
+  if (part === REQUESTED) return set('requested', addressesIn(body))
+  if (part === RESTART) return set('restart', ipFromBytes(body))
+  if (part === ADDRESS) return set('address', ipFromBytes(body))
+  if (part === HEALTH) return set('passes', u8(body, 0))
+  return part !== STAND_INS || set('holds', withStandIns(body, beat.holds))
 }
 
 function withStandIns(b: Uint8Array, holds: readonly Hold[]): readonly Hold[] | undefined {

@@ -34,6 +34,19 @@ describe.each([3, 5, 10])('%d nodes', (n) => {
     await cluster.end()
   })
 
+  test('count a suspect as a member, but not as alive', async () => {
+    const cluster = await GossipCluster.of(n)
+    cluster.clock.advance(5000)
+    await cluster.kill('b')
+    const a = cluster.get('a')
+    const stateOfB = () => a.members().find(({ name }) => name === 'b')?.state
+    const isAlive = (wanted: string) => a.isAnyAlive((name) => name === wanted)
+    expect([isAlive('a'), isAlive('b'), isAlive('stranger')]).toEqual([true, true, false])
+    while (stateOfB() === 'alive') cluster.clock.advance(100)
+    expect([stateOfB(), isAlive('b'), isAlive('c')]).toEqual(['suspect', false, true])
+    await cluster.end()
+  })
+
   test('learn of a leave within a second', async () => {
     const cluster = await GossipCluster.of(n)
     cluster.clock.advance(5000)

@@ -35,6 +35,7 @@ async function openTransport(bind: SocketAddress, openUdp: OpenUdp | undefined):
 
 function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Transport {
   const sockets = new Set<Socket>()
+  const isIpv6 = isIPv6(local.address)
   let isClosed = false
   const keep = (socket: Socket) => {
     sockets.add(socket)
@@ -54,7 +55,7 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
     },
     send(to, packet, failed) {
       if (isClosed) return
-      udp.send(packet, to.port, addressFor(udp, to), (error) => {
+      udp.send(packet, to.port, isIpv6 && !isIPv6(to.address) ? `::ffff:${to.address}` : to.address, (error) => {
         if (error !== null && !isClosed) failed(error.message)
       })
     },
@@ -131,10 +132,6 @@ function growReceiveBuffer(udp: UdpSocket): void {
 
 /** A socket for both families knows IPv4 addresses in their mapped form only. */
 const plain = (address: string): string => address.replace(/^::ffff:(?=.*\.)/, '')
-
-function addressFor(udp: UdpSocket, { address }: SocketAddress): string {
-  return isIPv6(udp.address().address) && !isIPv6(address) ? `::ffff:${address}` : address
-}
 
 function portOf(server: Server): number {
   const address = server.address()

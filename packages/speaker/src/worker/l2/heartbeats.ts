@@ -136,9 +136,9 @@ export class Heartbeats {
   #send(effect: Extract<SendingEffect, { readonly do: 'send' }>): void {
     const on = this.#links.get(effect.link)
     if (on === undefined) return
-    const heartbeat = { ...effect.heartbeat, ...requestedIn(effect.heartbeat, on) }
+    const requested = requestedIn(effect.heartbeat, on)
     const ids = this.#clusters.slice(0, this.#options.clock.now() < this.#bothIdsUntil ? 2 : 1)
-    for (const cluster of ids) on.port.send({ ...heartbeat, cluster }, effect.to)
+    for (const cluster of ids) on.port.send({ ...effect.heartbeat, cluster, requested }, effect.to)
   }
 
   /** A client has requested the address on the link, and got it. */
@@ -200,7 +200,8 @@ export class Heartbeats {
   }
 }
 
-const idOf = (cluster = ''): string => createHash('sha256').update(cluster).digest('hex').slice(0, 16)
+/** A slice of a string would compare slowly. */
+const idOf = (cluster = ''): string => createHash('sha256').update(cluster).digest().toString('hex', 0, 8)
 const uniqueIds = (ids: readonly string[]): readonly string[] => [...new Set(ids)].slice(0, MOST_CLUSTERS)
 
 /** Each key once. */
@@ -208,9 +209,9 @@ function latest(keys: readonly KeyObject[]): readonly KeyObject[] {
   return keys.filter((key, i) => !keys.slice(i + 1).some((later) => later.equals(key))).slice(-MOST_KEYS)
 }
 
-function requestedIn({ kind, holdCount }: Heartbeat, { requested }: OnLink): Pick<Heartbeat, 'requested'> {
-  if (kind !== 'beat' || requested.size === 0) return {}
+function requestedIn({ kind, holdCount }: Heartbeat, { requested }: OnLink): Heartbeat['requested'] {
+  if (kind !== 'beat' || requested.size === 0) return undefined
   const next = [...requested.keys().take(MOST_REQUESTED)]
   for (const address of next) requested.delete(address)
-  return holdCount > FEW ? { requested: next } : {}
+  return holdCount > FEW ? next : undefined
 }

@@ -64,6 +64,7 @@ function stage(heartbeats?: HeartbeatOptions) {
   const memberlist: Memberlist = {
     localPort: 7946,
     members: () => gossip.members,
+    isAnyAlive: (passes) => gossip.members.some(({ name, state }) => state === 'alive' && passes(name)),
     join: (addresses) => gossip.join(addresses),
     leave: () => gossip.left.promise,
     updateMeta: async () => true,

@@ -7,7 +7,7 @@
  * After SIGTERM it announces its leave and answers until it hears the successor of each address, for at most a second.
  */
 import type { Clock } from '@clarion/program'
-import type { Member, MemberEvent, Memberlist } from 'memberlist-ts'
+import type { MemberEvent, Memberlist } from 'memberlist-ts'
 import type { FromWorker } from '../../protocol.ts'
 import type { Gossip } from '../gossip/gossip.ts'
 import { createRejoin, type Rejoin } from '../gossip/rejoin.ts'
@@ -180,10 +180,9 @@ export class Lifecycle {
    * and none counts while this node doubts its contact.
    */
   isAloneWith(other: string): boolean {
-    const isThird = ({ name, state }: Member): boolean => state === 'alive' && name !== other && name !== this.#options.node
+    const isThird = (name: string): boolean => name !== other && name !== this.#options.node
     return (
-      this.#memberlist !== undefined &&
-      (this.#options.gossip?.contact() !== 'InTouch' || !this.#memberlist.members().some(isThird))
+      this.#memberlist !== undefined && (this.#options.gossip?.contact() !== 'InTouch' || !this.#memberlist.isAnyAlive(isThird))
     )
   }
 
