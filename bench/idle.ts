@@ -1,88 +1,110 @@
 /**
- * What a speaker costs at rest, beside a bare Node process that sends and checks as many heartbeats: `npm run bench -- idle [--minutes 3]
- * [--warm-up 2] [--released]`. `--released` adds the last release. All run at the same time, on three nodes with 20 Services, and each figure
- * is the mean of the nodes. `--warm-up` is in minutes too: V8 compiles code that runs ten times a second only after a while.
+ * What the programs cost at rest: `npm run bench -- idle [--warm-up 12] [--minutes 4] [--released] [--metallb] [--beside FOLDER]…`.
+ * `--released` adds the last release, and `--beside` the bundles of another build. The warm-up is in minutes too: V8 compiles code that runs
+ * ten times a second only after a while, and the heap grows until then.
+ *
+ * Each subject has an API server, a controller, and three nodes with 20 Services. All run at the same time, so the ratios of their figures
+ * also hold on a busy machine. A speaker's figure is the mean of the nodes.
  */
-import { join } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { openLanCluster } from '@clarion/lab/cluster/lan-cluster'
-import { MANY_ADDRESSES, manyAddress, servicesWithAddresses } from '@clarion/lab/cluster/many-services'
-import { DIST, OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { DIST } from '@clarion/lab/cluster/programs'
 import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
+import { serve } from '@clarion/lab/instruments/instruments'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
-import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
-import { countWakeUps, exactCpuMs, fastThread } from '@clarion/lab/machine/usage'
-import { whyNoLan } from '@clarion/lab/network/lane'
-import { buildLan } from '@clarion/lab/network/topology'
+import type { Program } from '@clarion/lab/machine/processes'
+import { exactCpuMs, exactMegabytes } from '@clarion/lab/machine/usage'
+import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../scripts/build.ts'
+import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
+import { metallbModule } from '../test/apiserver/metallb/module.ts'
+import { count } from './cluster/services.ts'
+import { L2_STATUSES } from './cluster/setting.ts'
+import { makeBalancer, range } from './cluster/shapes/objects.ts'
+import { openSite, type Site, type Subject } from './cluster/shapes/site.ts'
 import { table } from './cluster/table.ts'
 
-const [NODES, SERVICES] = [3, 20]
+const SERVICES = 20
+const PROXY_HEALTH_PORT = 10_256
+const ANNOUNCED_WITHIN_MS = 180_000
+/** Memory rises and falls with the collections, so its figure is a mean. */
+const SAMPLES = 24
 
-interface Subject {
+interface Installation {
   readonly name: string
-  readonly programs: readonly Program[]
-  /** The thread that handles the heartbeats. */
-  readonly threadOf: (program: Program) => string
+  readonly speaker: readonly Program[]
+  readonly controller: readonly Program[]
 }
 
 const { values } = parseArgs({
   options: {
-    minutes: { type: 'string', default: '3' },
-    'warm-up': { type: 'string', default: '2' },
+    minutes: { type: 'string', default: '4' },
+    'warm-up': { type: 'string', default: '12' },
     released: { type: 'boolean' },
+    metallb: { type: 'boolean' },
+    beside: { type: 'string', multiple: true, default: [] },
   },
 })
-const lifetime = openLifetime()
-
-function startBare(): Subject {
-  const { nodes } = buildLan({ prefix: 'clarion-idle-bare', nodes: NODES, lifetime })
-  const path = join(import.meta.dirname, 'idle', 'bare.mjs')
-  const programs = nodes.map((host) =>
-    start({ name: 'bare', host, inside: OWN_SHARE, ...nodeProgram(path, [host.ip]) }, lifetime),
-  )
-  return { name: 'bare process', programs, threadOf: ({ pid }) => String(pid) }
-}
-
-async function startSpeakers(name: string, dist: string): Promise<Subject> {
-  const cluster = await openLanCluster({ prefix: `clarion-idle-${name.toLowerCase()}`, nodes: NODES, lifetime, dist })
-  await cluster.stopController()
-  cluster.edit('pool.yaml', (text) => text.replace(/( *- )192\.0\.2\.128\/25/, `$&\n$1${MANY_ADDRESSES}`))
-  // The cluster has two Services already.
-  cluster.programs.write('many.yaml', servicesWithAddresses(SERVICES - 2, () => 'n1').join('---\n'))
-  await cluster.announced(manyAddress(1))
-  return { name, programs: cluster.lan.nodes.map(cluster.speaker), threadOf: fastThread }
-}
-
-async function measure({ name, programs, threadOf }: Subject): Promise<{ name: string; cpuMs: number; wakeUps: number }> {
-  const seconds = Number(values.minutes) * 60
-  const perSecond = async (read: (program: Program) => number): Promise<number> => {
-    const readSum = () => programs.reduce((sum, program) => sum + read(program), 0)
-    const before = readSum()
-    await sleep(seconds * 1_000)
-    return (readSum() - before) / NODES / seconds
-  }
-  const [cpuMs, wakeUps] = await Promise.all([perSecond(exactCpuMs), perSecond((one) => countWakeUps(one, threadOf(one)))])
-  return { name, cpuMs, wakeUps }
-}
-
-async function compare(): Promise<void> {
+await continueIsolated(async () => {
+  await kubernetesBinaries(console.error)
+  if (values.released) earlierRelease(console.error)
+  if (values.metallb) await metallbModule(console.error)
   await bundle()
-  const released = values.released ? [await startSpeakers(RELEASED, earlierRelease(console.error).dist)] : []
-  const subjects = [startBare(), await startSpeakers('Clarion', DIST), ...released]
+})
+
+const choices: ((site: Site) => Subject | Promise<Subject>)[] = [(site) => site.clarion('Clarion', DIST)]
+if (values.released) choices.push((site) => site.clarion(RELEASED, earlierRelease(console.error).dist))
+for (const folder of values.beside) choices.push((site) => site.clarion(basename(folder), resolve(folder)))
+if (values.metallb) choices.push((site) => site.metallb())
+
+const lifetime = openLifetime()
+const sites: { readonly site: Site; readonly subject: Subject }[] = []
+try {
+  for (const [i, choose] of choices.entries()) {
+    const site = await openSite(`clarion-idle${i}`, lifetime)
+    sites.push({ site, subject: await choose(site) })
+    for (const n of range(0, SERVICES)) await makeBalancer(site.lane, `lb-${n}`)
+    for (const host of site.lan.nodes) await serve(host, { http: PROXY_HEALTH_PORT, udp: 0 }, lifetime) // It plays kube-proxy.
+  }
+  const installations = await Promise.all(sites.map(({ site, subject }) => install(site, subject)))
   await sleep(Number(values['warm-up']) * 60_000)
-  const results = await Promise.all(subjects.map(measure))
-  const bareMs = results[0]?.cpuMs ?? Number.NaN
-  const rows = [
-    ['', ...results.map(({ name }) => name)],
-    ['CPU seconds an hour', ...results.map(({ cpuMs }) => (cpuMs * 3.6).toFixed(1))],
-    ['as a multiple of the bare process', ...results.map(({ cpuMs }) => (cpuMs / bareMs).toFixed(2))],
-    ['wake-ups of the heartbeat thread in a second', ...results.map(({ wakeUps }) => wakeUps.toFixed(1))],
-  ]
-  console.log(table(rows))
+  await compare(installations)
+} finally {
+  lifetime.end()
+  for (const { site } of sites) await site.lane.end()
 }
 
-const why = whyNoLan()
-if (why === undefined) await compare().finally(() => lifetime.end())
-else console.log(`skipped: ${why}`)
+async function install({ lane, lan }: Site, subject: Subject): Promise<Installation> {
+  const installation = { name: subject.name, controller: [subject.controller()], speaker: lan.nodes.map(subject.speaker) }
+  const isAnnounced = async (): Promise<boolean> => (await count(lane.ask, L2_STATUSES)) >= SERVICES
+  await eventually(`the announcements of ${subject.name}`, isAnnounced, ANNOUNCED_WITHIN_MS, 1_000)
+  return installation
+}
+
+async function compare(installations: readonly Installation[]): Promise<void> {
+  const rowsOf = async (role: 'speaker' | 'controller'): Promise<readonly (readonly string[])[]> => {
+    const weights = await Promise.all(installations.map((one) => weigh(one[role])))
+    return [
+      [`${role}: CPU seconds an hour`, ...weights.map(({ cpu }) => cpu.toFixed(1))],
+      [`${role}: memory without mapped files, MiB`, ...weights.map(({ anonymous }) => anonymous.toFixed(1))],
+      [`${role}: RSS, MiB`, ...weights.map(({ resident }) => resident.toFixed(1))],
+    ]
+  }
+  const rows = await Promise.all([rowsOf('speaker'), rowsOf('controller')])
+  console.log(table([['', ...installations.map(({ name }) => name)], ...rows.flat()]))
+}
+
+async function weigh(programs: readonly Program[]): Promise<Record<'cpu' | 'anonymous' | 'resident', number>> {
+  const meanOf = (read: (program: Program) => number): number =>
+    programs.reduce((sum, one) => sum + read(one), 0) / programs.length
+  const [cpuMsBefore, begunAt] = [meanOf(exactCpuMs), performance.now()]
+  const memory = { anonymous: 0, resident: 0 }
+  for (const _ of range(0, SAMPLES)) {
+    await sleep((Number(values.minutes) * 60_000) / SAMPLES)
+    memory.anonymous += meanOf((one) => exactMegabytes(one, 'RssAnon')) / SAMPLES
+    memory.resident += meanOf((one) => exactMegabytes(one, 'VmRSS')) / SAMPLES
+  }
+  return { cpu: (3_600 * (meanOf(exactCpuMs) - cpuMsBefore)) / (performance.now() - begunAt), ...memory }
+}

@@ -20,6 +20,12 @@ const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes
 
 export type Account = (typeof ACCOUNTS)[number]
 
+/** The words before a command that give it the files of this folder as its account, in a mount namespace of its own. */
+export function mountAccount(folder: string): readonly string[] {
+  const script = `mount -t tmpfs none /run && mkdir -p ${MOUNTED_AT} && mount --bind "$0" ${MOUNTED_AT} && exec "$@"`
+  return ['unshare', '--mount', 'sh', '-c', script, folder]
+}
+
 export class Accounts {
   readonly #server: ApiServer
   readonly #admin: Admin
@@ -41,11 +47,7 @@ export class Accounts {
     await this.#issueTokens()
   }
 
-  /** The words before a command that give it these files, in a mount namespace of its own. */
-  mount(account: Account): readonly string[] {
-    const script = `mount -t tmpfs none /run && mkdir -p ${MOUNTED_AT} && mount --bind "$0" ${MOUNTED_AT} && exec "$@"`
-    return ['unshare', '--mount', 'sh', '-c', script, this.#folderOf(account)]
-  }
+  mount = (account: Account): readonly string[] => mountAccount(this.#folderOf(account))
 
   async rotateTokens(): Promise<void> {
     const [secret, former] = [this.#secretName(), this.#token]

@@ -1,16 +1,20 @@
 /**
  * What the programs cost in the two usual shapes of a cluster: three nodes at rest, and many nodes with few load balancers. A large
  * cluster has one real speaker, which owns all addresses. CPU time is that of all threads, and memory is anonymous memory.
+ * bench/idle.ts has these two for the small cluster, because they settle only after ten minutes.
  */
 import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
 import { summarize } from '@clarion/lab/judges/measure'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Program } from '@clarion/lab/machine/processes'
 import { exactCpuMs, privateMegabytes } from '@clarion/lab/machine/usage'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
+import { bundle } from '../../../scripts/build.ts'
 import { MERGE, SERVICES_AT } from '../../../test/apiserver/support/lane.ts'
 import { runIp } from '../../../test/lan/link/cable.ts'
 import { readOptions } from '../options.ts'
@@ -23,8 +27,6 @@ import { openSite, type Subject } from './site.ts'
 
 const SMALL = { nodes: 3, balancers: 20 }
 const LARGE = { slices: 5_000, balancers: 200 }
-/** V8 compiles and shrinks its heap for about so long after a start. */
-const WARM_UP_MS = 60_000
 const REST_MS = 60_000
 const SETTLE_MS = 30_000
 const OUTAGE_MS = 15_000
@@ -39,8 +41,13 @@ type Note = (what: string, figure: string) => void
 runIp('link set lo up')
 const options = readOptions(process.argv.slice(2))
 const lifetime = openLifetime()
-const { lane, lan, subjects } = await openSite(options, lifetime)
+const { lane, lan, clarion, metallb } = await openSite('clarion-shapes', lifetime)
 const { admin, ask, server } = lane
+const dist = join(server.folder, 'dist')
+await bundle(dist)
+const subjects = [clarion('Clarion', dist)]
+if (options.released) subjects.push(clarion(RELEASED, earlierRelease(console.error).dist))
+if (options.metallb) subjects.push(await metallb())
 const rows = new Map<string, readonly string[]>()
 try {
   await each(range(0, SMALL.balancers), AT_ONCE, (i) => makeBalancer(lane, `lb-${i}`))
@@ -73,23 +80,14 @@ try {
 
 async function measureSmall(subject: Subject, note: Note): Promise<void> {
   const programs = [subject.controller(), ...lan.nodes.map(subject.speaker)]
-  const pair = programs.slice(0, 2)
   await awaitAnnounced(SMALL.balancers)
-  await sleep(WARM_UP_MS)
+  await sleep(SETTLE_MS)
   const counters = (['controller', 'speaker', 'stranger'] as const).map((user) => requestCounter(server, user))
   const countWrites = () =>
     counters.flatMap((read) => [...read()]).reduce((sum, [what, n]) => sum + (WRITES.test(what) ? n : 0), 0)
   countWrites()
-  const used = await cpuMsDuring(pair, () => sleep(REST_MS))
+  await sleep(REST_MS)
   note('API writes an hour', format([(countWrites() * 3_600_000) / REST_MS]))
-  note(
-    'CPU seconds an hour',
-    format(
-      used.map((ms) => (ms * 3_600) / REST_MS),
-      1,
-    ),
-  )
-  note('memory, MiB', format(pair.map(privateMegabytes)))
   const waits: number[] = []
   for (let run = 0; run < RESTARTS; run++) waits.push(await restartServer())
   note('seconds from a restarted API server to a new announced Service, each run', format(waits, 1))

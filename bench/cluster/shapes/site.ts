@@ -1,19 +1,18 @@
-/** An API server and a LAN of three nodes, on which the load balancers run in turn. They have no webhooks, probes or scrapes. */
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+/** An API server and a LAN of three nodes, for one load balancer at a time. They have no webhooks, probes or scrapes. */
+import { copyFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
 import { OWN_SHARE } from '@clarion/lab/cluster/programs'
-import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
-import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import { nodeProgram, type Program, type Start, start } from '@clarion/lab/machine/processes'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
-import { bundle, NODE_FLAG, NODE_SURROUNDINGS } from '../../../scripts/build.ts'
+import { NODE_FLAG, NODE_SURROUNDINGS } from '../../../scripts/build.ts'
 import { metallbModule } from '../../../test/apiserver/metallb/module.ts'
 import { CONTROLLER_POD, metallbController, metallbSpeaker, PODS_AT } from '../../../test/apiserver/metallb/programs.ts'
 import { type ApiServerLane, METALLB_AT, openLane } from '../../../test/apiserver/support/lane.ts'
 import { makeNode } from '../../../test/apiserver/support/nodes.ts'
 import { makeReachable } from '../../../test/apiserver/support/reach.ts'
-import type { Options } from '../options.ts'
+import { mountAccount } from '../../year/accounts.ts'
 
 export interface Subject {
   readonly name: string
@@ -24,58 +23,49 @@ export interface Subject {
 export interface Site {
   readonly lane: ApiServerLane
   readonly lan: Lan
-  readonly subjects: readonly Subject[]
+  /** The bundles in the folder `dist` start as in their pods, because a kubeconfig would cost them memory. */
+  clarion(name: string, dist: string): Subject
+  metallb(): Promise<Subject>
 }
 
-export async function openSite({ metallb, released }: Options, lifetime: Lifetime): Promise<Site> {
+export async function openSite(prefix: string, lifetime: Lifetime): Promise<Site> {
   const lane = await openLane()
   const { server } = lane
-  const lan = buildLan({ prefix: 'clarion-shapes', nodes: 3, lifetime })
-  const [keyFolder, ownDist] = [join(server.folder, 'key'), join(server.folder, 'dist')]
+  const lan = buildLan({ prefix, nodes: 3, lifetime })
+  const keyFolder = join(server.folder, 'key')
   mkdirSync(keyFolder)
   writeFileSync(join(keyFolder, 'secretkey'), '0123456789abcdef')
-  await bundle(ownDist)
   await makeReachable(server.port, lan.nodes, join(server.folder, 'api.sock'), lifetime)
   for (const host of lan.nodes) await makeNode(lane, host)
   await configure(lane)
 
-  const clarion = (name: string, dist: string): Subject => {
-    const describe = (user: 'controller' | 'speaker', flags: readonly string[]) => {
-      const { command, args } = nodeProgram(join(dist, `${user}.mjs`), [
-        '--kubeconfig',
-        server.kubeconfig(user),
-        '--port=0',
-        ...flags,
-      ])
-      return { name: user, command, args: [NODE_FLAG, ...args], env: { METALLB_NAMESPACE: NAMESPACE, ...NODE_SURROUNDINGS } }
-    }
-    return {
+  const describePod = (dist: string, user: 'controller' | 'speaker', flags: readonly string[]): Start => {
+    const account = mkdtempSync(join(server.folder, 'account-'))
+    writeFileSync(join(account, 'token'), server.token(user))
+    writeFileSync(join(account, 'namespace'), NAMESPACE)
+    copyFileSync(server.certificate, join(account, 'ca.crt'))
+    const { command, args } = nodeProgram(join(dist, `${user}.mjs`), ['--port=0', ...flags])
+    const api = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: String(server.port), KUBECONFIG: '' }
+    const env = { METALLB_NAMESPACE: NAMESPACE, ...api, ...NODE_SURROUNDINGS }
+    return { name: user, inside: [...OWN_SHARE, ...mountAccount(account)], command, args: [NODE_FLAG, ...args], env }
+  }
+  return {
+    lane,
+    lan,
+    clarion: (name, dist) => ({
       name,
-      controller: () => start(describe('controller', ['--webhook-mode=disabled']), lifetime),
+      controller: () => start(describePod(dist, 'controller', ['--webhook-mode=disabled', '--health-probe-port=0']), lifetime),
       speaker(host) {
-        const own = [
-          '--node-name',
-          host.name,
-          '--state-dir',
-          mkdtempSync(join(server.folder, 'state-')),
-          '--wait-for-proxy=false',
-        ]
+        const own = ['--node-name', host.name, '--state-dir', mkdtempSync(join(server.folder, 'state-'))]
         const gossip = ['--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS, '--ml-secret-key-path', keyFolder]
-        return start({ ...describe('speaker', [...own, ...gossip]), host, inside: OWN_SHARE }, lifetime)
+        return start({ ...describePod(dist, 'speaker', [...own, ...gossip, '--wait-for-proxy=false']), host }, lifetime)
       },
-    }
+    }),
+    async metallb() {
+      const at = { module: await metallbModule(console.error), kubeconfig: server.kubeconfig('stranger'), lifetime }
+      return { name: 'MetalLB', controller: () => metallbController(at), speaker: (host) => metallbSpeaker(at, host, keyFolder) }
+    },
   }
-  const subjects = [clarion('Clarion', ownDist)]
-  if (released) subjects.push(clarion(RELEASED, earlierRelease(console.error).dist))
-  if (metallb) {
-    const at = { module: await metallbModule(console.error), kubeconfig: server.kubeconfig('stranger'), lifetime }
-    subjects.push({
-      name: 'MetalLB',
-      controller: () => metallbController(at),
-      speaker: (host) => metallbSpeaker(at, host, keyFolder),
-    })
-  }
-  return { lane, lan, subjects }
 }
 
 async function configure({ admin }: ApiServerLane): Promise<void> {

@@ -13,9 +13,12 @@ export const peakMegabytes = (program: Running): number => readMegabytes(program
 /** Resident memory without mapped files: all processes of a browser share its code. */
 export const privateMegabytes = (program: Running): number => readMegabytes(program, 'RssAnon')
 
-function readMegabytes({ pid }: Running, field: string): number {
+const readMegabytes = (program: Running, field: string): number => Math.round(exactMegabytes(program, field))
+
+/** A field of /proc/PID/status, without rounding. */
+export function exactMegabytes({ pid }: Running, field: string): number {
   const [, kilobytes] = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
-  return Math.round(Number(kilobytes) / 1024)
+  return Number(kilobytes) / 1024
 }
 
 /** Seconds of CPU time so far: of the program, or of one of its threads. */
@@ -37,9 +40,4 @@ export function fastThread({ pid }: Running): string {
   const found = readdirSync(`/proc/${pid}/task`).find((thread) => nameOf(thread) === FAST)
   if (found === undefined) throw new Error(`process ${pid} has no thread called ${FAST}`)
   return found
-}
-
-/** How often a thread has gone to sleep, and so has been woken. */
-export function countWakeUps({ pid }: Running, thread: string): number {
-  return Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'))?.[1])
 }
