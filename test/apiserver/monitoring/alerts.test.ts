@@ -11,6 +11,7 @@ import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { stringify } from 'yaml'
 import { at } from '../../../packages/kinds/src/plain.ts'
 import { alertRules } from '../../../scripts/generate/chart/alerts.ts'
+import { openScrapedCluster, PODS } from '../../sim/scraped-cluster.ts'
 import { type AlertCase, CASES } from '../../unit/alert-cases.ts'
 import { openHelm } from '../kubernetes/helm.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
@@ -26,6 +27,7 @@ const WITHOUT_PODS = [
     'Services with an address and no node that answers: 7',
   ],
 ] as const
+const SCRAPES = 3
 const promtool = findInPrometheus('promtool')
 
 describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false }, () => {
@@ -97,6 +99,19 @@ describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false },
     writeFileSync(join(folder, 'other.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '1m', tests }))
     check('test', 'rules', 'other.yaml')
   })
+  for (const [cluster, lateMs, alerts] of [
+    ['a healthy simulated cluster', 2, []],
+    ['one whose timers are 60 ms late', 60, ['ClarionHeartbeatsLate']],
+  ] as const) {
+    test(`the metrics of ${cluster} begin ${alerts.join() || 'no alert'}`, async () => {
+      const expr = 'group by (alertname) (count_over_time(ALERTS[1h]))' // An alert that is still pending counts too.
+      const exp_samples = alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 }))
+      const promql_expr_test = [{ expr, eval_time: `${SCRAPES - 1}m`, exp_samples }]
+      const tests = [{ interval: '1m', input_series: await recordSeries(lateMs), promql_expr_test }]
+      writeFileSync(join(folder, 'cluster.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '1m', tests }))
+      check('test', 'rules', 'cluster.yaml')
+    })
+  }
 })
 
 test('the chart has the same alerts', { skip: whyNoKubectl() ?? false }, async () => {
@@ -109,6 +124,22 @@ test('the chart has the same alerts', { skip: whyNoKubectl() ?? false }, async (
   const missing = alertRules().filter((rule) => !rules.some((one) => isDeepStrictEqual(one, rule)))
   assert.deepEqual([rules.length, missing], [alertRules().length, []])
 })
+
+/** Scrapes all pods of a simulated cluster once a minute. */
+async function recordSeries(lateMs: number): Promise<readonly { readonly series: string; readonly values: string }[]> {
+  const { sim, scrape } = await openScrapedCluster(lateMs)
+  const recorded = new Map<string, string[]>()
+  for (let minute = 0; minute < SCRAPES; minute++) {
+    if (minute > 0) await sim.after(60_000)
+    for (const pod of PODS) {
+      for (const [, name, labels, value = ''] of (await scrape(pod)).matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)) {
+        const series = `${name}{namespace="metallb-system",job="clarion",pod="${pod}",${labels ?? ''}}`
+        recorded.set(series, (recorded.get(series) ?? Array(SCRAPES).fill('_')).with(minute, value))
+      }
+    }
+  }
+  return Array.from(recorded, ([series, values]) => ({ series, values: values.join(' ') }))
+}
 
 const annotationsOf = (rule: unknown, summary: string) => ({
   summary,

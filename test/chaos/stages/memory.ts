@@ -8,7 +8,7 @@ import { type Leash, leash } from '@clarion/lab/sim/leash'
 import { simLog } from '@clarion/lab/sim/log'
 import { ipOf, type SimSpeaker, startSpeaker } from '@clarion/lab/sim/speaker'
 import type { MemoryPort } from '@clarion/link'
-import { memoryHost } from '@clarion/link/net'
+import { type MemoryHost, memoryHost } from '@clarion/link/net'
 import { type TransportFactory, type VirtualClock, virtualClock } from 'memberlist-ts'
 import { readLostNodes } from '../../../packages/kinds/src/metallb/configuration-state.ts'
 import type { KeptFacts } from '../../../packages/speaker/src/main/kept-facts.ts'
@@ -34,9 +34,15 @@ export interface Taps {
   readonly onFrame?: MemoryNetwork['onFrame']
   readonly onEffect?: ((node: string, effect: Effect) => void) | undefined
   readonly onLog?: Trace
+  /** Returns the host that the node's speaker gets in place of this one. */
+  readonly amendHost?: ((node: string, host: MemoryHost) => MemoryHost) | undefined
 }
 
-export async function openMemoryStage(setting: Facts, isTraced = false, { onFrame, onEffect, onLog }: Taps = {}): Promise<Stage> {
+export async function openMemoryStage(
+  setting: Facts,
+  isTraced = false,
+  { onFrame, onEffect, onLog, amendHost }: Taps = {},
+): Promise<Stage> {
   const clock = virtualClock()
   const random = dice(Number(setting.all('seed')[0] ?? 1))
   const trace: Trace | undefined = isTraced ? (source, text) => printTrace(clock.now(), source, text) : onLog
@@ -65,6 +71,7 @@ export async function openMemoryStage(setting: Facts, isTraced = false, { onFram
         router: routers.transportOf(name),
         trace,
         onEffect: hearEffect,
+        amendHost,
       }),
     )
   const claims = new Map(CLIENTS.map((client): [string, HeardClaim[]] => [client, []]))
@@ -140,7 +147,7 @@ function learnerOf(setting: Facts, receiver: string, { isAnswer }: Claim): strin
 /** Like Cilium's health port, they pass before the node forwards. */
 const checksOfProxy = (uptimeMs: number) => ({ uptimeMs, isSynced: async () => true, hasLocalEndpoint: async () => true })
 
-interface Machine extends Pick<Taps, 'onEffect'> {
+interface Machine extends Pick<Taps, 'onEffect' | 'amendHost'> {
   readonly name: string
   readonly ports: readonly MemoryPort[]
   readonly clock: VirtualClock
@@ -250,7 +257,7 @@ class MemoryNode {
   }
 
   #start(start: StartSpeaker, view: Facts, kept: KeptFacts | undefined): Process {
-    const { name, ports, random, transport, router, trace, onEffect } = this.#machine
+    const { name, ports, random, transport, router, trace, onEffect, amendHost = (_, host) => host } = this.#machine
     for (const path of this.#statusPaths()) this.#folder.removeState(path) // A real cluster does this when a speaker opens it.
     this.statuses.clear()
     const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MOST_LATE_MS * random() ** 2 : undefined)
@@ -270,7 +277,7 @@ class MemoryNode {
       gossips: true,
       args: speakerArgs(view, name),
       cluster: { ...folder, perform, synced: synced.promise, revision: () => this.#revision },
-      host: memoryHost(ports),
+      host: amendHost(name, memoryHost(ports)),
       transport,
       router,
       clock,

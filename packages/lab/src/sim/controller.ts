@@ -7,6 +7,8 @@ import type { Leash } from './leash.ts'
 
 export interface SimController {
   decisions(): ReadonlyMap<ServiceKey, Decision>
+  /** Brings the gauges up to date, as a scrape does. */
+  setGauges(): void
   /** Like SIGKILL and SIGTERM alike: all its state is in the cluster. */
   stop(): void
 }
@@ -20,16 +22,20 @@ export interface ControllerOptions {
   readonly clock: Leash
   readonly random: () => number
   readonly log: Log
+  /** By default all controllers share theirs. */
+  readonly metrics?: ControllerMetrics | undefined
 }
 
-export function startController({ cluster, args = [], copy, clock, random, log }: ControllerOptions): SimController {
+export function startController(options: ControllerOptions): SimController {
+  const { cluster, args = [], copy, clock, random, log, metrics = sharedMetrics() } = options
   const flags = controllerFlags(VERSION, args, {})
   if ('exit' in flags) throw new Error(flags.text)
   log.info('starting', { op: 'startup', version: VERSION })
-  const host = { cluster, log, lasting: log, metrics: sharedMetrics(), clock, wallNow: clock.now, random }
+  const host = { cluster, log, lasting: log, metrics, clock, wallNow: clock.now, random }
   const controller = startOnHost(flags.values, host, copy)
   return {
     decisions: controller.decisions,
+    setGauges: controller.setGauges,
     stop() {
       clock.cut()
       controller.stop()
@@ -38,9 +44,9 @@ export function startController({ cluster, args = [], copy, clock, random, log }
   }
 }
 
-/** Prometheus registries are slow to make, and no test reads them here. */
-let metrics: ControllerMetrics | undefined
+/** Prometheus registries are slow to make, and few tests read them here. */
+let shared: ControllerMetrics | undefined
 function sharedMetrics(): ControllerMetrics {
-  metrics ??= controllerMetrics(VERSION)
-  return metrics
+  shared ??= controllerMetrics(VERSION)
+  return shared
 }

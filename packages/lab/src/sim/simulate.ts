@@ -7,10 +7,12 @@
  * program sees a change of the cluster at once. Its times are those of the protocols alone. A partition here divides the gossip and leaves
  * the LAN whole, which is the worse case: clients hear both sides.
  */
+import type { ControllerMetrics } from '@clarion/controller'
 import type { Decision, Effect, ServiceKey } from '@clarion/core'
 import { type Ip, type Mac, parseMac } from '@clarion/inet'
 import type { Link, MemoryPort } from '@clarion/link'
 import { memoryHost, memoryLan } from '@clarion/link/net'
+import type { SpeakerMetrics } from '@clarion/speaker'
 import { memoryNetwork, memoryTransport, type VirtualClock, virtualClock } from 'memberlist-ts'
 import { linkOf, type SimClient, simClient } from './client.ts'
 import { type SimController, startController } from './controller.ts'
@@ -38,6 +40,10 @@ export interface SimulationOptions {
   /** Of real time, in milliseconds: the client's records then have the computing time of each answer. */
   readonly stopwatch?: () => number
   readonly onLine?: (line: SimLine) => void
+  /** Each timer of a speaker is so late. */
+  readonly lateMs?: number
+  /** The programs report here. A test that reads all of their metrics needs its own. */
+  readonly metrics?: { readonly controller: ControllerMetrics; readonly speakers: ReadonlyMap<string, SpeakerMetrics> }
 }
 
 export interface SimNode {
@@ -63,6 +69,8 @@ export interface Simulation {
   /** The present addresses of Services. */
   addresses(): readonly Ip[]
   decisions(): ReadonlyMap<ServiceKey, Decision>
+  /** Brings the controller's gauges up to date, as a scrape does. */
+  setGauges(): void
   startController(): void
   /** Like a crash: at once. */
   stopController(): void
@@ -100,6 +108,8 @@ export function simulate({
   askEveryMs = 100,
   stopwatch,
   onLine = () => {},
+  lateMs = 0,
+  metrics,
 }: SimulationOptions): Simulation {
   const clock = virtualClock()
   const random = dice(seed)
@@ -197,6 +207,7 @@ export function simulate({
     nodeOf,
     addresses,
     decisions: () => controller?.decisions() ?? new Map(),
+    setGauges: () => controller?.setGauges(),
     startController() {
       stopController()
       const own = leash(clock)
@@ -206,7 +217,14 @@ export function simulate({
         stopController()
         return false
       })
-      controller = startController({ cluster, args: classArgs, clock: own, random, log: log('controller') })
+      controller = startController({
+        cluster,
+        args: classArgs,
+        clock: own,
+        random,
+        log: log('controller'),
+        metrics: metrics?.controller,
+      })
     },
     stopController,
     beforeEachEffect(judge) {
@@ -218,7 +236,7 @@ export function simulate({
     startSpeaker(name, gossips = true, ownArgs = args) {
       const node = nodeNamed(name)
       if (node.speaker !== undefined) throw new Error(`a speaker runs on ${name} already`)
-      const own = leash(clock)
+      const own = leash(clock, () => lateMs)
       const cluster = folder.open(`speaker-${name}`, own)
       const host = memoryHost([...node.ports.values(), ...node.alwaysUp])
       const transport = memoryTransport(network)
@@ -233,6 +251,7 @@ export function simulate({
         clock: own,
         random,
         log: log(`speaker ${name}`),
+        metrics: metrics?.speakers.get(name),
       })
     },
     async stopSpeaker(name) {

@@ -49,6 +49,8 @@ export interface SpeakerOptions {
   readonly nodeChecks?: MainThreadOptions['nodeChecks']
   /** The API server is away: the speaker begins with these facts, until the cluster is synced. */
   readonly kept?: KeptFacts | undefined
+  /** By default the speaker takes over the emptied metrics of its predecessor, which lack the series that exist from the start. */
+  readonly metrics?: SpeakerMetrics | undefined
 }
 
 export interface SimSpeaker {
@@ -79,7 +81,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
   let transport: Transport | undefined
   let worker: FastWorker
 
-  metricsOf(node).registry.resetMetrics()
+  const metrics = options.metrics ?? emptyMetricsOf(node)
   log.info('starting', { op: 'startup', version: VERSION, node })
   const ground: Omit<Ground, 'report'> = {
     clock,
@@ -101,7 +103,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
   }
   const speaker = startOnHost(flags, {
     ...options,
-    metrics: metricsOf(node),
+    metrics,
     wallNow: clock.now,
     exclude: DEFAULT_EXCLUDE,
     startWorker(workerOptions, report) {
@@ -119,7 +121,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
   return {
     decisions: speaker.decisions,
     state: speaker.state,
-    metrics: metricsOf(node).registry,
+    metrics: metrics.registry,
     drops: () => worker.drops(),
     members: () => worker.members(),
     answering: () => worker.answering(),
@@ -149,9 +151,10 @@ const digits = (random: () => number) => Array.from({ length: 16 }, () => Math.f
 
 /** Prometheus registries are slow to make, so the speakers of a node share one. */
 const metricsOfNodes = new Map<string, SpeakerMetrics>()
-function metricsOf(node: string): SpeakerMetrics {
+function emptyMetricsOf(node: string): SpeakerMetrics {
   const metrics = metricsOfNodes.get(node) ?? speakerMetrics(VERSION, node)
   metricsOfNodes.set(node, metrics)
+  metrics.registry.resetMetrics()
   return metrics
 }
 

@@ -102,6 +102,16 @@ export const FOUND: readonly Scenario[] = [
     events: ['a IPAllocated: Assigned IP ["198.51.100.0"]'],
   },
   {
+    given: 'one pool has only the address of a node, and the other is full: the Service gets that address as a last resort',
+    pools: [pool('a', ['198.51.100.8/32'], { usedByCluster: cidrs('198.51.100.8/32') }), pool('b', ['198.51.100.0/32'])],
+    services: [
+      { name: 'a', created: 1, ips: ['198.51.100.0'], from: 'b' },
+      { name: 'b', created: 2 },
+    ],
+    expect: { a: '198.51.100.0 from b', b: '198.51.100.8 from a' },
+    events: ['b IPAllocated: Assigned IP ["198.51.100.8"]'],
+  },
+  {
     given: 'the Service has a class and the controller has none: its status stays as it is',
     services: [{ name: 'a', class: 'other', ips: ['203.0.113.1'] }],
     expect: { a: 'NotOurs, shows 203.0.113.1' },
