@@ -6,7 +6,7 @@
  * namespaces.
  *
  * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
- * `--edits [--services 1000] [--rounds 3]` measures only a restart and an edit of the pool, beside the last release.
+ * `--edits [--services 1000] [--rounds 3]` measures only a restart, an edit of the pool and a change of leader, beside the last release.
  */
 
 import { earlierRelease } from '@clarion/lab/cluster/release'

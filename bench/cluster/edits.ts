@@ -1,4 +1,4 @@
-/** A restart of the controller and an edit of its pool, beside the last release. The two take turns at one API server. */
+/** A restart of the controller, an edit of its pool and a change of leader, beside the last release. The two take turns at one API server. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
 import { summarize } from '@clarion/lab/judges/measure'
@@ -17,6 +17,7 @@ const EDITS_PER_ROUND = 3
 const WITHIN_MS = 1_800_000
 /** The controller has finished a pass over all Services by then. */
 const PASS_MS = 2_000
+const STANDS_BY_MS = 12_000
 
 interface Sample {
   readonly what: string
@@ -46,6 +47,18 @@ async function measureEdit(setting: Setting, controller: Program): Promise<reado
   ]
 }
 
+/** The leader stops as in a drain. Its successor has stood by for so long that it must read the cluster anew. */
+async function measureHandover(setting: Setting, leader: Program, dist: string | undefined): Promise<Sample> {
+  const successor = setting.controller('successor', dist)
+  await sleep(STANDS_BY_MS)
+  const begun = performance.now()
+  await stop(leader)
+  await createService(setting.admin, 'waiting')
+  const ms = await awaitServed(setting, begun)
+  await stop(successor)
+  return { what: 'change of leader: a new Service is served after', ms }
+}
+
 async function measureRound(setting: Setting, dist: string | undefined): Promise<readonly Sample[]> {
   await createService(setting.admin, 'waiting')
   const begun = performance.now()
@@ -55,8 +68,7 @@ async function measureRound(setting: Setting, dist: string | undefined): Promise
     { what: 'restart: CPU time', ms: exactCpuMs(controller) },
   ]
   for (let n = 0; n < EDITS_PER_ROUND; n++) samples.push(...(await measureEdit(setting, controller)))
-  await stop(controller)
-  return samples
+  return [...samples, await measureHandover(setting, controller, dist)]
 }
 
 const { services, rounds } = readOptions(process.argv.slice(2))

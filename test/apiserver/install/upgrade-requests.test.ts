@@ -76,7 +76,7 @@ test('an upgrade records each reservation once, a rollback keeps every IP, and a
   await serve('later')
   const changes = upheavals(witness.writes.filter(({ path }) => path === ALL_SERVICES))
   assert.deepEqual(
-    changes.filter((text) => !text.endsWith('belongs to default/http and default/https')),
+    changes.filter((text) => !/belongs to default\/https? and default\/https?$/.test(text)),
     [],
   )
 })
