@@ -36,7 +36,6 @@ export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export {
   CONFIRM_RELEASE,
   holdSentence,
-  type JudgedLosses,
   type ReleaseHold,
 } from './allocate/judge-losses.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'

@@ -38,20 +38,15 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
   const { facts, config, clock, hash, releaseDelayMs: delayMs, report, changed } = options
   let cancelWait: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
-  let dependsOnFreeAddresses = false
   const guard: ReleaseGuard = new ReleaseGuard({
     ...options,
     services: facts.services,
     nodes: facts.nodes,
     circumstances: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
-    onJudged({ hold, delayed, confirmed }, before) {
+    onJudged({ hold, delayed }, before) {
       cancelWait?.()
       const until = Math.min(...delayed.values().map((one) => one.until))
       if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.judgeLosses())
-      // A Service that names a reservation leaves its address only if the reservation has a free one, which any Service may take.
-      // If it stays after a confirmation, the recount keeps that confirmation from covering its next loss.
-      const namesReservation = hold?.lost.values().some(({ request }) => request.reservation !== undefined) === true
-      dependsOnFreeAddresses = namesReservation || (dependsOnFreeAddresses && confirmed.size > 0)
       const isOtherHold = hold?.token !== before.hold?.token || hold?.because !== before.hold?.because
       if (isOtherHold) report.holdChanged(hold)
       // A delayed release becomes a held one if further pools go.
@@ -64,7 +59,10 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     noteService(key) {
       const view = facts.services.get(key)
       const losesClaim = view !== undefined && Boolean(guard.findLoss(view)?.claims.length)
-      if (!dependsOnFreeAddresses && !losesClaim && !guard.judged.hold?.lost.has(key)) return
+      // Any Service can change a hold, by taking or freeing an address in the reservation of a held one. After a confirmation, the recount
+      // keeps it from covering the next loss of a Service that has stayed.
+      const { hold, confirmed } = guard.judged
+      if (!losesClaim && hold === undefined && confirmed.size === 0) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
         guard.judgeLosses()

@@ -20,7 +20,7 @@ const MANY = 5 // Services
 const SHARE = 0.1
 /** Configurations in quick succession count as one: the pools of a deleted CRD go one by one. */
 const TOGETHER_MS = 60_000
-/** Once held for so long, a Service stays held however few remain. A shorter hold was a step of an edit: to rename a pool, one deletes it first. */
+/** After this time a Service stays held however few remain. A shorter hold may be a step of an edit, as when a pool is split. */
 const STEP_MS = 2 * FOLLOW_MS
 
 /** These Services keep everything, until the edit is undone or the token is confirmed. */

@@ -1,4 +1,4 @@
-/** Every plan passes the guard against mass release. It finds the losses (losses.ts), has them judged (judge-losses.ts), and withholds what must not happen yet. */
+/** Every plan passes this guard. It finds the losses (losses.ts), has them judged (judge-losses.ts), and withholds what must wait. */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import { type Circumstances, isAllowed, type JudgedLosses, judgeLosses, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
@@ -31,7 +31,7 @@ export class ReleaseGuard {
     return this.#judged
   }
 
-  /** Must be called at the start, after each edit of an operator, and when a wait ends. O(Services) */
+  /** Must be called at the start, after each edit of an operator, and when a delay ends. O(Services) */
   judgeLosses(): void {
     const { services, index, circumstances, wallNow, onJudged } = this.#options
     if (index.pools === undefined) return
@@ -54,8 +54,8 @@ export class ReleaseGuard {
   }
 
   /**
-   * A loss also arises without an edit of the configuration: a label of the Service changes, or its reservation gets a free address. It is judged then. An address
-   * without a claim that turns up between edits comes from another writer, and is replaced at once.
+   * A loss also arises without an edit of the configuration: a label of the Service changes, or its reservation gets a free address.
+   * It is judged then. An address without a claim that turns up between edits comes from another writer, and is replaced at once.
    */
   #whyKept(view: ServiceView): Withheld | undefined {
     const loss = this.findLoss(view)
