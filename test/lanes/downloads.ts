@@ -7,6 +7,7 @@ import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import {
   earlierRelease,
   OLDER_RELEASES,
+  RELEASE_WITH_NUMBERED_RULES,
   RELEASE_WITHOUT_BGP,
   RELEASE_WITHOUT_GATEWAYS,
   RELEASE_WITHOUT_REQUESTS,
@@ -64,6 +65,7 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/upgrade|\/lan\/routers\.slow/, () => buildReleases([RELEASED])],
   [/upgrade-(controller|kept)/, () => buildReleases([RELEASE_WITHOUT_GATEWAYS])],
   [/upgrade-requests/, () => buildReleases([RELEASE_WITHOUT_REQUESTS])],
+  [/\/lan\/bgp-reload/, () => buildReleases([RELEASE_WITH_NUMBERED_RULES])],
   [/\/lan\/upgrade-kept/, () => buildReleases([RELEASE_WITHOUT_BGP])],
   [/\/lan\/upgrade\.slow/, () => buildReleases(OLDER_RELEASES)],
 ]

@@ -50,7 +50,12 @@ export class BgpCluster {
 
   /** Returns the output of the command line. */
   clarion(...args: readonly string[]): string {
-    const command = [process.execPath, join(DIST, 'clarion.mjs'), ...args, '--cluster', `folder:${this.#programs.folder}`]
+    return this.clarionOf(DIST, ...args)
+  }
+
+  /** Returns the output of the command line of another build. */
+  clarionOf(dist: string, ...args: readonly string[]): string {
+    const command = [process.execPath, join(dist, 'clarion.mjs'), ...args, '--cluster', `folder:${this.#programs.folder}`]
     return run('ip', ['netns', 'exec', this.lan.switchNs, ...command])
   }
 

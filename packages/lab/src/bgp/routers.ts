@@ -31,6 +31,8 @@ export interface Router {
   readonly folder: string
   /** Runs commands of vtysh or birdc. */
   command(...lines: readonly string[]): string
+  /** Loads a configuration as an operator does: FRR merges it into the running one, and BIRD replaces that. */
+  load(config: string): void
   paths(prefix: string): readonly ShownPath[]
   /** The number of BFD sessions that are up. */
   bfdUp(): number
@@ -56,7 +58,8 @@ export function startRouter(kind: RouterKind, host: RouterHost, config: string, 
 
 async function startBird(host: RouterHost, config: string, folder: string, lifetime: Lifetime): Promise<Router> {
   const [file, socket] = [join(folder, 'bird.conf'), join(folder, 'bird.ctl')]
-  writeFileSync(file, `log stderr all;\n${config}`)
+  const write = (text: string): void => writeFileSync(file, `log stderr all;\n${text}`)
+  write(config)
   const program = start(
     { name: `BIRD ${host.name}`, host, inside: OWN_SHARE, command: 'bird', args: ['-f', '-c', file, '-s', socket] },
     lifetime,
@@ -67,6 +70,11 @@ async function startBird(host: RouterHost, config: string, folder: string, lifet
     program,
     folder,
     command,
+    load(text) {
+      write(text)
+      const answer = command('configure')
+      if (!/^Reconfigur/m.test(answer)) throw new Error(`BIRD refuses the configuration: ${answer}`)
+    },
     paths: (prefix) => command(`show route all where net = ${prefix}`).split('BGP.origin').slice(1).map(readBirdPath),
     bfdUp: () => command('show bfd sessions').split(' Up ').length - 1,
   }
@@ -110,7 +118,7 @@ export function withFrrFolder(folder: string): readonly string[] {
 async function startFrr(host: RouterHost, config: string, folder: string, lifetime: Lifetime): Promise<Router> {
   chmodSync(folder, 0o777)
   writeFileSync(join(folder, 'vtysh.conf'), '')
-  writeFileSync(join(folder, 'frr.conf'), config)
+  writeFileSync(join(folder, 'frr.conf'), '')
   const script = `for name in ${FRR_DAEMONS.join(' ')}; do /usr/lib/frr/$name -d -P 0 --log file:/run/frr/log; done; echo started; exec cat`
   const inside = [...OWN_SHARE, ...withFrrFolder(folder)]
   const program = start({ name: `FRR ${host.name}`, host, inside, command: 'sh', args: ['-ec', script] }, lifetime)
@@ -118,11 +126,16 @@ async function startFrr(host: RouterHost, config: string, folder: string, lifeti
   await eventually('FRR to listen', async () => FRR_DAEMONS.every((name) => existsSync(join(folder, `${name}.vty`))))
   const vtysh = (...args: readonly string[]) => run('vtysh', ['--vty_socket', folder, '--config_dir', folder, ...args])
   const command = (...lines: readonly string[]) => vtysh(...lines.flatMap((line) => ['-c', line]))
-  vtysh('-f', join(folder, 'frr.conf'))
+  const load = (text: string): void => {
+    writeFileSync(join(folder, 'frr.conf'), text)
+    vtysh('-f', join(folder, 'frr.conf'))
+  }
+  load(config)
   return {
     program,
     folder,
     command,
+    load,
     paths: (prefix) =>
       (JSON.parse(command(`show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix} json`)).paths ?? []).map(
         readFrrPath,

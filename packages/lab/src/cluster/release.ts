@@ -28,6 +28,8 @@ export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
 /** Its claims record no requests. */
 export const RELEASE_WITHOUT_REQUESTS = RELEASES['0.12']
 export const RELEASE_WITHOUT_GATEWAYS = RELEASES['0.4']
+/** Its configuration for FRR numbers the rules of the prefix list. */
+export const RELEASE_WITH_NUMBERED_RULES = RELEASES['0.12']
 export const RELEASE_WITHOUT_BGP = RELEASES['0.2']
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..')
 const LONGEST = 600_000 // ms, with packages to fetch

@@ -99,13 +99,19 @@ function frrProfile(bfd: BfdProfileView): readonly string[] {
   ]
 }
 
+/**
+ * FRR merges this text into its running configuration, so the filter may only add to what is there. A rule with a number would replace the
+ * rule of another pool, whereas FRR appends one without a number. A list that does not exist matches nothing.
+ *
+ * Clarion 0.12 and earlier printed entry 10 with the list `clarion`, which can begin with `deny any`. So this entry has a list of its own.
+ */
 function frrFilter(family: Family, prefixes: readonly Cidr[]): readonly string[] {
   const ip = family === 'ipv4' ? 'ip' : 'ipv6'
-  const rules = prefixes.filter((cidr) => cidr.family === family).map((cidr) => `permit ${cidrText(cidr)} le ${BITS[family]}`)
+  const own = prefixes.filter((cidr) => cidr.family === family)
   return [
-    ...(rules.length > 0 ? rules : ['deny any']).map((rule, i) => `${ip} prefix-list clarion seq ${5 * (i + 1)} ${rule}`),
-    `route-map clarion-${family} permit 10`,
-    ` match ${ip} address prefix-list clarion`,
+    ...own.map((cidr) => `${ip} prefix-list clarion-pools permit ${cidrText(cidr)} le ${BITS[family]}`),
+    `route-map clarion-${family} permit 20`,
+    ` match ${ip} address prefix-list clarion-pools`,
     'exit',
   ]
 }
@@ -167,10 +173,13 @@ function birdConfig(router: Router): readonly string[] {
   ]
 }
 
+/** All of BIRD's symbols share one scope, and those of peers begin with `clarion_`. */
+const birdFilterName = (family: Family): string => `from_clarion_${family}`
+
 function birdFilter(family: Family, prefixes: readonly Cidr[]): readonly string[] {
   const patterns = prefixes.filter((cidr) => cidr.family === family).map((cidr) => `${cidrText(cidr)}+`)
   return [
-    `filter clarion_${family} {`,
+    `filter ${birdFilterName(family)} {`,
     '  if (65535, 0) ~ bgp_community then bgp_local_pref = 0; # graceful shutdown, RFC 8326',
     ...when(patterns.length > 0, `  if net ~ [ ${patterns.join(', ')} ] then accept;`),
     '  reject;',
@@ -194,7 +203,7 @@ function birdTemplate({ peer, bfd }: RouterSession): readonly string[] {
     ...(times
       ? [`bfd { min rx interval ${times.rx} ms; min tx interval ${times.tx} ms; multiplier ${times.multiplier}; };`]
       : []),
-    ...familiesOf(peer).map((family) => `${family} { import filter clarion_${family}; export none;${nextHop(family)} };`),
+    ...familiesOf(peer).map((family) => `${family} { import filter ${birdFilterName(family)}; export none;${nextHop(family)} };`),
   ]
   return [`template bgp ${symbol('clarion', peer.name)} {`, ...settings.map((setting) => `  ${setting}`), '}']
 }

@@ -1,0 +1,130 @@
+/**
+ * An operator edits the pools at random, and loads the printed configuration into a running router after each edit. The router's first
+ * configuration is that of an earlier release. `RELOAD_SEED=7` draws other edits.
+ */
+import assert from 'node:assert/strict'
+import type { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
+import { bgpAdvertisement, bgpPeer, metallbObject, peerWithBfd, serviceObjects, WEB_ROUTE } from '@clarion/lab/bgp/objects'
+import { becomes } from '@clarion/lab/bgp/routed-lan'
+import { settleBfd } from '@clarion/lab/bgp/routers'
+import { clusterTest } from '@clarion/lab/bgp/suite'
+import { earlierRelease, RELEASE_WITH_NUMBERED_RULES, whyNoRelease } from '@clarion/lab/cluster/release'
+import { start } from '@clarion/lab/machine/processes'
+import fc from 'fast-check'
+
+const SEED = Number(process.env.RELOAD_SEED ?? 1)
+const EDITS = 20
+/** Even pools have IPv4, and odd ones IPv6. */
+const POOLS = 8
+/** The first and last host of a pool. These ranges need between one and nine prefixes, and all contain the hosts 16 to 63. */
+const RANGES: readonly Range[] = [
+  [0, 255],
+  [0, 63],
+  [4, 63],
+  [16, 70],
+  [1, 126],
+]
+
+type Range = readonly [first: number, last: number]
+/** The range of each pool that exists, by the pool's number. */
+type Pools = ReadonlyMap<number, Range>
+
+const addressIn = (pool: number, host: number): string =>
+  pool % 2 === 0 ? `198.18.${pool}.${host}` : `2001:db8:f::${pool}:${host.toString(16)}`
+const OUTSIDE = [addressIn(POOLS, 16), addressIn(POOLS + 1, 16)]
+
+/** Each edit adds, resizes or retires up to three pools. Pool 4 is never touched. */
+function drawEdits(first: Pools): readonly Pools[] {
+  const change = fc.tuple(fc.constantFrom(0, 1, 2, 3, 5, 6, 7), fc.constantFrom(undefined, undefined, ...RANGES))
+  const pools = new Map(first)
+  return fc.sample(fc.array(change, { minLength: 1, maxLength: 3 }), { seed: SEED, numRuns: EDITS }).map((changes) => {
+    for (const [pool, range] of changes) {
+      if (range === undefined) pools.delete(pool)
+      else pools.set(pool, range)
+    }
+    return new Map(pools)
+  })
+}
+
+/** Each pool has a lasting Service, and one whose IP is new in this round and so must pass the new filter. Returns their IPs. */
+function writePools(cluster: BgpCluster, pools: Pools, round: number): readonly string[] {
+  const objects = Array.from(pools, ([pool, hosts]) =>
+    metallbObject('IPAddressPool', `p${pool}`, { addresses: [hosts.map((host) => addressIn(pool, host)).join('-')] }),
+  )
+  const ips = [...pools.keys()].flatMap((pool) => [addressIn(pool, 16), addressIn(pool, 17 + round)])
+  const services = ips.flatMap((ip) =>
+    serviceObjects(`s${ip.replaceAll(/\W/g, '-')}`, [ip], cluster.lan.nodes, {
+      ipFamilies: [ip.includes(':') ? 'IPv6' : 'IPv4'],
+    }),
+  )
+  cluster.write('pool', [...objects, ...services])
+  return ips
+}
+
+for (const kind of ['frr', 'bird'] as const) {
+  clusterTest('a configuration loaded over earlier ones keeps every route', kind, 1, async (cluster, t) => {
+    const missing = whyNoRelease(RELEASE_WITH_NUMBERED_RULES)
+    if (missing !== undefined) return t.skip(missing)
+    const { lan, lifetime } = cluster
+    const n1 = lan.node('n1')
+    const print = ['peers', '--router-config', kind]
+    const awaitRoutes = (ips: readonly string[]) => becomes(() => ips.filter((ip) => lan.nextHops(ip).length === 0), [])
+    cluster.write('peers', peerWithBfd(1_000, { connectTime: '1s', dualStackAddressFamily: true }))
+    cluster.write('advertisement', [bgpAdvertisement({ ipAddressPools: [] })])
+    cluster.write('web', [])
+
+    // Without a pool of IPv6, the earlier release denies that whole family.
+    let pools: Pools = new Map<number, Range>([
+      [0, [1, 126]],
+      [2, [4, 63]],
+      [4, [0, 255]],
+    ])
+    const first = writePools(cluster, pools, 0)
+    const earlier = cluster.clarionOf(earlierRelease(console.log, RELEASE_WITH_NUMBERED_RULES).dist, ...print)
+    const router = await cluster.startRouter(kind, () => earlier)
+    // FRR applies a changed filter to the routes that it has after a delay, by default of 5 s.
+    if (kind === 'frr') router.command('configure', 'bgp route-map delay-timer 1')
+    cluster.startSpeaker(n1)
+    await awaitRoutes(first)
+    if (kind === 'frr') await settleBfd(router)
+    const log = cluster.watchLog(n1)
+    const monitor = start({ name: 'routes', host: lan.router, command: 'ip', args: ['monitor', 'route'] }, lifetime)
+
+    for (const [i, edited] of drawEdits(pools).entries()) {
+      const since = monitor.log.mark()
+      const ips = writePools(cluster, edited, i + 1)
+      router.load(cluster.clarion(...print))
+      await awaitRoutes(ips)
+      const lasting = [...edited.keys()].filter((pool) => pools.has(pool)).map((pool) => addressIn(pool, 16))
+      const deleted = monitor.log.lines.slice(since).flatMap(({ text }) => /^Deleted (\S+)/.exec(text)?.[1] ?? [])
+      assert.deepEqual(
+        lasting.filter((ip) => deleted.includes(ip)),
+        [],
+        `edit ${i + 1} of seed ${SEED} interrupts routes`,
+      )
+      pools = edited
+    }
+    assert.ok(
+      monitor.log.lines.some(({ text }) => text.startsWith('Deleted')),
+      'the monitor sees withdrawals',
+    )
+    assert.deepEqual(log.all({ event: 'sessionDown' }), [])
+
+    // The filter still filters: the routes of pools that the router was not told of arrive only after the next load.
+    const ips = writePools(cluster, new Map<number, Range>([...pools, [POOLS, [0, 255]], [POOLS + 1, [0, 255]]]), EDITS + 1)
+    await awaitRoutes([addressIn(4, 17 + EDITS + 1)])
+    assert.deepEqual(
+      OUTSIDE.flatMap((ip) => lan.nextHops(ip)),
+      [],
+    )
+    router.load(cluster.clarion(...print))
+    await awaitRoutes(ips)
+  })
+}
+
+clusterTest('a peer may have the name of an address family', 'bird', 1, async (cluster) => {
+  cluster.write('peers', [bgpPeer({ connectTime: '1s' }, 'ipv4')])
+  await cluster.startRouter('bird')
+  cluster.startSpeaker(cluster.lan.node('n1'))
+  await cluster.lan.routedTo(WEB_ROUTE, cluster.lan.nodes)
+})
