@@ -256,6 +256,23 @@ describe('CiliumLoadBalancerIPPool', () => {
   })
 })
 
+test.each([
+  ['eth0', false],
+  ['^bond0\\.10$', false],
+  ['^(eth0|eth1)$', false],
+  ['^eth0$|^eth1$', false],
+  ['^eno', true],
+  ['eth0$', true],
+  ['^eth0|eth1$', true],
+  ['^(eno|enp)', true],
+])('Cilium’s interface pattern %s needs a note: %s', async (pattern, isNoted) => {
+  const spec = `{loadBalancerIPs: true, interfaces: ['${pattern}']}`
+  const policy = `{apiVersion: cilium.io/v2alpha1, kind: CiliumL2AnnouncementPolicy, metadata: {name: lan}, spec: ${spec}}`
+  const { objects, notes } = await converted(policy)
+  expect(objects).toHaveLength(1)
+  expect(notes.some((note) => note.includes(`the pattern ${pattern} also matches longer names`))).toBe(isNoted)
+})
+
 describe('ConfigMap of kube-vip', () => {
   const map = (data: string, name = 'kubevip') => `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}, data: {${data}}}`
   test('has a pool for all Services, and pools for single namespaces', async () => {
@@ -263,19 +280,19 @@ describe('ConfigMap of kube-vip', () => {
     const conversion = await converted(map(data, 'chosen'))
     expect(conversion.refusals).toEqual([])
     expect(pools(conversion)).toEqual([
-      ['global', { addresses: ['192.0.2.20-192.0.2.25', '192.0.2.30-192.0.2.35'] }],
-      ['shop', { addresses: ['192.0.2.64/28'], serviceAllocation: { namespaces: ['shop'] } }],
+      ['global', { addresses: ['192.0.2.20-192.0.2.25', '192.0.2.30-192.0.2.35'], avoidBuggyIPs: true }],
+      ['shop', { addresses: ['192.0.2.64/28'], avoidBuggyIPs: true, serviceAllocation: { namespaces: ['shop'] } }],
     ])
     expect(conversion.objects.at(-1)?.spec).toEqual({ ipAddressPools: ['shop'], interfaces: ['eth1'] })
   })
   test('keeps the addresses beside DHCP', async () => {
     expect(pools(await converted(map('cidr-global: "192.0.2.0/29,::/128"')))).toEqual([
-      ['global', { addresses: ['192.0.2.0/29'] }],
+      ['global', { addresses: ['192.0.2.0/29'], avoidBuggyIPs: true }],
     ])
   })
   test('may leave out the ends of each network', async () => {
     const conversion = await converted(map('cidr-global: "192.0.2.0/29,192.0.2.16/32", skip-end-ips-in-cidr: "true"'))
-    expect(pools(conversion)).toEqual([['global', { addresses: ['192.0.2.1-192.0.2.6', '192.0.2.16/32'] }]])
+    expect(pools(conversion)).toEqual([['global', { addresses: ['192.0.2.1-192.0.2.6', '192.0.2.16/32'], avoidBuggyIPs: true }]])
   })
   test.each([
     ['ExternalIpam', 'cidr-global: 0.0.0.0/32'],

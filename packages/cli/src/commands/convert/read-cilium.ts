@@ -125,7 +125,8 @@ export function readCiliumPolicy(object: unknown): Read | readonly Read[] {
     nodeSelectors: nodeSelector ? [nodeSelector] : undefined,
     serviceSelectors: serviceSelector ? [serviceSelector] : undefined,
   }
-  return [{ kind: 'L2Advertisement', name, spec }, ...(externalIPs ? [{ note: `${name}: ${ofExternalIps}` }] : [])]
+  const notes = [...patterns.filter(isOpenEnded).map(describeOpenEnd), ...(externalIPs ? [ofExternalIps] : [])]
+  return [{ kind: 'L2Advertisement', name, spec }, ...notes.map((note) => ({ note: `${name}: ${note}` }))]
 }
 
 /** Cilium reads each entry as a regular expression. `eth0`, `^bond0\.10$` and `^(eth0|eth1)$` are meant as names. */
@@ -134,3 +135,13 @@ function namesIn(pattern: string): readonly string[] | undefined {
   const names = alternatives.map((one) => one.replace(/^\^|\$$/g, '').replaceAll('\\.', '.'))
   return names.every((one) => /^[\w-]+(\.\d+)*$/.test(one)) ? names : undefined
 }
+
+/** Whether a pattern seems meant to match longer names too, as `^eno` matches eno1. A plain name does not. */
+function isOpenEnded(pattern: string): boolean {
+  const isPlainName = !/[\^$|(]/.test(pattern)
+  const isAnchored = /^\^\(.*\)\$$/.test(pattern) || pattern.split('|').every((one) => /^\^.*\$$/.test(one))
+  return !isPlainName && !isAnchored
+}
+
+const describeOpenEnd = (pattern: string): string =>
+  `the pattern ${pattern} also matches longer names, but the L2Advertisement lists only ${namesIn(pattern)?.join(', ')}: write the full names of your interfaces there`

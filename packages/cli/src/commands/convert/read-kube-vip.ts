@@ -63,6 +63,7 @@ function poolOf(
     name: namespace,
     addresses: data['skip-end-ips-in-cidr'] === 'true' ? fixed.map(withoutEnds) : fixed,
     autoAssign: true,
+    avoidBuggyIPs: true, // kube-vip assigns no IP that ends in .0 or .255.
     interfaces: link ? [link] : [],
     serviceAllocation: namespace === 'global' ? undefined : { namespaces: [namespace] },
   }
