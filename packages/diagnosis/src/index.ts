@@ -22,6 +22,7 @@ export {
   connectClient,
   connectCluster,
   connectFolder,
+  findContextNamespace,
   findForbidden,
   type KindsToRead,
   NEEDED,

@@ -6,5 +6,13 @@ export type { FolderLog, FolderOptions } from './folder-options.ts'
 export { followFolder } from './follow-folder.ts'
 export { whyServerRefuses } from './manifests/server-rules.ts'
 export { openFolder } from './open-folder.ts'
-export { type FoundObjects, factsOf, objectsOf, readManifests, readSources, type Sources } from './read-folder.ts'
+export {
+  type FoundObjects,
+  factsOf,
+  objectsOf,
+  placeInNamespace,
+  readManifests,
+  readSources,
+  type Sources,
+} from './read-folder.ts'
 export { LockedError } from './state/lock.ts'

@@ -15,8 +15,8 @@ import { SECRET } from './objects.ts'
 
 /** It is wider than the product's pattern, so a command with a new verb fails here. */
 const COMMAND = /(?<![\w./-])(kubectl|helm|clarion) [a-z-](?:(?! (?:kubectl|helm|clarion) )[^\n`])*/g
-/** Sentences, local commands, and the prefix list in a router's configuration. */
-const NEEDS_NO_CLUSTER = /^(kubectl (kustomize|remove|reads)|helm dependency|clarion (convert|seq))/
+/** Sentences, and local commands. */
+const NEEDS_NO_CLUSTER = /^(kubectl (kustomize|remove|reads)|helm dependency|clarion convert)/
 
 export function expectNoSecret(said: string): void {
   for (const form of [SECRET, btoa(SECRET)]) expect(said).not.toContain(form)
@@ -43,8 +43,12 @@ export class Terminal {
 
   async open(): Promise<void> {
     await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+    this.setContextNamespace(undefined)
+  }
+
+  setContextNamespace(namespace: string | undefined): void {
     const clusters = [{ name: 'prod', cluster: { server: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}` } }]
-    const contexts = ['lab', 'prod'].map((name) => ({ name, context: { cluster: name, user: 'me' } }))
+    const contexts = ['lab', 'prod'].map((name) => ({ name, context: { cluster: name, user: 'me', namespace } }))
     this.write('config', { clusters, contexts, users: [{ name: 'me', user: { token: SECRET } }], 'current-context': 'lab' })
   }
 

@@ -58,6 +58,7 @@ afterAll(() => terminal.close())
 beforeEach(() => {
   laptop = { own: ['192.0.2.9/24'], dead: {} }
   process.env.KUBERNETES_SERVICE_HOST = ''
+  terminal.setContextNamespace(undefined)
 })
 
 function install(objects: readonly PlainObject[], isForbidden?: (path: string) => boolean): void {
@@ -159,6 +160,38 @@ describe('a troubled cluster:', () => {
     expectSafe(said)
     expect(`\n${terminal.stabilize(said)}`).toMatchSnapshot()
   })
+})
+
+describe('a context with a namespace:', () => {
+  const inDefault = (name: string, ip: string) => service(name, [ip], { metadata: { namespace: 'default' } })
+  beforeEach(() => terminal.setContextNamespace('shop'))
+
+  test('plan places manifests without a namespace there', async () => {
+    install(TROUBLED)
+    terminal.write('mail.yaml', service('mail', [], mergePatch(SHARING, { metadata: { namespace: null } }), 80))
+    terminal.write('pool.yaml', object('IPAddressPool', 'more', { spec: { addresses: ['192.0.2.200/32'] } }))
+    await transcribe('plan --strict -f ~/mail.yaml', 'plan -f ~/pool.yaml')
+  })
+
+  test.each([
+    ['explain web', 'shop/web'],
+    ['explain svc/web -n edge', 'shop/web'],
+    ['explain web -n default', 'default/web'],
+    ['explain blog', 'default/blog'],
+  ])('%s means %s, also for an account that may read only namespaces', async (line, key) => {
+    const objects = [...HEALTHY, inDefault('web', '192.0.2.129'), inDefault('blog', '192.0.2.130')]
+    install(objects)
+    expect(await terminal.run(`${line} -o json`)).toContain(`"service": "${key}"`)
+    install(objects, (path) => !/\/namespaces\/(shop|default)\//.test(path))
+    expect(await terminal.run(`${line.replace(' -n edge', '')} -o json`)).toContain(`"service": "${key}"`)
+  })
+})
+
+test('plan looks for leftovers only on the Services of Clarion’s class', async () => {
+  const metadata = { finalizers: ['finalizer.lb.kubesphere.io/v1alpha1'] }
+  const theirs = service('theirs', ['203.0.113.1'], { metadata, spec: { loadBalancerClass: null } })
+  install([...HEALTHY, service('ours', ['192.0.2.129'], { metadata }), theirs])
+  expect((await terminal.run('plan')).match(/Service \S+(?=: OpenELB)/g)).toEqual(['Service shop/ours'])
 })
 
 describe('doctor:', () => {

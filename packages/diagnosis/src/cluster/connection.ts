@@ -53,6 +53,15 @@ const LEASE_WITHIN = 30_000 // ms
 export const findForbidden = ({ unread }: ClusterConnection): Unread | undefined =>
   NEEDED.map((kind) => unread.get(kind)).find((one) => one?.why === 'Forbidden')
 
+/**
+ * Returns the namespace that kubectl takes if none is named. In a pod that is the pod's own, except in Clarion's namespace: a person who
+ * runs the command there with `kubectl exec` applies the manifests from somewhere else.
+ */
+export function findContextNamespace({ client, namespace }: ClusterConnection): string {
+  const isInOwnPod = client?.context === undefined && client?.namespace === namespace
+  return (isInOwnPod ? undefined : client?.namespace) || 'default'
+}
+
 /** Further kinds that one command needs. */
 export interface KindsToRead {
   /** Kinds that are read too. */

@@ -5,7 +5,7 @@ import { nodesInCondition, peersInCondition, readUnanswered, type ServiceView } 
 import { parseIp } from '@clarion/inet'
 import { readApi } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
-import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
+import { type ClusterConnection, findContextNamespace, whyUnread } from '../cluster/connection.ts'
 import type { ClusterOptions } from '../cluster/settings.ts'
 import { judgeTrial } from '../connect/judge-trial.ts'
 import { tryServices } from '../connect/try-services.ts'
@@ -21,15 +21,21 @@ export async function explainInNamespace(
   forbidden: Unread,
 ): Promise<Explanation> {
   const { prefix, name, target } = parseSubject(words)
-  const given = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : 'default')
-  const namespace = prefix === undefined || KIND.test(prefix) ? given : prefix
-  const connection = await readNamespace(whole, namespace)
-  if (connection === undefined)
+  const given = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : undefined)
+  const named = prefix === undefined || KIND.test(prefix) ? given : prefix
+  const namespaces = named === undefined ? [...new Set([findContextNamespace(whole), 'default'])] : [named]
+  const read = await Promise.all(namespaces.map((namespace) => readNamespace(whole, namespace)))
+  const searched = namespaces.filter((_, i) => read[i] !== undefined)
+  if (searched.length === 0)
     throw new CommandRefused(`${whyUnread(forbidden)} If you may read the Service’s namespace, name it with -n.`)
-  const views = [...connection.facts.services.values()]
-  const view = views.find((one) => one.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
-  if (view === undefined)
-    throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${namespace}.`)
+  const [found] = read.flatMap((connection) => {
+    const views = [...(connection?.facts.services.values() ?? [])]
+    const view = views.find((one) => one.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
+    return connection && view ? { connection, view } : []
+  })
+  if (found === undefined)
+    throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${searched.join(' or ')}.`)
+  const { connection, view } = found
   const at = new Date().toISOString()
   const sentTo = peersInCondition(view)?.split(', ')
   const limit = `you may not read the whole cluster, so this comes from the Service’s conditions. They are out of date if the controller is down`

@@ -2,7 +2,7 @@
 import { lookUpAddress, type ServiceKey, type ServiceView } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
-import type { ClusterConnection } from '../cluster/connection.ts'
+import { type ClusterConnection, findContextNamespace } from '../cluster/connection.ts'
 import type { ClusterOptions } from '../cluster/settings.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import { listNodeIps } from '../connect/vantage.ts'
@@ -43,11 +43,15 @@ export async function findSubject(
   const namesakes = options.allNamespaces ? [...services.keys()].filter((one) => one.endsWith(`/${name}`)) : []
   if (namesakes.length > 1) throw new CommandRefused(`Several Services have this name. Choose one: ${nameSome(namesakes)}.`)
   if (namesakes[0] !== undefined) return { key: namesakes[0], sharers: [] }
-  // Clarion's own namespace behind -n has always left the Service in `default`.
-  const usual = `${options.serviceNamespace ?? 'default'}/${name}`
-  const named = `${options.namespace}/${name}`
-  const isNamed = options.given.has('namespace') && !services.has(usual) && services.has(named)
-  return { key: isNamed ? named : usual, sharers: [] }
+  const keys = listNamespacesToSearch(connection, options).map((namespace) => `${namespace}/${name}`)
+  return { key: keys.find((one) => services.has(one)) ?? keys[0] ?? key, sharers: [] }
+}
+
+/** Returns the namespaces in which a Service's bare name is looked up, in this order. */
+function listNamespacesToSearch(connection: ClusterConnection, options: ClusterOptions): readonly string[] {
+  if (options.serviceNamespace !== undefined) return [options.serviceNamespace, options.namespace]
+  // If -n names Clarion's own namespace, it selects the installation, so the Service can be elsewhere.
+  return [findContextNamespace(connection), 'default', ...(options.given.has('namespace') ? [options.namespace] : [])]
 }
 
 /** If several Services share an address, the one with the port comes first. */

@@ -241,6 +241,13 @@ function isAboutBgp({ value }: ParsedObject): boolean {
 }
 const CLUSTER_WIDE: readonly Kind[] = ['Node', 'ServiceCIDR', 'Namespace', 'AddressReservation', 'AddressQuota']
 
+/** Gives an object the namespace if it needs one and names none, as kubectl does before it sends the object. */
+export function withNamespace(value: Plain, namespace: string): Plain {
+  if (!isPlainObject(value) || !isPlainObject(value.metadata)) return value
+  const isClusterWide = CLUSTER_WIDE.some((kind) => kind === value.kind)
+  return isClusterWide || value.metadata.namespace ? value : { ...value, metadata: { ...value.metadata, namespace } }
+}
+
 /** Programs only write the other kinds. */
 type ReadKind = ManifestObject['kind'] | 'AddressClaim'
 const STATUSES: readonly string[] = ['ServiceL2Status', 'ServiceBGPStatus', 'ConfigurationState']

@@ -91,6 +91,11 @@ export class ApiClient {
     return this.#options.connection.context
   }
 
+  /** The namespace of that context, or of the pod in which this program runs. */
+  get namespace(): string | undefined {
+    return this.#options.connection.namespace
+  }
+
   /** Checks at once whether the server lives, and moves to another one if it does not. */
   ping(): void {
     this.#transport.ping()

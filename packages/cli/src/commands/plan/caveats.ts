@@ -46,10 +46,11 @@ export function warnOfBlindSpots({ unread }: ClusterConnection): readonly string
   ]
 }
 
-export function warnOfOtherNamespaces(faults: ClusterFacts['faults']): readonly string[] {
+/** `assumed` is the namespace of the objects that name none. */
+export function warnOfOtherNamespaces(faults: ClusterFacts['faults'], assumed = 'default'): readonly string[] {
   return [...new Set(faults.flatMap(({ foundIn }) => foundIn ?? []))].map((namespace) =>
-    namespace === 'default'
-      ? 'objects without metadata.namespace count as in the namespace default: write it, or render the manifests with it'
+    namespace === assumed
+      ? `objects without metadata.namespace count as in the namespace ${assumed}: write it, or render the manifests with it`
       : `there is configuration in the namespace ${namespace}: if the load balancer is installed there, add --namespace ${namespace}`,
   )
 }

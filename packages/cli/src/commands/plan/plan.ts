@@ -7,8 +7,15 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
-import { type ClusterConnection, connectCluster, connectFolder, readFiles, whyUnjudged } from '@clarion/diagnosis'
-import { type FoundObjects, factsOf, objectsOf, type Sources, whyServerRefuses } from '@clarion/folder'
+import {
+  type ClusterConnection,
+  connectCluster,
+  connectFolder,
+  findContextNamespace,
+  readFiles,
+  whyUnjudged,
+} from '@clarion/diagnosis'
+import { type FoundObjects, factsOf, objectsOf, placeInNamespace, type Sources, whyServerRefuses } from '@clarion/folder'
 import { BGP_KINDS, unknownIn } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import type { CommonOptions } from '../../options.ts'
@@ -59,7 +66,9 @@ export async function planManifests(given: PlanOptions): Promise<PlanReport> {
   const connection = await (cluster.at === 'folder' ? connectFolder(cluster.path, given) : connectCluster(given, KINDS_TO_READ))
   try {
     const options = { ...given, ...connection.settings }
-    return manifests ? planEdit(manifests, connection, options) : await planMove(connection, options)
+    if (manifests === undefined) return await planMove(connection, options)
+    const sources = placeInNamespace(manifests.sources, findContextNamespace(connection))
+    return planEdit({ ...objectsOf(sources), sources }, connection, options)
   } finally {
     connection.close()
   }
@@ -167,7 +176,7 @@ function withCaveats(report: PlanReport, connection: ClusterConnection, after: C
   const warnings = [
     ...report.warnings,
     ...facts.faults.map(({ where, message }) => `in the cluster: ${where}: ${message}`),
-    ...warnOfOtherNamespaces([...facts.faults, ...after.faults]),
+    ...warnOfOtherNamespaces([...facts.faults, ...after.faults], findContextNamespace(connection)),
     ...warnOfBlindSpots(connection),
     ...(unjudged === null ? [] : [unjudged]),
   ]
