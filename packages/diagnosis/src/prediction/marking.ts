@@ -1,5 +1,5 @@
 /** Whether early marking would take the pods of a dead node out of a Service. The controller's own rule chooses the pods. */
-import { choosePods, type ServiceView } from '@clarion/core'
+import { choosePods, type PodChoice, type ServiceKey, type ServiceView } from '@clarion/core'
 import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
 const FEWEST_SPEAKERS = 3
@@ -35,25 +35,34 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
     return { why: 'the controller cannot probe that node', remedy: 'let the controller’s pods reach TCP port 7946 of all nodes' }
 
   const namespaces = (survivor.flags.get('mark-pods-in') ?? '').split(',').flatMap((name) => name.trim() || [])
-  const slices = site.backends.slices.get(view.namespace) ?? []
-  const { services, nodes, speakers: speakerPods } = connection.facts
-  const facts = {
-    services,
-    nodes,
-    speakers: speakerPods,
-    reports: new Map(),
-    slices: new Map(slices.map((one, i) => [`${i}`, one])),
-    isStale: false,
-  }
-  const own = new Set(
-    slices.flatMap(({ service, backends }) => (service === view.key ? backends.map(({ pod }) => pod?.uid) : [])),
-  )
-  const pods = choosePods(dead, new Set([dead]), facts, { lbClass: site.facts.lbClass, namespaces }).filter(({ pod }) =>
-    own.has(pod.uid),
-  )
+  const place = `${view.namespace} ${dead}`
+  const chosen = site.markedPods.get(place) ?? choosePodsByService(site, view.namespace, dead, namespaces)
+  site.markedPods.set(place, chosen)
+  const pods = chosen.get(view.key) ?? []
   const kept = pods.find(({ spared }) => spared !== undefined)
   if (pods.length === 0) return { why: 'its endpoints name no pods to mark' }
   if (kept?.spared === 'NamespaceNotListed')
     return { why: 'marking pods NotReady leaves its namespace out', remedy: `add ${view.namespace} to ${how.namespaces}` }
   return kept && { why: `marking pods NotReady spares ${kept.pod.name}, the last pod of a Service` }
+}
+
+/** A pod can be the last one of another Service, so the rule needs all slices of the namespace. */
+function choosePodsByService(
+  { backends, connection, facts: { lbClass } }: Site,
+  namespace: string,
+  dead: string,
+  namespaces: readonly string[],
+): ReadonlyMap<ServiceKey, readonly PodChoice[]> {
+  const slices = backends.slices.get(namespace) ?? []
+  const { services, nodes, speakers } = connection.facts
+  const byIndex = new Map(slices.map((one, i) => [`${i}`, one]))
+  const facts = { services, nodes, speakers, reports: new Map(), slices: byIndex, isStale: false }
+  const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces })
+  const byUid = new Map(choices.map((choice) => [choice.pod.uid, choice]))
+  const chosen = new Map<ServiceKey, readonly PodChoice[]>()
+  for (const { service, backends: pods } of slices) {
+    const own = pods.flatMap(({ pod }) => (pod && byUid.get(pod.uid)) ?? [])
+    if (own.length > 0) chosen.set(service, [...(chosen.get(service) ?? []), ...own])
+  }
+  return chosen
 }

@@ -1,5 +1,13 @@
 /** The cluster as a prediction sees it: the facts of the speakers' rules, the installed flags, and the control plane. */
-import { type AnnounceFacts, believedHealth, type Configuration, type HealthByNode, stoppedSpeakers } from '@clarion/core'
+import {
+  type AnnounceFacts,
+  believedHealth,
+  type Configuration,
+  type HealthByNode,
+  type PodChoice,
+  type ServiceKey,
+  stoppedSpeakers,
+} from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { toAnnounceFacts } from '../cluster/decide.ts'
 import type { InstalledProgram } from '../cluster/installation.ts'
@@ -19,6 +27,8 @@ export interface Site {
   /** The nodes that run an API server, and those that run etcd. Both are empty if the control plane runs elsewhere. */
   readonly controlPlanes: readonly string[]
   readonly etcdMembers: readonly string[]
+  /** marking.ts remembers here which pods it has chosen for a namespace and a dead node, because each choice reads the whole namespace. */
+  readonly markedPods: Map<string, ReadonlyMap<ServiceKey, readonly PodChoice[]>>
 }
 
 /** The nodes in `revived` count as they were before they died. */
@@ -45,6 +55,7 @@ export function describeSite(
     controllers: living.filter(({ role }) => role === 'controller'),
     controlPlanes,
     etcdMembers: etcdMembers.length > 0 ? etcdMembers : controlPlanes, // kubeadm gives etcd no label of its own
+    markedPods: new Map(),
   }
 }
 
