@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
@@ -36,7 +36,7 @@ for (const [platform, opener] of Object.entries({ darwin: 'open', win32: 'rundll
       assert.equal(run('speaker', '--node-name', 'n1'), 'clarion: The speaker needs Linux.\nexit 2')
     })
 
-    test(`opens the page with ${opener}`, { timeout: 60_000 }, async (t) => {
+    test(`opens the page with ${opener}, by a file that other users cannot read`, { timeout: 60_000 }, async (t) => {
       const pipe = join(home, `${opener}.pipe`)
       spawnSync('mkfifo', [pipe])
       writeFileSync(join(home, opener), '#!/bin/sh\necho "$@" > "$0.pipe"\n', { mode: 0o755 })
@@ -44,8 +44,18 @@ for (const [platform, opener] of Object.entries({ darwin: 'open', win32: 'rundll
       t.after(() => ui.kill())
       const reader = spawn('cat', [pipe])
       t.after(() => reader.kill())
-      const address = /http:\S+/.exec(String(await once(reader.stdout, 'data')))?.[0] ?? ''
+      const words = String(await once(reader.stdout, 'data'))
+      assert.doesNotMatch(words, /127\.0\.0\.1/)
+      const file = new URL(/file:\S+/.exec(words)?.[0] ?? '')
+      assert.deepEqual(
+        [file, new URL('.', file)].map((path) => statSync(path).mode & 0o777),
+        [0o600, 0o700],
+      )
+      const address = /http:[^"]+/.exec(readFileSync(file, 'utf8'))?.[0] ?? ''
       assert.match(await (await fetch(address)).text(), /<title>Clarion/)
+      ui.kill()
+      await once(ui, 'exit')
+      assert.equal(existsSync(file), false)
     })
   })
 }

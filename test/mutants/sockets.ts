@@ -59,10 +59,10 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
     tests: ['packages/memberlist-ts/src/net/transport'],
   },
   {
-    name: 'the address in the browser’s command line works twice',
+    name: 'the page is served without its secret',
     file: 'packages/cli/src/commands/ui/server.ts',
-    find: '    codeEndsAt = clock.now()\n',
-    replace: '',
+    find: '!isSameSecret(secret, token)',
+    replace: 'secret.length !== token.length',
     tests: ['packages/cli/src/commands/ui/server'],
   },
   {

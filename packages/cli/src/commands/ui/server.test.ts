@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { type IncomingMessage, type RequestOptions, request } from 'node:http'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { virtualClock } from 'memberlist-ts/net'
 import { type PageServer, type Site, servePage } from './server.ts'
 
 const SITE: Site = {
@@ -12,10 +11,9 @@ const SITE: Site = {
   describe: () => Promise.reject(new Error('a bug')),
 }
 
-const clock = virtualClock()
 let server: PageServer
 beforeEach(async () => {
-  server = await servePage(0, clock, SITE)
+  server = await servePage(0, SITE)
 })
 afterEach(() => server.close())
 
@@ -46,20 +44,10 @@ test.each<[string, RequestOptions, number]>([
   expect(headers).toMatchObject({ 'referrer-policy': 'no-referrer', 'cache-control': 'no-store' })
 })
 
-test('the address for the browser leads to the page once', async () => {
-  expect((await ask(server.oneTimeAddress)).headers.location).toBe(new URL(server.address).pathname)
-  expect((await ask(server.oneTimeAddress)).statusCode).toBe(404)
-})
-
-test('the address for the browser expires after a minute', async () => {
-  clock.advance(60_000)
-  expect((await ask(server.oneTimeAddress)).statusCode).toBe(404)
-})
-
 test('listens on no other address than 127.0.0.1', async () => {
   await expect(ask('', { hostname: '127.0.0.2' })).rejects.toMatchObject({ code: 'ECONNREFUSED' })
 })
 
 test('a port in use is refused with a sentence', async () => {
-  await expect(servePage(Number(new URL(server.address).port), clock, SITE)).rejects.toThrow('another program uses it')
+  await expect(servePage(Number(new URL(server.address).port), SITE)).rejects.toThrow('another program uses it')
 })

@@ -4,7 +4,6 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Writable } from 'node:stream'
-import type { Clock } from '@clarion/program'
 import { CommandRefused } from '@clarion/program'
 import { type Details, type PageFile, type Route, readRoute, type ServiceTable, type Subject, type Table } from '@clarion/ui'
 
@@ -18,12 +17,9 @@ export interface Site {
 
 export interface PageServer {
   readonly address: string
-  /** It leads to `address` once, within a minute. The browser gets this one, because all users can read command lines. */
-  readonly oneTimeAddress: string
   close(): void
 }
 
-const CODE_LASTS_MS = 60_000
 const MOST_CONNECTIONS = 64
 /** Another name for this address would be DNS rebinding. An SSH tunnel may have any port. */
 const OWN_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
@@ -39,15 +35,8 @@ const HEADERS = new Map([
 ])
 
 /** The secret is in the path, because a browser would send a cookie to all other ports of this machine too. */
-export async function servePage(port: number, clock: Clock, site: Site): Promise<PageServer> {
-  const [token, code] = [drawSecret(), drawSecret()]
-  let codeEndsAt = clock.now() + CODE_LASTS_MS
-
-  function redeemCode(given: string): boolean {
-    if (!isSameSecret(given, code) || clock.now() >= codeEndsAt) return false
-    codeEndsAt = clock.now()
-    return true
-  }
+export async function servePage(port: number, site: Site): Promise<PageServer> {
+  const token = randomBytes(16).toString('hex')
 
   async function admit(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '', headers } = request
@@ -55,8 +44,7 @@ export async function servePage(port: number, clock: Clock, site: Site): Promise
     if (!OWN_HOST.test(headers.host ?? '')) return refuse(response, 421, 'Use the host name 127.0.0.1 or localhost.')
     if (method !== 'GET' && method !== 'HEAD')
       return refuse(response.setHeader('Allow', 'GET, HEAD'), 405, 'The page only reads.')
-    if (!isSameSecret(secret, token) && !redeemCode(secret))
-      return refuse(response, 404, 'Open the address that clarion ui has printed.')
+    if (!isSameSecret(secret, token)) return refuse(response, 404, 'Open the address that clarion ui has printed.')
     if (path === undefined) return void response.writeHead(303, { Location: `/${token}/` }).end()
     await answer(path, new URLSearchParams(query), site, response)
   }
@@ -72,7 +60,6 @@ export async function servePage(port: number, clock: Clock, site: Site): Promise
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   return {
     address: `${origin}/${token}/`,
-    oneTimeAddress: `${origin}/${code}`,
     close: () => server.close().closeAllConnections(),
   }
 }
@@ -104,6 +91,5 @@ const sendJson = (response: ServerResponse, value: unknown): void =>
 const refuse = (response: ServerResponse, status: number, sentence: string): void =>
   send(response, status, { type: 'text/plain', text: `${sentence}\n` })
 
-const drawSecret = (): string => randomBytes(16).toString('hex')
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
 const isSameSecret = (given: string, secret: string): boolean => timingSafeEqual(digest(given), digest(secret))

@@ -8,7 +8,6 @@
  *     view/build-view.ts        writes "Node n1 is lost", and "Came from n1" on the card of n2
  *     view-stream.ts            sends the changed fields to each page that server.ts has admitted
  */
-import { spawn } from 'node:child_process'
 import type { Change } from '@clarion/cluster'
 import { followCluster, followSpeakers, type Inspection } from '@clarion/diagnosis'
 import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
@@ -16,6 +15,7 @@ import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
 import type { CommonOptions } from '../../options.ts'
 import { commandsAt } from '../../output/shell.ts'
 import { inspectAgain, type Repeating, repeatCalmly } from './inspection.ts'
+import { openBrowser } from './open-browser.ts'
 import { servePage } from './server.ts'
 import { type Allocation, affectsAllocation, surveyAllocation } from './view/allocation.ts'
 import { buildView } from './view/build-view.ts'
@@ -69,7 +69,7 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
   collectWhenCalm(mainHeap(), backgroundClock)
   try {
     await feed.ready
-    const server = await servePage(options.port ?? 0, systemClock, {
+    const server = await servePage(options.port ?? 0, {
       files: pageFiles(),
       follow: stream.follow,
       find: (text) => findSubjects(text, getSurvey()),
@@ -80,7 +80,7 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     const fragment = options.view === undefined ? '' : fragmentOf(readRoute(options.view))
     say(`The page is at ${server.address}${fragment}\nKeep this address to yourself. Ctrl-C ends the command.\n`)
     if (options.open)
-      openBrowser(server.oneTimeAddress + fragment, () => say('No browser could be started: open the address yourself.\n'))
+      openBrowser(server.address + fragment, () => say('No browser could be started: open the address yourself.\n'))
     await stopped
     stream.end()
     server.close()
@@ -89,19 +89,4 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     feed.close()
     connection.close()
   }
-}
-
-/** Each program opens an address in the user's browser. */
-const OPENERS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
-  darwin: ['open'],
-  win32: ['rundll32', 'url.dll,FileProtocolHandler'],
-}
-
-/** The browser has a process group of its own, so that Ctrl-C does not close it. */
-function openBrowser(address: string, onFailure: () => void): void {
-  const [program = 'xdg-open', ...words] = process.env.BROWSER ? [process.env.BROWSER] : (OPENERS[process.platform] ?? [])
-  spawn(program, [...words, address], { stdio: 'ignore', detached: true })
-    .on('error', onFailure)
-    .on('exit', (code) => code === 0 || onFailure())
-    .unref()
 }
