@@ -1,22 +1,52 @@
 import { expect, test } from '@jest/globals'
+import type { CommanderError } from 'commander'
 import { makeProgram } from './program.ts'
+import { runCommand } from './run.ts'
 
 const program = makeProgram(() => {})
 const commands = program.commands.filter((command) => command.name() !== 'names')
 
-test.each(commands.map((command) => [command.name(), command] as const))(
-  'the help of %s has an example that parses, and its own options first',
-  async (name, command) => {
-    const help = command.helpInformation()
-    expect(help.match(/^[\w ]*options:$/gim)?.[0]).toBe('Options:')
-    expect(help).toMatch(/^Exit codes:\n {2}0 /m)
-    const words = /^Example: clarion (.*)\n\n/m.exec(help)?.[1]?.split(' ') ?? []
-    const ran: string[] = []
-    command.exitOverride().action(() => void ran.push(name))
-    await program.exitOverride().parseAsync(words, { from: 'user' })
-    expect(ran).toEqual([name])
-  },
-)
+const names = commands.map((command) => command.name())
+
+async function helpOf(name: string): Promise<string> {
+  let help = ''
+  const out = { write: (text: string) => (help += text) }
+  expect(await runCommand([name, '--help'], {}, out, out)).toBe(0)
+  return help
+}
+
+/** Parses the words with a fresh program, and returns the command that they would run. */
+async function parseExample(words: readonly string[]): Promise<string> {
+  const ran: string[] = []
+  const fresh = makeProgram(() => {})
+  fresh.exitOverride().configureOutput({ writeOut: () => {} })
+  for (const command of fresh.commands) command.exitOverride().action(() => void ran.push(command.name()))
+  await fresh.parseAsync(words, { from: 'user' }).catch((error: CommanderError) => {
+    if (error.code !== 'commander.version') throw error
+    ran.push('version')
+  })
+  return ran.join()
+}
+
+test.each(names)('the help of %s has two to four commented examples that parse, and its own options first', async (name) => {
+  const help = await helpOf(name)
+  expect(help.match(/^[\w ]*options:$/gim)?.[0]).toBe('Options:')
+  const [, section = ''] = /^Examples:\n(.*)\n\nExit codes:\n {2}0 /ms.exec(help) ?? []
+  const examples = section.split('\n\n')
+  expect([2, 3, 4]).toContain(examples.length)
+  for (const example of examples) {
+    expect(example).toMatch(/^ {2}# [A-Z].{0,75}\n {2}.{1,78}$/)
+    const words = /\n.*\bclarion ([^|>)]*)/.exec(example)?.[1]?.trim().split(' ') ?? []
+    expect(await parseExample(words)).toBe(name)
+  }
+})
+
+test('a footer appears only under the commands that use its options', async () => {
+  const helps = await Promise.all(names.map(helpOf))
+  const having = (text: string) => names.filter((_, i) => helps[i]?.includes(text))
+  expect(having('--speaker-sockets')).toEqual(['ui', 'explain', 'owners', 'doctor', 'diagnose'])
+  expect(names.filter((name) => !having('installed pods').includes(name))).toEqual(['convert', 'completion', 'version'])
+})
 
 test('the list of commands is grouped, and has one line for each', () => {
   const [, ...groups] = program.helpInformation().split(/^\w+ Commands:\n/m)

@@ -82,7 +82,7 @@ export function addClusterOptions(command: Command): Command {
   ]
   for (const option of usual) command.addOption(option.helpGroup(SHARED_OPTIONS))
   for (const option of rare) command.addOption(option.hideHelp())
-  return command.addHelpText('after', RARE_OPTIONS).hook('preAction', noteGivenOptions)
+  return command.hook('preAction', noteGivenOptions)
 }
 
 /** Call it before the options are added. */
@@ -100,11 +100,6 @@ export function moveOptionsBehindCommand(argv: readonly string[]): readonly stri
   }
   return [...argv.slice(at, at + 1), ...argv.slice(0, at), ...argv.slice(at + 1)]
 }
-
-const RARE_OPTIONS = `
-Unless you give them, --namespace, --lb-class, --ignore-exclude-lb,
---speaker-labels and --health-port are read from the installed pods. With
---cluster folder:PATH, --speaker-sockets names a folder of sockets NODE.sock.`
 
 function noteGivenOptions(command: Command): void {
   const given = Object.keys(command.opts()).filter((name) => command.getOptionValueSource(name) === 'cli')

@@ -354,7 +354,10 @@ function addToolCommands({ program, take, say, warn }: Commands): void {
   addClusterOptions(
     acceptServiceNamespace(program.command('names', { hidden: true })).addArgument(new Argument('<kind>').choices(NAME_KINDS)),
   ).action(async (kind: NameKind, options: CommonOptions) => say(await listNames(kind, options)))
-  addClusterOptions(program.command('version').description('print the version of this command')).action(() => say(`${VERSION}\n`))
+  // An alias or a script may give every command these options, but they have no effect here.
+  const version = addClusterOptions(program.command('version').description('print the version of this command'))
+  for (const option of version.options) option.hideHelp()
+  version.action(() => say(`${VERSION}\n`))
 }
 
 const several = (path: string, before: readonly string[] = []): readonly string[] => [...before, path]
