@@ -29,9 +29,9 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
   })
 
   /** The first bytes are those of Mach-O with its processor, and of an MS-DOS header. */
-  const FOREIGN = { 'darwin-amd64': 'cffaedfe07000001', 'darwin-arm64': 'cffaedfe0c000001', 'windows-amd64': '4d5a' }
+  const FOREIGN = { 'darwin-arm64': 'cffaedfe0c000001', 'windows-amd64': '4d5a' }
 
-  test('has Node for macOS and Windows, with launchers and without addons', () => {
+  test('has Node for Apple’s chips and Windows, with launchers and without addons', () => {
     const folder = user.emptyFolder('foreign')
     for (const [system, magic] of Object.entries(FOREIGN)) {
       const home = `clarion-${VERSION}-${system}`
@@ -41,6 +41,18 @@ describe('the command line of a release', { timeout: 600_000 }, () => {
       assert.deepEqual(listed.match(/(bin|lib)\/.+/g), programs)
       assert.equal(readFileSync(join(folder, home, `lib/node${exe}`)).toString('hex', 0, magic.length / 2), magic)
     }
+  })
+
+  test('runs with the user’s own Node on Intel Macs, and says so if there is none', () => {
+    const [folder, home] = [user.emptyFolder('intel'), `clarion-${VERSION}-darwin-amd64`]
+    const listed = user.run(folder, 'tar', '-xvzf', join(release, 'cli', `${home}.tar.gz`))
+    assert.deepEqual(listed.match(/(bin|lib)\/.+/g), ['bin/clarion', 'bin/kubectl-clarion', 'lib/clarion.mjs'])
+    const runWith = (path: string) =>
+      user.run(folder, 'sh', '-c', `PATH="$1:$PATH" "$0" --version 2>&1; echo "exit $?"`, join(folder, home, 'bin/clarion'), path)
+    writeFileSync(join(folder, 'node'), '#!/bin/sh\necho v22.1.0\n', { mode: 0o755 })
+    assert.match(runWith(folder), /Install Node 24 or later.*\nexit 2\n$/)
+    user.run(folder, 'tar', '-xzf', join(release, 'cli', `${NAME}.tar.gz`))
+    assert.equal(runWith(join(folder, NAME, 'lib')), `${VERSION}\nexit 0\n`)
   })
 
   test('has a manifest for krew with the checksums of the archives', () => {

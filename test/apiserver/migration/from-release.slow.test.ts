@@ -70,7 +70,7 @@ describe('a published release in an empty folder', { skip: whyNoKubectl() ?? fal
     for (const name of CHART_NAMES) files.set(`${name}-${VERSION}.tgz`, packChart(name, IMAGE, publication.manual).archive)
     const dist = join(home, 'dist')
     await bundle(dist, { publication })
-    const input = await cliArchive({ os: 'linux', arch: architectureOf(process.arch).name }, dist)
+    const input = await cliArchive({ os: 'linux', arch: architectureOf(process.arch).name, node: 'image' }, dist)
     execFileSync('tar', ['-xzf', '-', '-C', home, '--strip-components=1'], { input })
     rmSync(dist, { recursive: true })
   })
