@@ -10,6 +10,7 @@ import { settleBfd } from '@clarion/lab/bgp/routers'
 import { clusterTest } from '@clarion/lab/bgp/suite'
 import { earlierRelease, RELEASE_WITH_NUMBERED_RULES, whyNoRelease } from '@clarion/lab/cluster/release'
 import { start } from '@clarion/lab/machine/processes'
+import { ipBatch } from '@clarion/lab/machine/run'
 import fc from 'fast-check'
 
 const SEED = Number(process.env.RELOAD_SEED ?? 1)
@@ -95,6 +96,10 @@ for (const kind of ['frr', 'bird'] as const) {
       const ips = writePools(cluster, edited, i + 1)
       router.load(cluster.clarion(...print))
       await awaitRoutes(ips)
+      // When the monitor has printed this route of ours, it has printed all earlier changes.
+      const marker = `blackhole 198.19.0.${i}`
+      ipBatch(lan.router.ns, [`route add ${marker}`])
+      await monitor.log.waitFor(({ text }) => text.startsWith(marker), { what: marker, within: 30_000, since })
       const lasting = [...edited.keys()].filter((pool) => pools.has(pool)).map((pool) => addressIn(pool, 16))
       const deleted = monitor.log.lines.slice(since).flatMap(({ text }) => /^Deleted (\S+)/.exec(text)?.[1] ?? [])
       assert.deepEqual(

@@ -40,7 +40,11 @@ for (const [platform, opener] of Object.entries({ darwin: 'open', win32: 'rundll
       const pipe = join(home, `${opener}.pipe`)
       spawnSync('mkfifo', [pipe])
       writeFileSync(join(home, opener), '#!/bin/sh\necho "$@" > "$0.pipe"\n', { mode: 0o755 })
-      const ui = spawn(process.execPath, wordsOf('ui', ...CLUSTER), { cwd: home, env: { PATH: home }, stdio: 'ignore' })
+      const ui = spawn(process.execPath, wordsOf('ui', ...CLUSTER), {
+        cwd: home,
+        env: { PATH: home, TMPDIR: home, TEMP: home },
+        stdio: 'ignore',
+      })
       t.after(() => ui.kill())
       const reader = spawn('cat', [pipe])
       t.after(() => reader.kill())
