@@ -10,7 +10,13 @@ import { FROM_FULL_POOL, openSmallCluster } from './small-cluster.ts'
 import { watchTakeover } from './takeover.ts'
 
 await continueIsolated(() => Promise.all([downloadFor(['test/apiserver/ui/']), bundle()]))
-const cluster = await openSmallCluster()
+/** The takeover kills n3, which has the most IPs. Pods there would fill the picture with warnings about them. */
+const PODS_ON = [
+  ['n1', 'n2'],
+  ['n1', 'n2', 'n1'],
+  ['n1', 'n2', 'n1', 'n2'],
+]
+const cluster = await openSmallCluster((key) => PODS_ON[key.length % PODS_ON.length] ?? [])
 const browser = await openBrowser()
 try {
   const { address } = await startUi([], cluster.lifetime, { KUBECONFIG: cluster.lane.server.kubeconfig('admin') })

@@ -43,7 +43,11 @@ const SERVICES: Readonly<Record<string, readonly [number, ...string[]]>> = {
   'mail/smtp': [201, '25/TCP', '587/TCP'],
 }
 
-export async function openSmallCluster(): Promise<SmallCluster> {
+/** Returns the nodes of a Service's pods. */
+type PlacePods = (key: string) => readonly string[]
+
+/** Without `placePods`, each Service has one endpoint outside the cluster, which no node's death affects. */
+export async function openSmallCluster(placePods?: PlacePods): Promise<SmallCluster> {
   const stage = await openStage(['192.0.2.128/26'])
   const { lane, lifetime, programs } = stage
   const lan = buildLan({ prefix: 'clarion-ui', nodes: 3, lifetime })
@@ -56,8 +60,14 @@ export async function openSmallCluster(): Promise<SmallCluster> {
   )
   await Promise.all(speakers.map(({ log }) => log.message('joined', READY)))
   for (const [key, [last]] of Object.entries(SERVICES))
-    await addService(stage, key, { 'metallb.io/loadBalancerIPs': `192.0.2.${last}` })
-  return { ...stage, lan, speakers, faults: faultsOf(lan), addService: (key, annotations) => addService(stage, key, annotations) }
+    await addService(stage, key, { 'metallb.io/loadBalancerIPs': `192.0.2.${last}` }, placePods?.(key))
+  return {
+    ...stage,
+    lan,
+    speakers,
+    faults: faultsOf(lan),
+    addService: (key, annotations) => addService(stage, key, annotations, placePods?.(key)),
+  }
 }
 
 export async function bindViewerRoles(stage: Stage, user: string): Promise<void> {
@@ -101,7 +111,7 @@ async function registerNodes({ lane, lifetime }: Stage, { nodes }: Lan): Promise
   }
 }
 
-async function addService({ lane }: Stage, key: string, annotations: PlainObject = {}): Promise<void> {
+async function addService({ lane }: Stage, key: string, annotations: PlainObject = {}, nodes?: readonly string[]): Promise<void> {
   const [namespace = '', name = ''] = key.split('/')
   const [, ...texts] = SERVICES[key] ?? [0, '443/TCP']
   const ports = texts.map((text, i) => ({ name: `port-${i}`, port: Number.parseInt(text, 10), protocol: text.slice(-3) }))
@@ -109,7 +119,11 @@ async function addService({ lane }: Stage, key: string, annotations: PlainObject
   await lane.admin('POST', `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
     metadata: { name, labels: { 'kubernetes.io/service-name': name } },
     addressType: 'IPv4',
-    endpoints: [{ addresses: ['198.51.100.1'], conditions: { ready: true } }],
+    endpoints: (nodes ?? [undefined]).map((nodeName, i) => ({
+      addresses: [`198.51.100.${i + 1}`],
+      conditions: { ready: true },
+      ...(nodeName && { nodeName }),
+    })),
   })
   await lane.admin('POST', `/api/v1/namespaces/${namespace}/services`, {
     ...serviceObject(name, { ports }),
