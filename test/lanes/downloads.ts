@@ -18,6 +18,8 @@ import {
 import { whyNoBrowser } from '@clarion/lab/machine/browser'
 import { ensure, IPVSADM, OPEN_VSWITCH, TSHARK } from '@clarion/lab/machine/requirements'
 import { whyNoLan } from '@clarion/lab/network/lane'
+import { whyNoKeepalived } from '../apiserver/api-ip/keepalived.ts'
+import { whyNoServiceRecipe } from '../apiserver/api-ip/service.ts'
 import { FULL, kubernetesBinaries } from '../apiserver/kubernetes/binaries.ts'
 import { whyNoKubectl } from '../apiserver/kubernetes/kubectl.ts'
 import { findInPrometheus } from '../apiserver/kubernetes/prometheus.ts'
@@ -44,6 +46,8 @@ const DOWNLOADS: readonly (readonly [forFiles: RegExp, download: () => unknown])
   [/\/(lan|apiserver)\//, whyNoLan],
   [/\/apiserver\//, () => kubernetesBinaries(progress)],
   [/\/apiserver\//, whyNoKubectl],
+  [/\/api-ip\/keepalived/, whyNoKeepalived],
+  [/\/api-ip\/service/, whyNoServiceRecipe],
   [/\/apiserver\/ui\//, whyNoBrowser],
   [/\/monitoring\/alerts/, () => findInPrometheus('promtool')],
   [/\/monitoring\/monitoring/, () => findInPrometheus('prometheus')],

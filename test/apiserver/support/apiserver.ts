@@ -5,9 +5,11 @@ import { request } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { OWN_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
-import { type Program, start } from '@clarion/lab/machine/processes'
+import { freeze, type Program, start } from '@clarion/lab/machine/processes'
 import { assertIsolated } from '@clarion/lab/network/isolation'
+import type { Host } from '@clarion/lab/network/topology'
 import { kubernetesBinaries } from '../kubernetes/binaries.ts'
 import { freePorts } from './free-port.ts'
 
@@ -43,6 +45,11 @@ export interface ApiServer {
   start(): Promise<void>
   /** Starts a further API server on the same etcd, and resolves when it is ready. It ends with the lifetime. */
   startReplica(address: string, port: number): Promise<Program>
+  /** Starts a further API server on a host, as kubeadm does: at port 6443, and as an endpoint of the Service `kubernetes`. The host must reach `etcdPort`. */
+  startOn(host: Host): Program
+  readonly etcdPort: number
+  /** Suspends etcd, and returns a function that continues it. */
+  freezeEtcd(): () => void
   /** Deletes all history in etcd up to now. */
   compact(): Promise<void>
   /** The disaster: all contents of etcd are gone. The API server is stopped and started again. */
@@ -89,22 +96,23 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
       },
       lifetime,
     )
-  const startServer = (address = '127.0.0.1', securePort = port): Program =>
+  const startServer = (address = '127.0.0.1', securePort = port, host?: Host): Program =>
     start(
       {
         name: 'kube-apiserver',
+        ...(host && { host, inside: OWN_SHARE }),
         command: join(programs, 'kube-apiserver'),
         args: [
           `--etcd-servers=${etcdUrl}`,
           `--bind-address=${address}`,
-          '--advertise-address=127.0.0.1',
+          `--advertise-address=${host?.ip ?? '127.0.0.1'}`,
           `--secure-port=${securePort}`,
           `--cert-dir=${join(folder, 'certs')}`,
           `--token-auth-file=${join(folder, 'tokens.csv')}`,
           '--authorization-mode=Node,RBAC',
           '--enable-admission-plugins=NodeRestriction',
           '--disable-admission-plugins=ServiceAccount',
-          '--endpoint-reconciler-type=none',
+          `--endpoint-reconciler-type=${host ? 'lease' : 'none'}`,
           '--service-account-issuer=https://kubernetes.default.svc',
           `--service-account-key-file=${join(folder, 'sa.key')}`,
           `--service-account-signing-key-file=${join(folder, 'sa.key')}`,
@@ -163,6 +171,9 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
       await ready(replica, `https://${address}:${securePort}`)
       return replica
     },
+    startOn: (host) => startServer('0.0.0.0', 6443, host),
+    etcdPort,
+    freezeEtcd: () => freeze(etcd),
     async compact() {
       const status = await etcdCall(etcdUrl, '/v3/maintenance/status', {})
       const revision = /"revision":"(\d+)"/.exec(status)?.[1]

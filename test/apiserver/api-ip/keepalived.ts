@@ -1,0 +1,142 @@
+/** Debian's keepalived on three control planes, with the file of the manual. */
+import assert from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { occupyCores } from '@clarion/lab/machine/busy-cores'
+import { eventually } from '@clarion/lab/machine/eventually'
+import type { Lifetime } from '@clarion/lab/machine/lifetime'
+import { freeze, type Program, start } from '@clarion/lab/machine/processes'
+import { ensure } from '@clarion/lab/machine/requirements'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { faultsOf } from '@clarion/lab/network/faults'
+import { findPrivileges } from '@clarion/lab/network/privileges'
+import { buildLan, type Host } from '@clarion/lab/network/topology'
+import { ROOT } from '../../../scripts/tools.ts'
+import { startApiServer } from '../support/apiserver.ts'
+import { CURL, type Death, measureOutage, type Outage, openControlPlanes, PAGE, SETTLES_WITHIN_MS } from './control-planes.ts'
+
+const IP = '192.0.2.105'
+/** keepalived is process 1 of its own namespace, so that its children end with it. */
+const WITH_CHILDREN = ['unshare', '--pid', '--fork', '--kill-child']
+
+/** These must move nothing. */
+export const STRAINS = ['etcd stalls 20 s', 'server stalls 15 s', 'node stalls 1 s', 'CPUs overloaded 30 s'] as const
+export type Strain = (typeof STRAINS)[number]
+
+export interface KeepalivedRecipe {
+  /** Lets the owner of the IP die, and repairs it afterwards. */
+  measure(death: Death): Promise<Outage>
+  /** Returns undefined if the IP has stayed on its node, and otherwise what the daemons have logged meanwhile. */
+  findMove(strain: Strain): Promise<string | undefined>
+}
+
+export function whyNoKeepalived(): string | undefined {
+  if (findPrivileges().kind !== 'root') return 'keepalived runs its check as the user nobody, which needs root.'
+  return ensure([{ command: 'keepalived', apt: 'keepalived' }, { command: 'pgrep', apt: 'procps' }, CURL], console.error)
+}
+
+export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<KeepalivedRecipe> {
+  const server = await startApiServer(lifetime)
+  await server.stop() // Only its etcd and its certificates are needed.
+  const lan = buildLan({ prefix: 'clarion-vip', nodes: 3, lifetime })
+  const faults = faultsOf(lan)
+  const config = join(server.folder, 'keepalived.conf')
+  writeFileSync(config, /```conf\n(.*?)```/s.exec(readFileSync(join(ROOT, PAGE), 'utf8'))?.[1] ?? '')
+  const planes = await openControlPlanes(server, lan, lifetime)
+
+  const daemons = new Map<Host, Program>()
+  const listStates = (node: Host): readonly string[] =>
+    daemons.get(node)?.complaints.lines.flatMap(({ text }) => /Entering (\w+) STATE/.exec(text)?.[1] ?? []) ?? []
+  const findOwners = (): readonly Host[] => lan.nodes.filter((node) => listStates(node).at(-1) === 'MASTER')
+  /** Resolves with the owner as soon as both other nodes stand by. */
+  const awaitOwner = (): Promise<Host> =>
+    eventually(
+      'one owner and two standbys',
+      () => lan.nodes.filter((node) => listStates(node).at(-1) === 'BACKUP').length === 2 && findOwners()[0],
+      SETTLES_WITHIN_MS,
+    )
+  let starts = 0
+  const startDaemon = (host: Host): void => {
+    const pids = ['-p', join(server.folder, `${++starts}.pid`), '-r', join(server.folder, `${starts}-vrrp.pid`)]
+    const args = ['--dont-fork', '--log-console', '--vrrp', '-f', config, ...pids]
+    daemons.set(
+      host,
+      start(
+        { name: `keepalived ${host.name}`, host, inside: [...OWN_SHARE, ...WITH_CHILDREN], command: 'keepalived', args },
+        lifetime,
+      ),
+    )
+  }
+  for (const node of lan.nodes) startDaemon(node)
+  const measureDuring = (fault: () => Promise<unknown>): Promise<Outage> =>
+    measureOutage(`https://${IP}:6443/version`, lan.client, lifetime, fault)
+
+  async function die(owner: Host, death: Death): Promise<void> {
+    if (death === 'power lost') faults.pullCable(owner)
+    planes.serverOn(owner).signal(death === 'server hangs' ? 'SIGSTOP' : 'SIGKILL')
+    if (death === 'power lost') await daemons.get(owner)?.kill()
+    await eventually('another owner', () => findOwners().some((node) => node !== owner), SETTLES_WITHIN_MS)
+  }
+
+  async function repair(node: Host, death: Death): Promise<void> {
+    await planes.serverOn(node).kill()
+    if (death === 'power lost') {
+      ipBatch(node.ns, [`address flush dev eth0 to ${IP}/32`])
+      faults.plugCable(node)
+      startDaemon(node)
+    }
+    await planes.startServers([node])
+  }
+
+  /** Each strain begins, and returns its end. */
+  const strains: Readonly<Record<Strain, (owner: Host) => () => unknown>> = {
+    'etcd stalls 20 s': () => server.freezeEtcd(),
+    'server stalls 15 s': (owner) => freeze(planes.serverOn(owner)),
+    'node stalls 1 s'(owner) {
+      // unshare has started keepalived, and that has started its process for VRRP.
+      const vrrp = findChild(findChild(daemons.get(owner)?.pid))
+      process.kill(vrrp, 'SIGSTOP')
+      const thaw = freeze(planes.serverOn(owner))
+      return () => [process.kill(vrrp, 'SIGCONT'), thaw()]
+    },
+    // Beside a busy loop on each core, a session with the nice value 10 gets a tenth of a core at most.
+    'CPUs overloaded 30 s'(owner) {
+      const setShare = (nice: number): void => {
+        for (const program of [planes.serverOn(owner), daemons.get(owner)])
+          writeFileSync(`/proc/${program?.pid}/autogroup`, `${nice}`)
+      }
+      const endLoops = occupyCores(lifetime)
+      setShare(10)
+      return () => endLoops().then(() => setShare(-10))
+    },
+  }
+
+  return {
+    async measure(death) {
+      const owner = await awaitOwner()
+      const outage = await measureDuring(() => die(owner, death))
+      await repair(owner, death)
+      assert.notEqual(await awaitOwner(), owner, 'a repaired node does not take the IP back')
+      return outage
+    },
+    async findMove(strain) {
+      const owner = await awaitOwner()
+      const marks = new Map(Array.from(daemons, ([node, { complaints }]) => [node, complaints.mark()]))
+      await measureDuring(async () => {
+        const end = strains[strain](owner)
+        await sleep(1_000 * Number(/\d+/.exec(strain)?.[0])) // This is the length of the fault.
+        await end()
+      })
+      const said = [...daemons].flatMap(([node, { complaints }]) =>
+        complaints.lines.slice(marks.get(node)).map(({ text }) => `${node === owner ? 'owner' : node.name}: ${text}`),
+      )
+      return said.some((line) => /^owner: .*Entering|Entering MASTER/.test(line)) ? said.join('\n') : undefined
+    },
+  }
+}
+
+function findChild(pid: number | undefined): number {
+  return Number(run('pgrep', ['--oldest', '--parent', `${pid}`]))
+}
