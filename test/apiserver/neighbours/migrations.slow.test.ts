@@ -9,7 +9,7 @@ import { readCommands } from '../../kubernetes/shell.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { FRR_K8S_CRD } from '../migration/former-objects.ts'
-import { MERGE, SERVICES_AT, serviceObject } from '../support/lane.ts'
+import { MERGE, objectOf, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import { ALL_SERVICES, openStage, POOLS_AT, type Stage } from '../support/stage.ts'
 
 const OPTIONS = { skip: whyNoKubectl() ?? false, timeout: 240_000 }
@@ -139,16 +139,31 @@ test('from OpenELB, a pinned Service changes its class, and no finalizer blocks 
     spec: { address: '192.0.2.130-192.0.2.140', protocol: 'layer2', namespaces: ['default'], priority: 100 },
   })
   const versions = [{ ...FRR_K8S_CRD.spec.versions[0], name: 'v1alpha2' }]
-  await stage.lane.admin('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
-    metadata: { name: `eips.${group}` },
-    spec: { group, scope: 'Cluster', names: { kind: 'Eip', plural: 'eips' }, versions },
-  })
-  await shell(`kubectl wait --for=condition=Established crd/eips.${group}; kubectl apply -f old.yaml`)
+  const kinds = { eips: 'Eip', bgpconfs: 'BgpConf', bgppeers: 'BgpPeer' }
+  const crds = Object.keys(kinds)
+    .map((plural) => `crd/${plural}.${group}`)
+    .join(' ')
+  for (const [plural, kind] of Object.entries(kinds)) {
+    await stage.lane.admin('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name: `${plural}.${group}` },
+      spec: { group, scope: 'Cluster', names: { kind, plural }, versions },
+    })
+  }
+  await shell(`kubectl wait --for=condition=Established ${crds}; kubectl apply -f old.yaml`)
+  for (const [plural, kind] of Object.entries(kinds).slice(1)) {
+    const metadata = { name: 'default', finalizers: ['finalizer.lb.kubesphere.io/v1alpha1'] }
+    await stage.lane.admin('POST', `/apis/${group}/v1alpha2/${plural}`, { apiVersion: `${group}/v1alpha2`, kind, metadata })
+  }
   const labels = { 'eip.openelb.kubesphere.io/v1alpha2': 'lan' }
   const metadata = { name: 'web', labels, finalizers: ['finalizer.lb.kubesphere.io/v1alpha1'] }
   await stage.lane.admin('POST', SERVICES_AT, { ...serviceObject('web'), metadata })
   await stage.setStatus('web', ['192.0.2.135'])
-  await stage.makeService('classed', { loadBalancerClass: 'example.com/old' }, { 'metallb.io/loadBalancerIPs': '192.0.2.139' })
+  const restricted = { loadBalancerSourceRanges: ['198.51.100.0/24'], externalTrafficPolicy: 'Local' }
+  const annotations = {
+    'metallb.io/loadBalancerIPs': '192.0.2.139',
+    'service.beta.kubernetes.io/load-balancer-source-ranges': '198.51.100.0/24',
+  }
+  const classed = await stage.makeService('classed', { loadBalancerClass: 'example.com/old', ...restricted }, annotations)
   await stage.setStatus('classed', ['192.0.2.139'])
 
   await install()
@@ -157,8 +172,12 @@ test('from OpenELB, a pinned Service changes its class, and no finalizer blocks 
   await shell(readSection('Change the class of a Service').replaceAll('NAME', 'classed').replace('"IP"', '"192.0.2.139"'))
   await adopted(stage, ['web', 'classed'])
   assert.equal(await stage.assigned('classed'), '192.0.2.139')
+  const { loadBalancerClass: _, ...allOtherFields } = objectOf(classed.spec)
+  assert.deepEqual(stage.service('classed')?.spec, allOtherFields)
+  for (const [name, value] of Object.entries(annotations))
+    assert.equal(textAt(stage.service('classed'), 'metadata', 'annotations', name), value)
 
   await shell(readSection('Migrate from OpenELB'))
   assert.deepEqual(shownBy(stage, 'web'), ['192.0.2.135'])
-  await shell(`kubectl delete --timeout=30s service/web crd/eips.${group}`)
+  await shell(`kubectl delete --timeout=30s service/web ${crds}`)
 })

@@ -14,6 +14,8 @@
   `--namespace`, `--lb-class` and `--ignore-exclude-lb` yourself.
 - `doctor`, `owners` and `addresses` cover all namespaces, so `-A` is accepted but not needed. If `-n` names a namespace without Clarion, they and `explain` take it
   as the namespace of the Services, and `doctor` still checks Clarion itself. Clarion's own namespace selects that installation, and limits nothing.
+- `plan -f` places a manifest without a namespace in that of your context, as kubectl does, and cannot know of `kubectl apply -n`. `explain NAME` looks there first,
+  and then in `default`.
 - Suggested commands repeat your `--kubeconfig` and `--context`, but not the variable `KUBECONFIG`.
 - `leave` lists the Leases of all namespaces, and refuses if a controller elsewhere has the same class, even with `--force`. Beside an installation of
   another class, it keeps the claims that have no Service.
@@ -38,8 +40,7 @@
 
 ## explain, owners and ui
 
-- `explain --connect` exits with 1 if it reaches no port at one of the Service's IPs. In the JSON of `doctor` and of `explain` for a Service, `verdict.outcome` is
-  [`Works`, `Fails` or `CannotTell`](diagnosis.md#results).
+- `explain --connect` exits with 1 if [one of the Service's IPs cannot be reached](diagnosis.md#results).
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s.
