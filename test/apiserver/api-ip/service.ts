@@ -65,7 +65,8 @@ async function setUpRecipe(site: Site): Promise<ServiceRecipe> {
   }
   await site.apply(ADVERTISEMENT)
   await Promise.all([site.startController(), site.startSpeakers()])
-  await site.awaitReady()
+  const awaitReady = (): Promise<unknown> => eventually('ready programs', site.probePods, SETTLES_WITHIN_MS, 500)
+  await awaitReady()
   const { code, printed } = await openPageFolder(kubeconfig, lifetime).run(readCommands(PAGE, 'Use a Service').join(''))
   assert.equal(code, 0, printed)
 
@@ -90,7 +91,7 @@ async function setUpRecipe(site: Site): Promise<ServiceRecipe> {
     site,
     async awaitServed() {
       await awaitEndpoints(lan.nodes)
-      await measureDuring(site.awaitReady)
+      await measureDuring(awaitReady)
     },
     async restartAllServers() {
       await Promise.all([lane.server.stop(), ...lan.nodes.map((node) => planes.serverOn(node).stop())])
@@ -111,7 +112,7 @@ async function setUpRecipe(site: Site): Promise<ServiceRecipe> {
         await site.startSpeakers([owner.name])
       }
       await planes.startServers([owner])
-      await site.awaitReady()
+      await awaitReady()
       return outage
     },
   }
