@@ -89,16 +89,12 @@ test('a read asks for gzip, and the first answer after an outage is reported', a
   }
 })
 
-test.each([
-  ['GET', 3, { ok: true }],
-  ['POST', 3, { ok: true }],
-  ['GET', 31, { status: 429, message: 'the server stays too busy (HTTP 429)' }],
-] as const)('a command repeats a %s that would get %i times a 429 for up to 30 s', async (method, refusals, expected) => {
-  let [requests, now] = [0, 0]
+/** The server answers 429 while `isBusy`. Each pause passes at once, and the ten seconds of a write never do. */
+async function atBusyServer(isBusy: () => boolean, act: (client: ApiClient, now: () => number) => Promise<void>): Promise<void> {
+  let now = 0
   const server = createServer((_, answer) => {
-    answer.writeHead(requests++ < refusals ? 429 : 200, { 'retry-after': '1' }).end('{}')
+    answer.writeHead(isBusy() ? 429 : 200, { 'retry-after': '1' }).end('{}')
   }).listen(0, '127.0.0.1')
-  // Each pause passes at once, and the ten seconds of a write never do.
   const after = (ms: number, run: () => void) => {
     if (ms === 10_000) return () => {}
     now += ms
@@ -107,11 +103,35 @@ test.each([
   }
   const client = await clientOf(server, { waitsIfBusy: true, clock: { ...virtualClock(), now: () => now, after } })
   try {
-    expect(await client.request({ method, path: '/' })).toMatchObject(expected)
-    expect(now).toBeGreaterThanOrEqual(1_000 * (requests - 1))
-    expect(now).toBeLessThanOrEqual(30_000)
+    await act(client, () => now)
   } finally {
     client.close()
     server.close()
   }
+}
+
+test.each(['GET', 'POST'] as const)('a command repeats a %s that gets a 429', async (method) => {
+  let requests = 0
+  await atBusyServer(
+    () => requests++ < 3,
+    async (client, now) => {
+      expect(await client.request({ method, path: '/' })).toMatchObject({ ok: true })
+      expect(now()).toBeGreaterThanOrEqual(3_000)
+    },
+  )
+})
+
+test('all requests of a command share 30 s at a busy server, and an answer renews that time', async () => {
+  let refusals = Infinity
+  await atBusyServer(
+    () => refusals-- > 0,
+    async (client, now) => {
+      const ask = () => client.request({ method: 'GET', path: '/' })
+      for (let i = 0; i < 4; i++)
+        expect(await ask()).toMatchObject({ status: 429, message: 'the server stays too busy (HTTP 429)' })
+      expect(now()).toBeGreaterThan(25_000)
+      expect(now()).toBeLessThanOrEqual(30_000)
+      for (refusals of [0, 5]) expect(await ask()).toMatchObject({ ok: true })
+    },
+  )
 })

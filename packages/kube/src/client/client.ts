@@ -14,7 +14,7 @@ const READ_SILENCE = 30_000 // ms without a byte
 const READS_AT_ONCE = 16
 const READ_REPEATS = 2 // after an answer that broke off
 const CLOCKS_MAY_DIFFER = 3_000 // ms: the header Date has whole seconds, and comes late
-/** After a 429, a command repeats a request for so long. The spacing keeps its requests from colliding again. */
+/** A command repeats its requests for so long after a 429, however many it makes. The spacing keeps its requests from colliding again. */
 const BUSY_FOR_MS = 30_000
 const WHILE_BUSY: Spacing = { first: 500, longest: 4_000 }
 
@@ -71,6 +71,8 @@ export class ApiClient {
   #window = FIRST_WINDOW
   /** Until then, on the clock, the server wants no writes. */
   #quietUntil = 0
+  /** The server has answered every request with 429 since then. */
+  #busySince: number | undefined
 
   constructor(options: ClientOptions, shared?: ApiTransport) {
     const { clock, wallNow } = options
@@ -124,13 +126,16 @@ export class ApiClient {
   /** The server has not processed a request that it answers with 429, so a write may be repeated too. */
   async #repeatWhileBusy(request: ApiRequest): Promise<ApiAnswer> {
     let answer = await this.#enqueue(request)
-    const until = this.#clock.now() + Math.min(BUSY_FOR_MS, request.within?.() ?? BUSY_FOR_MS)
+    const own = this.#clock.now() + Math.min(BUSY_FOR_MS, request.within?.() ?? BUSY_FOR_MS)
     for (let tries = 1; !answer.ok && answer.status === 429 && !this.#closing.signal.aborted; tries++) {
+      this.#busySince ??= this.#clock.now()
+      const until = Math.min(own, this.#busySince + BUSY_FOR_MS)
       const ms = waitAfter(tries, WHILE_BUSY, Math.random, answer.retryAfter)
       if (this.#clock.now() + ms > until) return { ...answer, message: `the server stays too busy (${answer.message})` }
       await pause(ms, this.#clock, this.#closing.signal)
       answer = await this.#enqueue(request)
     }
+    this.#busySince = undefined
     return answer
   }
 
