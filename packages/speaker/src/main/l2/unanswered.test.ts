@@ -23,7 +23,7 @@ const by = (...candidates: readonly string[]): AnnouncementDecision => ({
 /** Speakers of some nodes with the same facts, and their log lines: `node reason`. */
 function speakers(...nodes: readonly string[]) {
   const clock = virtualClock()
-  const world = { decision: NOT_READY, members: nodes, answers: false, carrier: true }
+  const world = { decision: NOT_READY, members: nodes, answers: false, carrier: true, withVip: '' }
   const lines: string[] = []
   const changed: string[] = []
   const all = nodes.map((node) =>
@@ -37,7 +37,16 @@ function speakers(...nodes: readonly string[]) {
       configLoaded: () => true,
       observed: {
         members: () => world.members,
-        links: () => ({ counting: [{ ...ETH0, carrier: world.carrier }], ignored: [] }),
+        links: () => ({
+          counting: [
+            {
+              ...ETH0,
+              carrier: world.carrier,
+              addresses: node === world.withVip ? VIEW.ips.map((ip) => ({ ip, prefixLength: 24 })) : [],
+            },
+          ],
+          ignored: [],
+        }),
         heardNodes: () => undefined,
         owner: () => undefined,
         interfaces: () => (world.answers ? ['eth0'] : []),
@@ -90,5 +99,13 @@ test('a reason ends as soon as a node answers', () => {
   const { is, texts } = speakers('a')
   is({})
   is({ decision: by('a'), answers: true }, 0)
+  expect(texts()).toEqual([])
+})
+
+test('a node that has the address on an interface says so, although it is no candidate', () => {
+  const { is, lines, texts } = speakers('b')
+  is({ decision: by('a'), members: ['a', 'b'], withVip: 'b' })
+  expect([lines(), texts()]).toEqual([['b AddressConflict'], ['AddressConflict']])
+  is({ withVip: '' })
   expect(texts()).toEqual([])
 })

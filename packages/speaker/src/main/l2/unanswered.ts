@@ -15,6 +15,8 @@ import {
   unanswered,
   unansweredText,
 } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
+import type { Link } from '@clarion/link/rules'
 import type { Clock, Log } from '@clarion/program'
 import type { AnnouncementDecision } from './decider.ts'
 import type { Observed } from './observed.ts'
@@ -23,6 +25,11 @@ import type { Observed } from './observed.ts'
 const LOOK_MS = 2_500
 /** Above this number, Services without an answer get no reason; `clarion explain` has it. */
 const MOST = 1_000
+
+const REMOVE_FROM_LINK =
+  'remove the address from that interface if a former load balancer has left it there, and otherwise take it out of the pool'
+
+const hasIp = ({ addresses }: Link, ip: Ip): boolean => addresses.some((own) => own.ip === ip)
 
 export interface UnansweredOptions {
   readonly node: string
@@ -89,11 +96,21 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
       ? undefined
       : (decision.ips.flatMap((ip) => observed.owner(ip)?.owner ?? [])[0] ?? elect(decision.candidates, alive))
 
+  /** Heartbeats name an address of each interface, and no other node takes such an address. Only this node knows the interface. */
+  const whyLeftToKernel = (decision: AnnouncementDecision): Unanswered | undefined => {
+    if ('why' in decision) return undefined
+    const [message] = decision.ips.flatMap((ip) => {
+      const link = observed.owner(ip)?.owner ? undefined : observed.links().counting.find((one) => hasIp(one, ip))
+      return link ? `node ${node} has ${ip} on its interface ${link.name}, so the other nodes do not answer for it` : []
+    })
+    return message === undefined ? undefined : { why: 'AddressConflict', message, remedy: REMOVE_FROM_LINK }
+  }
+
   const why = (decision: AnnouncementDecision): Unanswered | undefined => {
     const alive = speakers()
     const owner = ownerOf(decision, alive)
     const own = !configLoaded() || owner === node ? fault(decision) : undefined
-    return unanswered(decision, owner === undefined ? alive : new Set([owner, ...alive]), own)
+    return unanswered(decision, owner === undefined ? alive : new Set([owner, ...alive]), own) ?? whyLeftToKernel(decision)
   }
 
   /** Whether this speaker reports it, and no other one. */
@@ -102,7 +119,8 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     if (address === undefined || ('why' in decision && decision.why === 'OtherClass')) return false
     if ('why' in decision && 'pool' in decision && options.isLeftToBgp?.(service, decision.pool)) return false
     const alive = speakers()
-    return node === (ownerOf(decision, alive) ?? inElectionOrder(address, [...alive], rank)[0])
+    const first = ownerOf(decision, alive) ?? inElectionOrder(address, [...alive], rank)[0]
+    return node === first || whyLeftToKernel(decision) !== undefined
   }
 
   const look = () => {
