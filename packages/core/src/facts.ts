@@ -37,6 +37,8 @@ export interface ServiceView {
   readonly ips: readonly Ip[]
   /** Status entries whose ip does not parse. */
   readonly unreadableIps: readonly string[]
+  /** An entry has no ip, as with the load balancers of clouds that give a hostname. */
+  readonly hasHostname?: true | undefined
   /** Annotation metallb.io/ip-allocated-from-pool. */
   readonly allocatedFromPool: string | undefined
   /** It was restored from a backup in which it had these addresses, and it has none yet. Empty: it was waiting for one then. */
@@ -113,6 +115,8 @@ export interface AddressRequest {
 export interface EndpointView {
   readonly slice: string // namespace/name
   readonly service: ServiceKey
+  /** A slice of names has none. */
+  readonly family?: Family | undefined
   /** Nodes with an endpoint that can serve, each once. */
   readonly servingNodes: readonly string[]
   /** The number of ready endpoints on each of these nodes. It is left out if each node has one. */

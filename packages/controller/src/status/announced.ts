@@ -12,10 +12,12 @@ import {
   type Configuration,
   conditionStep,
   type Decision,
+  type EndpointView,
   type FormerConfigOf,
   isUncovered,
   refusedWriteStep,
   type ServiceKey,
+  type ServiceView,
   stoppedSpeakers,
   type WriteCondition,
 } from '@clarion/core'
@@ -96,6 +98,7 @@ class ServiceConditions implements AnnouncedConditions {
       else if (change.kind === 'endpoints') writer.mark(change.key)
       else if (change.kind === 'node' || change.kind === 'readiness') this.#noteReadiness(change.name)
       else if (change.kind === 'speakers') this.#noteSpeakers()
+      else if (change.kind === 'sessions') this.#markDualStack()
       else if (change.kind === 'service') {
         this.#coverages.note(change.key)
         writer.mark(change.key)
@@ -140,6 +143,10 @@ class ServiceConditions implements AnnouncedConditions {
     if (changed.length > 0 && this.#reaches.renew()) this.#writer.markAll()
   }
 
+  #markDualStack(): void {
+    for (const { key, ips } of this.#facts.services.values()) if (ips.length > 1) this.#writer.mark(key)
+  }
+
   #markReportedBy(name: string): void {
     for (const [key, by] of this.#facts.announced) if (by.some(({ node }) => node === name)) this.#writer.markAnew(key)
   }
@@ -150,6 +157,13 @@ class ServiceConditions implements AnnouncedConditions {
 
   #findReports(key: ServiceKey): readonly AnnouncingNode[] {
     return (this.#facts.announced.get(key) ?? []).filter(({ node }) => !this.#crashedSpeakers.has(node))
+  }
+
+  /** Without a BGPPeer, only a dual-stack Service makes the controller read EndpointSlices. They are complete once the sessions are known. */
+  #findSlices({ key, ips }: ServiceView): readonly EndpointView[] | undefined {
+    if (ips.length < 2) return undefined
+    this.#options.cluster.followSessions?.()
+    return this.#facts.sessions && this.#facts.endpoints.get(key)
   }
 
   #findSteps = (key: ServiceKey): readonly ConditionStep[] => {
@@ -164,7 +178,10 @@ class ServiceConditions implements AnnouncedConditions {
         : refusedWriteStep(view, refusal)
     const [covered, reach] = [this.#coverages.get(key), this.#reaches.get(key)]
     const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined
-    const announced = isUnknown ? undefined : conditionStep(view, this.#findReports(key), lbClass, covered, this.#isDown, reach)
+    const slices = covered && this.#findSlices(view)
+    const announced = isUnknown
+      ? undefined
+      : conditionStep(view, this.#findReports(key), lbClass, covered, this.#isDown, reach, slices)
     return [assigned ?? [], announced ?? []].flat()
   }
 

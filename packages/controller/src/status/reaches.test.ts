@@ -1,6 +1,7 @@
 import type { SessionReport } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { endpoints } from '../../../core/src/announce/testing/sample-facts.ts'
+import { peerObject } from '../../../core/src/config/testing/objects.ts'
 import { routedFacts } from '../../../core/src/route/testing/routed-facts.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { announcedStage, ON_A } from '../testing/announced-stage.ts'
@@ -79,4 +80,44 @@ test('a routed Service whose pool is gone counts as announced while it has a ses
     await advance(10_000)
   }
   expect([world.written, conditions.silent()]).toEqual([['True shop/s0', 'False shop/s0'], 1])
+})
+
+const BOTH = { ...UP, families: ['ipv4', 'ipv6'] } as const
+const DUAL_STACK_PEER = { peers: [peerObject('tor', { dualStackAddressFamily: true })] }
+const NO_POD = /^NoEndpoints: 2001:db8::1 serves no client.* The Service is /
+
+test.each([
+  [
+    'a peer of one family',
+    {},
+    UP,
+    ['a'],
+    [],
+    /^NoPeer: 2001:db8::1 serves no client.*dualStackAddressFamily\. The Service is sent by/,
+  ],
+  ['a peer that refuses a family', DUAL_STACK_PEER, UP, ['a'], [], /^FamilyNotAgreed: 2001:db8::1 serves no client/],
+  ['a peer of both families', DUAL_STACK_PEER, BOTH, ['a'], [], /^sent by BGP to tor$/],
+  ['a peer of one family, beside layer 2', {}, UP, ['a'], ON_A, /^announced from node a on eth0; sent by BGP to tor$/],
+  ['pods of one family', DUAL_STACK_PEER, BOTH, [], [], NO_POD],
+  ['pods of one family, and no peer', { peers: [] }, UP, [], ON_A, NO_POD],
+  ['no slice of one family', DUAL_STACK_PEER, BOTH, undefined, [], /^sent by BGP to tor$/],
+])('the condition of a dual-stack Service with %s', async (_, bgp, session, ipv6Nodes, reports, expected) => {
+  const { conditions, facts, services, advance, announce } = announcedStage(1, { ips: [ip('192.0.2.1'), ip('2001:db8::1')] })
+  const { config, nodes } = routedFacts(bgp)
+  const ofIpv6 = ipv6Nodes === undefined ? [] : [{ ...endpoints('shop/s0', ipv6Nodes), family: 'ipv6' }]
+  Object.assign(facts, {
+    nodes,
+    endpoints: new Map([['shop/s0', [{ ...endpoints('shop/s0', ['a']), family: 'ipv4' }, ...ofIpv6]]]),
+  })
+  conditions.use(config)
+  announce('shop/s0', reports)
+  await advance(10_000)
+  facts.sessions = new Map([['a', [session]]])
+  conditions.changed([{ kind: 'sessions' }])
+  await advance(10_000)
+  expect(services.get('shop/s0')?.announcedCondition).toEqual({
+    status: 'True',
+    reason: 'Announced',
+    message: expect.stringMatching(expected),
+  })
 })

@@ -1,4 +1,4 @@
-/** Which BGP peers get the routes of each Service. The controller reads sessions and endpoints only once there is a BGPPeer. */
+/** Which BGP peers get the routes of each Service. The controller reads sessions and endpoints only once it needs them. */
 
 import type { Cluster } from '@clarion/cluster'
 import {

@@ -1,5 +1,5 @@
 /** Which peers get the routes of a Service now: the rules of route-service.ts, joined with the sessions that speakers report. */
-import { type Family, familyOf } from '@clarion/inet'
+import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AnnounceFacts } from '../announce/facts.ts'
 import type { NodeView, ServiceKey, SpeakerPodView } from '../facts.ts'
 import { type Advertised, advertiseService, type Routed, routeOnNode } from './route-service.ts'
@@ -44,7 +44,10 @@ export function whyNotSent({ offers }: Routed, peer: string, node: NodeView, ses
   return node.notReady ? 'NodeNotReady' : undefined
 }
 
-export type Reach = { readonly sentTo: readonly string[] } | { readonly why: string }
+/** `unsent` has the IP of a dual-stack Service that no peer gets, although one gets the other. */
+export type Reach =
+  | { readonly sentTo: readonly string[]; readonly unsent?: readonly { readonly ip: Ip; readonly why: string }[] }
+  | { readonly why: string }
 
 /**
  * Makes a function that judges Services. It remembers the result for Services of policy Cluster with the same advertisements, so make a new
@@ -54,6 +57,19 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
   const known = new Map<string, Reach>()
   const reports = [...sessions.values()].flat()
   const isNobodyDialling = reports.every(({ reason }) => reason === 'PeerDormant')
+
+  function reachOf(advertised: Advertised): Reach {
+    const { view, advertisements } = advertised
+    const alike = [view.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
+    const ofAllNodes = known.get(alike) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
+    known.set(alike, ofAllNodes)
+    if (!view.onlyLocalEndpoints || 'why' in ofAllNodes) return ofAllNodes
+    const names = new Set(facts.endpoints.get(view.key)?.flatMap(({ servingNodes }) => servingNodes))
+    const serving = [...names].flatMap((name) => facts.nodes.get(name) ?? [])
+    const reach = reachFrom(serving, advertised, facts, sessions)
+    return 'sentTo' in reach || reach.why === 'NodeNotReady' ? reach : { why: 'NoSessionAtEndpoints' }
+  }
+
   return (key) => {
     const advertised = advertiseService(facts, key)
     if ('why' in advertised) {
@@ -61,15 +77,14 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
       const isMoot = advertised.why === 'NoEndpoints' && isNobodyDialling
       return { why: isMoot ? (reports[0]?.reason ?? 'NoSessionReported') : advertised.why }
     }
-    const { view, advertisements } = advertised
-    const alike = [view.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
-    const ofAllNodes = known.get(alike) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
-    known.set(alike, ofAllNodes)
-    if (!view.onlyLocalEndpoints || 'why' in ofAllNodes) return ofAllNodes
-    const names = new Set(facts.endpoints.get(key)?.flatMap(({ servingNodes }) => servingNodes))
-    const serving = [...names].flatMap((name) => facts.nodes.get(name) ?? [])
-    const reach = reachFrom(serving, advertised, facts, sessions)
-    return 'sentTo' in reach || reach.why === 'NodeNotReady' ? reach : { why: 'NoSessionAtEndpoints' }
+    const { view } = advertised
+    const whole = reachOf(advertised)
+    if ('why' in whole || view.ips.length < 2) return whole
+    const unsent = view.ips.flatMap((ip) => {
+      const alone = reachOf({ ...advertised, view: { ...view, ips: [ip] } })
+      return 'why' in alone ? { ip, why: alone.why } : []
+    })
+    return unsent.length === 0 ? whole : { ...whole, unsent }
   }
 }
 

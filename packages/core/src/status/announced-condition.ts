@@ -15,9 +15,10 @@ import type { Coverage } from '../announce/coverage.ts'
 import { few, readUnanswered, type UnansweredWords, unansweredBecause, unansweredText } from '../announce/unanswered.ts'
 import { ANNOUNCED, isSaid } from '../conditions.ts'
 import type { RemoveCondition, WriteCondition } from '../effects.ts'
-import { type AnnouncingNode, type ConditionView, isOurs, type ServiceView } from '../facts.ts'
+import { type AnnouncingNode, type ConditionView, type EndpointView, isOurs, type ServiceView } from '../facts.ts'
 import { isUnpeered, type Reach } from '../route/reach.ts'
 import { bgpWords } from '../route/words.ts'
+import { describeUnserved, findIpsWithoutEndpoints } from './unserved-ips.ts'
 
 const SENT_BY_BGP = 'sent by BGP to '
 
@@ -68,15 +69,22 @@ export function announcedCondition(
   covered: Coverage | undefined,
   isDown: IsDown,
   reach: Reach = { why: 'NoPeer' },
+  slices: readonly EndpointView[] = [],
 ): ConditionView | undefined {
   if (ips.length === 0) return undefined
   if (covered?.by === 'Others' && reports.length === 0) return LEFT_TO_OTHERS
   const byLayer2 = layer2Condition(ips, reports, covered, isDown)
-  if ('sentTo' in reach) {
-    const sent = SENT_BY_BGP + few(reach.sentTo, ', ')
-    return { status: 'True', reason: 'Announced', message: byLayer2.status === 'True' ? `${byLayer2.message}; ${sent}` : sent }
-  }
-  return byLayer2.status === 'False' && covered?.by === 'OnlyBGP' ? unsentCondition(reach.why, covered) : byLayer2
+  const isOnlyRouted = byLayer2.status === 'False' && covered?.by === 'OnlyBGP'
+  if ('why' in reach && byLayer2.status !== 'True') return isOnlyRouted ? unsentCondition(reach.why, covered) : byLayer2
+  const ways = [
+    byLayer2.status === 'True' ? byLayer2.message : [],
+    'sentTo' in reach ? SENT_BY_BGP + few(reach.sentTo, ', ') : [],
+  ]
+  const unsent = isOnlyRouted && 'sentTo' in reach ? (reach.unsent ?? []) : []
+  // These sentences come first, because earlier releases take all that follows SENT_BY_BGP for peers.
+  const unserved = [...unsent, ...findIpsWithoutEndpoints({ ips }, slices)].map((one) => unansweredText(describeUnserved(one)))
+  const lead = unserved.length === 0 ? '' : `${unserved.join(' ')} The Service is `
+  return { status: 'True', reason: 'Announced', message: lead + ways.flat().join('; ') }
 }
 
 const LEFT_TO_OTHERS: ConditionView = {
@@ -125,10 +133,11 @@ export function conditionStep(
   covered: Coverage | undefined,
   isDown: IsDown,
   reach?: Reach,
+  slices?: readonly EndpointView[],
 ): WriteCondition | RemoveCondition | undefined {
   if (view.isLoadBalancer && !isOurs(view, lbClass)) return undefined
   const { key: service, uid, announcedCondition: shown } = view
-  const wanted = view.isLoadBalancer ? announcedCondition(view, reports, covered, isDown, reach) : undefined
+  const wanted = view.isLoadBalancer ? announcedCondition(view, reports, covered, isDown, reach, slices) : undefined
   if (wanted === undefined) return shown === undefined ? undefined : { do: 'remove-condition', service, uid, type: ANNOUNCED }
   if (isSaid(shown, wanted)) return undefined
   return { do: 'write-condition', service, uid, type: ANNOUNCED, ...wanted }

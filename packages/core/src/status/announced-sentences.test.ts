@@ -1,7 +1,9 @@
 /** Never change a sentence here: controllers of released versions write them, and each later command line must read them. */
 import { expect, test } from '@jest/globals'
+import { ip } from '../../../inet/src/testing/addresses.ts'
 import type { ConditionView } from '../facts.ts'
 import { nodesInCondition, peersInCondition, whyUnannouncedInCondition, whyUnsentInCondition } from './announced-condition.ts'
+import { unservedInCondition } from './unserved-ips.ts'
 
 const read = (announcedCondition: ConditionView) => ({
   nodes: nodesInCondition({ announcedCondition }),
@@ -10,12 +12,16 @@ const read = (announcedCondition: ConditionView) => ({
   unsent: whyUnsentInCondition({ announcedCondition })?.why,
 })
 
+const ONE_IP_UNSENT =
+  'NoPeer: 2001:db8::1 serves no client, because no BGPPeer takes the routes. Create a BGPPeer. The Service is sent by BGP to tor'
+
 test.each([
   ['announced from node n1', ['n1'], undefined],
   ['announced from node n1.lan on eth0, eth1; from node n-2 on eth0', ['n1.lan', 'n-2'], undefined],
   ['announced by NDP from node n1 on eth0', ['n1'], undefined],
   ['sent by BGP to tor-a, tor-b', [], 'tor-a, tor-b'],
   ['announced from node n1 on eth0; sent by BGP to tor', ['n1'], 'tor'],
+  [ONE_IP_UNSENT, [], 'tor'],
 ])('a true condition: %s', (message, nodes, peers) => {
   expect(read({ status: 'True', reason: 'Announced', message })).toEqual({ nodes, peers, why: null })
 })
@@ -42,6 +48,12 @@ test.each([
   ['NotAdvertised', 'a sentence without a reason', 'NotAdvertised', undefined],
 ])('a false condition: %s, %s', (reason, message, why, unsent) => {
   expect(read({ status: 'False', reason, message })).toEqual({ nodes: [], why, unsent })
+})
+
+test('a true condition names the IP that serves no client', () => {
+  const announcedCondition = { status: 'True', reason: 'Announced', message: ONE_IP_UNSENT } as const
+  const ips = [ip('192.0.2.1'), ip('2001:db8::1')]
+  expect(unservedInCondition({ ips, announcedCondition })).toEqual([{ ip: '2001:db8::1', why: 'NoPeer' }])
 })
 
 test('a node that is not ready does not count as answering', () => {

@@ -11,6 +11,7 @@ const endpoint = z.object({
 /** discovery.k8s.io/v1 EndpointSlice. */
 export const endpointSliceSchema = z.object({
   metadata: namespacedMeta,
+  addressType: z.string().optional(),
   endpoints: z
     .array(endpoint)
     .nullish()
@@ -23,7 +24,7 @@ export type EndpointSliceObject = z.output<typeof endpointSliceSchema>
 export const SERVICE_OF_SLICE = 'kubernetes.io/service-name'
 
 /** The nodes that can serve, or undefined for a slice that belongs to no Service. */
-export function viewEndpoints({ metadata, endpoints }: EndpointSliceObject): EndpointView | undefined {
+export function viewEndpoints({ metadata, addressType, endpoints }: EndpointSliceObject): EndpointView | undefined {
   const service = metadata.labels[SERVICE_OF_SLICE]
   if (service === undefined) return undefined
   const serving = endpoints.filter(({ conditions }) => conditions.ready !== false || conditions.serving === true) // metallb-compatibility.md#election
@@ -35,6 +36,7 @@ export function viewEndpoints({ metadata, endpoints }: EndpointSliceObject): End
   return {
     slice: `${metadata.namespace}/${metadata.name}`,
     service: serviceKey(metadata.namespace, service),
+    family: addressType === 'IPv4' ? 'ipv4' : addressType === 'IPv6' ? 'ipv6' : undefined,
     servingNodes: [...ready.keys()],
     ...(readyCounts.some((count) => count !== 1) && { readyCounts }),
     servingElsewhere: serving.some(({ nodeName }) => !nodeName),

@@ -89,6 +89,7 @@ describe('a Service', () => {
       clusterFamilies: ['ipv6', 'ipv4'],
       clusterIps: ['2001:db8::1', '10.0.0.1'],
       familyPolicy: 'RequireDualStack',
+      hasHostname: true,
       primaryFamily: 'ipv6',
       ips: ['2001:db8:a::1', '192.0.2.1'],
       unreadableIps: ['1.2.3'],

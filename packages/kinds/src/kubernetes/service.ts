@@ -144,7 +144,7 @@ export function serviceKey(namespace: string, name: string): ServiceKey {
   return `${namespace}/${name}`
 }
 
-type StatusView = Pick<ServiceView, 'ips' | 'unreadableIps' | 'assignedCondition' | 'announcedCondition'>
+type StatusView = Pick<ServiceView, 'ips' | 'unreadableIps' | 'hasHostname' | 'assignedCondition' | 'announcedCondition'>
 
 /** The addresses of status.loadBalancer (entries with only a hostname are left out), and our conditions. */
 export function viewStatus({ status }: Pick<ServiceObject, 'status'>): StatusView {
@@ -159,6 +159,7 @@ export function viewStatus({ status }: Pick<ServiceObject, 'status'>): StatusVie
   return {
     ips: compact(ips),
     unreadableIps: compact(unreadableIps),
+    ...(status.loadBalancer.ingress.some(({ ip }) => !ip) && { hasHostname: true }),
     assignedCondition: viewCondition(status.conditions, ADDRESS_ASSIGNED),
     announcedCondition: viewCondition(status.conditions, ANNOUNCED),
   }
