@@ -103,7 +103,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     assert.match(clarion(owner(), 'doctor', '-owide', ADDRESS).output, /is answered by this node alone on eth0/)
     assert.match(
       clarion(heir(), 'doctor', '-owide', '192.0.2.250').output,
-      /PROBLEM +arp +no machine answers ARP for 192\.0\.2\.250 on eth0/,
+      /WARNING +arp +no machine answers ARP for 192\.0\.2\.250 on eth0/,
     )
   })
 
@@ -114,9 +114,9 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       assert.match(output, new RegExp(`ok +route +${own} answers ICMP echo by the kernel’s routing\\n`))
     assert.match(
       output,
-      /PROBLEM +route +the kernel sends nothing to 198\.51\.100\.1: Network is unreachable\n +Fix: add a route/,
+      /WARNING +route +the kernel sends nothing to 198\.51\.100\.1: Network is unreachable\n +Fix: add a route/,
     )
-    assert.equal(code, 1)
+    assert.equal(code, 0)
   })
 
   test('doctor names the right that it lacks for sending frames', () => {
@@ -124,7 +124,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     const { command, args } = nodeProgram(CLARION, ['doctor', '-owide', ADDRESS, ...own])
     const { output } = judge(heir(), 'setpriv', ['--bounding-set', '-net_raw', '--inh-caps', '-net_raw', '--', command, ...args])
     assert.match(output, /skipped +packet-socket +packet sockets need CAP_NET_RAW, which this process does not have/)
-    assert.match(output, /skipped +icmp +ICMP echo cannot be sent from here: .* packet sockets need CAP_NET_RAW/)
+    assert.match(output, /skipped +icmp +ICMP echo cannot be sent from here: raw sockets need CAP_NET_RAW/)
     assert.match(
       output,
       /skipped +route +ICMP echo cannot be sent by the kernel’s routing from here: raw sockets need CAP_NET_RAW/,

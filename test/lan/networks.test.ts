@@ -109,7 +109,7 @@ describe('speakers on unusual networks', { skip: whyNoLan() ?? false, timeout: 2
     await eventually('an answer for the address', isAnswered)
     assert.equal(findReached(lan, '192.0.2.128'), undefined)
     const { output } = judge(node, process.execPath, [join(DIST, 'clarion.mjs'), 'doctor', '--cluster', `folder:${folder}`])
-    const settings = /PROBLEM +rp-filter +eth0 has no IPv4 address.*\n.* sysctl (.*)/.exec(output)?.[1] ?? assert.fail(output)
+    const settings = /WARNING +rp-filter +eth0 has no IPv4 address.*\n.* sysctl (.*)/.exec(output)?.[1] ?? assert.fail(output)
     for (const [name = '', value] of settings.split(' ').map((setting) => setting.split('=')))
       setSysctl(node.ns, name.replace('net.', '').replaceAll('.', '/'), Number(value))
     await untilReachedAt(lan, [node])

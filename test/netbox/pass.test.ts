@@ -360,7 +360,7 @@ describe('what operators see', () => {
     await site.pass()
     expect([site.addressesOf('web'), records()]).toEqual([['192.0.2.128'], ['192.0.2.128/24 active printer']])
     expect(findings()[1]).toBe(
-      'problem pool lan: shop/web has 192.0.2.128, which is unavailable in NetBox: recorded for printer (office)',
+      'warning pool lan: shop/web has 192.0.2.128, which is unavailable in NetBox: recorded for printer (office)',
     )
   })
 

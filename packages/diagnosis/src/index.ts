@@ -40,6 +40,7 @@ export {
   listPrograms,
   locateInstallation,
   viewContainer,
+  whyAssumed,
 } from './cluster/installation.ts'
 export { adviseOnMissingCrd } from './cluster/missing-crd.ts'
 export { FRR_K8S_API, type FrrConfiguration, readFrrConfigurations } from './cluster/read-frr-configurations.ts'

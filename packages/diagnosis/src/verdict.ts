@@ -9,7 +9,7 @@ import { CHECKS } from './checks/table.ts'
 import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
 import { judgeTrial } from './connect/judge-trial.ts'
-import { type Attempt, isAccepted, lacksReply, type Verdict } from './connect/trial.ts'
+import { type Attempt, isAccepted, type KnownFault, lacksReply, type Verdict } from './connect/trial.ts'
 import { type Evidence, MOST_TRIED } from './evidence/evidence.ts'
 import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 
@@ -29,6 +29,9 @@ export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: 
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
   const isSeen = announcement.from !== 'computed' && announcement.no === null
   const but = problem === undefined ? '' : `, but ${problem}`
+  const [lacking] = explanation.unserved ?? []
+  if (lacking && ((nodes !== '' && isSeen) || bgp?.no === null))
+    return fails(`${service} is announced, but ${lacking.message} (${lacking.why}).`)
   if (nodes !== '' && isSeen) return untested(`is announced at ${ips} by ${nodes}${but}`)
   if (bgp?.no === null) return untested(`is announced at ${ips} by BGP${but}`)
   const reason = cause ?? (usesLayer2(explanation) ? announcement.no : bgp?.no)?.message
@@ -51,12 +54,12 @@ function failUnannounced({ service, verdict: known }: Explanation): Attempt {
 export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly Found[]): readonly Attempt[] {
   return (ifRead(sample)?.trials ?? []).map((trial) => {
     const cause = found.find(({ kind, name }) => kind === 'connect' && name === trial.service.key)?.causes[0]
-    return judgeTrial(
-      trial,
-      cause && { place: cause.kind === 'lost-pods' ? 'Node' : 'Way', message: describeFault(cause), remedy: cause.remedy },
-    )
+    return judgeTrial(trial, cause && { place: placeOf(cause), message: describeFault(cause), remedy: cause.remedy })
   })
 }
+
+const placeOf = ({ kind, why }: Found): KnownFault['place'] =>
+  kind === 'lost-pods' ? 'Node' : why === 'NoEndpoints' ? 'Pod' : 'Way'
 
 /** Where one Service is the topic, a finding about that Service need not name it. */
 export const describeFault = (one: Found): string =>

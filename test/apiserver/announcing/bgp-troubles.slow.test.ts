@@ -72,7 +72,7 @@ describe('troubles of BGP in a cluster', { timeout: 300_000 }, () => {
         metadata: { name },
         spec: { peerIP },
       })
-    assert.match(await run('doctor'), /PROBLEM +bgp +BGPPeer tor and Calico's BGPPeer rack both name 127\.0\.0\.179/)
+    assert.match(await run('doctor'), /WARNING +bgp +BGPPeer tor and Calico's BGPPeer rack both name 127\.0\.0\.179/)
     await admin('PATCH', `${PEERS_AT}/tor`, { spec: { sourceAddress: '127.0.0.2' } }, MERGE)
     assert.doesNotMatch(await run('doctor'), /Calico/)
   })

@@ -107,7 +107,7 @@ describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, 
     assert.match(failure.complained, /^clarion: NetBox answered GET https:\S+ with 403: Token expired\n$/)
     const { printed } = await asAdmin('doctor')
     assert.match(printed, /PROBLEM +netbox +PassFailed: pool web: .* Token expired/)
-    assert.match(printed, /PROBLEM +netbox +pool web: default\/web has 192\.0\.2\.128/)
+    assert.match(printed, /WARNING +netbox +pool web: default\/web has 192\.0\.2\.128/)
     assert.equal(stage.address('web'), '192.0.2.128')
   })
 

@@ -211,7 +211,19 @@ describe('doctor:', () => {
     await transcribe('doctor', 'explain shop/old')
   })
 
+  test('a migration has installed Clarion, and no pool yet', async () => {
+    install([...PROGRAMS, service('web', ['192.0.2.128']), endpoints('web'), service('mail', ['192.0.2.129']), endpoints('mail')])
+    await transcribe('doctor', 'explain shop/web', 'pools')
+  })
+
   const [FOUR, SIX] = ['192.0.2.128', '2001:db8::100']
+  test('the pods of a dual-stack Service have one family', async () => {
+    const empty = mergePatch(endpoints('web'), { metadata: { name: 'web-6' }, addressType: 'IPv6', endpoints: [] })
+    laptop = { own: [...laptop.own, '2001:db8::9/64'], dead: { [SIX]: 'refused' } }
+    install([...PROGRAMS, ...LAN, service('web', [FOUR, SIX]), ...announced('web'), empty])
+    await transcribe('doctor', 'explain shop/web')
+  })
+
   test.each([
     ['both families work', ['2001:db8::9/64'], {}],
     ['IPv6 is dead', ['2001:db8::9/64'], { [SIX]: 'timed out' }],

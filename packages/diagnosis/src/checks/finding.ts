@@ -1,8 +1,8 @@
 /** The result of a check. */
 
 /**
- * Only a problem changes the exit code. A warning is a failure that may be intended, or only this machine's. A note is no fault. A skipped
- * check was not possible from here, and the message has the reason.
+ * Only a problem changes the exit code, and run-checks.ts decides whether the problem of a check keeps that level. A warning may be
+ * intended, or harmless. A note is no fault. A skipped check was not possible from here, and the message has the reason.
  */
 export type Level = 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
 

@@ -21,11 +21,13 @@ export interface Row<Kind extends string> {
   /** The name that `doctor` prints. Scripts depend on it, and several rows may share it. */
   readonly check: string
   readonly find: Find
-  /** The urgency of its problems, and their sentence in the page's verdict. Null: it finds none, or needs a probe that the page never sends. */
-  readonly headline: readonly [(typeof URGENCIES)[number], Headline] | null
+  /** Its problems are failures that were seen. Those of any other row become warnings, unless they explain such a failure. */
+  readonly isSeen?: true
+  /** The urgency of its problems, and their sentence in the page's verdict. It is left out if the page can never show one. */
+  readonly headline?: readonly [(typeof URGENCIES)[number], Headline]
   /** A finding that one of these explains is listed under it, without its own fix. The first that fits counts. */
   readonly causes?: Partial<Record<Kind, Explains>>
-  /** The row is skipped after a problem of these, because it would find only their consequences. */
+  /** The row is skipped after a problem of these, because it would find only their consequences. A row with `otherwise` says so. */
   readonly needs?: readonly Kind[]
   /** The text to show if no row of this name has found a problem so far. */
   readonly otherwise?: Find
@@ -62,7 +64,7 @@ type FindOnMachine = (machine: Machine, evidence: Evidence) => Finding | readonl
 /** The row of a check of this machine. */
 export function onMachine(check: string, judge: FindOnMachine): Omit<Row<never>, 'causes'> {
   const find: Find = (evidence) => (isUnread(evidence.machine) ? [] : [judge(evidence.machine, evidence)].flat())
-  return { check, find, headline: null, isLocal: true }
+  return { check, find, isLocal: true }
 }
 
 /** The row of a check whose problems count only if this machine may be a node. */

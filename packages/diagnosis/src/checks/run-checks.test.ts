@@ -4,7 +4,7 @@ import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from 
 import { gatherEvidence } from '../evidence/evidence.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { judgeInstallation } from '../verdict.ts'
-import { type Finding, problem } from './finding.ts'
+import { type Finding, ok, problem } from './finding.ts'
 import { runChecks, writeLines } from './run-checks.ts'
 import { CHECKS, type CheckKind } from './table.ts'
 
@@ -43,6 +43,27 @@ describe('the table of checks', () => {
       'shop/a, shop/b: lost-pods fails',
       'shop/a, shop/b: connect fails',
       '3 problems were found.',
+    ])
+  })
+
+  test('a fault that no row has seen as a failure is a warning, and explains nothing that works', async () => {
+    prescribe('limits', 'n1')
+    prescribe('no-arp', IP)
+    jest.spyOn(CHECKS.connect, 'find').mockReturnValue([{ ...ok('it works'), name: 'shop/web' }])
+    expect((await check()).filter(({ kind }) => ['no-arp', 'connect', 'limits'].includes(kind))).toMatchObject([
+      { level: 'warning' },
+      { level: 'ok', causes: [] },
+      { level: 'warning' },
+    ])
+  })
+
+  test('such a fault is a problem only for the subject whose failure it explains', async () => {
+    prescribe('no-arp', IP, '192.0.2.129')
+    prescribe('connect', 'shop/web')
+    expect((await check()).filter(({ kind }) => kind === 'no-arp' || kind === 'connect')).toMatchObject([
+      { level: 'problem', name: IP },
+      { level: 'warning' },
+      { level: 'problem', causes: [{ name: IP }] },
     ])
   })
 

@@ -3,6 +3,11 @@
  *
  * A default-deny policy keeps the controller from the API server, for example. So it makes no gossip key, the speakers wait, and no Service
  * gets an address. The problems are `no-leader` and `gossip-key`. Gossip is not checked, and each waiting Service stands under `no-leader`.
+ *
+ * The level is decided here too. A problem is a failure that was seen: an IP of a Clarion Service that should serve does not, a part of
+ * Clarion is down or refuses its configuration, or Clarion reports that a configured way of failover is broken. What only follows from
+ * settings, or from a probe of this machine, is a warning, unless it explains such a failure. So a NIC without a cable is a warning until
+ * a Service is not announced because of it.
  */
 
 import { nameSome } from '../cluster/speaker-answers.ts'
@@ -22,7 +27,16 @@ interface Problems {
   readonly byName: ReadonlyMap<string | undefined, readonly Found[]>
 }
 
+const isFailure = (finding: Finding, kind: CheckKind): boolean => isProblem(finding) && CHECKS[kind].isSeen === true
+
 export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly Found[] {
+  const found = findWithCauses(evidence, onlyLocal)
+  const explaining = new Set(found.flatMap(({ causes }) => causes))
+  const isUnproven = (one: Found): boolean => isProblem(one) && !isFailure(one, one.kind) && !explaining.has(one)
+  return found.map((one) => (isUnproven(one) ? { ...one, level: 'warning' } : one))
+}
+
+function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly Found[] {
   const problems = new Map<string, Problems>()
   const failed = new Set<string>()
   const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
@@ -30,7 +44,8 @@ export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): reado
     const { check, find, needs, otherwise } = CHECKS[kind]
     const place = (finding: Finding): Found => ({ ...finding, kind, causes: findCauses(finding, kind, problems, evidence) })
     const obstacle = needs?.find((one) => problems.has(one))
-    if (obstacle !== undefined) return place(skipped(`solve the problem of the check "${CHECKS[obstacle].check}" first`))
+    if (obstacle !== undefined)
+      return otherwise ? place(skipped(`solve the problem of the check "${CHECKS[obstacle].check}" first`)) : []
     const found = find(evidence)
       .filter(({ is, name = '' }) => is !== 'service' || evidence.includes(name))
       .map(place)
@@ -53,7 +68,8 @@ function findCauses(
   if (isRemark || finding.level === 'skipped') return []
   for (const [earlier, explains] of Object.entries(CHECKS[kind].causes ?? {})) {
     const known = problems.get(earlier)
-    const subjects = known && explains(finding, evidence)
+    const mayExplain = CHECKS[earlier as CheckKind].isSeen || isFailure(finding, kind)
+    const subjects = known && mayExplain && explains(finding, evidence)
     if (!subjects) continue
     const causes = subjects === true ? known.all : subjects.flatMap((name) => known.byName.get(name) ?? [])
     if (causes[0] !== undefined) return causes[0].causes.length > 0 ? causes[0].causes : causes

@@ -5,6 +5,7 @@
 
 import { countOf } from '@clarion/ui'
 import { ifRead } from '../cluster/reading.ts'
+import { isOnlyRouted } from '../evidence/survey.ts'
 import {
   describeAccount,
   findConfigurationFaults,
@@ -15,7 +16,7 @@ import {
 } from './cluster/configuration.ts'
 import { checkWebhook, describeLeader, findBlockedMarking, findControllerFaults, findNoLeader } from './cluster/controller.ts'
 import { findUnfinishedHandOver, NO_SESSION } from './cluster/frr-k8s.ts'
-import { describeGossip, describeHeartbeats, findGossipOutsiders, findUnheard, findUnsteady } from './cluster/gossip.ts'
+import { describeGossip, describeHeartbeats, findDeaf, findGossipOutsiders, findUnheard, findUnsteady } from './cluster/gossip.ts'
 import { findUnhealthyNodes, findWaitingSpeakers } from './cluster/health.ts'
 import { findLostPods } from './cluster/lost-pods.ts'
 import { listRemarks } from './cluster/remarks.ts'
@@ -31,25 +32,25 @@ import {
   findSeveralOwners,
   findUnannounced,
   findUndeleted,
+  findUnservedIps,
   findWaiting,
 } from './cluster/services.ts'
 import { checkSessions, sumUpSessions } from './cluster/sessions.ts'
-import { describeCarriers, describeSpeakers, findNodeFaults, listUnasked } from './cluster/speakers.ts'
+import {
+  describeCarriers,
+  describeSpeakers,
+  findFormerKeys,
+  findLoneSpeaker,
+  findNodeFaults,
+  listUnasked,
+} from './cluster/speakers.ts'
 import { checkConnections } from './connections.ts'
 import { ok } from './finding.ts'
 import { checkGossipPorts } from './machine/gossip-port.ts'
-import {
-  checkCpu,
-  checkIpv6,
-  checkNetlink,
-  checkPacketSocket,
-  checkStrictArp,
-  describeMachine,
-  runsIpvs,
-} from './machine/kernel.ts'
-import { checkArp, echoFindings } from './machine/lan.ts'
+import { checkCpu, checkIpv6, checkNetlink, checkPacketSocket, checkStrictArp, describeMachine } from './machine/kernel.ts'
+import { checkArp, findSilent } from './machine/lan.ts'
 import { checkForwarding, reversePathFindings } from './machine/reverse-path.ts'
-import { checkRoutes } from './machine/route.ts'
+import { checkEchoes, checkRoutes } from './machine/route.ts'
 import { always, counted, defineChecks, type Explains, forReason, itsAddress, onMachine, onNode, sameSubject } from './row.ts'
 import { limitFindings } from './settings/limits.ts'
 import { findUnusedMarkingRole } from './settings/marking-role.ts'
@@ -58,6 +59,12 @@ import { netBoxFindings } from './settings/netbox.ts'
 import { checkCalico } from './settings/shared-router.ts'
 
 const NO_SPEAKER = ['NoSpeakerAnnounces', 'NoSessionReported', 'NoSpeaker']
+
+/** A name in an advertisement may be meant for a later pool or peer, so it counts as misspelt only if a Service lacks one. */
+const byUnknownName: Explains = ({ why = '' }, { allocation }) => {
+  const fault = { NoMatchingAdvertisement: 'PoolUnknown', NoPeer: 'PeerUnknown' }[why]
+  return allocation.warnings.flatMap((one) => (one.fault === fault ? one.object : []))
+}
 
 /** The causes of the reasons why a Service has no address or is not announced. A Service without a reason waits for the controller. */
 const OF_SERVICES = {
@@ -69,10 +76,12 @@ const OF_SERVICES = {
   link: forReason(...NO_SPEAKER, 'LinksCut'),
   gossip: forReason(...NO_SPEAKER),
   'held-release': forReason('MassReleaseHeld', 'IPNotAllowed'),
-  'other-allocator': forReason(undefined, 'IPNotAllowed', 'OtherAllocatorActive'),
   configuration: forReason('PoolsUnknown', 'FactsIncomplete', 'NoSpeakerAnnounces', 'ConfigNotLoaded'),
-  'no-pools': forReason('NoPools'),
   'frr-k8s': forReason(...NO_SESSION),
+  'further-link': forReason('LinksCut'),
+  'other-allocator': forReason(undefined, 'IPNotAllowed', 'OtherAllocatorActive'),
+  'no-pools': forReason('NoPools'),
+  mistake: byUnknownName,
 }
 
 /** The API server keeps calling the webhook on a dead node until Kubernetes notices the loss. */
@@ -83,22 +92,31 @@ const hasDeadController: Explains = (_, { controllers, deadNodes, connection }) 
 const ifIsolated: Explains = (finding, evidence) => finding.why === 'Isolated' && sameSubject(finding, evidence)
 
 export const CHECKS = defineChecks({
-  account: { check: 'cluster', find: describeAccount, isLocal: true, headline: null },
+  account: { check: 'cluster', find: describeAccount, isLocal: true },
   lost: {
     check: 'speakers',
     find: findNodeFaults('lost'),
+    isSeen: true,
     stopsServices: true,
     headline: ['fault', (lost) => (lost.length === 1 ? `Node ${lost[0]?.name} is lost` : `${lost.length} nodes are lost`)],
   },
   'lost-pods': {
     check: 'pods',
     find: findLostPods,
+    isSeen: true,
     headline: ['risk', counted('Service has pods on a lost node', 'Services have pods on a lost node')],
   },
-  'no-leader': { check: 'controller', find: findNoLeader, stopsServices: true, headline: ['risk', () => 'No controller leads'] },
+  'no-leader': {
+    check: 'controller',
+    find: findNoLeader,
+    isSeen: true,
+    stopsServices: true,
+    headline: ['risk', () => 'No controller leads'],
+  },
   controller: {
     check: 'controller',
     find: findControllerFaults,
+    isSeen: true,
     stopsServices: true,
     otherwise: describeLeader,
     headline: ['risk', () => 'The controller cannot do its work'],
@@ -106,24 +124,35 @@ export const CHECKS = defineChecks({
   'gossip-key': {
     check: 'speakers',
     find: findNodeFaults('gossip-key'),
+    isSeen: true,
     stopsServices: true,
     headline: ['fault', counted('speaker lacks the gossip key', 'speakers lack the gossip key')],
   },
   speaker: {
     check: 'speakers',
     find: findNodeFaults('speaker'),
+    isSeen: true,
     stopsServices: true,
     otherwise: describeSpeakers,
     headline: ['fault', counted('speaker does not work', 'speakers do not work')],
   },
-  'speaker-waits': { check: 'speakers', find: findWaitingSpeakers, causes: { lost: sameSubject }, headline: null },
-  unasked: { check: 'speakers', find: listUnasked, headline: null },
+  'lone-speaker': { check: 'speakers', find: findLoneSpeaker },
+  'former-key': { check: 'speakers', find: findFormerKeys },
+  'speaker-waits': { check: 'speakers', find: findWaitingSpeakers, causes: { lost: sameSubject } },
+  unasked: { check: 'speakers', find: listUnasked },
   link: {
     check: 'carrier',
     find: findNodeFaults('link'),
+    isSeen: true,
+    stopsServices: true,
+    headline: ['fault', counted('node has no carrier', 'nodes have no carrier')],
+  },
+  'further-link': {
+    check: 'carrier',
+    find: findNodeFaults('further-link'),
     stopsServices: true,
     otherwise: describeCarriers,
-    headline: ['fault', counted('node has a fault', 'nodes have faults')],
+    headline: ['fault', counted('node has a link down', 'nodes have links down')],
   },
   'other-allocator': {
     check: 'neighbours',
@@ -135,11 +164,11 @@ export const CHECKS = defineChecks({
     check: 'neighbours',
     find: checkNeighbours,
     otherwise: describeNeighbours,
-    headline: ['risk', () => 'Another program is in the way'],
   },
   gossip: {
     check: 'ring',
     find: findGossipOutsiders,
+    isSeen: true,
     stopsServices: true,
     needs: ['gossip-key'],
     otherwise: describeGossip,
@@ -148,14 +177,23 @@ export const CHECKS = defineChecks({
   heartbeats: {
     check: 'heartbeats',
     find: findUnheard,
+    isSeen: true,
+    needs: ['gossip-key', 'gossip'],
+    headline: ['fault', counted('speaker misses heartbeats', 'speakers miss heartbeats')],
+  },
+  deaf: {
+    check: 'heartbeats',
+    find: findDeaf,
+    causes: { heartbeats: always },
     needs: ['gossip-key', 'gossip'],
     otherwise: describeHeartbeats,
-    headline: ['fault', counted('speaker misses heartbeats', 'speakers miss heartbeats')],
+    headline: ['fault', counted('speaker hears no heartbeats', 'speakers hear no heartbeats')],
   },
   health: {
     check: 'health',
     find: findUnhealthyNodes,
-    causes: { lost: sameSubject, link: ifIsolated, 'gossip-key': ifIsolated, gossip: ifIsolated },
+    isSeen: true,
+    causes: { lost: sameSubject, link: ifIsolated, 'gossip-key': ifIsolated, gossip: ifIsolated, 'further-link': ifIsolated },
     doubt: (names) => `A health check fails on ${names}.`,
     headline: [
       'fault',
@@ -165,18 +203,21 @@ export const CHECKS = defineChecks({
   unsteady: {
     check: 'heartbeats',
     find: findUnsteady,
+    isSeen: true,
     headline: ['fault', counted('node is lost again and again', 'nodes are lost again and again')],
   },
-  webhook: { check: 'webhook', find: checkWebhook, causes: { lost: hasDeadController }, headline: null },
+  webhook: { check: 'webhook', find: checkWebhook, isSeen: true, causes: { lost: hasDeadController } },
   'held-release': {
     check: 'configuration',
     find: findHeldRelease,
+    isSeen: true,
     hasSection: true,
     headline: ['imminent', ({ length }) => `The addresses of ${countOf(length, 'Service')} would be released`],
   },
   configuration: {
     check: 'configuration',
     find: findConfigurationFaults,
+    isSeen: true,
     hasSection: true,
     headline: ['fault', ({ length }) => `The configuration has ${countOf(length, 'fault')}`],
   },
@@ -192,24 +233,27 @@ export const CHECKS = defineChecks({
     otherwise: () => [ok('pools and advertisements have no faults')],
     headline: ['risk', ({ length }) => `The configuration has ${countOf(length, 'probable mistake')}`],
   },
-  'without-pool': { check: 'configuration', find: findWithoutPool, headline: null },
+  'without-pool': { check: 'configuration', find: findWithoutPool },
   'frr-k8s': {
     check: 'bgp',
     find: findUnfinishedHandOver,
+    isSeen: true,
     stopsServices: true,
     headline: ['fault', () => 'The hand-over from frr-k8s is unfinished'],
   },
   session: {
     check: 'bgp',
     find: checkSessions,
+    isSeen: true,
     causes: { lost: forReason('NodeNotReady', 'MemberLost'), 'frr-k8s': forReason('SessionHeldByAnother', 'BfdPortTaken') },
     headline: ['risk', sumUpSessions],
   },
-  calico: { check: 'bgp', find: checkCalico, headline: ['risk', () => 'Calico peers with the same router'] },
-  'kube-router': { check: 'bgp', find: checkKubeRouterPeers, headline: ['risk', () => 'kube-router peers with the same router'] },
+  calico: { check: 'bgp', find: checkCalico },
+  'kube-router': { check: 'bgp', find: checkKubeRouterPeers },
   waiting: {
     check: 'services',
     find: findWaiting,
+    isSeen: true,
     causes: OF_SERVICES,
     isDown: true,
     hasSection: true,
@@ -219,18 +263,17 @@ export const CHECKS = defineChecks({
     check: 'services',
     find: findOtherClass,
     doubt: (names) => `Perhaps no load balancer announces ${names}.`,
-    isDown: true,
     hasSection: true,
-    headline: ['outage', counted('Service has no load balancer', 'Services have no load balancer')],
   },
   'external-ip': {
     check: 'services',
     find: findExternalIps,
-    headline: ['fault', counted('Service lists an IP that nobody announces', 'Services list IPs that nobody announces')],
+    doubt: (names) => `Perhaps nobody announces an IP in spec.externalIPs of ${names}.`,
   },
   refused: {
     check: 'services',
     find: findRefused,
+    isSeen: true,
     causes: OF_SERVICES,
     hasSection: true,
     otherwise: () => [ok('no Service waits for an address')],
@@ -240,14 +283,13 @@ export const CHECKS = defineChecks({
     check: 'services',
     find: findUndeleted,
     doubt: (names) => `The deletion of ${names} has not finished.`,
-    headline: null,
   },
-  'scaled-to-zero': { check: 'services', find: findScaledToZero, hasSection: true, headline: null },
-  node: { check: 'node', find: describeMachine, isLocal: true, headline: null },
+  'scaled-to-zero': { check: 'services', find: findScaledToZero, hasSection: true },
+  node: { check: 'node', find: describeMachine, isLocal: true },
   'packet-socket': onNode('packet-socket', checkPacketSocket),
   netlink: onNode('netlink', checkNetlink),
   ipv6: onNode('ipv6', checkIpv6),
-  'strict-arp': onNode('strict-arp', checkStrictArp),
+  'strict-arp': onNode('strict-arp', (machine, evidence) => (isOnlyRouted(evidence) ? [] : checkStrictArp(machine))),
   'rp-filter': onNode('rp-filter', ({ read, links, selections, usesBgp }) =>
     reversePathFindings(read, links, selections, usesBgp),
   ),
@@ -258,15 +300,24 @@ export const CHECKS = defineChecks({
   unanswered: {
     check: 'owners',
     find: findUnannounced,
+    isSeen: true,
     doubt: (names) => `It is not known whether the former load balancer announces ${names}.`,
     causes: OF_SERVICES,
     isDown: true,
     hasSection: true,
     headline: ['outage', counted('Service is not announced', 'Services are not announced')],
   },
+  unserved: {
+    check: 'owners',
+    find: findUnservedIps,
+    isSeen: true,
+    causes: { mistake: byUnknownName },
+    headline: ['outage', counted('IP of a dual-stack Service is down', 'IPs of dual-stack Services are down')],
+  },
   idle: {
     check: 'owners',
     find: findIdle,
+    isSeen: true,
     isDown: true,
     hasSection: true,
     doubt: (names) => `It is not known whether ${names} should have pods.`,
@@ -275,12 +326,14 @@ export const CHECKS = defineChecks({
   doubled: {
     check: 'owners',
     find: findSeveralOwners,
-    causes: { 'gossip-key': always, gossip: always, heartbeats: always },
+    isSeen: true,
+    causes: { 'gossip-key': always, gossip: always, heartbeats: always, deaf: always },
     headline: ['outage', counted('address has several owners', 'addresses have several owners')],
   },
   conflict: {
     check: 'owners',
     find: findConflicts,
+    isSeen: true,
     stopsServices: true,
     otherwise: describeOwners,
     headline: ['outage', counted('address is used by another machine', 'addresses are used by other machines')],
@@ -288,17 +341,31 @@ export const CHECKS = defineChecks({
   router: {
     check: 'router',
     find: findIgnoredByRouter,
+    isSeen: true,
     headline: ['fault', counted('address gets no answer from the router', 'addresses get no answer from the router')],
   },
-  arp: { ...onMachine('arp', checkArp), causes: { router: sameSubject } },
+  arp: { ...onMachine('arp', checkArp), isSeen: true, causes: { router: sameSubject } },
+  'no-arp': {
+    ...onMachine('arp', findSilent),
+    causes: { router: sameSubject },
+    doubt: (names) => `No ARP reply for ${names} has reached this machine.`,
+  },
   connect: {
     check: 'connect',
     find: checkConnections,
-    causes: { 'lost-pods': sameSubject, conflict: sameSubject, doubled: itsAddress, router: itsAddress, arp: itsAddress },
+    isSeen: true,
+    causes: {
+      'lost-pods': sameSubject,
+      unserved: sameSubject,
+      conflict: sameSubject,
+      doubled: itsAddress,
+      router: itsAddress,
+      arp: itsAddress,
+      'no-arp': itsAddress,
+    },
     hasSection: true,
-    headline: null,
   },
-  icmp: onMachine('icmp', ({ echoes, read }) => echoFindings(echoes, runsIpvs(read))),
+  icmp: onMachine('icmp', checkEchoes),
   route: onMachine('route', checkRoutes),
   'gossip-port': {
     ...onMachine('gossip-port', checkGossipPorts),
@@ -307,22 +374,23 @@ export const CHECKS = defineChecks({
   marking: {
     check: 'marking',
     find: findBlockedMarking,
+    isSeen: true,
     causes: { lost: sameSubject },
     headline: ['risk', () => 'Pods cannot be marked NotReady'],
   },
-  'marking-role': { check: 'marking', find: findUnusedMarkingRole, headline: null },
+  'marking-role': { check: 'marking', find: findUnusedMarkingRole },
   limits: {
     check: 'limits',
     find: ({ connection, states }) => limitFindings(connection.facts, states),
-    headline: ['risk', () => 'The speakers are at a limit'],
   },
   cpu: onNode('cpu', checkCpu),
   netbox: {
     check: 'netbox',
     find: ({ connection, now }) => netBoxFindings(connection, now),
+    isSeen: true,
     headline: ['risk', () => 'The sync with NetBox has a problem'],
   },
-  remarks: { check: 'services', find: listRemarks, headline: null },
+  remarks: { check: 'services', find: listRemarks },
 })
 
 export type CheckKind = keyof typeof CHECKS

@@ -4,11 +4,11 @@ import { stat } from 'node:fs/promises'
 import type { ClusterFacts, Unread } from '@clarion/cluster'
 import { type LeaseView, leaseName, type SpeakerPodView } from '@clarion/core'
 import { objectsOf, readManifests, readSources, type Sources } from '@clarion/folder'
-import { isPlainObject, OPTIONAL_KINDS, unknownIn, type WatchedKind } from '@clarion/kinds'
+import { isBgpKind, isPlainObject, OPTIONAL_KINDS, unknownIn, type WatchedKind } from '@clarion/kinds'
 import { type ApiClient, connectApi, leasePort, NoKubeconfig, readApi } from '@clarion/kube'
 import { CommandRefused, VERSION } from '@clarion/program'
 import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
-import { backsUpServices, type Installation, locateInstallation, mayNameServices, scopeOf } from './installation.ts'
+import { backsUpServices, type Installation, locateInstallation, mayNameServices, scopeOf, whyAssumed } from './installation.ts'
 import { adviseOnMissingCrd } from './missing-crd.ts'
 import type { ClusterOptions, Settings } from './settings.ts'
 
@@ -197,6 +197,13 @@ export function whyUnread({ unread: kind, why, message }: Unread, installation?:
     case 'NotRead':
       return `The API server cannot be reached: ${message}.`
   }
+}
+
+/** Says what a diagnosis lacks. BGP objects have a sentence of their own, and old API servers have no ServiceCIDR. */
+export function listUnread({ unread, installation }: ClusterConnection): readonly string[] {
+  const isNamed = ({ unread: kind, why }: Unread): boolean => !isBgpKind(kind) && !(why === 'Missing' && kind === 'ServiceCIDR')
+  const ofKinds = [...unread.values()].filter(isNamed).map((one) => whyUnread(one, installation))
+  return [whyAssumed(installation) ?? [], ofKinds].flat()
 }
 
 /** In a pod the command has the pod's account; outside, people mostly have rights of their own. */

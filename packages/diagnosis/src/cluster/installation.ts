@@ -33,6 +33,12 @@ export interface Installation {
   readonly isKnown: boolean
 }
 
+/** Without the pods, a command works with the default namespace and class, and would take another installation for an empty one. */
+export const whyAssumed = (installation: Installation | undefined): string | undefined =>
+  installation?.isKnown === false
+    ? 'the pods of the installation cannot be listed, so name its namespace and class with --namespace and --lb-class'
+    : undefined
+
 export const COMPONENT_LABELS = ['component', 'app.kubernetes.io/component']
 const texts = z.array(z.string()).default([])
 const container = z.object({

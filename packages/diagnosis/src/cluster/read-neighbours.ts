@@ -1,7 +1,7 @@
 /** Reads the objects of other programs in the cluster that can keep traffic from an announced address. */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import type { Fits, MisfitsOf, V1DaemonSet, V1Node } from '@clarion/kinds'
+import { type Fits, type MisfitsOf, textAt, type V1DaemonSet, type V1Node } from '@clarion/kinds'
 import { type ApiClient, readObjects } from '@clarion/kube'
 import * as z from 'zod'
 import type { Reading } from './reading.ts'
@@ -67,8 +67,8 @@ export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Pr
   const daemonSets = await list(client, '/apis/apps/v1/daemonsets', daemonSet)
   if (typeof daemonSets === 'string') return { failure: daemonSets }
   const hasKubeRouter = listKubeRouters(daemonSets).length > 0
-  const listed = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
-  const nodes = typeof listed === 'string' ? [] : listed
+  const nodes = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
+  if (typeof nodes === 'string') return { failure: nodes }
   const agent = daemonSets.find((one) => one.metadata.labels['k8s-app'] === 'cilium')
   return {
     daemonSets,
@@ -84,18 +84,18 @@ async function readCilium(client: ApiClient, namespace: string): Promise<Neighbo
   const config = found.data
   const assigns = config['enable-lb-ipam'] !== 'false' && (config['default-lb-service-ipam'] ?? 'lbipam') === 'lbipam'
   const announces = config['enable-l2-announcements'] === 'true'
-  return {
-    config,
-    pools: assigns ? await listCiliumNames(client, 'ciliumloadbalancerippools') : [],
-    announcementPolicies: announces ? await listCiliumNames(client, 'ciliuml2announcementpolicies') : [],
-  }
+  const pools = assigns ? await listCiliumNames(client, 'ciliumloadbalancerippools') : []
+  if (typeof pools === 'string') return pools
+  const announcementPolicies = announces ? await listCiliumNames(client, 'ciliuml2announcementpolicies') : []
+  return typeof announcementPolicies === 'string' ? announcementPolicies : { config, pools, announcementPolicies }
 }
 
 /** The version of these kinds depends on Cilium's release. */
-async function listCiliumNames(client: ApiClient, plural: string): Promise<readonly string[]> {
+async function listCiliumNames(client: ApiClient, plural: string): Promise<readonly string[] | string> {
   for (const version of ['v2', 'v2alpha1']) {
-    const items = await list(client, `/apis/cilium.io/${version}/${plural}`, z.object({ metadata }))
-    if (typeof items !== 'string') return items.map((item) => item.metadata.name)
+    const found = await readObjects(client, `/apis/cilium.io/${version}/${plural}`)
+    if ('objects' in found) return found.objects.map((one) => textAt(one, 'metadata', 'name') ?? '')
+    if (found.status !== 404) return found.failure
   }
   return []
 }
@@ -109,7 +109,8 @@ export interface Rival {
 export async function readCalicoRouters(client: ApiClient): Promise<Reading<readonly Rival[]>> {
   const group = '/apis/crd.projectcalico.org/v1'
   // Every account may ask whether the group exists. A refused list does not tell.
-  if (!(await client.request({ method: 'GET', path: group })).ok) return []
+  const answer = await client.request({ method: 'GET', path: group })
+  if (!answer.ok) return answer.status === 404 ? [] : { failure: answer.message }
   const peers = await list(
     client,
     `${group}/bgppeers`,

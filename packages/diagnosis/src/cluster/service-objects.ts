@@ -169,7 +169,8 @@ export async function readWorkloads(views: readonly ServiceView[], client: ApiCl
 
 /** Returns undefined for a Service without a selector, whose endpoints another program writes. */
 export async function findWorkload(view: Named, list: ListObjects): Promise<Workload | undefined> {
-  const { selector: labels = {} } = (await readSpec(view, list)) ?? {}
+  const labels = (await readSpec(view, list))?.selector
+  if (labels === undefined) return { is: 'unreadable' }
   const selector = writeSelector(labels)
   if (selector === '') return undefined
   const listSelected = async (kind: string) =>

@@ -132,6 +132,18 @@ test.each<[string, Share, Share, RegExp]>([
   expect(verdict.message).toContain(share.accepted === 0 ? 'accepts no connection' : '5 of 12 connections to port 80 work')
 })
 
+test.each([
+  ['some connections', of12(5), false, true],
+  ['all connections', of12(0), false, true],
+  ['some connections of a Local Service', of12(5), true, false],
+])('a NetworkPolicy may drop %s', (_, share, onlyLocalEndpoints, hidesClient) => {
+  const failure = { ...DROPPED, ...share, ...policy(true), atNodePort: share }
+  const trial = { ...REACHED, service: { ...service, onlyLocalEndpoints }, failure, ports: [{ port: 80, ...share }] }
+  const { message, remedy } = judgeTrial(trial)
+  const isNamed = [/NetworkPolicy deny/.test(message), /NetworkPolicy deny admit the nodes.*hides the client/.test(remedy ?? '')]
+  expect(isNamed).toEqual([hidesClient, hidesClient])
+})
+
 test('a known fault is the headline, and a success says what it did not prove', () => {
   const failed = judgeTrial({ ...REACHED, failure: DROPPED, ports: [{ port: 80, ...all('timed out') }] }, CONFLICT)
   expect(judgeTrial(REACHED, CONFLICT).verdict.outcome).toBe('CannotTell')

@@ -19,6 +19,7 @@ import {
 
 const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network that is not a node'
 const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
+const ALLOW_MACHINE = 'change that setting to allow this machine, or test from a client that it allows'
 const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
 const OF_OTHER_IP = {
   working: 'accepts connections',
@@ -168,15 +169,13 @@ function judgeFailure(trial: Trial, failure: Failure): Judged {
     const verdict = { outcome: 'Fails', message: `${failed}: look at ${PLACES[place]}.` } as const
     return { verdict, caveat, place, message: `${seen}. Look ${look}`, remedy }
   }
+  const hidden = adviseOnHiddenClient(trial, failure)
   return {
     verdict: { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` },
     caveat,
     place,
     message: filter === null ? `${seen}. If clients need ${closed}, look ${look}` : `${seen}; ${filter}. If not, look ${look}`,
-    remedy:
-      filter === null
-        ? remedy
-        : `change that setting to allow this machine, or test from a client that it allows. If that fails too, ${remedy}`,
+    remedy: filter === null ? remedy : `${ALLOW_MACHINE}. If that fails too, ${hidden ? `${hidden}. Otherwise ` : ''}${remedy}`,
   }
 }
 
@@ -211,13 +210,29 @@ function judgeDns(trial: Trial, failure: Failure): Judged {
 
 /** No filter is meant to pass the connections of one client at random, so this needs no caveat. */
 function judgeErratic(trial: Trial, failure: Failure): Judged {
-  const { place, because, remedy } = findCause(trial, failure)
+  const { place, because, remedy: test } = findCause(trial, failure)
+  const hidden = adviseOnHiddenClient(trial, failure)
+  const remedy = hidden === undefined ? test : `${hidden}. If that does not help, ${test}`
+  const suspect = hidden === undefined ? '' : `${failure.policy?.name}, and then at `
   const share = `${failure.accepted} of ${failure.tried} connections to port ${failure.port.port} work`
   const verdict = {
     outcome: 'Fails',
-    message: `${trial.service.key} works only sometimes: ${share}. Look at ${PLACES[place]}.`,
+    message: `${trial.service.key} works only sometimes: ${share}. Look at ${suspect}${PLACES[place]}.`,
   } as const
-  return { verdict, caveat: null, place, message: `${describeResults(trial)}. Look at ${PLACES[place]}: ${because}`, remedy }
+  return {
+    verdict,
+    caveat: null,
+    place,
+    message: `${describeResults(trial)}. Look at ${suspect}${PLACES[place]}: ${because}`,
+    remedy,
+  }
+}
+
+/** A policy that admits the clients still drops the connections that a node passes on to another node. */
+function adviseOnHiddenClient({ service }: Trial, failure: Failure): string | undefined {
+  const policy = findBlockingPolicy(failure)
+  if (policy === undefined || !failure.policy?.selectsPods || service.onlyLocalEndpoints) return undefined
+  return `let ${policy} admit the nodes’ addresses, because externalTrafficPolicy: Cluster hides the client’s address. Or set it to Local`
 }
 
 /** Says why this machine cannot find the place of the failure. */
@@ -242,12 +257,18 @@ function whyBlind(trial: Trial, { result, atNodePort }: Failure): { readonly cav
 }
 
 /** Names a setting that may block this machine on purpose. */
-function findFilter({ own, address, ports }: Trial, { sourceRanges, policy, result, atNodePort }: Failure): string | null {
+function findFilter({ own, address, ports }: Trial, failure: Failure): string | null {
+  const { sourceRanges } = failure
   const source = findNeighbour(own, address)
   const isAllowed =
     ports.some(isOpen) || sourceRanges.some((range) => range.length === 0 || (source && cidrContains(range, source)))
   if (sourceRanges.length > 0 && !isAllowed) return 'spec.loadBalancerSourceRanges may block this machine'
-  if (policy === undefined || atNodePort?.result === 'accepted') return null
+  const policy = findBlockingPolicy(failure)
+  return policy === undefined ? null : `${policy} may block this machine`
+}
+
+function findBlockingPolicy({ policy, result, atNodePort }: Failure): string | undefined {
+  if (atNodePort?.result === 'accepted') return undefined
   // Most CNIs drop what a policy forbids, so a refusal is not blamed on a policy that may be meant for other pods.
-  return policy.selectsPods || result !== 'refused' ? `${policy.name} may block this machine` : null
+  return policy?.selectsPods || result !== 'refused' ? policy?.name : undefined
 }

@@ -40,7 +40,7 @@ export interface Untried extends Pick<Trial, 'sparedPorts'> {
 
 /** Another check knows a reason why connections fail. */
 export interface KnownFault {
-  readonly place: 'Way' | 'Node'
+  readonly place: 'Way' | 'Node' | 'Pod'
   readonly message: string
   readonly remedy: string | null
 }

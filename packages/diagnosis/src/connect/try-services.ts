@@ -25,6 +25,7 @@ import { type Failure, isAccepted, isErratic, isTried, type Share, type Trial, t
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
 export const MOST_PORTS = 16
+export const PORTS_UNREAD = 'its ports could not be read from the API server'
 /** If only one port is tried, it is the one whose reply proves the most. */
 const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
@@ -96,7 +97,7 @@ export async function tryServices(
   async function tryAddress(view: ServiceView, address: Ip, depth: Depth): Promise<Trial | Untried> {
     const leaveOut = (untried: string): Untried => ({ service: view, untried })
     const spec = await readSpec(view, list)
-    if (spec === undefined) return leaveOut('the API server did not give its ports in time')
+    if (spec === undefined) return leaveOut(PORTS_UNREAD)
     const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
     const testable = wanted.filter(chooseRequest)
     if (testable.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')

@@ -1,4 +1,4 @@
-/** Sends ICMP echo requests by the kernel's routing, as packets of any client go. ask-lan.ts sends its own on the links. */
+/** Sends ICMP echo requests by the kernel's routing, as packets of any client go. */
 import { type Family, familyOf, type Ip, isDrop, parseIp } from '@clarion/inet'
 import { decodeEcho, decodeEchoMessage, encodeEchoMessage } from '@clarion/l2'
 import type { Socket } from 'raw-socket'

@@ -1,9 +1,9 @@
-/** Sends ARP and ICMP echo requests as frames of its own on the links of this machine: the kernel's neighbour table may be old. */
-import { BROADCAST_MAC, familyOf, type Ip, ipBytes, ipFromInt, ipToInt, isDrop, type Mac } from '@clarion/inet'
-import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, decodeEcho, encodeArpFrame, encodeEcho } from '@clarion/l2'
+/** Sends ARP requests as frames of its own on the links of this machine: the kernel's neighbour table may be old. */
+import { BROADCAST_MAC, familyOf, type Ip, ipFromInt, ipToInt, isDrop, type Mac } from '@clarion/inet'
+import { ARP_REPLY, ARP_REQUEST, decodeArpFrame, encodeArpFrame } from '@clarion/l2'
 import { openPacketSocket, type PacketSocket, watchLinks } from '@clarion/link/net'
-import { type CountingLinks, countingLinks, DEFAULT_EXCLUDE, type FrameMatch, isInSubnet, type Link } from '@clarion/link/rules'
-import { decodeEthernet, ETHERNET_HEADER, ETHERTYPE_ARP, ETHERTYPE_IPV4, encodeEthernet } from '@clarion/link/wire'
+import { type CountingLinks, countingLinks, DEFAULT_EXCLUDE, isInSubnet, type Link } from '@clarion/link/rules'
+import { ETHERTYPE_ARP } from '@clarion/link/wire'
 import { isUnread, type Reading } from '../cluster/reading.ts'
 
 const LISTEN_MS = 1_000
@@ -15,9 +15,6 @@ const NEARBY_ADDRESSES = 255
 const UNKNOWN_MAC = '00:00:00:00:00:00' as Mac
 
 export interface Asking {
-  readonly etherType: number
-  /** Other frames are filtered out. */
-  readonly match?: FrameMatch | undefined
   /** The request on a link. */
   readonly frames: (link: Link) => readonly Uint8Array[]
   readonly onFrame: (frame: Uint8Array, link: Link) => void
@@ -25,17 +22,16 @@ export interface Asking {
 
 /** Sends the request on every link that has a carrier, and listens for a second. Returns the links, or why the sockets could not be opened. */
 export async function askOnLinks(links: readonly Link[], asking: Asking): Promise<Reading<readonly string[]>> {
-  const { etherType, match, frames, onFrame } = asking
+  const { frames, onFrame } = asking
   const sockets: { readonly link: Link; readonly socket: PacketSocket }[] = []
   try {
     for (const link of links.filter(({ carrier }) => carrier)) {
       const socket = openPacketSocket(link, {
-        etherType,
+        etherType: ETHERTYPE_ARP,
         onFrame: ({ bytes }) => onFrame(bytes, link),
         onDrop() {},
         onClosed() {},
       })
-      socket.match(match)
       sockets.push({ link, socket })
     }
     for (let i = 0; i < ASK_TIMES; i++) {
@@ -98,7 +94,6 @@ export async function askArp(
   let open = answers.map(({ address }) => address)
   for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {
     const asked = await ask(links, {
-      etherType: ETHERTYPE_ARP,
       frames: (link) => listAsked(link).flatMap((ip) => (open.includes(ip) ? encodeRequest(link, ip, BROADCAST_MAC) : [])),
       onFrame(bytes, { name }) {
         const frame = decodeArpFrame(bytes)
@@ -124,7 +119,6 @@ async function separateProxies(
   if (contested.length === 0) return answers
   const heard = new Set<string>()
   await ask(links, {
-    etherType: ETHERTYPE_ARP,
     frames: (link) =>
       contested
         .filter((answer) => answer.link === link.name)
@@ -166,39 +160,4 @@ function encodeRequest(link: Link, targetIp: Ip, destination: Mac): readonly Uin
   return [
     encodeArpFrame({ destination, arp: { op: ARP_REQUEST, senderMac: link.mac, senderIp, targetMac: UNKNOWN_MAC, targetIp } }),
   ]
-}
-
-export interface EchoAnswers {
-  readonly asked: readonly Ip[]
-  readonly answered: ReadonlySet<Ip>
-}
-
-const SOURCE_AT = ETHERNET_HEADER + 12 // RFC 791
-
-/** Sent to the MAC that answered ARP for the address, so that it reaches the announcing node. */
-export async function askEcho(arp: readonly ArpAnswer[], links: readonly Link[]): Promise<Reading<EchoAnswers>> {
-  const asked = [...new Set(arp.flatMap(({ address, macs }) => (macs.size > 0 ? address : [])))]
-  const answered = new Set<Ip>()
-  if (asked.length === 0) return { asked, answered }
-  const id = process.pid & 0xffff
-  let sequence = 0
-  const told = await askOnLinks(links, {
-    etherType: ETHERTYPE_IPV4,
-    match: { offsets: [SOURCE_AT], width: 4, set: asked.map(ipBytes) },
-    frames(from) {
-      sequence++
-      return arp.flatMap(({ address: destination, link, macs }) => {
-        const source = chooseSource(from, destination)
-        if (link !== from.name || source === undefined) return []
-        const payload = encodeEcho({ kind: 'request', source, destination, id, sequence })
-        return Array.from(macs, (to) => encodeEthernet({ destination: to, source: from.mac, etherType: ETHERTYPE_IPV4, payload }))
-      })
-    },
-    onFrame(bytes) {
-      const frame = decodeEthernet(bytes)
-      const echo = isDrop(frame) ? frame : decodeEcho(frame.payload)
-      if (!isDrop(echo) && echo.kind === 'reply' && echo.id === id) answered.add(echo.source)
-    },
-  })
-  return 'failure' in told ? told : { asked, answered }
 }

@@ -14,7 +14,7 @@ import { isUnread, type Reading } from '../cluster/reading.ts'
 import { readStates, type SpeakerStates } from '../cluster/speaker-answers.ts'
 import { findVantage, listNodeIps, reachNode } from '../connect/vantage.ts'
 import { askByRoute, type RoutedAnswers } from './ask-by-route.ts'
-import { type ArpAnswer, announcingLinks, askArp, askEcho, type EchoAnswers } from './ask-lan.ts'
+import { type ArpAnswer, announcingLinks, askArp } from './ask-lan.ts'
 import { type ClusterSurvey, hasOtherAnnouncer, listUnannounced } from './survey.ts'
 
 const MOST_ASKED = 16 // addresses of a family, if none is named
@@ -53,7 +53,6 @@ export interface Machine {
   /** These addresses are on no LAN of this machine, so it has not asked for them by ARP. */
   readonly far: readonly Ip[]
   readonly arp: Reading<readonly ArpAnswer[]>
-  readonly echoes: Reading<EchoAnswers>
   readonly byRoute: readonly Reading<RoutedAnswers>[]
   readonly unaskedByRoute: number
 }
@@ -98,7 +97,6 @@ export async function probeMachine(
     links ? askArp(near, links.counting, known) : { failure: 'its interfaces cannot be listed' },
   ])
   const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
-  const echoes = isUnread(arp) ? arp : await askEcho(arp, links?.counting ?? [])
   const place = {
     here,
     isElsewhere,
@@ -109,7 +107,7 @@ export async function probeMachine(
     usesBgp: routed.size > 0,
   }
   const kernel = { read: readText, packetFault: packetSocketFault(), netlinkFault: netlinkFault() }
-  return { ...place, ...kernel, gossipPorts, far, arp, echoes, byRoute, unaskedByRoute: addresses.length - MOST_BY_ROUTE }
+  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MOST_BY_ROUTE }
 }
 
 /** The links on which this machine's own speaker answers for an address. It does not hear its own machine there. */

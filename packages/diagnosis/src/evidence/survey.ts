@@ -7,6 +7,7 @@ import {
   findUnmatched,
   findUnsteadyNodes,
   isLeftToOthers,
+  matchesAny,
   type ServiceKey,
   type ServiceView,
   type SpeakerState,
@@ -76,12 +77,14 @@ export function groupServices(
     facts.nodes.get(node ?? '')?.notReady === true &&
     statusesOf(service, facts).some((report) => report.node !== node && !answers(report))
   const unowned = new Set(owners.filter((one) => one.from === 'nobody' || isOutdated(one)).map(({ service }) => service))
+  // Routers may get only one IP of a dual-stack Service. It is announced then, and a check names the other IP.
+  for (const { from, service } of owners) if (from === 'bgp') unowned.delete(service)
   const isDelegated = hasOtherAnnouncer(connection)
   const standingOf = ({ key, ips }: ServiceView): keyof ServiceGroups => {
     if (ips.length === 0) return 'waiting'
-    if (!unowned.has(key)) return 'announced'
+    // This comes before the owners, because a stopped Service may share the IP of one that is announced.
     if (!unread.has('EndpointSlice') && !anybodyServes(facts.endpoints.get(key) ?? [])) return 'idle'
-    return isDelegated ? 'announced' : 'unanswered'
+    return isDelegated || !unowned.has(key) ? 'announced' : 'unanswered'
   }
   return { announced: [], waiting: [], idle: [], unanswered: [], ...Object.groupBy(services, standingOf) }
 }
@@ -89,10 +92,18 @@ export function groupServices(
 /** Whether the installation only assigns addresses. The controller decides it by the same rule. */
 export function hasOtherAnnouncer({ facts, unread, client, installation }: ClusterConnection): boolean {
   if (client === undefined || ['Pod', 'L2Advertisement', 'BGPAdvertisement'].some((kind) => unread.has(kind))) return false
+  if (installation?.isKnown === false) return false
   const expectsSpeakers = installation?.programs.some(
     ({ role, flags, env }) => role === 'speaker' || Boolean(flags.get('ml-secret-name') ?? env.get('METALLB_ML_SECRET_NAME')),
   )
   return isLeftToOthers(facts, expectsSpeakers === true)
+}
+
+/** Whether the node takes no part in layer 2, or without a name, no node does. It is false until an advertisement says otherwise. */
+export function isOnlyRouted({ connection: { facts }, allocation: { config } }: ClusterSurvey, node = ''): boolean {
+  if (config === undefined || config.l2Advertisements.length + (facts.config.bgp?.advertisements.length ?? 0) === 0) return false
+  const labels = facts.nodes.get(node)?.labels
+  return !config.l2Advertisements.some(({ nodeSelectors }) => labels === undefined || matchesAny(nodeSelectors, labels))
 }
 
 /** Without a report of any speaker, a folder shows only manifests. */

@@ -4,22 +4,26 @@ import type { EndpointView, ServiceView } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { findWorkload, openLists } from '../cluster/service-objects.ts'
+import { findUnserved } from '../reports/address-faults.ts'
 import type { Explanation, ReadyPods, Reason } from '../reports/explanation.ts'
 import { type Circumstances, describeUnannounced } from '../reports/unannounced.ts'
 
-type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'pool' | 'ports' | 'readyPods'>
+type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'unserved' | 'pool' | 'ports' | 'readyPods'>
 
 export function describeService(
   view: ServiceView,
-  { name, facts, unread }: ClusterConnection,
+  connection: ClusterConnection,
   at: string,
   deadNodes?: ReadonlySet<string>,
 ): Basics {
+  const { name, facts, unread } = connection
+  const unserved = findUnserved(view, connection)
   return {
     service: view.key,
     cluster: name,
     at,
     addresses: [...view.ips, ...view.unreadableIps],
+    ...(unserved.length > 0 && { unserved }),
     pool: view.allocatedFromPool ?? null,
     ports: view.ports
       .map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))

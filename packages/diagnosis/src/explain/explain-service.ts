@@ -9,6 +9,7 @@ import type { ClusterConnection } from '../cluster/connection.ts'
 import { type Decided, decideCluster } from '../cluster/decide.ts'
 import { readStates } from '../cluster/speaker-answers.ts'
 import { statusesOf } from '../cluster/statuses.ts'
+import { PORTS_UNREAD } from '../connect/try-services.ts'
 import { type Evidence, gatherEvidence, probeServices } from '../evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
@@ -112,6 +113,8 @@ async function gatherForService(
   if (!connect) return evidence
   const named = connection.facts.services.get(key)?.ips.filter((ip) => ip === target?.ip) ?? []
   const sample = await probeServices(evidence, named, { port: target?.port })
+  if (sample.trials.some((trial) => 'untried' in trial && trial.untried === PORTS_UNREAD))
+    throw new CommandRefused(`${key} cannot be tested, because ${PORTS_UNREAD}.`)
   if (sample.trials.every((trial) => 'untried' in trial || trial.failure === undefined)) return { ...evidence, sample }
   return { ...evidence, sample, machine: await probeMachine(evidence, [], (await askLocalSpeaker(connection)).states[0]) }
 }

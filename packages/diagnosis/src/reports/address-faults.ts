@@ -1,8 +1,17 @@
 /** Faults of a Service's addresses that no decision names. `explain`, `doctor` and the page all ask here. */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import type { MachineState, Refusal, ServiceKey, ServiceView } from '@clarion/core'
+import {
+  describeUnserved,
+  findIpsWithoutEndpoints,
+  type MachineState,
+  type Refusal,
+  type ServiceKey,
+  type ServiceView,
+  unservedInCondition,
+} from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
+import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Decided } from '../cluster/decide.ts'
 import type { Neighbours } from '../cluster/read-neighbours.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
@@ -42,6 +51,21 @@ export function describeConflict(
       ? `Cilium announces IPs too: delete its CiliumL2AnnouncementPolicy ${nameSome(policies)}`
       : `on ${node}, run: ip address show to ${address}. If it is on kube-ipvs0, set strictARP. If another load balancer has put it there, stop that one. If it is the node’s own IP, or a virtual IP such as that of the API server, take it out of the pool`
   return { who: `node ${node} (${mac})`, remedy }
+}
+
+/** The IPs of an announced Service that serve no client. Many accounts may not list BGPPeers, so the controller's word counts for BGP. */
+export function findUnserved(
+  view: ServiceView,
+  { facts, unread }: ClusterConnection,
+): readonly (Reason & { readonly address: Ip })[] {
+  const reported = unservedInCondition(view)
+  const all = unread.has('EndpointSlice')
+    ? reported
+    : [
+        ...reported.filter(({ why }) => why !== 'NoEndpoints'),
+        ...findIpsWithoutEndpoints(view, facts.endpoints.get(view.key) ?? []),
+      ]
+  return all.map((one) => ({ address: one.ip, ...describeUnserved(one) }))
 }
 
 /** People expect spec.externalIPs to request an address. One outside the pools may be meant, behind NAT or keepalived. */

@@ -11,6 +11,8 @@ export interface Explanation {
   readonly at: string
   /** The addresses in its status. */
   readonly addresses: readonly string[]
+  /** Those of them that serve no client, although the Service is announced. It is left out if there is none. */
+  readonly unserved?: readonly (Reason & { readonly address: string })[]
   readonly pool: string | null
   /** As kubectl writes them: `80/TCP`. */
   readonly ports: readonly string[]

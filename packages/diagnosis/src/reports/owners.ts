@@ -9,6 +9,7 @@ import {
   peersInCondition,
   type ServiceView,
   type SpeakerState,
+  unservedInCondition,
   whyUnannouncedInCondition,
 } from '@clarion/core'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
@@ -122,6 +123,8 @@ function ownersOf(
   const peers = peersInCondition(view)
   const isOnlyRouted =
     peers !== undefined && !statusesOf(key, connection.facts).some(({ unanswered }) => unanswered !== undefined)
+  const unsent = unservedInCondition(view).find(({ ip, why }) => ip === address && why !== 'NoEndpoints')
+  if (unsent !== undefined) return [{ ...unowned, because: unsent.why, from: 'nobody' }]
   return [
     isOnlyRouted
       ? { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }

@@ -5,7 +5,7 @@ import { type AddressIndex, type AddressPlan, planAddresses, rebuildAddressIndex
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import { type Decided, decideAll } from '../cluster/decide.ts'
+import { awaitsFirstPool, type Decided, decideAll } from '../cluster/decide.ts'
 import { describeHeldRelease } from './address-words.ts'
 import type { Reason } from './explanation.ts'
 
@@ -34,7 +34,7 @@ export function surveyPools(
   return {
     plan: names.length === 0 ? plan : { pools: plan.pools.filter(({ view }) => names.includes(view.name)), outside: [] },
     index,
-    held: hold === undefined ? null : describeHeldRelease(hold, namespace),
+    held: hold === undefined || awaitsFirstPool(facts) ? null : describeHeldRelease(hold, namespace),
     notes: [...facts.faults.map(({ where, message }) => `${where}: ${message}`), ...unknownNames],
   }
 }

@@ -70,8 +70,8 @@ function describeWorkload({ namespace }: ServiceView, workload: Workload): Words
       }
     case 'missing':
       return {
-        message: `its selector ${workload.selector} matches no pod and no workload`,
-        remedy: `correct spec.selector of the Service. To see the pods’ labels: ${kubectl} get pods --show-labels`,
+        message: `its selector ${workload.selector} matches no pod and no workload: it has a typing error, or the workload is stopped`,
+        remedy: `correct spec.selector of the Service, or start its workload. To see the pods’ labels: ${kubectl} get pods --show-labels`,
       }
     case 'not ready':
       return {

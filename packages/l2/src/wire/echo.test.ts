@@ -1,8 +1,9 @@
 import { fromHex } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
-import { codecSuite, type Vector } from '../../../../test/codec-suite.ts'
+import fc from 'fast-check'
+import type { Vector } from '../../../../test/codec-suite.ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
-import { decodeEcho, type Echo, encodeEcho } from './echo.ts'
+import { decodeEcho, type Echo } from './echo.ts'
 
 const ends = { id: 0x1234, sequence: 1 }
 const REQUEST = '4500 001c 0000 4000 40 01 b6b7 c0000201 c0000228 08 00 e5ca 1234 0001'
@@ -20,7 +21,13 @@ const vectors: readonly Vector<Echo>[] = [
   },
 ]
 
-codecSuite({ encode: encodeEcho, decode: decodeEcho }, vectors)
+test.each(vectors)('$source', ({ hex, padding = '', value }) => {
+  const wire = fromHex(hex)
+  expect(decodeEcho(fromHex(hex + padding))).toEqual(value)
+  for (let n = 0; n < wire.length; n++) expect(decodeEcho(wire.subarray(0, n))).toHaveProperty('drop')
+})
+
+test('never throws on noise', () => fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeEcho(bytes))))
 
 describe('echoes of other programs', () => {
   const loopback = { source: ip('127.0.0.1'), destination: ip('127.0.0.1'), ...ends }

@@ -1,22 +1,19 @@
 /**
- * ICMP echo in IPv4, RFC 792 in RFC 791.
+ * ICMP echo in IPv4, RFC 792 in RFC 791. A raw socket receives it with this header, and sends it without.
  *
  *     0         1     2        4    6      8     9       10         12       16            20     21     22         24   26         28
  *     | ver ihl | tos | length | id | frag | ttl | proto | checksum | source | destination | type | code | checksum | id | sequence | data …
  */
-import { type Drop, drop, type Ip, ipv4At, ipv4Int, isDrop, putU16, putU32, u8, u16 } from '@clarion/inet'
+import { type Drop, drop, type Ip, ipv4At, isDrop, u8, u16 } from '@clarion/inet'
 import { checksum } from './checksum.ts'
-import { decodeEchoMessage, type EchoMessageDrop, encodeEchoMessage } from './echo-message.ts'
+import { decodeEchoMessage, type EchoMessageDrop } from './echo-message.ts'
 
 const IPV4_HEADER = 20
 const ICMP_HEADER = 8
-const VERSION_4 = 0x45 // five words of header
-const DO_NOT_FRAGMENT = 0x4000
 const FRAGMENT = 0x3fff // more fragments follow, or it is not the first
-const TIME_TO_LIVE = 64 // RFC 1700
 const ICMP = 1
 
-/** Its data is ignored, and our requests have none. */
+/** Its data is ignored. */
 export interface Echo {
   readonly kind: 'request' | 'reply'
   readonly source: Ip
@@ -40,18 +37,4 @@ export function decodeEcho(b: Uint8Array): Echo | Drop<EchoDrop> {
   if (isDrop(message)) return message
   const { kind, id, sequence } = message
   return { kind, source: ipv4At(b, 12), destination: ipv4At(b, 16), id, sequence }
-}
-
-export function encodeEcho({ kind, source, destination, id, sequence }: Echo): Uint8Array {
-  const b = new Uint8Array(IPV4_HEADER + ICMP_HEADER)
-  b[0] = VERSION_4
-  putU16(b, 2, b.length)
-  putU16(b, 6, DO_NOT_FRAGMENT)
-  b[8] = TIME_TO_LIVE
-  b[9] = ICMP
-  putU32(b, 12, ipv4Int(source))
-  putU32(b, 16, ipv4Int(destination))
-  putU16(b, 10, checksum(b, 0, IPV4_HEADER))
-  b.set(encodeEchoMessage({ family: 'ipv4', kind, id, sequence }), IPV4_HEADER)
-  return b
 }

@@ -42,10 +42,15 @@ export async function backUp(file: string, options: BackupOptions, warn: (text: 
     throw new CommandRefused('A folder of manifests is its own backup: copy it with its .clarion.')
   const client = await connectClient(options)
   try {
-    const { namespace } = (await locateInstallation(client, options)).settings
+    const { installation, settings } = await locateInstallation(client, options)
+    const { namespace } = settings
     const { saved, unknownKinds } = await readSaved(client, namespace)
-    if (!saved.some(({ kind }) => kind === 'IPAddressPool'))
-      throw new CommandRefused(`There is no IPAddressPool in the namespace ${namespace}, so no backup was written.`)
+    if (!saved.some(({ kind }) => kind === 'IPAddressPool')) {
+      const hint = installation.isKnown
+        ? ''
+        : ' The pods of the installation cannot be listed, so name its namespace with --namespace.'
+      throw new CommandRefused(`There is no IPAddressPool in the namespace ${namespace}, so no backup was written.${hint}`)
+    }
     const needed = passwordSecretsOf(saved)
     const all = [...saved, ...(options.secrets ? await readSecrets(client, namespace, needed) : [])]
     // `kind` comes last, as kubectl prints it. So a file that was cut off is no List, and a restore refuses it.

@@ -10,7 +10,7 @@ import {
   checkPacketSocket,
   checkStrictArp,
 } from '../../../../diagnosis/src/checks/machine/kernel.ts'
-import { checkArp, echoFindings } from '../../../../diagnosis/src/checks/machine/lan.ts'
+import { checkArp, findSilent } from '../../../../diagnosis/src/checks/machine/lan.ts'
 import { type FindingLine, type Found, runChecks, writeLines } from '../../../../diagnosis/src/checks/run-checks.ts'
 import { CHECKS } from '../../../../diagnosis/src/checks/table.ts'
 import { readStates, summarizeState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
@@ -101,19 +101,18 @@ describe('findings about the cluster', () => {
       ],
       [/^n1, n2: outside gossip/],
     ],
-    ['a speaker that hears no heartbeats', [deaf, { heartbeatsFrom: some('n1') }], [/^n1: no heartbeats/]],
+    [
+      'a speaker that hears nobody, as the cause of two owners',
+      [deaf, { addresses: HELD, heartbeatsFrom: some('n1') }],
+      [/^n1: no heartbeats/],
+    ],
     ['nothing if the other speaker sends none, as in 0.1', [deaf, {}], []],
     [
       'members that one speaker does not hear on a link',
       [{ unheard: some({ node: 'n2', interface: 'eth1' }) }],
       [/^n1: .* of n2 on eth1/],
     ],
-    [
-      'a former gossip key once',
-      [{ onFormerKey: ['192.0.2.13'] }, { onFormerKey: ['192.0.2.13'] }],
-      [/^192\.0\.2\.13: former gossip key/],
-    ],
-    ['a link without a carrier', [{ links: some(link('eth0', true), link('eth1', false)) }, {}], [/^n1: link down: .* eth1$/]],
+    ['a node without any carrier', [{}, { links: some(link('eth0', false)) }], [/^n2: link down: .* eth0$/]],
     [
       'a node that is lost again and again',
       [{ losses: [{ node: 'n2', count: 3 }] }, {}],
@@ -122,6 +121,39 @@ describe('findings about the cluster', () => {
     ['an address that no speaker holds', [{ addresses: some() }, {}], [/^shop\/web: not announced/]],
   ])('finds %s', async (_, more, expected) => {
     expect(problems(await examine(more))).toEqual(expected.map((words) => expect.stringMatching(words)))
+  })
+
+  test.each<[string, readonly object[], RegExp]>([
+    ['a speaker that may be alone on its LAN', [deaf, { heartbeatsFrom: some('n1') }], /^n1: no heartbeats/],
+    [
+      'a former gossip key',
+      [{ onFormerKey: ['192.0.2.13'] }, { onFormerKey: ['192.0.2.13'] }],
+      /^192\.0\.2\.13: former gossip key/,
+    ],
+    [
+      'a further link without a carrier',
+      [{ links: some(link('eth0', true), link('eth1', false)) }, {}],
+      /^n1: link down: .* eth1$/,
+    ],
+  ])('only warns of %s', async (_, more, expected) => {
+    const faults = (await examine(more)).filter(({ remedy }) => remedy !== null)
+    expect(faults).toMatchObject([{ level: 'warning', message: expect.stringMatching(expected) }])
+  })
+
+  const bgp = (kind: string, spec: string) =>
+    `---\n{apiVersion: metallb.io/v1beta1, kind: ${kind}, metadata: {name: one, namespace: metallb-system}, spec: {${spec}}}\n`
+
+  test.each([
+    ['only BGP announces', bgp('BGPAdvertisement', '')],
+    ['no L2Advertisement selects the node', bgp('L2Advertisement', 'nodeSelectors: [{matchLabels: {rack: none}}]')],
+  ])('heartbeats are not checked if %s', async (_, advertisement) => {
+    const findings = await examine([deaf, deaf], LIVE.replace(advertisementYaml('all'), advertisement))
+    expect(of(findings, 'heartbeats')).toEqual(['skipped'])
+  })
+
+  test('a stopped Service that shares an announced IP has no ready pod', async () => {
+    const findings = await examine([{}, {}], LIVE + serviceYaml('stopped', { ip: '192.0.2.128' }))
+    expect(problems(findings)).toContainEqual(expect.stringMatching(/^shop\/stopped: no ready pod/))
   })
 
   test.each<[readonly object[], string]>([
@@ -135,7 +167,7 @@ describe('findings about the cluster', () => {
   test.each([
     ['192.0.2.129', ['warning']],
     ['198.51.100.7', []],
-    ['', ['problem']],
+    ['', ['warning']],
   ])('a Service of another class with the IP "%s" gives %j', async (ip, expected) => {
     const cluster = await testCluster(LIVE + serviceYaml('gateway', { ip, spec: ', loadBalancerClass: example.com/other' }))
     const evidence = { ...(await gatherEvidence(cluster, answers())), connection: { ...cluster, client: {} as never } }
@@ -308,8 +340,10 @@ describe('findings about the LAN', () => {
   const asked = (...macs: readonly (Mac | undefined)[]) => [
     { address: VIP, link: 'eth0', macs: new Set(macs.flatMap((mac) => mac ?? [])) },
   ]
-  const arpFindings = (arp: Machine['arp'], here: Machine['here'], states: Evidence['states'] = []) =>
-    checkArp({ arp, here, far: [] }, { ...NOT_INSPECTED, states })
+  const arpFindings = (arp: Machine['arp'], here: Machine['here'], states: Evidence['states'] = []) => [
+    ...checkArp({ arp, here, far: [] }, { ...NOT_INSPECTED, states }),
+    ...findSilent({ arp, here }),
+  ]
   const here = answers(state('n1', ['n1'], ['192.0.2.128'])).states[0]
 
   test('one answer is fine, none and two are not', () => {
@@ -375,17 +409,6 @@ describe('findings about the LAN', () => {
     expect(arpFindings(asked(ONE, TWO), undefined, states)).toMatchObject([
       { message, remedy: expect.stringMatching(/^on n2, /) },
     ])
-  })
-
-  test('an echo is fine; a missing one is a problem only if the node has the address', () => {
-    const echoes = (...answered: readonly Ip[]) => ({ asked: [VIP], answered: new Set(answered) })
-    expect(levels(echoFindings(echoes(VIP), true))).toEqual(['ok'])
-    expect(echoFindings(echoes(), false)).toMatchObject([
-      { level: 'ok', message: expect.stringContaining('answers no ICMP echo') },
-    ])
-    expect(problems(echoFindings(echoes(), true))).toEqual([expect.stringContaining('kube-proxy in mode ipvs')])
-    expect(levels(echoFindings({ asked: [], answered: new Set() }, true))).toEqual(['skipped'])
-    expect(echoFindings({ failure: 'packet sockets need CAP_NET_RAW' }, true)[0]?.message).toContain('CAP_NET_RAW')
   })
 
   test('an impossible check is skipped, and the others come with their remedies and consequences', () => {

@@ -67,7 +67,7 @@ function renderFinding({ message, remedy }: Pick<Attempt, 'message' | 'remedy'>,
 }
 
 function renderDecision({ decision, addresses, pool, how, no, lost, additional, pools }: DecisionPart, paint: Paint): string {
-  const at = `${addresses.join(', ')} of pool ${pool}`
+  const at = `${addresses.join(', ')}${pool === null ? '' : ` of pool ${pool}`}`
   const said: Readonly<Record<string, string>> = {
     Kept: paint.good(`keeps ${at}`),
     Granted: paint.good(`is given ${at} (${how})`),

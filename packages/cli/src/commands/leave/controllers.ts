@@ -41,8 +41,13 @@ export async function findLeaders(client: ApiClient, leases: readonly Lease[]): 
 }
 
 /** A controller that restarts holds no Lease, and will still need its claims. */
-export async function listControllerPods(client: ApiClient): Promise<readonly Controller[]> {
-  return ((await listPrograms(client)) ?? [])
+export async function listControllerPods(client: ApiClient, force: boolean): Promise<readonly Controller[]> {
+  const programs = await listPrograms(client)
+  if (programs === undefined && !force)
+    throw new CommandRefused(
+      'The pods cannot be listed. You need to list them in all namespaces. If no other installation has this class, you can add --force.',
+    )
+  return (programs ?? [])
     .filter(({ role, isClarion }) => role === 'controller' && isClarion)
     .map(({ namespace, pod, lbClass = '' }) => ({ namespace, pod, lease: leaseName(lbClass) }))
 }

@@ -68,7 +68,7 @@ async function chooseInstallation(
     throw new CommandRefused(
       `The controller ${own.pod} leads, and would write everything again. Scale it to 0 first, or add --force.`,
     )
-  const others = [...leaders, ...(await listControllerPods(client))].filter(isOther)
+  const others = [...leaders, ...(await listControllerPods(client, force))].filter(isOther)
   const rival = others.find(({ lease }) => lease === ourLease)
   if (rival)
     throw new CommandRefused(

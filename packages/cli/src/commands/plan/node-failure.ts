@@ -8,6 +8,7 @@ import {
   listHealthNotes,
   type NodeFailure,
   predictNodeFailures,
+  whyAssumed,
 } from '@clarion/diagnosis'
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
@@ -35,6 +36,8 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
     throw new CommandRefused(`There is no node ${node}${didYouMean(node, [...facts.nodes.keys()]) || '.'}`)
   const views = [...facts.services.values()].sort((a, b) => a.key.localeCompare(b.key))
   const services = await predictNodeFailures(connection, views, node)
+  const assumed = whyAssumed(connection.installation)
+  if (services.length === 0 && assumed !== undefined) throw new CommandRefused(`No Service was found: ${assumed}.`)
   const code = options.strict && services.some(isLong) ? 1 : 0
   const notes = listHealthNotes(believedHealth(facts))
   return { value: { node: node ?? null, services, notes }, text: (paint) => renderNodeFailures(services, notes, paint), code }

@@ -148,7 +148,8 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
   ])
   const caveats = [found, ...others].filter((one) => one !== undefined)
   const warnings = [...report.warnings, ...caveats.flatMap((one) => one.warnings)]
-  const unchecked = caveats.flatMap((one) => one.unchecked)
+  const ofPeers = found && connection.unread.has('BGPPeer') ? ['the BGPPeers of MetalLB, because they cannot be read'] : []
+  const unchecked = [...caveats.flatMap((one) => one.unchecked), ...ofPeers]
   return withCaveats({ ...report, ...(found && { migration: found.migration }), warnings, unchecked }, connection, after, options)
 }
 

@@ -1,6 +1,6 @@
 import type { ConfigFault } from '@clarion/core'
 import { faultWithoutObject } from '@clarion/core'
-import { findForbidden } from '../../cluster/connection.ts'
+import { findForbidden, listUnread } from '../../cluster/connection.ts'
 import { whyUnjudged } from '../../cluster/decide.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../../evidence/survey.ts'
@@ -74,5 +74,6 @@ function describeFault(state: string, fault: ConfigFault): Finding {
 
 export function describeAccount({ connection }: Evidence): readonly Finding[] {
   const kind = findForbidden(connection)?.unread
-  return kind ? [skipped(`this account may not list ${kind} objects. Run clarion doctor with your own kubeconfig`)] : []
+  if (kind === undefined) return listUnread(connection).map(skipped)
+  return [skipped(`this account may not list ${kind} objects. Run clarion doctor with your own kubeconfig`)]
 }

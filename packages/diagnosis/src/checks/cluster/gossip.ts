@@ -3,6 +3,7 @@ import { describeLosses, SLOW_REMEDIES, type SpeakerState, UNSTEADY_REMEDY } fro
 import { gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
+import { isOnlyRouted } from '../../evidence/survey.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
 import { findOutsiders, judgeNodes } from './speakers.ts'
 
@@ -32,6 +33,11 @@ const UNHEARD_REMEDY =
   'check their cables, and let EtherType 0x88B5 pass. If the switch isolates the ports of the nodes, each node answers for every address: ' +
   'let these ports reach each other, or set speaker.fastFailureDetection=false (docs/network.md)'
 
+const UNHEARD = { is: 'node', state: 'no heartbeats', why: 'HeartbeatsNotHeard' } as const
+
+const nameEach = <Field extends string>(all: readonly Readonly<Record<Field, string>>[], field: Field): string =>
+  nameSome([...new Set(all.map((one) => one[field]))])
+
 export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.unsteady.map(({ node: name, count }) => ({
     ...problem(describeLosses(count), UNSTEADY_REMEDY),
@@ -44,27 +50,31 @@ export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
 const HEARS_WITHIN_MS = 30_000
 
 const listSenders = (evidence: Evidence): readonly SpeakerState[] =>
-  listFitSpeakers(evidence).filter(({ heartbeatsFrom }) => heartbeatsFrom !== undefined)
+  listFitSpeakers(evidence).filter(({ node, heartbeatsFrom }) => heartbeatsFrom !== undefined && !isOnlyRouted(evidence, node))
 
 /** Returns the nodes that hear nobody, although another of these speakers sends heartbeats. */
 const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
   senders.filter(({ heartbeatsFrom }) => senders.length > 1 && heartbeatsFrom?.items.length === 0).map(({ node }) => node)
 
+/** A speaker misses the nodes that have an interface in its subnet, and compete for its addresses. */
 export function findUnheard(evidence: Evidence): readonly Finding[] {
-  const fit = listFitSpeakers(evidence)
-  const deaf = listDeafNodes(
-    listSenders(evidence).filter(({ at, started }) => Date.parse(at) - Date.parse(started) >= HEARS_WITHIN_MS),
-  )
   const troubled = new Set(judgeNodes(evidence).map(({ name }) => name))
-  return fit.flatMap(({ node: name, unheard: all }): readonly Finding[] => {
-    const unheard = all?.items.filter(({ node }) => !troubled.has(node)) ?? []
-    const hearsNobody = deaf.includes(name)
-    if (!hearsNobody && unheard.length === 0) return []
-    const links = nameSome([...new Set(unheard.map((one) => one.interface))])
-    const whom = hearsNobody ? 'any other node' : `${nameSome([...new Set(unheard.map(({ node }) => node))])} on ${links}`
-    const message = `it hears no heartbeats of ${whom}, so failover takes seconds`
-    return [{ ...problem(message, UNHEARD_REMEDY), name, is: 'node', state: 'no heartbeats', why: 'HeartbeatsNotHeard' }]
+  return listFitSpeakers(evidence).flatMap(({ node, unheard: all }): readonly Finding[] => {
+    const unheard = all?.items.filter((one) => !troubled.has(one.node)) ?? []
+    const message = `it hears no heartbeats of ${nameEach(unheard, 'node')} on ${nameEach(unheard, 'interface')}, so failover takes seconds`
+    return unheard.length === 0 ? [] : [{ ...problem(message, UNHEARD_REMEDY), ...UNHEARD, name: node }]
   })
+}
+
+/** A speaker that hears nobody, and misses nobody either, may be alone on its LAN. */
+export function findDeaf(evidence: Evidence): readonly Finding[] {
+  const settled = listSenders(evidence).filter(({ at, started }) => Date.parse(at) - Date.parse(started) >= HEARS_WITHIN_MS)
+  const words = problem(
+    'it hears no heartbeats of any other node, so no fast failover protects its IPs',
+    `nothing if the node is alone on its LAN. If other nodes share that LAN, ${UNHEARD_REMEDY}`,
+  )
+  const missing = new Set(settled.flatMap(({ node, unheard }) => (unheard?.items.length ? node : [])))
+  return listDeafNodes(settled).flatMap((name) => (missing.has(name) ? [] : { ...words, ...UNHEARD, name }))
 }
 
 export function describeGossip(evidence: Evidence): readonly Finding[] {
@@ -75,6 +85,7 @@ export function describeGossip(evidence: Evidence): readonly Finding[] {
 }
 
 export function describeHeartbeats(evidence: Evidence): readonly Finding[] {
+  if (isOnlyRouted(evidence)) return [skipped('only BGP announces, and its failover needs no heartbeats')]
   const senders = listSenders(evidence)
   const deaf = listDeafNodes(senders)
   if (deaf.length > 0) return [note(`speakers have just started, and no heartbeat has reached ${nameSome(deaf)} yet`)]
@@ -91,9 +102,7 @@ function slowFindings(states: readonly SpeakerState[]): readonly Finding[] {
   return Array.from(
     Map.groupBy(all, ({ why }) => why),
     ([why, slow]) => {
-      const [nodes, links] = (['node', 'interface'] as const).map((field) =>
-        nameSome([...new Set(slow.map((one) => one[field]))]),
-      )
+      const [nodes, links] = (['node', 'interface'] as const).map((field) => nameEach(slow, field))
       const ms = Math.max(...slow.map(({ intervalMs }) => intervalMs))
       const remedy = why in SLOW_REMEDIES ? `. To shorten that, ${SLOW_REMEDIES[why]}` : ''
       return ok(`${nodes}: heartbeats only every ${ms} ms on ${links} (${why}), so failover takes longer there${remedy}`)

@@ -2,8 +2,7 @@
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { poolOfAll, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
-import { isBgpKind } from '@clarion/kinds'
-import { type ClusterConnection, whyUnread } from '../../cluster/connection.ts'
+import { type ClusterConnection, listUnread } from '../../cluster/connection.ts'
 import { type Decided, whyUnjudged } from '../../cluster/decide.ts'
 import { isUnread } from '../../cluster/reading.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
@@ -30,9 +29,7 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
     ...whyNotAdvertised(view, connection, decided),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
     ...connection.unknownNames,
-    ...[...unread.values()]
-      .filter((one) => !isBgpKind(one.unread) && one.unread !== 'ConfigurationState')
-      .map((one) => whyUnread(one, connection.installation)),
+    ...listUnread(connection),
     whyUnjudged(unread, facts.config) ?? [],
   ]
   return remarks.flat().map((message) => ({ ...note(message), name: view.key, is: 'service', line: message }))

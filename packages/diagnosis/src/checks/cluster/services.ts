@@ -4,18 +4,19 @@ import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@cl
 import { cidrContains, type Ip } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../../cluster/connection.ts'
+import { awaitsFirstPool } from '../../cluster/decide.ts'
 import { ifRead } from '../../cluster/reading.ts'
 import type { Workload } from '../../cluster/service-objects.ts'
 import { statusesOf } from '../../cluster/statuses.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { areOwnersKnown, hasOtherAnnouncer, listUnannounced } from '../../evidence/survey.ts'
-import { findConflict, findIdleExternalIps } from '../../reports/address-faults.ts'
+import { findConflict, findIdleExternalIps, findUnserved } from '../../reports/address-faults.ts'
 import { computedPart } from '../../reports/announcement-part.ts'
 import { bgpPart } from '../../reports/bgp-part.ts'
 import { type Reason, usesLayer2 } from '../../reports/explanation.ts'
 import { describeUnannounced } from '../../reports/unannounced.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
-import { type Finding, ok, problem, skipped, warning } from '../finding.ts'
+import { type Finding, note, ok, problem, skipped, warning } from '../finding.ts'
 import { HAND_OVER, listFrozenRoutes, NO_SESSION } from './frr-k8s.ts'
 
 /** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
@@ -33,6 +34,7 @@ const PERHAPS_BY_METALLB = warning(
   'no speaker reports its IP, but one of the former load balancer may announce it without a report',
   'test it from a client, and finish the migration',
 )
+const BEFORE_FIRST_POOL = note('its IP is from another load balancer, and Clarion announces it only once a pool has it')
 const BY_FROZEN_ROUTES = warning('only the frozen routes of frr-k8s announce its IP', HAND_OVER)
 const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 
@@ -43,12 +45,20 @@ export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const isFrozen = (ip: Ip) => frozenRoutes.some((route) => cidrContains(route, ip))
   return listUnannounced(evidence).map((view, i) => {
     const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
+    if (awaitsFirstPool(evidence.connection.facts)) return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }
     if (hasMetalLB && ONLY_UNREPORTED.includes(reason.why)) return { ...PERHAPS_BY_METALLB, name: view.key, is: 'service' }
     if (NO_SESSION.includes(reason.why) && view.ips.every(isFrozen))
       return { ...BY_FROZEN_ROUTES, name: view.key, is: 'service', why: reason.why }
     return { level: 'problem', name: view.key, is: 'service', state: 'not announced', ...reason }
   })
 }
+
+export const findUnservedIps = ({ services, connection }: Evidence): readonly Finding[] =>
+  services.announced.flatMap((view) =>
+    findUnserved(view, connection).map(({ address: _, ...reason }): Finding => {
+      return { level: 'problem', name: view.key, is: 'service', state: 'one IP is down', ...reason }
+    }),
+  )
 
 /** A workload that was not read yet is as unknown as one that may not be read. */
 function judgeIdle({ connection, allocation, services, workloads }: Evidence): readonly Finding[] {
@@ -88,8 +98,8 @@ export function findWaiting({ connection, allocation, services }: Evidence): rea
 }
 
 /** Such a Service keeps its address for now. With a refused configuration the rules refuse every Service. */
-export function findRefused({ allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
-  return (isBlind || config === undefined ? [] : services).flatMap(({ key, ips }) => {
+export function findRefused({ connection, allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
+  return (isBlind || config === undefined || awaitsFirstPool(connection.facts) ? [] : services).flatMap(({ key, ips }) => {
     const reason = ips.length > 0 ? refusals.get(key) : undefined
     if (reason === undefined || reason.why === 'MassReleaseHeld') return []
     return { level: 'problem', name: key, is: 'service', state: 'request refused', ...reason }
@@ -131,9 +141,9 @@ export function findOtherClass({ connection: { facts, client, settings }, alloca
     `recreate the Service ${wanted}. If another load balancer announces the IP, take that IP out of the pool`,
   )
   const foreign = client === undefined ? [] : [...facts.services.values()].filter(isForeign)
-  return foreign.flatMap(({ key, ips }) => {
+  return foreign.flatMap(({ key, ips, hasHostname }) => {
     const subject = { name: key, is: 'service', why: 'OtherClass' } as const
-    if (ips.length === 0) return { ...pending, ...subject, state: 'no address' }
+    if (ips.length === 0 && !hasHostname) return { ...pending, ...subject, state: 'no address' }
     return ips.some(isInPool) ? { ...overlapping, ...subject, state: 'shows an IP of a pool' } : []
   })
 }

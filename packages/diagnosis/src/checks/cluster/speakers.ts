@@ -6,7 +6,8 @@ import { nameSome, silenceNotes } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { hasNoLeader, hasOtherAnnouncer } from '../../evidence/survey.ts'
 import type { NodeReport } from '../../feed/report.ts'
-import { type Finding, ok, skipped } from '../finding.ts'
+import { RUN_SPEAKER } from '../../reports/unannounced.ts'
+import { type Finding, ok, skipped, warning } from '../finding.ts'
 import { findWantedNodes } from '../settings/neighbours.ts'
 import { describeStop, describeUnjoined, describeUnready } from './pod-words.ts'
 
@@ -15,7 +16,7 @@ const STARTS_WITHIN_MS = 30_000
 const OTHER_KEY = 'OtherGossipKey: '
 
 interface NodeFault extends Omit<Finding, 'level'> {
-  readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
+  readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link' | 'further-link'
 }
 
 export const findNodeFaults =
@@ -54,7 +55,8 @@ function judgeMachine(
   if (lost !== null) return { ...gone, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
   if (dark.length === 0) return undefined
   const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
-  return { kind: 'link', state: 'link down', message: `there is no carrier on ${dark.join(', ')}`, remedy }
+  const kind = links.some(({ carrier }) => carrier) ? 'further-link' : 'link'
+  return { kind, state: 'link down', message: `there is no carrier on ${dark.join(', ')}`, remedy }
 }
 
 function judgeSpeaker(
@@ -80,12 +82,14 @@ function judgeSpeaker(
   return { kind: 'speaker', state, message: 'the speaker works, but its pod is not ready', remedy }
 }
 
-/** Speakers read the key when they start. If the others restart before one with a former key, it is left alone. */
-function findOtherKeys({ speakers, states, connection }: Evidence): readonly NodeFault[] {
-  const nodes = new Map(Array.from(connection.facts.speakers.values(), ({ ip, node }): [string, string] => [ip, node]))
-  const nodeAt = (address: string) => nodes.get(address) ?? address
+const nodeAt = (address: string, { facts }: Evidence['connection']): string =>
+  facts.speakers.values().find(({ ip }) => ip === address)?.node ?? address
+
+function findOtherKeys({ speakers, connection }: Evidence): readonly NodeFault[] {
   const apart = speakers.nodes.flatMap(({ name, missing }) =>
-    missing.filter((word) => word.startsWith(OTHER_KEY)).map((word) => [name, nodeAt(word.slice(OTHER_KEY.length))] as const),
+    missing
+      .filter((word) => word.startsWith(OTHER_KEY))
+      .map((word) => [name, nodeAt(word.slice(OTHER_KEY.length), connection)] as const),
   )
   const other = {
     state: 'other gossip key',
@@ -93,16 +97,17 @@ function findOtherKeys({ speakers, states, connection }: Evidence): readonly Nod
     message: 'other speakers cannot read its gossip',
     remedy: 'restart its speaker, and check that it mounts the same Secret as the others',
   }
-  const former = {
+  return findOutsiders(apart).map((name) => ({ kind: 'gossip-key', name, ...other }))
+}
+
+/** Speakers read the key when they start. If the others restart before one with a former key, it is left alone. */
+export function findFormerKeys({ states, connection }: Evidence): readonly Finding[] {
+  const words = {
+    ...warning('its speaker knows no newer key', 'restart it before any other speaker'),
     state: 'former gossip key',
-    message: 'its speaker knows no newer key',
-    remedy: 'restart it before any other speaker',
   }
-  const onFormerKey = new Set(states.flatMap(({ onFormerKey = [] }) => onFormerKey.map(nodeAt)))
-  return [
-    ...findOutsiders(apart).map((name): NodeFault => ({ kind: 'gossip-key', name, ...other })),
-    ...Array.from(onFormerKey, (name): NodeFault => ({ kind: 'gossip-key', name, ...former })),
-  ]
+  const addresses = new Set(states.flatMap(({ onFormerKey = [] }) => onFormerKey))
+  return Array.from(addresses, (address) => ({ ...words, name: nodeAt(address, connection) }))
 }
 
 /** Takes pairs of nodes that cannot talk, and returns the nodes that are in the most pairs. Both sides of a pair blame the other. */
@@ -113,7 +118,7 @@ export function findOutsiders(pairs: readonly (readonly [string, string])[]): re
   return [...counts].flatMap(([node, { length }]) => (length === most ? node : [])).sort()
 }
 
-/** An operator keeps speakers off a node on purpose. This does harm only if no second speaker is left for a failover. */
+/** An operator keeps speakers off a node on purpose, so a pod is missing only where the DaemonSet wants one, or if none runs at all. */
 function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFault[] {
   const wantedNodes = isUnread(neighbours) ? undefined : findWantedNodes(connection, neighbours)
   const { facts, namespace } = connection
@@ -123,7 +128,7 @@ function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFau
       ? `see the DaemonSet’s events for causes such as PodSecurity: ${events}. If another program announces, delete the advertisements`
       : `add the node’s taints to speaker.tolerations, check speaker.nodeSelector, or read the events: ${events}`
   return listNodesWithoutSpeaker(connection)
-    .filter((name) => facts.speakers.size < 2 || wantedNodes?.has(name))
+    .filter((name) => facts.speakers.size === 0 || wantedNodes?.has(name))
     .map((name) => ({
       kind: 'speaker',
       name,
@@ -134,6 +139,12 @@ function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFau
     }))
 }
 
+export function findLoneSpeaker({ connection }: Evidence): readonly Finding[] {
+  const without = connection.facts.speakers.size === 1 ? listNodesWithoutSpeaker(connection) : []
+  const message = 'only one node has a speaker, so no other can take over its IPs'
+  return without.length === 0 ? [] : [warning(message, `if ${nameSome(without)} should take over, ${RUN_SPEAKER}`)]
+}
+
 function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly string[] {
   const { facts, unread, client } = connection
   const isFolderWithoutPods = client === undefined && facts.speakers.size === 0
@@ -142,7 +153,7 @@ function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly s
   return [...facts.nodes.keys()].filter((name) => !served.has(name)).sort()
 }
 
-export function describeSpeakers({ connection, speakers }: Evidence): readonly Finding[] {
+export function describeSpeakers({ connection, speakers, neighbours }: Evidence): readonly Finding[] {
   if (hasOtherAnnouncer(connection))
     return [ok('there is no speaker and no advertisement, so another program must announce the addresses')]
   const { unread } = connection
@@ -153,6 +164,9 @@ export function describeSpeakers({ connection, speakers }: Evidence): readonly F
   return [
     ...(unread.has('Node') || unread.has('Pod')
       ? [skipped('Nodes or pods may not be listed, so missing speakers are not found')]
+      : []),
+    ...(without.length > 0 && isUnread(neighbours)
+      ? [skipped(`it cannot be read whether the DaemonSet wants a speaker on ${nameSome(without)}`)]
       : []),
     ...(names.length === 0 ? [] : [ok(`${speakers.isLive ? 'they' : 'their pods'} run on ${nameSome(names)}${others}`)]),
   ]

@@ -3,7 +3,7 @@ import { type Ip, parseCidr } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { askByRoute, type RawSocket } from '../../evidence/ask-by-route.ts'
-import { routeFindings } from './route.ts'
+import { checkEchoes, routeFindings } from './route.ts'
 
 const VIP = ip('192.0.2.128')
 const SIX = ip('2001:db8::128')
@@ -17,22 +17,23 @@ describe('findings about routes', () => {
     { asked: [VIP], answered: new Set(answered), refused: new Map(refused) },
   ]
 
-  test('an answer is fine; silence is a problem only if the address answers on the link', () => {
-    expect(levels(told([VIP]), new Set([VIP]), BOTH)).toEqual(['ok'])
-    expect(levels(told([]), new Set(), BOTH)).toEqual(['ok'])
-    expect(routeFindings(told([]), new Set([VIP]), BOTH)).toMatchObject([
-      { level: 'problem', remedy: expect.stringContaining('ip route get 192.0.2.128') },
+  test('an answer is fine, and so is silence, because the service proxy forwards only the ports of a Service', () => {
+    expect([told([VIP]), told([])].flatMap((asked) => levels(asked, BOTH))).toEqual(['ok', 'ok'])
+    expect(checkEchoes({ byRoute: [...told([VIP]), ...told([]), { failure: 'no NET_RAW' }] })).toMatchObject([
+      { level: 'ok', message: '192.0.2.128 answers ICMP echo' },
+      { level: 'ok', message: '192.0.2.128 answers no ICMP echo' },
+      { level: 'skipped', message: 'ICMP echo cannot be sent from here: no NET_RAW' },
     ])
   })
 
   test('a silent address outside the subnets of this machine: its packets go to a router', () => {
-    const message = (...own: readonly string[]) => routeFindings(told([]), new Set(), subnets(...own))[0]?.message
+    const message = (...own: readonly string[]) => routeFindings(told([]), subnets(...own))[0]?.message
     expect(message('198.51.100.0/24')).toMatch(/^192\.0\.2\.128 .* is in no subnet of this machine: its packets go to a router/)
     expect(message('198.51.100.0/24', '192.0.2.0/24')).not.toContain('router')
   })
 
   test('a request that the kernel does not send is a problem, with its words', () => {
-    expect(routeFindings(told([], [[VIP, 'Network is unreachable']]), new Set(), BOTH)).toMatchObject([
+    expect(routeFindings(told([], [[VIP, 'Network is unreachable']]), BOTH)).toMatchObject([
       { level: 'problem', message: 'the kernel sends nothing to 192.0.2.128: Network is unreachable' },
     ])
   })
@@ -40,14 +41,14 @@ describe('findings about routes', () => {
   test('a machine without IPv6 has no problem: an IPv6 address is skipped', () => {
     const refused = new Map([[SIX, 'Network is unreachable']])
     const asked = [{ asked: [SIX], answered: new Set<Ip>(), refused }]
-    expect(levels(asked, new Set(), subnets('192.0.2.0/24'))).toEqual(['skipped'])
-    expect(levels(asked, new Set(), BOTH)).toEqual(['problem'])
+    expect(levels(asked, subnets('192.0.2.0/24'))).toEqual(['skipped'])
+    expect(levels(asked, BOTH)).toEqual(['problem'])
   })
 
   test('names what was not asked', () => {
-    expect(levels([], new Set(), BOTH)).toEqual(['skipped'])
-    expect(levels([{ failure: 'no' }], new Set(), BOTH)).toEqual(['skipped'])
-    expect(routeFindings(told([VIP]), new Set(), BOTH, 3)[1]?.message).toBe('3 more addresses were not asked')
+    expect(levels([], BOTH)).toEqual(['skipped'])
+    expect(levels([{ failure: 'no' }], BOTH)).toEqual(['skipped'])
+    expect(routeFindings(told([VIP]), BOTH, 3)[1]?.message).toBe('3 more addresses were not asked')
   })
 })
 

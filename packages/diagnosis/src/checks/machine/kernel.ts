@@ -18,13 +18,9 @@ export const excuseOutsideCluster = (findings: readonly Finding[], { isElsewhere
     isElsewhere && isProblem(one) ? skipped(`${one.message}. That is no problem, because this machine is not a node`) : one,
   )
 
-export function runsIpvs(read: ReadText): boolean {
-  return read('/sys/class/net/kube-ipvs0/ifindex') !== undefined
-}
-
 /** In ipvs mode every node has every address on kube-ipvs0, and its kernel answers ARP for it unless a setting prevents that. */
 export function checkStrictArp({ read }: Pick<Machine, 'read'>): Finding {
-  if (!runsIpvs(read)) return ok('kube-proxy does not run ipvs here')
+  if (read('/sys/class/net/kube-ipvs0/ifindex') === undefined) return ok('kube-proxy does not run ipvs here')
   const [ignore, announce] = ['arp_ignore', 'arp_announce'].map((name) => number(read(`${CONF}/all/${name}`)))
   if (ignore === undefined || announce === undefined) return skipped(`${CONF}/all cannot be read`)
   const remedy = 'set strictARP: true in the ConfigMap kube-proxy (mode ipvs), and restart kube-proxy'

@@ -1,8 +1,8 @@
 import type { SpeakerState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { ifRead, isUnread, type Reading } from '../../cluster/reading.ts'
+import { ifRead, isUnread } from '../../cluster/reading.ts'
 import { indexAnswering, nameSome } from '../../cluster/speaker-answers.ts'
-import type { ArpAnswer, EchoAnswers } from '../../evidence/ask-lan.ts'
+import type { ArpAnswer } from '../../evidence/ask-lan.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { listOwnLinks, type Machine, ON_A_NODE } from '../../evidence/machine.ts'
 import { describeConflict } from '../../reports/address-faults.ts'
@@ -13,14 +13,9 @@ export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far
   const unasked = far.length === 0 ? [] : [skipped(`no LAN of this machine has the subnet of ${nameSome(far)}. ${ON_A_NODE}`)]
   if (isUnread(arp)) return [...unasked, skipped(`ARP cannot be checked from here: ${arp.failure}`)]
   if (arp.length + far.length === 0) return [skipped('there is no IPv4 address to ask for')]
-  const findings = [...Map.groupBy(arp, ({ address }) => address)].flatMap(([name, answers]): readonly Finding[] => {
-    const judged = answers.flatMap((answer) => judgeAnswer(answer, here, cluster) ?? [])
-    const isSilent = judged.length === 0 && listOwnLinks(here, name).length === 0
-    const where = answers.map(({ link }) => link).join(', ')
-    const found = isSilent
-      ? [{ ...problem(`no machine answers ARP for ${name} on ${where}`, LET_ARP_PASS), likeness: where }]
-      : judged
-    return found.map((one) => (isProblem(one) ? { ...one, name, is: 'address', line: one.message } : one))
+  const findings = arp.flatMap((answer) => {
+    const found = judgeAnswer(answer, here, cluster)
+    return found && isProblem(found) ? aboutAddress(answer.address, found) : (found ?? [])
   })
   const proxies = [...new Set(arp.flatMap(({ proxies = [], link }) => proxies.map((mac) => `${mac} on ${link}`)))]
   const ofProxies = proxies.map((one) =>
@@ -28,6 +23,20 @@ export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far
   )
   return [...unasked, ...findings, ...ofProxies]
 }
+
+/** Silence may only mean that this machine is on another network than the address. */
+export function findSilent({ arp, here }: Pick<Machine, 'arp' | 'here'>): readonly Finding[] {
+  return [...Map.groupBy(ifRead(arp) ?? [], ({ address }) => address)].flatMap(([address, answers]) => {
+    if (answers.some(({ macs }) => macs.size > 0) || listOwnLinks(here, address).length > 0) return []
+    const where = answers.map(({ link }) => link).join(', ')
+    return {
+      ...aboutAddress(address, problem(`no machine answers ARP for ${address} on ${where}`, LET_ARP_PASS)),
+      likeness: where,
+    }
+  })
+}
+
+const aboutAddress = (name: Ip, finding: Finding): Finding => ({ ...finding, name, is: 'address', line: finding.message })
 
 type Witnesses = Pick<Evidence, 'states' | 'neighbours'>
 
@@ -63,20 +72,3 @@ function judgeAnswer(
 }
 
 const linkWith = (mac: string, { links }: SpeakerState): string | undefined => links.items.find((link) => link.mac === mac)?.name
-
-/** `runsIpvs`: kube-proxy runs in ipvs mode, and the node that answers for an address also has it. */
-export function echoFindings(asked: Reading<EchoAnswers>, runsIpvs: boolean): readonly Finding[] {
-  if ('failure' in asked) return [skipped(`ICMP echo cannot be sent from here: ${asked.failure}`)]
-  if (asked.asked.length === 0) return [skipped('no other machine answers ARP here, so no ICMP echo is requested')]
-  return asked.asked.map((address) => finding(address, asked.answered.has(address), runsIpvs))
-}
-
-function finding(address: Ip, answers: boolean, runsIpvs: boolean): Finding {
-  if (answers) return ok(`${address} answers ICMP echo`)
-  if (!runsIpvs)
-    return ok(`${address} answers no ICMP echo. This is usual: the service proxy forwards only the ports of the Service`)
-  return problem(
-    `${address} answers no ICMP echo, but it should: with kube-proxy in mode ipvs the node has the address`,
-    'run clarion doctor on the node that announces it',
-  )
-}

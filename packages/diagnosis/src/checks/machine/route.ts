@@ -1,36 +1,41 @@
 import { type Cidr, cidrContains, familyOf, type Ip } from '@clarion/inet'
-import { ifRead, type Reading } from '../../cluster/reading.ts'
+import { isUnread, type Reading } from '../../cluster/reading.ts'
 import type { RoutedAnswers } from '../../evidence/ask-by-route.ts'
 import type { Machine } from '../../evidence/machine.ts'
 import { type Finding, ok, problem, skipped } from '../finding.ts'
 import { excuseOutsideCluster } from './kernel.ts'
 
 export function checkRoutes(machine: Machine): readonly Finding[] {
-  const { byRoute, echoes, subnets, unaskedByRoute, isNamed } = machine
-  const found = routeFindings(byRoute, ifRead(echoes)?.answered ?? new Set(), subnets, unaskedByRoute)
+  const { byRoute, subnets, unaskedByRoute, isNamed } = machine
+  const found = routeFindings(byRoute, subnets, unaskedByRoute)
   return isNamed ? found : excuseOutsideCluster(found, machine)
 }
 
-/**
- * `onLink`: addresses that answered a ping on a link of this machine. `subnets`: those in which it has an address. `unasked`: how many
- * addresses were too many.
- */
+/** A missing reply is no fault, because the service proxy forwards only the ports of a Service. */
+export function checkEchoes({ byRoute }: Pick<Machine, 'byRoute'>): readonly Finding[] {
+  return byRoute.flatMap((one) =>
+    isUnread(one)
+      ? skipped(`ICMP echo cannot be sent from here: ${one.failure}`)
+      : one.asked.map((address) => ok(`${address} answers ${one.answered.has(address) ? '' : 'no '}ICMP echo`)),
+  )
+}
+
+/** `subnets`: those in which this machine has an address. `unasked`: how many addresses were too many. */
 export function routeFindings(
   asked: readonly Reading<RoutedAnswers>[],
-  onLink: ReadonlySet<Ip>,
   subnets: readonly Cidr[],
   unasked = 0,
 ): readonly Finding[] {
   const findings = asked.flatMap((one) =>
     'failure' in one
       ? [skipped(`ICMP echo cannot be sent by the kernel’s routing from here: ${one.failure}`)]
-      : one.asked.map((address) => finding(address, one, onLink.has(address), subnets)),
+      : one.asked.map((address) => finding(address, one, subnets)),
   )
   if (asked.length === 0) return [skipped('there is no address to ask for')]
   return unasked > 0 ? [...findings, skipped(`${unasked} more addresses were not asked`)] : findings
 }
 
-function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLink: boolean, subnets: readonly Cidr[]): Finding {
+function finding(address: Ip, { answered, refused }: RoutedAnswers, subnets: readonly Cidr[]): Finding {
   const families = new Set(subnets.map(({ family }) => family))
   if (answered.has(address)) return ok(`${address} answers ICMP echo by the kernel’s routing`)
   const why = refused.get(address)
@@ -45,12 +50,6 @@ function finding(address: Ip, { answered, refused }: RoutedAnswers, answersOnLin
     return problem(
       `the kernel sends nothing to ${address}: ${why}`,
       'add a route to the network of this address, or a default route, on this machine',
-    )
-  }
-  if (answersOnLink) {
-    return problem(
-      `${address} answers ICMP echo on the LAN, but not by the kernel’s routing`,
-      `see which way the kernel takes: ip route get ${address}`,
     )
   }
   if (!subnets.some((subnet) => cidrContains(subnet, address))) {

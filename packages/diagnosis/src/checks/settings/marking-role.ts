@@ -1,13 +1,15 @@
-import { ifRead } from '../../cluster/reading.ts'
+import { isUnread } from '../../cluster/reading.ts'
 import { type Evidence, MARKING_ROLE } from '../../evidence/evidence.ts'
 import { readSwitch } from '../../prediction/site.ts'
-import { type Finding, warning } from '../finding.ts'
+import { type Finding, skipped, warning } from '../finding.ts'
 
 /** A manifest that is applied over clarion-marking.yaml removes the flag, and leaves the role. Helm removes both. */
 export function findUnusedMarkingRole({ connection, markingRole }: Evidence): readonly Finding[] {
   const controllers = connection.installation?.programs.filter(({ role }) => role === 'controller') ?? []
   const isOff = controllers.length > 0 && !controllers.some((one) => readSwitch(one, 'mark-pods-of-lost-nodes'))
-  if (!isOff || !ifRead(markingRole)?.exists) return []
+  if (!isOff) return []
+  if (isUnread(markingRole)) return [skipped(`the ClusterRole ${MARKING_ROLE} cannot be read: ${markingRole.failure}`)]
+  if (!markingRole.exists) return []
   return [
     warning(
       `marking pods NotReady is off, but its ClusterRole ${MARKING_ROLE} exists. An upgrade with another manifest may have turned it off`,

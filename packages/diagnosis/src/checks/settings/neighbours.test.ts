@@ -1,8 +1,19 @@
+import { CILIUM_IPAM } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
 import { describe, expect, test } from '@jest/globals'
 import { ifRead } from '../../cluster/reading.ts'
-import { advertisementYaml, nodeYaml, poolYaml, SETTINGS, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
+import {
+  AT,
+  advertisementYaml,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  SETTINGS,
+  serviceYaml,
+  testCluster,
+} from '../../cluster/testing/test-cluster.ts'
 import { gatherEvidence, NOT_INSPECTED } from '../../evidence/evidence.ts'
+import { explainService } from '../../explain/explain-service.ts'
 import { describeConflict } from '../../reports/address-faults.ts'
 import { isProblem } from '../finding.ts'
 import { runChecks } from '../run-checks.ts'
@@ -22,11 +33,12 @@ const speakers = (container: object, tolerations: object[] = []) =>
 const KUBE_PROXY = daemonSet('kube-proxy', {})
 const CILIUM = daemonSet('cilium', { 'k8s-app': 'cilium' })
 
-/** The API server has these answers, by the last word of the path, and forbids the rest. */
+/** The API server has these answers, by the last word of the path, has no other kinds of a CNI, and forbids the rest. */
 async function open(manifests: string, bodies: Record<string, object>, lbClass?: string) {
   const request = async ({ path }: { path: string }) => {
     const body = bodies[path.replace(/\?.*/, '').split('/').at(-1) ?? '']
-    return body === undefined ? { ok: false, message: 'forbidden' } : { ok: true, body }
+    const status = /cilium\.io|projectcalico/.test(path) ? 404 : 403
+    return body === undefined ? { ok: false, status, message: 'forbidden' } : { ok: true, body }
   }
   const cluster = await testCluster(manifests, {
     client: { request } as unknown as ApiClient,
@@ -36,7 +48,11 @@ async function open(manifests: string, bodies: Record<string, object>, lbClass?:
 }
 
 async function report(items: object[], data?: object, manifests = '', lbClass?: string) {
-  const evidence = await open(LAN + manifests, { daemonsets: { items }, ...(data && { 'cilium-config': { data } }) }, lbClass)
+  const evidence = await open(
+    LAN + manifests,
+    { nodes: { items: [] }, daemonsets: { items }, ...(data && { 'cilium-config': { data } }) },
+    lbClass,
+  )
   const findings = [...checkNeighbours(evidence), ...checkKubeRouterPeers(evidence)]
   return findings.map(({ level, message, remedy }) => `${level}: ${message}; ${remedy}`).join('\n')
 }
@@ -134,11 +150,23 @@ describe('Cilium', () => {
     [{}, undefined, ['other-allocator', 'waiting after other-allocator']],
     [{ 'default-lb-service-ipam': 'none' }, undefined, ['waiting']],
     [{ 'enable-lb-ipam': 'false' }, undefined, ['waiting']],
-    [{}, 'example.com/lan', ['other-class']],
+    [{}, 'example.com/lan', []],
   ])('with a pool, %j and the class %s', async (data, lbClass, expected) => {
     const evidence = await openCilium(data, LAN + advertisementYaml('all') + serviceYaml('web'), lbClass)
     const problems = runChecks(evidence).filter(isProblem)
     expect(problems.map(({ kind, causes: [cause] }) => (cause ? `${kind} after ${cause.kind}` : kind))).toEqual(expected)
+  })
+
+  test('explain blames it for an IP outside the pools, and does not advise adding that IP to one', async () => {
+    const web = serviceYaml('web', { ip: '198.51.100.7' }) + endpointsYaml('web', 'n1')
+    const known = await openCilium({}, LAN + advertisementYaml('all') + web)
+    const announcedCondition = { status: 'False', reason: 'NoSpeakerAnnounces', message: '' }
+    Object.assign(known.connection.facts.services.get('shop/web') ?? {}, { announcedCondition })
+    const { decision, announcement } = await explainService('shop/web', known.connection, AT, { known })
+    expect([decision.lost, announcement.no]).toMatchObject([
+      { why: 'OutsideEveryPool', remedy: CILIUM_IPAM.remedy },
+      { why: 'IPNotAllowed', remedy: CILIUM_IPAM.remedy },
+    ])
   })
 
   test.each([
@@ -160,10 +188,10 @@ test('the DaemonSet wants a speaker on a node unless a taint keeps it away', asy
     const manifests = `${others}---\n{apiVersion: v1, kind: Node, metadata: {name: server}}\n`
     const evidence = await open(manifests, { nodes, daemonsets: { items: [speakers({}, tolerations)] } })
     return runChecks(evidence)
-      .filter(({ state }) => state === 'no speaker')
-      .map(({ name }) => name)
+      .filter(({ kind, remedy }) => kind.endsWith('speaker') && remedy !== null)
+      .map(({ name, level }) => name ?? level)
   }
   expect(await judge(LAN)).toEqual([])
-  expect(await judge(nodeYaml('n1'))).toEqual(['server']) // No second speaker is left.
+  expect(await judge(nodeYaml('n1'))).toEqual(['warning']) // No second speaker is left.
   expect(await judge(LAN, [{ key: 'CriticalAddonsOnly', operator: 'Exists' }])).toEqual(['server'])
 })

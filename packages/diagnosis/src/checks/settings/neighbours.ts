@@ -17,6 +17,7 @@ import { ifRead, isUnread } from '../../cluster/reading.ts'
 import type { Settings } from '../../cluster/settings.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
+import { isOnlyRouted } from '../../evidence/survey.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
 import { sharedRouterFindings } from './shared-router.ts'
 
@@ -26,7 +27,8 @@ type CiliumConfig = Readonly<Record<string, string>>
 const CILIUM_TAINT = 'node.cilium.io/agent-not-ready'
 const PROXY_HEALTH_PORT = '10256'
 
-export function checkNeighbours({ connection: cluster, neighbours, states }: Evidence): readonly Finding[] {
+export function checkNeighbours(evidence: Evidence): readonly Finding[] {
+  const { connection: cluster, neighbours, states } = evidence
   if (cluster.client === undefined) return []
   if (isUnread(neighbours)) return [skipped(`K3s, kube-router and Cilium are not checked: ${neighbours.failure}`)]
   const { daemonSets, cilium } = neighbours
@@ -38,7 +40,8 @@ export function checkNeighbours({ connection: cluster, neighbours, states }: Evi
     ...serviceLbFindings(daemonSets, cluster.settings),
     ...(router === undefined ? [] : kubeRouterFindings(cluster, router)),
     ...(typeof cilium === 'string' ? [skipped(`Cilium is not checked: ${cilium}`)] : []),
-    ...(config === undefined ? [] : [...hostFirewallFindings(cluster, config, states), ...vlanFindings(cluster, config, states)]),
+    ...(config === undefined || isOnlyRouted(evidence) ? [] : hostFirewallFindings(cluster, config, states)),
+    ...(config === undefined ? [] : vlanFindings(cluster, config, states)),
     ...(hasKubeProxy || !waitsForProxy(speaker) ? [] : healthPortFindings(router, config)),
     ...(config === undefined ? [] : taintFindings(config, speaker)),
   ]
@@ -59,7 +62,8 @@ export function findOtherAllocator({ neighbours, connection }: Evidence): readon
 }
 
 export function checkKubeRouterPeers({ connection, neighbours }: Evidence): readonly Finding[] {
-  if (isUnread(neighbours)) return []
+  const hasPeers = connection.client !== undefined && Boolean(connection.facts.config.bgp?.peers.length)
+  if (isUnread(neighbours)) return hasPeers ? [skipped('it cannot be read whether kube-router peers with the same routers')] : []
   const rivals = listKubeRouters(neighbours.daemonSets).flatMap((one) => listRivals(one, neighbours.annotatedRouters))
   return sharedRouterFindings(connection, 'kube-router', rivals)
 }

@@ -3,7 +3,7 @@ import { exclusionNameOf, NETBOX_TAG, type NetBoxReport, type NetBoxStale, whyNe
 import { describeAdoption } from '@clarion/netbox'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { age } from '../../words/times.ts'
-import { type Finding, ok, problem } from '../finding.ts'
+import { type Finding, ok, problem, warning } from '../finding.ts'
 
 export function netBoxFindings({ facts, namespace }: ClusterConnection, now: number): readonly Finding[] {
   const pools = facts.config.pools.filter(({ annotations }) => annotations?.[NETBOX_TAG] !== undefined).map(({ name }) => name)
@@ -19,7 +19,7 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
     }),
     ...pools.flatMap((pool) => judgePasses(pool, reportOf(pool), namespace, now)),
     ...leftOver.map(({ name }) =>
-      problem(
+      warning(
         `AddressReservation/${name} still excludes addresses, but no pool follows NetBox with it`,
         `restore the pool’s annotation ${NETBOX_TAG}, or run: kubectl delete addressreservation ${name}`,
       ),
@@ -43,7 +43,7 @@ function judgePasses(pool: string, report: NetBoxReport | undefined, namespace: 
       ? ok(`pool ${pool} follows NetBox: ${since}`)
       : problem(`${stale}: pool ${pool}: ${texts[stale]}`, readLog),
     ...[...conflicts, ...unlisted].map((conflict) =>
-      problem(`pool ${pool}: ${conflict}`, 'correct NetBox, or move the Service: see docs/netbox.md#resolve-a-conflict'),
+      warning(`pool ${pool}: ${conflict}`, 'correct NetBox, or move the Service: see docs/netbox.md#resolve-a-conflict'),
     ),
   ]
 }

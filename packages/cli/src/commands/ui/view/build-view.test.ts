@@ -101,7 +101,7 @@ test.each<[level: string, title: string, text: string, manifests: string, said: 
   ['bad', '1 address has several owners.', 'n1 and n2', POOL, { disagreements: [{ ...OWNER, nodes: ['n1', 'n2'] }] }],
   [
     'bad',
-    '1 node has a fault.',
+    '1 node has no carrier.',
     'no carrier on eth1',
     POOL,
     { nodes: [{ ...N1, links: [{ name: 'eth1', carrier: false, refused: null }] }] },
@@ -130,9 +130,9 @@ test.each<[Workload, string, string]>([
 
 test('the page is not green before the checks of doctor have run, nor if one fails', async () => {
   const known = await survey(SERVED, { owners })
-  const cilium = { config: {}, pools: ['team'], announcementPolicies: [] }
-  const neighbours = { cilium, daemonSets: [], taints: new Map(), annotatedRouters: [] }
-  const levels = [undefined, { ...NOT_INSPECTED, neighbours }].map(
+  const routerNotAnswering = { items: [{ address: OWNER.address, interface: 'eth0', router: '192.0.2.1' }], more: 0 }
+  const states = [{ node: 'n1', missing: [], links: { items: [] }, routerNotAnswering }] as never
+  const levels = [undefined, { ...NOT_INSPECTED, states }].map(
     (inspection) => buildView({ ...known, inspection }, undefined, NOW).verdict.level,
   )
   expect(levels).toEqual(['unknown', 'bad'])
