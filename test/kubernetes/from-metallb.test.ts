@@ -18,7 +18,7 @@ import { answerers, applyClarion, rolledOut, runLeave, waitForAddress } from './
 import type { KubeCluster } from './cluster.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import { chartOf, installMetalLB, installMetalLBsChart, SILENCE_BACK } from './metallb.ts'
-import { openShell, readCommands, type Shell } from './shell.ts'
+import { assertDoctorPasses, openShell, readCommands, type Shell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const readSection = (heading: string) => readCommands('docs/from-metallb.md', heading).join('')
@@ -132,6 +132,7 @@ for (const [version, what, isHalted] of [
       const held = new RegExp(`${use.echo.address} +lan +default/echo +Assigned`)
       assert.match(await use.cluster.kubectl('get addressclaims'), held)
       await assertNothingDown(isHalted ? 2 : 1)
+      await assertDoctorPasses(use.cluster)
       await served('ours')
     })
 

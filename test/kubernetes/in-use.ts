@@ -6,6 +6,7 @@ import { curl, installClarion } from './clarion.ts'
 import { type ClusterOptions, type KubeCluster, openCluster } from './cluster.ts'
 import { type EchoService, exposeEcho } from './echo.ts'
 import type { ProxyMode } from './kube-proxy.ts'
+import { assertDoctorPasses } from './shell.ts'
 
 /** Labels and taints that keep a node from announcing. */
 export const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
@@ -36,7 +37,9 @@ export async function openInUse(
   const cluster = await openCluster(mode, options)
   try {
     await install(cluster)
-    return await use(cluster)
+    const inUse = await use(cluster)
+    if (install === installClarion) await assertDoctorPasses(cluster)
+    return inUse
   } catch (failure) {
     await cluster.end()
     throw failure

@@ -16,6 +16,7 @@ import { curl, POOL_MANIFEST, waitForAddress } from './clarion.ts'
 import { type KubeCluster, type KubeNode, openCluster } from './cluster.ts'
 import { startTraffic } from './connections/traffic.ts'
 import { type EchoService, exposeEcho } from './echo.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const ROUTED_IP = '203.0.113.20'
@@ -112,6 +113,7 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_
     routeMonitor = start({ name: 'routes', host: lan.watcher, command: 'ip', args: ['-oneline', 'monitor', 'route'] }, lifetime)
     arp = await watchArp(lan.watcher, [echo.address], 200, lifetime)
     await waitForOwner(echo.owner, epoch())
+    await assertDoctorPasses(cluster, echo.address)
     await waitUntilServed()
   })
   after(() => cluster?.end())

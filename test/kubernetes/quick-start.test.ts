@@ -11,7 +11,7 @@ import { openCluster } from './cluster.ts'
 import { readComplaints } from './complaints.ts'
 import { removeImage, trustRegistry } from './containerd.ts'
 import { WEB_IMAGE } from './images.ts'
-import { openShell, readCommands } from './shell.ts'
+import { assertDoctorPasses, openShell, readCommands } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const skip = whyNoKubelets() ?? whyNoRegistry() ?? false
@@ -35,6 +35,7 @@ test('the quick start', { skip, timeout: 900_000 }, async (t) => {
     assert.equal(await waitForAddress(kubectl, 'hello'), '192.0.2.240')
     await rolledOut(kubectl)
     assert.deepEqual(await readComplaints(kubectl), [], 'a healthy start logs no warning')
+    await assertDoctorPasses(cluster)
     assert.match(await shell(`node ${ROOT}/bin/clarion.mjs explain hello`), /192\.0\.2\.240/)
     assert.match(
       await shell(`kubectl -n ${NAMESPACE} exec daemonset/speaker -- clarion doctor -o wide || true`),

@@ -9,6 +9,7 @@ import { startTraffic } from './connections/traffic.ts'
 import { importImages } from './containerd.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import type { Kubectl } from './kubectl.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const skip = whyNoKubelets() ?? whyNoRelease() ?? false
@@ -44,6 +45,7 @@ describe(`from ${RELEASED} to this release and back`, { skip, timeout: 900_000 }
     assertMovedAlone(await use.stream.during(what, () => timed(() => rollOut(apply))))
     await use.ownerAnswers(BACK_WITHIN)
     assert.equal(await waitForAddress(kubectl, 'echo'), use.echo.address)
+    if (apply === applyClarion) await assertDoctorPasses(use.cluster)
     await kubectl(`create service loadbalancer ${another} --tcp=80`)
     await waitForAddress(kubectl, another)
   }

@@ -126,7 +126,7 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
 
     const speakers = `-n ${NAMESPACE} -l ${SPEAKER_LABELS}`
     assert.equal(await kubectl(`get pods ${speakers} -o jsonpath={.items[*].status.containerStatuses[*].restartCount}`), '0 0 0')
-    const findings = await openShell(cluster)('! clarion doctor')
+    const findings = await openShell(cluster)('clarion doctor --wait 1m')
     assert.match(findings, /CPU limit on n\d, n\d, n\d is 100m/)
     assert.match(findings, /memory limit on n\d, n\d, n\d is 100Mi/)
   })

@@ -41,15 +41,19 @@ export async function assertAgreement(site: Site, { service = 'web', is, allSay 
   const isDown = doctor.down.includes(key)
 
   const ofCluster = problems.filter(({ check, message }) => check !== 'connect' && message.includes(key))
-  assert.equal(said.page.includes(`"${key}"`), isDown || ofCluster.length > 0, said.page)
+  const isWarnedOf = doctor.findings.some(
+    ({ level, check, message }) => level === 'warning' && check === 'services' && message.includes(key),
+  )
+  assert.equal(said.page.includes(`"${key}"`), isDown || isWarnedOf || ofCluster.length > 0, said.page)
   const warns = doctor.findings.some(({ level, check }) => level === 'warning' && !NOT_ON_PAGE.includes(check))
-  if (is === 'healthy') assert.equal(page.verdict.level, warns ? 'unknown' : 'well', said.page)
+  if (is === 'healthy' || is === 'warned') assert.equal(page.verdict.level, warns ? 'unknown' : 'well', said.page)
   if (problems.some(({ check }) => !NOT_ON_PAGE.includes(check))) assert.equal(page.verdict.level, 'bad', said.page)
   const hasCause = doctor.findings.some(({ cause, message }) => cause !== undefined && message.includes(key))
   for (const need of page.needs.filter(({ names }) => ofCluster.length > 0 && names.some(({ text }) => text === key)))
     assert.ok(need.helps.includes('its cause') ? hasCause : ofCluster.some(({ remedy }) => remedy === need.helps), said.page)
 
-  const attempt = isDown ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)
+  const hasNoIp = explained.addresses.length === 0
+  const attempt = isDown || hasNoIp ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)
   assert.deepEqual([explained.connection?.result, explained.connection?.place], [attempt?.result, attempt?.place], said.explain)
   if (isDown) assert.equal(explained.verdict.outcome, 'Fails', said.explain)
   for (const reason of ofCluster.flatMap(({ message }) => /^[^(]*\((\w+)\): /.exec(message)?.[1] ?? []))

@@ -50,6 +50,13 @@ async function addGateway(site: Site, ...numbers: readonly number[]): Promise<un
   await site.apply(service('shop', { loadBalancerIP: IP, ports }))
 }
 
+async function loseOneOfThree(site: Site): Promise<Heal> {
+  await addShop(site, shopTo(HTTP_PORT))
+  const lose = [`ip saddr ${site.lan.client.ip}`, 'numgen inc mod 3 0'] // The client is always unlucky, so that its result is certain.
+  const losing = BOTH_WAYS.flatMap((way) => lose.map((which) => `${way} ${which} redirect to ${MUTE_PORT}`))
+  return setRules(site, [...losing, `tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`])
+}
+
 const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   {
     name: 'the pool is outside the subnet of the nodes',
@@ -146,11 +153,14 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   {
     name: 'the pod network loses the packets to one node of three',
     says: /connect +default\/shop: .*sometimes times out \([56] of 8 connections work\)\. Look at the node or the pod network.* of 16 connections/,
+    arrange: loseOneOfThree,
+  },
+  {
+    name: 'a NetworkPolicy admits the clients, and drops the connections that come through another node',
+    says: /connect +default\/shop: .*sometimes times out.*Look at NetworkPolicy clients.*Cluster hides the client’s address/s,
     async arrange(site) {
-      await addShop(site, shopTo(HTTP_PORT))
-      const lose = [`ip saddr ${site.lan.client.ip}`, 'numgen inc mod 3 0'] // The client is always unlucky, so that its result is certain.
-      const losing = BOTH_WAYS.flatMap((way) => lose.map((which) => `${way} ${which} redirect to ${MUTE_PORT}`))
-      return setRules(site, [...losing, `tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`])
+      await site.apply(policy('clients', { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: '192.0.2.0/28' } }] }] }))
+      return loseOneOfThree(site)
     },
   },
   {

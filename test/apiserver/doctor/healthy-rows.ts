@@ -1,11 +1,28 @@
 /** Installations that look odd, and work. */
 import assert from 'node:assert/strict'
-import { NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { run } from '@clarion/lab/machine/run'
-import { textAt } from '../../../packages/kinds/src/plain.ts'
+import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { ipBatch, run } from '@clarion/lab/machine/run'
+import { setSysctl } from '@clarion/lab/network/topology'
+import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import { MERGE, METALLB_AT, SERVICES_AT } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
-import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, type Row, service, TAINTED, workload } from './row.ts'
-import { NODES } from './site.ts'
+import { configure, peerWithRouter, routeFarNetwork, together } from './network.ts'
+import {
+  addShop,
+  advertisement,
+  EXCLUDED,
+  endpoints,
+  type Heal,
+  IN_EXTRA,
+  labelNodes,
+  metallb,
+  pool,
+  type Row,
+  service,
+  TAINTED,
+  workload,
+} from './row.ts'
+import { NODES, type Site } from './site.ts'
 
 export const ADVERTISEMENT = advertisement('web', { ipAddressPools: ['web'] })
 
@@ -112,3 +129,192 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
 ]
 
 export const HEALTHY_ROWS: readonly Row[] = ROWS.map((row) => ({ ...row, is: 'healthy' }))
+
+/** Gives the node the NIC eth1, whose cable ends at its own second end. */
+function addNic(site: Site, node: string, ...then: readonly string[]): Heal {
+  const { ns } = site.lan.node(node)
+  ipBatch(ns, ['link add eth1 type veth peer name cali0', 'link set eth1 up', ...then])
+  return () => ipBatch(ns, ['link del eth1'])
+}
+
+/** Takes n3 off the LAN of the others: its packets still arrive, as through a router, but its heartbeats and ARP replies do not. */
+async function moveToOtherSubnet(site: Site): Promise<Heal> {
+  const n3 = site.lan.node('n3')
+  await site.deletePod('n3')
+  const comeBack = configure(
+    n3,
+    `address del ${n3.ip}/24 dev eth0`,
+    `address add ${n3.ip}/32 dev eth0`,
+    'route add 192.0.2.0/24 dev eth0',
+  )
+  const heartbeats = ['iifname', 'oifname'].map((way) => `${way} "${n3.port}" ether type 0x88b5`)
+  site.faults.drop(...heartbeats, `iifname "${n3.port}" arp saddr ip 192.0.2.128/25`)
+  await site.startSpeakers(['n3'])
+  return together(comeBack, site.faults.mendAll, () => site.startSpeakers(['n3']))
+}
+
+const withPool =
+  (spec: PlainObject): Row['arrange'] =>
+  async (site) =>
+    void (await site.apply(pool('extra', { autoAssign: false, ...spec })))
+
+/** Clusters in which a check finds something, although no client suffers. */
+export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
+  {
+    name: 'a server has a spare NIC without a cable',
+    isQuick: true,
+    says: /WARNING +carrier +n1: link down: there is no carrier on eth1/,
+    arrange: async (site) => addNic(site, 'n1'),
+  },
+  {
+    name: 'a second NIC leads to storage, and rp_filter is strict',
+    from: 'node',
+    says: /WARNING +rp-filter +eth\d drops packets/,
+    async arrange(site) {
+      const setFilter = (value: number) => setSysctl(site.lan.node('n1').ns, 'ipv4/conf/all/rp_filter', value)
+      await site.apply(pool('extra', { addresses: ['198.51.100.8/29'], autoAssign: false }))
+      await peerWithRouter(site, 'extra')
+      await addShop(site, {}, IN_EXTRA)
+      setFilter(1)
+      const nic = addNic(site, 'n1', 'link set cali0 up', 'address add 198.18.0.11/24 dev eth1')
+      return together(nic, routeFarNetwork(site, 'n2'), () => setFilter(0))
+    },
+  },
+  {
+    name: 'a manual pool has no advertisement',
+    isQuick: true,
+    says: /WARNING +configuration +IPAddressPool\/extra: .*PoolNotAdvertised/,
+    arrange: withPool({ addresses: ['192.0.2.160/29'] }),
+  },
+  {
+    name: 'a CIDR has host bits',
+    says: /WARNING +configuration +IPAddressPool\/extra: .*HostBitsSet/,
+    arrange: withPool({ addresses: ['192.0.2.161/29'] }),
+  },
+  {
+    name: 'a pool has the IP of a node',
+    says: /WARNING +configuration +IPAddressPool\/extra: .*AddressOfNode/,
+    arrange: withPool({ addresses: ['192.0.2.11/32'] }),
+  },
+  {
+    name: 'an advertisement waits for a later pool',
+    says: /WARNING +configuration +L2Advertisement\/later: unknown name/,
+    arrange: async (site) => void (await site.apply(advertisement('later', { ipAddressPools: ['later'] }))),
+  },
+  {
+    name: 'a BGPAdvertisement has a field without effect',
+    service: 'shop',
+    says: /WARNING +configuration +BGPAdvertisement\/\S+ .*localPref.*all reported sessions are up/s,
+    async arrange(site) {
+      await site.apply(pool('extra', { addresses: ['198.51.100.8/29'], autoAssign: false }))
+      await peerWithRouter(site, 'extra')
+      const [sent] = listOf(await site.stage.lane.admin('GET', `${METALLB_AT}/bgpadvertisements`))
+      await site.apply(metallb('BGPAdvertisement', textAt(sent, 'metadata', 'name') ?? '', { localPref: 100 }))
+      await addShop(site, {}, IN_EXTRA)
+      return routeFarNetwork(site, 'n1')
+    },
+  },
+  {
+    name: 'only one node has the network of a pool',
+    service: 'shop',
+    from: 'node',
+    says: /WARNING +arp +no machine answers ARP for 198\.51\.100\.8/,
+    async arrange(site) {
+      const nic = addNic(site, 'n2', 'link set cali0 up', 'address add 198.51.100.2/25 dev eth1')
+      const nodeSelectors = [{ matchLabels: { dmz: 'yes' } }]
+      await labelNodes(site, ['n2'], { dmz: 'yes' })
+      await site.apply(pool('extra', { addresses: ['198.51.100.8/29'], autoAssign: false }))
+      await site.apply(advertisement('extra', { ipAddressPools: ['extra'], interfaces: ['eth1'], nodeSelectors }))
+      await addShop(site, {}, IN_EXTRA)
+      const local = configure(site.lan.node('n2'), 'route add local 198.51.100.8/29 dev lo')
+      const mute = site.faults.drop('arp saddr ip 198.51.100.8') // Only the lab's nodes have the IPs of Services as local addresses.
+      return together(routeFarNetwork(site, 'n2'), local, nic, mute, () => labelNodes(site, ['n2'], { dmz: null }))
+    },
+  },
+  { name: 'a node is alone in another subnet', says: /WARNING +heartbeats +n3: .*alone on its LAN/s, arrange: moveToOtherSubnet },
+  {
+    name: 'a node in another subnet takes no part in layer 2',
+    says: /ok +heartbeats +all that were asked hear heartbeats/,
+    async arrange(site) {
+      const select = (nodeSelectors: PlainObject[string]) => site.apply(advertisement('web', { nodeSelectors }))
+      await labelNodes(site, ['n1', 'n2'], { rack: 'a' })
+      await select([{ matchLabels: { rack: 'a' } }])
+      return together(await moveToOtherSubnet(site), () => select(null))
+    },
+  },
+  {
+    name: 'a stopped Service shares the IP of one that serves',
+    service: 'shop',
+    says: /note +services +default\/stopped is not announced, because Deployment stopped is scaled to zero/,
+    async arrange(site) {
+      const shared = { 'metallb.io/allow-shared-ip': 'shop', 'metallb.io/loadBalancerIPs': '192.0.2.130' }
+      await addShop(site, {}, shared)
+      await site.apply(workload('Deployment', 'stopped', { app: 'stopped' }, { replicas: 0 }))
+      await site.apply(service('stopped', { selector: { app: 'stopped' }, ports: [{ port: HTTP_PORT + 1 }] }, shared))
+      return undefined
+    },
+  },
+  {
+    name: 'one worker runs beside tainted servers',
+    says: /WARNING +speakers +only one node has a speaker/,
+    async arrange(site) {
+      const servers = ['n2', 'n3']
+      const setSpec = (spec: PlainObject) =>
+        Promise.all(servers.map((name) => site.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec })))
+      await setSpec(TAINTED)
+      await Promise.all(servers.map(site.deletePod))
+      return () => Promise.all([setSpec({ taints: null }), site.startSpeakers(servers)])
+    },
+  },
+  {
+    name: 'a rollout is starting the speaker of one node',
+    from: 'node',
+    says: /WARNING +gossip-port +\S+ of n3 cannot be reached/,
+    async arrange(site) {
+      // The pod stays young, however long the row takes.
+      const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: new Date(Date.now() + 600_000).toISOString() }]
+      await site.deletePod('n3')
+      await site.restore({
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name: 'speaker-n3', namespace: NAMESPACE, labels: { app: 'metallb', component: 'speaker' } },
+        spec: { nodeName: 'n3', containers: [{ name: 'main', image: 'clarion' }] },
+      })
+      const { ip } = site.lan.node('n3')
+      const path = `/api/v1/namespaces/${NAMESPACE}/pods/speaker-n3/status`
+      await site.stage.lane.admin('PATCH', path, { status: { conditions, phase: 'Running', podIP: ip, podIPs: [{ ip }] } }, MERGE)
+      return () => site.startSpeakers(['n3'])
+    },
+  },
+  {
+    name: 'another load balancer has given its Service a hostname',
+    says: /^(?!.*default\/other).*ok +services +no Service waits/s,
+    async arrange(site) {
+      await site.apply(service('other', { loadBalancerClass: 'example.com/cloud' }))
+      const status = { loadBalancer: { ingress: [{ hostname: 'other.example.com' }] } }
+      await site.stage.lane.admin('PATCH', `${SERVICES_AT}/other/status`, { status }, MERGE)
+      return undefined
+    },
+  },
+  {
+    name: 'a migration has installed Clarion without a pool, and the former load balancer still serves',
+    service: 'shop',
+    says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
+    async arrange(site) {
+      const { stage } = site
+      const removed = [service('web'), ADVERTISEMENT, pool('web', { addresses: ['192.0.2.128/30'] })]
+      await site.deletePod('controller')
+      for (const object of removed) await site.remove(object)
+      await stage.lane.admin('DELETE', '/apis/clarion.dev/v1alpha1/addressclaims')
+      await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
+      await addShop(site)
+      await stage.setStatus('shop', ['192.0.2.140'])
+      await Promise.all([site.startController(), site.startSpeakers()])
+      const stopFormer = configure(site.lan.node('n2'), 'address add 192.0.2.140/32 dev eth0')
+      return async () => {
+        await Promise.all([stopFormer(), site.remove(service('shop'))])
+        for (const object of removed.toReversed()) await site.restore(object)
+      }
+    },
+  },
+]

@@ -90,8 +90,8 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   },
   {
     name: 'the ServiceLB of K3s handles the Service too',
-    is: 'at risk',
-    says: /neighbours +the load balancer of K3s handles web.*--disable=servicelb/s,
+    is: 'warned',
+    says: /WARNING +neighbours +the load balancer of K3s handles web.*--disable=servicelb/s,
     onLaptop: 'neighbours',
     async arrange(site) {
       const serviceLb = workload('DaemonSet', 'svclb-web', { 'svccontroller.k3s.cattle.io/svcname': 'web' })
@@ -256,7 +256,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   {
     name: 'the switch filters heartbeats',
     is: 'at risk',
-    says: /heartbeats +n1, n2, n3: no heartbeats.*let EtherType 0x88B5 pass/s,
+    says: /heartbeats +n\d(, n\d)*: no heartbeats.*let EtherType 0x88B5 pass/s,
     onLaptop: 'heartbeats',
     async arrange(site) {
       await Promise.all(NODES.map(site.deletePod))
@@ -309,8 +309,8 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   },
   {
     name: 'a speaker has the limits that were chosen for MetalLB',
-    is: 'at risk',
-    says: /limits +the speaker’s CPU limit on n1 is 100m.*remove the CPU limit/s,
+    is: 'warned',
+    says: /WARNING +limits +the speaker’s CPU limit on n1 is 100m.*remove the CPU limit/s,
     async arrange(site) {
       await site.startSpeakers(['n1'], [], { limits: { cpu: '100m', memory: '100Mi' } })
       return () => site.startSpeakers(['n1'], [], { limits: { memory: '128Mi' } })

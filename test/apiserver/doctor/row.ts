@@ -16,10 +16,11 @@ export interface Row {
   readonly service?: string
   /**
    * `down`: the client fails. `unreachable`: it fails although the IP is announced. `at risk`: it works, but something else does not, such as
-   * a fast failover. `blocked`: the client fails, which may be intended, so `doctor` only warns. `false alarm`: the client works, and the
+   * a fast failover. `blocked`: the client fails, which may be intended, so `doctor` only warns. `warned`: the client works, and
+   * `doctor` warns of a setting. `false alarm`: the client works, and the
    * machine of `doctor` is shut out in a way that looks like a fault.
    */
-  readonly is: 'down' | 'unreachable' | 'blocked' | 'at risk' | 'false alarm' | 'healthy'
+  readonly is: 'down' | 'unreachable' | 'blocked' | 'at risk' | 'warned' | 'false alarm' | 'healthy'
   /** Where `doctor` runs beside the laptop. The default is `lan`. */
   readonly from?: Place
   /** It matches the first problem with its remedy. If there is no problem, it matches the output. */
@@ -33,7 +34,7 @@ export interface Row {
   arrange(site: Site): Promise<Heal | undefined>
 }
 
-const metallb = (kind: string, name: string, spec: PlainObject): PlainObject => ({
+export const metallb = (kind: string, name: string, spec: PlainObject): PlainObject => ({
   apiVersion: 'metallb.io/v1beta1',
   kind,
   metadata: { name, namespace: NAMESPACE },
@@ -72,6 +73,13 @@ export async function addShop(
 ): Promise<void> {
   await site.apply(endpoints('shop', nodes))
   await site.apply(service('shop', spec, annotations))
+}
+
+export const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
+
+export async function addExtraPool(site: Site, ...addresses: readonly string[]): Promise<void> {
+  await site.apply(pool('extra', { addresses, autoAssign: false }))
+  await site.apply(advertisement('extra', { ipAddressPools: ['extra'] }))
 }
 
 export const workload = (kind: string, name: string, labels: PlainObject, spec: PlainObject = {}): PlainObject => ({

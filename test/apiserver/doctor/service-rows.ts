@@ -1,10 +1,24 @@
 /** Mistakes in Services, pools and advertisements. */
 import assert from 'node:assert/strict'
-import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
-import { addShop, advertisement, EXCLUDED, endpoints, labelNodes, pool, type Row, service, TAINTED, workload } from './row.ts'
+import { ipBatch } from '@clarion/lab/machine/run'
+import { mergePatch, type PlainObject } from '../../../packages/kinds/src/plain.ts'
+import { peerWithRouter, routeFarNetwork } from './network.ts'
+import {
+  addExtraPool,
+  addShop,
+  advertisement,
+  EXCLUDED,
+  endpoints,
+  IN_EXTRA,
+  labelNodes,
+  pool,
+  type Row,
+  service,
+  TAINTED,
+  workload,
+} from './row.ts'
 import { NODES, type Site } from './site.ts'
 
-const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
 const EXTRA = pool('extra', { addresses: ['192.0.2.160/29'], autoAssign: false })
 const FOR_EXTRA = { ipAddressPools: ['extra'] }
 
@@ -27,7 +41,7 @@ async function addSharer(site: Site, spec: PlainObject, annotations: PlainObject
   await site.stage.assigned('dns')
 }
 
-const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
+const ROWS: readonly (Omit<Row, 'is' | 'service'> & Partial<Row>)[] = [
   {
     name: 'the pool has no advertisement',
     isQuick: true,
@@ -80,6 +94,19 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
       await site.apply(workload('Deployment', 'shop', { app: 'shop' }, { replicas: 0 }))
       await addShop(site, { selector: { app: 'shpo' } }, {}, [])
       return () => addShop(site, { selector: { app: 'shop' } })
+    },
+  },
+  {
+    name: 'the IP is on a second interface of a node without a pod, and the policy is Local',
+    says: /owners +default\/shop: not announced \(AddressConflict\): node n2 has 192\.0\.2\.131 on its interface vip/,
+    allSay: /node n2 has 192\.0\.2\.131 on its interface vip/,
+    async arrange(site) {
+      const { ns } = site.lan.node('n2')
+      ipBatch(ns, ['link add vip link eth0 type macvlan mode bridge', 'address add 192.0.2.131/24 dev vip', 'link set vip up'])
+      site.afterRow(() => Promise.all([ipBatch(ns, ['link del vip']), site.startSpeakers()]))
+      const mend = site.faults.drop(`iifname "${site.lan.node('n2').port}" ip saddr 192.0.2.131`) // Its proxy has no local pod.
+      await addShop(site, { externalTrafficPolicy: 'Local', loadBalancerIP: '192.0.2.131' }, {}, ['n1'])
+      return () => Promise.all([mend(), site.apply(service('shop', { loadBalancerIP: '192.0.2.130' }))])
     },
   },
   {
@@ -177,7 +204,8 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
   },
   {
     name: 'the Service has a class that no load balancer serves',
-    says: /services +default\/shop: no address \(OtherClass\).*recreate the Service without spec\.loadBalancerClass/s,
+    is: 'blocked',
+    says: /WARNING +services +default\/shop: no address \(OtherClass\).*recreate the Service without spec\.loadBalancerClass/s,
     async arrange(site) {
       await addShop(site, { loadBalancerClass: 'example.com/metallb' })
       return async () => {
@@ -200,9 +228,9 @@ const ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
 
 const EXTERNAL_IPS: Row = {
   name: 'the Service lists the wanted IP in externalIPs, and gets another',
-  is: 'at risk',
+  is: 'warned',
   service: 'shop',
-  says: /services +default\/shop: IP not requested.*metallb\.io\/loadBalancerIPs: 192\.0\.2\.131/s,
+  says: /WARNING +services +default\/shop: IP not requested.*metallb\.io\/loadBalancerIPs: 192\.0\.2\.131/s,
   allSay: /no node announces 192\.0\.2\.131, because spec\.externalIPs/,
   async arrange(site) {
     await addShop(site, { externalIPs: ['192.0.2.131'] })
@@ -211,4 +239,45 @@ const EXTERNAL_IPS: Row = {
   },
 }
 
-export const SERVICE_ROWS: readonly Row[] = [...ROWS.map((row): Row => ({ ...row, is: 'down', service: 'shop' })), EXTERNAL_IPS]
+const BOTH_FAMILIES = { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv4', 'IPv6'] }
+
+/** The client uses IPv4, which works. */
+const ONE_IP_ROWS: readonly Omit<Row, 'is' | 'service'>[] = [
+  {
+    name: 'the pods of a dual-stack Service have no IPv6 address',
+    says: /owners +default\/shop: one IP is down \(NoEndpoints\): 2001:db8:\S+ serves no client.*SingleStack/s,
+    explains: /^default\/shop is announced, but 2001:db8:\S+ serves no client/,
+    allSay: /no ready endpoint has an address of that IP family/,
+    async arrange(site) {
+      const slice = mergePatch(endpoints('shop', []), { metadata: { name: 'shop-6' }, addressType: 'IPv6' })
+      await addExtraPool(site, '192.0.2.160/29', '2001:db8:1:0:8000::/124')
+      await site.apply(slice)
+      await addShop(site, BOTH_FAMILIES, IN_EXTRA)
+      const isSaid = () =>
+        /NoEndpoints: 2001:db8:.* The Service is announced/.test(JSON.stringify(site.stage.service('shop') ?? {}))
+      await site.stage.witness.until('the condition names the IP', isSaid)
+      return () =>
+        Promise.all([site.remove(slice), site.apply(service('shop', { ipFamilyPolicy: 'SingleStack', ipFamilies: ['IPv4'] }))])
+    },
+  },
+  {
+    name: 'the only BGPPeer takes no IPv6 routes',
+    says: /owners +default\/shop: one IP is down \(NoPeer\): 2001:db8:a::\S* serves no client.*dualStackAddressFamily/s,
+    explains: /^default\/shop is announced, but 2001:db8:a::\S* serves no client/,
+    allSay: /no BGPPeer takes the routes/,
+    async arrange(site) {
+      await site.apply(pool('extra', { addresses: ['198.51.100.8/29', '2001:db8:a::10/124'], autoAssign: false }))
+      await peerWithRouter(site, 'extra')
+      const unroute = routeFarNetwork(site, 'n1')
+      site.afterRow(async () => unroute())
+      await addShop(site, BOTH_FAMILIES, IN_EXTRA)
+      return () => site.apply(service('shop', { ipFamilyPolicy: 'SingleStack', ipFamilies: ['IPv4'] }))
+    },
+  },
+]
+
+export const SERVICE_ROWS: readonly Row[] = [
+  ...ROWS.map((row): Row => ({ is: 'down', service: 'shop', ...row })),
+  EXTERNAL_IPS,
+  ...ONE_IP_ROWS.map((row): Row => ({ ...row, is: 'at risk', service: 'shop' })),
+]

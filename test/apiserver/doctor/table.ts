@@ -9,6 +9,7 @@ import { after, before, test } from 'node:test'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { assertAgreement } from './agreement.ts'
 import { ADVERTISEMENT } from './healthy-rows.ts'
+import { behindRouter } from './network.ts'
 import { endpoints, type Row, service } from './row.ts'
 import { openSite, type Place, type Said, type Site } from './site.ts'
 
@@ -21,13 +22,13 @@ function judgeVerdict({ is, says, onLaptop = says, service = 'web' }: Row, place
   const problems = printed.match(/^PROBLEM .*\n.*/gm) ?? []
   const lastLine = printed.split('\n').at(-1) ?? ''
   const expected = place === 'laptop' ? onLaptop : says
-  const hasProblem = is !== 'healthy' && is !== 'blocked'
+  const hasProblem = !['healthy', 'warned', 'blocked'].includes(is)
   if (typeof expected === 'string') {
     assert.match(printed, new RegExp(`(Not checked.*|^WARNING +)\\b${expected}\\b`, 'm'))
     return
   }
   assert.equal(code, hasProblem ? 1 : 0)
-  if (is !== 'healthy') assert.doesNotMatch(lastLine, /No problem was found/)
+  if (is !== 'healthy' && is !== 'warned') assert.doesNotMatch(lastLine, /No problem was found/)
   assert.match(hasProblem ? (problems[0] ?? '') : printed, expected)
   assert.ok(problems.length <= MOST_PROBLEMS, `${problems.length} problems`)
   if (is === 'down') assert.match(lastLine, new RegExp(` down: [^.]*default/${service}`))
@@ -52,6 +53,8 @@ export interface Table {
   site(): Site
   awaitAnswer(place: Place, words: readonly string[], judge: (said: Said) => void): Promise<void>
   awaitClient(name: string): Promise<unknown>
+  /** Adds a test for each cluster that serves its clients: `doctor` must pass on the LAN, on a node and behind a router. */
+  testFromEverywhere(served: readonly Omit<Row, 'is'>[]): void
 }
 
 /** Opens a site for the surrounding suite, and adds a test for each row. `isThorough` also runs the rows that are not quick, and asks on a node. */
@@ -96,10 +99,11 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   after(() => site?.stage.end())
 
   const pattern = new RegExp(process.env.CLARION_ROW ?? '')
-  for (const row of rows.filter(({ name, isQuick }) => (isThorough || isQuick) && pattern.test(name))) {
+  const isChosen = ({ name, isQuick }: Omit<Row, 'is'>) => (isThorough || isQuick) && pattern.test(name)
+  for (const row of rows.filter(isChosen)) {
     test(`${row.is}: ${row.name}`, { timeout: 6 * SETTLES_WITHIN_MS }, async (t) => {
       const { service: name = 'web', explains } = row
-      const works = ['healthy', 'at risk', 'false alarm'].includes(row.is)
+      const works = ['healthy', 'warned', 'at risk', 'false alarm'].includes(row.is)
       const doctor = row.is === 'healthy' || typeof row.onLaptop === 'string' ? ['doctor', '-o', 'wide'] : ['doctor']
       t.after(site.endRow)
       record(`# ${t.name}`)
@@ -128,5 +132,35 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
     })
   }
 
-  return { site: () => site, awaitAnswer, awaitClient }
+  /** It asks only once, because a second try could hide a false alarm. */
+  async function assertPasses(place: Place, label: string = place): Promise<void> {
+    await site.probePods()
+    const { code, printed } = await site.clarion(place, 'doctor')
+    record(`${label}$ clarion doctor\n${printed}`)
+    assert.equal(code, 0, `${label}:\n${printed}`)
+  }
+
+  function testFromEverywhere(served: readonly Omit<Row, 'is'>[]): void {
+    for (const row of served.filter(isChosen))
+      test(`served: ${row.name}`, { timeout: 6 * SETTLES_WITHIN_MS }, async (t) => {
+        t.after(site.endRow)
+        record(`# ${t.name}`)
+        await site.awaitReady()
+        await awaitClient('web')
+        const heal = await row.arrange(site)
+        try {
+          await awaitClient(row.service ?? 'web')
+          await awaitAnswer(row.from ?? 'lan', ['doctor', '-o', 'wide'], ({ code, printed }) =>
+            assert.deepEqual([code, row.says.test(printed)], [0, true]),
+          )
+          await assertPasses(row.from === 'node' ? 'lan' : 'node')
+          const comeBack = await behindRouter()(site)
+          await assertPasses('lan', 'behind a router').finally(comeBack)
+        } finally {
+          await heal?.()
+        }
+      })
+  }
+
+  return { site: () => site, awaitAnswer, awaitClient, testFromEverywhere }
 }

@@ -1,56 +1,22 @@
 /** A cluster without a fault, seen from the machines and networks on which people run `doctor`. */
-import { HTTP_PORT, NAMESPACE, UDP_PORT } from '@clarion/lab/cluster/manifests'
+import { HTTP_PORT, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { serve } from '@clarion/lab/instruments/instruments'
 import { ipBatch, run } from '@clarion/lab/machine/run'
-import { type Host, setSysctl } from '@clarion/lab/network/topology'
-import { METALLB_AT } from '../support/lane.ts'
-import { addRouter } from '../support/router.ts'
 import { numberedNames } from '../support/stage.ts'
-import { addShop, advertisement, endpoints, type Heal, pool, type Row, service } from './row.ts'
+import { behindRouter, configure, leaveLan, peerWithRouter, together } from './network.ts'
+import { addExtraPool, addShop, endpoints, type Heal, IN_EXTRA, pool, type Row, service } from './row.ts'
 import type { Site } from './site.ts'
 
 const WORKS = /No problem was found\. Announced Services: \d+ reachable/
 const FROM_INSIDE = /looks healthy\. .*a test from inside the cluster proves nothing about clients/
 const FROM_AFAR = /WARNING +connect .*does not reach the node either/
-const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
 
 const changeNothing = async () => undefined
-const together =
-  (...heals: readonly Heal[]): Heal =>
-  () =>
-    Promise.all(heals.map((heal) => heal()))
-
-/** Runs commands of `ip` that add or delete something, and returns their reverse. */
-function configure({ ns }: Host, ...commands: readonly string[]): Heal {
-  ipBatch(ns, commands)
-  const reverse = (command: string) => command.replace(/ (add|del) /, (word) => (word === ' add ' ? ' del ' : ' add '))
-  return () => ipBatch(ns, commands.map(reverse).reverse())
-}
-
-const leaveLan = (host: Host, ...then: readonly string[]): Heal => configure(host, `address del ${host.ip}/24 dev eth0`, ...then)
-
-/** Moves the machine of `doctor` behind a router, whose firewall drops the packets that match. */
-const behindRouter = (...dropped: readonly string[]): Row['arrange'] =>
-  async function arrange({ lan, stranger, faults }) {
-    setSysctl(stranger.ns, 'ipv4/ip_forward', 1)
-    faults.forgetNeighbours(stranger)
-    return together(
-      configure(stranger, 'address add 203.0.113.1/24 dev eth0'),
-      leaveLan(lan.watcher, 'address add 203.0.113.9/24 dev eth0', 'route add 192.0.2.0/24 via 203.0.113.1'),
-      ...lan.nodes.map((node) => configure(node, `route add 203.0.113.0/24 via ${stranger.ip}`)),
-      ...dropped.map((match) => faults.drop(`ip saddr 203.0.113.9 ${match}`)),
-    )
-  }
 
 /** Moves the machine of `doctor` to another LAN with the same subnet, where a device has these IPs. */
 function moveHome({ lan, stranger, podNetwork, faults }: Site, ips: readonly string[]): Heal {
   const rejoin = faults.partition([lan.watcher, stranger], [...lan.nodes, lan.client, podNetwork])
   return together(...ips.map((ip) => configure(stranger, `address add ${ip}/32 dev eth0`)), rejoin)
-}
-
-async function addExtraPool(site: Site, ...addresses: readonly string[]): Promise<void> {
-  await site.apply(pool('extra', { addresses, autoAssign: false }))
-  await site.apply(advertisement('extra', { ipAddressPools: ['extra'] }))
 }
 
 const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
@@ -163,14 +129,9 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     says: /all reported sessions are up.*No problem was found\. Announced Services: 2 reachable/s,
     explains: /^default\/shop is announced at \S+ by BGP/,
     async arrange(site) {
-      const { stage, lan } = site
+      const { lan } = site
       await site.apply(pool('extra', { addresses: ['192.0.2.160/29'], autoAssign: false }))
-      const router = await addRouter(stage, site.stranger, lan.nodes, 'extra')
-      site.afterRow(async () => {
-        await stage.lane.admin('DELETE', `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`)
-        for (const kind of ['bgpadvertisements', 'bfdprofiles']) await stage.lane.admin('DELETE', `${METALLB_AT}/${kind}`)
-        await router.stop()
-      })
+      await peerWithRouter(site, 'extra')
       await addShop(site, {}, IN_EXTRA)
       return together(
         ...[lan.client, lan.watcher].map((host) => configure(host, `route add 192.0.2.160/29 via ${lan.node('n1').ip}`)),
