@@ -10,7 +10,8 @@ These reasons appear in the Service's condition `clarion.dev/AddressAssigned`. S
 
 ## Why no node announces an IP
 
-These reasons appear in the message of the Service's condition `clarion.dev/Announced`, at most ten seconds after the fault begins.
+These reasons appear in the message of the Service's condition `clarion.dev/Announced`, at most ten seconds after the fault begins. If only one IP of a dual-stack Service
+lacks endpoints or a peer, the condition stays `True`.
 
 {{service reasons}}
 
