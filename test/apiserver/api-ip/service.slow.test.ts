@@ -21,8 +21,9 @@ for (const [version, folder] of Object.entries(PROGRAMS)) {
     await awaitServed()
 
     await t.test('doctor and explain raise no alarm', async () => {
-      for (const place of ['lan', 'laptop'] as const) {
-        const { code, printed } = await site.clarion(place, 'doctor', '-o', 'wide')
+      // The laptop has no route to the LAN, so it can only read the cluster.
+      for (const [place, ...words] of [['lan'], ['laptop', '--no-connect']] as const) {
+        const { code, printed } = await site.clarion(place, 'doctor', '-o', 'wide', ...words)
         assert.deepEqual([code, printed.match(/^(PROBLEM|WARNING).*/gm)], [0, null], printed)
       }
       const { code, printed } = await site.clarion('lan', 'explain', 'default/kubernetes', '--connect')

@@ -11,6 +11,7 @@ import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { ACCEPTED, nameOfTry, REFUSED_OBJECTS } from '../install/crd-cases.ts'
 import { askKubectl } from '../kubernetes/ask-kubectl.ts'
 import { FRR_K8S_CRD } from '../migration/former-objects.ts'
+import { kubeconfigText } from '../support/apiserver.ts'
 import { clarion } from '../support/clarion.ts'
 import { type ApiServerLane, eventually, openLane } from '../support/lane.ts'
 
@@ -77,7 +78,9 @@ const EDITS: readonly PlainObject[] = [
 describe('clarion plan at an API server', { timeout: 180_000 }, () => {
   let lane: ApiServerLane
   const folder = mkdtempSync(join(tmpdir(), 'clarion-plan-'))
-  const run = (...words: readonly string[]) => clarion(words, { KUBECONFIG: lane.server.kubeconfig('admin') })
+  /** Its context has the namespace of SERVICES, because the manifests name none. */
+  const kubeconfig = join(folder, 'kubeconfig')
+  const run = (...words: readonly string[]) => clarion(words, { KUBECONFIG: kubeconfig })
   const plan = async (...words: readonly string[]): Promise<PlanReport> =>
     JSON.parse((await run('plan', '-o', 'json', ...words)).printed)
   /** Each manifest takes one line. */
@@ -101,6 +104,7 @@ describe('clarion plan at an API server', { timeout: 180_000 }, () => {
 
   before(async () => {
     lane = await openLane()
+    writeFileSync(kubeconfig, kubeconfigText(lane.server.url, lane.server.certificate, lane.server.token('admin'), 'default'))
     await lane.admin('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', FRR_K8S_CRD)
   })
   after(async () => {
