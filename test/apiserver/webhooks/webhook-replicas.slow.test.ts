@@ -47,7 +47,7 @@ describe('two controllers that answer webhooks', { timeout: 120_000 }, () => {
   test('two overlapping pools, checked by different controllers at the same moment: both are created, and the overlap is reported', async () => {
     service.renew(LATE_MS)
     const answers = await Promise.all(
-      ['left', 'right'].map((name) => ask.pool(name, { addresses: ['10.7.0.0/24'], autoAssign: false })),
+      ['left', 'right'].map((name, i) => ask.pool(name, { addresses: [`10.7.0.0/${24 + i}`], autoAssign: false })),
     )
     service.renew(0)
     assert.deepEqual(
@@ -55,7 +55,7 @@ describe('two controllers that answer webhooks', { timeout: 120_000 }, () => {
       [201, 201],
     )
     assert.deepEqual([service.given(leaderPort), service.given(otherPort)], [1, 1])
-    await stage.stateSays('controller', 'Invalid', /10\.7\.0\.0\/24 overlaps with already defined CIDR 10\.7\.0\.0\/24/)
+    await stage.stateSays('controller', 'Invalid', /10\.7\.0\.0\/2[45] overlaps with already defined CIDR 10\.7\.0\.0\/2[45]/)
   })
 
   test('the former configuration stays in force; the fault ends when one of the two pools is deleted', async () => {
