@@ -150,3 +150,11 @@ describe('while a renumbered team is held', () => {
     expect(listIps(stage)).toContain('198.51.100.16')
   })
 })
+
+test('the plan fails if owners could move into a range that the same edit takes away', async () => {
+  const { stage } = await start(LAN, NEW, ...SIX.map(annotated({ 'metallb.io/address-pool': 'lan' })))
+  const moves = SIX.map(annotated({ 'metallb.io/address-pool': 'new' }))
+  const report = stage.plan([...moves, pool('new', { addresses: ['203.0.113.0/26'] })])
+  expect([report.hold, report.changes.filter(({ problem }) => problem), isFailure(report, false)]).toEqual([null, [], true])
+  expect(isFailure(stage.plan(moves), false)).toBe(false)
+})

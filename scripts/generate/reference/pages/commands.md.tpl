@@ -53,7 +53,7 @@
 
 With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
 
-- It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse or in a hold.
+- It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse. If one ends in a hold, it exits with 1.
   If edited Services can prevent a hold by arriving first, it shows that order.
 - A Service that stays pending or unannounced does not count as affected. Clients can reach an unannounced Service if it shares the IP of an announced one,
   and `plan` does not warn when the announced one gives up that IP.

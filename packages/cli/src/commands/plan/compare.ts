@@ -63,7 +63,16 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...dependsOnOrder.filter(({ worse }) => worse).map(orderWarning),
     ...(then.mayBeHeld ? [MAY_BE_HELD] : []),
   ]
-  return { ...about, warnings, changes, unchanged, hold, afterConfirmation, dependsOnOrder }
+  return {
+    ...about,
+    warnings,
+    changes,
+    unchanged,
+    hold,
+    ...(then.mayBeHeld && { mayBeHeld: true }),
+    afterConfirmation,
+    dependsOnOrder,
+  }
 }
 
 /** Whether the edit changes only Services, and has no part in the hold. One team's hold must not stop the pipelines of the others. */

@@ -74,10 +74,11 @@ export async function planManifests(given: PlanOptions): Promise<PlanReport> {
   }
 }
 
-export function isFailure({ faults, bgpFaults, warnings, changes, migration }: PlanReport, isStrict: boolean): boolean {
+export function isFailure(report: PlanReport, isStrict: boolean): boolean {
+  const { faults, bgpFaults, warnings, changes, mayBeHeld = false, migration } = report
   const complaints = [...faults, ...bgpFaults, ...(isStrict ? warnings : [])]
   const breaksClients = migration?.differences.some(({ severity }) => severity === 'BreaksClients') === true
-  return complaints.length > 0 || breaksClients || changes.some(({ problem }) => problem !== null)
+  return complaints.length > 0 || breaksClients || mayBeHeld || changes.some(({ problem }) => problem !== null)
 }
 
 /** Answers --kustomization and --snapshot. */

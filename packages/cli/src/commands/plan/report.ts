@@ -16,8 +16,10 @@ export interface PlanReport {
   readonly changes: readonly ServiceChange[]
   /** The number of unaffected ones. */
   readonly unchanged: number
-  /** How the guard against mass release would block it. */
+  /** The hold that it would cause, as a sentence. */
   readonly hold: string | null
+  /** It causes a hold only if its objects arrive in another order. A warning says so. */
+  readonly mayBeHeld?: true
   /** If it would, these are the changes after the confirmation, compared with the present state. */
   readonly afterConfirmation: readonly ServiceChange[]
   readonly dependsOnOrder: readonly OrderDependence[]
