@@ -165,12 +165,7 @@ export function hear(
     else member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
   }
   if (member.leftOutSince !== undefined) member.heardSince = at
-  member.mac = from
-  member.boot = beat.boot
-  member.intervalMs = beat.intervalMs
-  member.beat = beat
-  member.frameAt = at
-  return member
+  return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, frameAt: at })
 }
 
 /** Creates a member. `frameAt` stays LONG_AGO until we receive its own heartbeat. */

@@ -12,21 +12,7 @@
  * accepts, so that keys can be changed while speakers run: the first 16 bytes of HMAC-SHA-256 (RFC 2104 §5) over all before them. Padding
  * may follow.
  */
-import {
-  concatBytes,
-  type Drop,
-  drop,
-  ipBytes,
-  ipFromBytes,
-  ipv4At,
-  type Mac,
-  putU16,
-  putU32,
-  startsWith,
-  u8,
-  u16,
-  u32,
-} from '@clarion/inet'
+import { type Drop, drop, ipBytes, ipFromBytes, ipv4At, type Mac, putU16, putU32, startsWith, u8, u16, u32 } from '@clarion/inet'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
 import type { Heartbeat, HeartbeatKind, HeartbeatWireDrop, Hold, MemberReport } from './heartbeat.ts'
 import { idAt, putId } from './ids.ts'
@@ -229,17 +215,19 @@ function holdsAt(
   count: number,
 ): { readonly holds: readonly Hold[]; readonly end: number } | undefined {
   const holds: Hold[] = []
-  let prefix: Uint8Array | undefined
+  /** The last IPv6 address, whose prefix the next one may share. */
+  let ipv6: Uint8Array | undefined
   let at = from
   while (holds.length < count) {
     const word = u32(b, at)
     const isIpv6 = word >= IS_IPV6
     const isSame = isIpv6 && (word & SAME_PREFIX) !== 0
-    const width = isIpv6 && !isSame ? 16 : isIpv6 ? 8 : 4
-    if (width === 16) prefix = b.subarray(at + 4, at + 12)
-    const end = at + 4 + width
-    const address = isIpv6 ? prefix && ipFromBytes(concatBytes(prefix, b.subarray(end - 8, end))) : ipv4At(b, at + 4)
-    if (address === undefined || end > b.length) return undefined
+    const end = at + 4 + (isIpv6 && !isSame ? 16 : isIpv6 ? 8 : 4)
+    if (end > b.length) return undefined
+    if (isSame) ipv6?.set(b.subarray(at + 4, end), 8)
+    else if (isIpv6) ipv6 = new Uint8Array(b.subarray(at + 4, end))
+    const address = isIpv6 ? ipv6 && ipFromBytes(ipv6) : ipv4At(b, at + 4)
+    if (address === undefined) return undefined
     holds.push({ address, term: word & MOST_TERM, declined: (word & DECLINED) !== 0, stopped: (word & STOPPED) !== 0 })
     at = end
   }
