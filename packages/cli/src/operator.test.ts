@@ -224,7 +224,11 @@ describe('convert', () => {
       "cidr-shop: '192.0.2.200/29, 192.0.2.208/29,', allow-share-global: true, skip-end-ips-in-cidr: true, interface-global: "
     const { objects, refusals } = await convert(`{apiVersion: v1, kind: ConfigMap, metadata: {name: kubevip}, data: {${data}}}`)
     expect(objects.map(({ spec }: { spec: object }) => spec)).toEqual([
-      { addresses: ['192.0.2.201-192.0.2.206', '192.0.2.209-192.0.2.214'], serviceAllocation: { namespaces: ['shop'] } },
+      {
+        addresses: ['192.0.2.201-192.0.2.206', '192.0.2.209-192.0.2.214'],
+        avoidBuggyIPs: true,
+        serviceAllocation: { namespaces: ['shop'] },
+      },
       { ipAddressPools: ['shop'] },
     ])
     expect(refusals).toMatchObject([{ why: 'SharingByKey' }])
