@@ -2,8 +2,6 @@
 
 /** The pass over the addresses and the counters may wait so long for the wake-up of the next heartbeat. */
 export const SLACK_MS = 100
-/** The LAN's sample may wait so long. That is enough to keep it in step with the heartbeats, whose timer is always a little late. */
-export const SAMPLE_SLACK_MS = 20
 
 // Gossip
 
