@@ -4,9 +4,9 @@
  * ten times a second only after a while, and the heap grows until then.
  *
  * Each subject has an API server, a controller, and three nodes with 20 Services. All run at the same time, so the ratios of their figures
- * also hold on a busy machine. A speaker's figure is the mean of the nodes.
+ * also hold on a busy machine. A speaker's figure is the mean of the nodes. The baseline is a bare Node that only exchanges heartbeats.
  */
-import { basename, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { DIST } from '@clarion/lab/cluster/programs'
@@ -14,7 +14,7 @@ import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
 import { serve } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
-import type { Program } from '@clarion/lab/machine/processes'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { exactCpuMs, exactMegabytes } from '@clarion/lab/machine/usage'
 import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../scripts/build.ts'
@@ -27,6 +27,7 @@ import { openSite, type Site, type Subject } from './cluster/shapes/site.ts'
 import { table } from './cluster/table.ts'
 
 const SERVICES = 20
+const BARE = join(import.meta.dirname, 'idle', 'bare.mjs')
 const PROXY_HEALTH_PORT = 10_256
 const ANNOUNCED_WITHIN_MS = 180_000
 /** Memory rises and falls with the collections, so its figure is a mean. */
@@ -69,8 +70,11 @@ try {
     for (const host of site.lan.nodes) await serve(host, { http: PROXY_HEALTH_PORT, udp: 0 }, lifetime) // It plays kube-proxy.
   }
   const installations = await Promise.all(sites.map(({ site, subject }) => install(site, subject)))
+  const bare = (sites[0]?.site.lan.nodes ?? []).map((host) =>
+    start({ name: 'bare', host, ...nodeProgram(BARE, [host.ip]) }, lifetime),
+  )
   await sleep(Number(values['warm-up']) * 60_000)
-  await compare(installations)
+  await compare([...installations, { name: 'bare Node', speaker: bare, controller: [] }])
 } finally {
   lifetime.end()
   for (const { site } of sites) await site.lane.end()
@@ -85,7 +89,7 @@ async function install({ lane, lan }: Site, subject: Subject): Promise<Installat
 
 async function compare(installations: readonly Installation[]): Promise<void> {
   const rowsOf = async (role: 'speaker' | 'controller'): Promise<readonly (readonly string[])[]> => {
-    const weights = await Promise.all(installations.map((one) => weigh(one[role])))
+    const weights = await Promise.all(installations.filter((one) => one[role].length > 0).map((one) => weigh(one[role])))
     return [
       [`${role}: CPU seconds an hour`, ...weights.map(({ cpu }) => cpu.toFixed(1))],
       [`${role}: memory without mapped files, MiB`, ...weights.map(({ anonymous }) => anonymous.toFixed(1))],
