@@ -40,6 +40,7 @@ import {
   describeCarriers,
   describeSpeakers,
   findFormerKeys,
+  findFurtherLinks,
   findLoneSpeaker,
   findNodeFaults,
   listUnasked,
@@ -149,7 +150,7 @@ export const CHECKS = defineChecks({
   },
   'further-link': {
     check: 'carrier',
-    find: findNodeFaults('further-link'),
+    find: findFurtherLinks,
     stopsServices: true,
     otherwise: describeCarriers,
     headline: ['fault', counted('node has a link down', 'nodes have links down')],

@@ -87,6 +87,7 @@ describe('findings about the cluster', () => {
   const link = (name: string, carrier: boolean) => ({ name, carrier, refused: null })
   const holders = ['n2', 'n1'].map((node, i) => ({ interface: `eth${i}`, node }))
   const deaf = { heartbeatsFrom: some() }
+  const SPARE_NIC = { links: some(link('eth0', true), link('eth1', false)) }
 
   test.each<[string, readonly object[], readonly RegExp[]]>([
     ['nothing in a healthy cluster', [{}, {}], []],
@@ -111,6 +112,21 @@ describe('findings about the cluster', () => {
       'members that one speaker does not hear on a link',
       [{ unheard: some({ node: 'n2', interface: 'eth1' }) }],
       [/^n1: .* of n2 on eth1/],
+    ],
+    [
+      'filtered heartbeats beside a spare NIC',
+      [{ unheard: some({ node: 'n2', interface: 'eth0' }) }, SPARE_NIC],
+      [/^n1: .* of n2 on eth0/],
+    ],
+    [
+      'nothing in a node that is not heard on its spare NIC',
+      [{ unheard: some({ node: 'n2', interface: 'eth1' }) }, SPARE_NIC],
+      [],
+    ],
+    [
+      'a speaker that is not ready beside a spare NIC',
+      [{}, { ...SPARE_NIC, missing: ['Service: Forbidden'] }],
+      [/^n2: speaker not ready/],
     ],
     ['a node without any carrier', [{}, { links: some(link('eth0', false)) }], [/^n2: link down: .* eth0$/]],
     [
@@ -138,6 +154,29 @@ describe('findings about the cluster', () => {
   ])('only warns of %s', async (_, more, expected) => {
     const faults = (await examine(more)).filter(({ remedy }) => remedy !== null)
     expect(faults).toMatchObject([{ level: 'warning', message: expect.stringMatching(expected) }])
+  })
+
+  test.each([
+    [
+      'is a problem if it came from a pool',
+      '{metallb.io/ip-allocated-from-pool: lan}',
+      [expect.stringMatching(/^shop\/web: not announced/)],
+    ],
+    ['is none if another load balancer gave it', '{}', []],
+  ])('without pools and claims, an IP that nobody announces %s', async (_, annotations, expected) => {
+    const web = `---
+apiVersion: v1
+kind: Service
+metadata: {name: web, namespace: shop, annotations: ${annotations}}
+spec: {type: LoadBalancer, ports: [{port: 80}]}
+status: {loadBalancer: {ingress: [{ip: 192.0.2.128}]}}
+`
+    const findings = await examine(
+      [{ addresses: some() }, {}],
+      nodeYaml('n1') + nodeYaml('n2') + web + endpointsYaml('web', 'n1'),
+    )
+    expect(problems(findings)).toEqual(expected)
+    expect(JSON.stringify(findings)).not.toContain('confirm-release')
   })
 
   const bgp = (kind: string, spec: string) =>

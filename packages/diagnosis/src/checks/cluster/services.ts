@@ -45,7 +45,9 @@ export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const isFrozen = (ip: Ip) => frozenRoutes.some((route) => cidrContains(route, ip))
   return listUnannounced(evidence).map((view, i) => {
     const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
-    if (awaitsFirstPool(evidence.connection.facts)) return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }
+    // An IP that came from a pool is not another load balancer's: its pool was deleted, as by a prune during a migration.
+    if (awaitsFirstPool(evidence.connection.facts) && view.allocatedFromPool === undefined)
+      return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }
     if (hasMetalLB && ONLY_UNREPORTED.includes(reason.why)) return { ...PERHAPS_BY_METALLB, name: view.key, is: 'service' }
     if (NO_SESSION.includes(reason.why) && view.ips.every(isFrozen))
       return { ...BY_FROZEN_ROUTES, name: view.key, is: 'service', why: reason.why }

@@ -16,7 +16,7 @@ const STARTS_WITHIN_MS = 30_000
 const OTHER_KEY = 'OtherGossipKey: '
 
 interface NodeFault extends Omit<Finding, 'level'> {
-  readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link' | 'further-link'
+  readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
 }
 
 export const findNodeFaults =
@@ -40,9 +40,9 @@ function judgeMachine(
   pod: SpeakerPodView | undefined,
   { connection }: Evidence,
 ): NodeFault | undefined {
-  const dark = links.filter(({ carrier }) => carrier === false).map((link) => link.name)
+  const isCut = listDarkLinks(links).length > 0 && !links.some(({ carrier }) => carrier)
   const gone = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
-  if (lost !== null && dark.length > 0 && !links.some(({ carrier }) => carrier))
+  if (lost !== null && isCut)
     return { ...gone, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
   if (version === null && connection.facts.nodes.get(name)?.notReady)
     return {
@@ -53,11 +53,22 @@ function judgeMachine(
   if (version === null && pod?.stoppedBy !== undefined)
     return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
   if (lost !== null) return { ...gone, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
-  if (dark.length === 0) return undefined
-  const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
-  const kind = links.some(({ carrier }) => carrier) ? 'further-link' : 'link'
-  return { kind, state: 'link down', message: `there is no carrier on ${dark.join(', ')}`, remedy }
+  return isCut ? { kind: 'link', ...describeDarkLinks(links) } : undefined
 }
+
+export const listDarkLinks = (links: NodeReport['links']): readonly string[] =>
+  links.flatMap(({ name, carrier }) => (carrier === false ? name : []))
+
+function describeDarkLinks(links: NodeReport['links']): Omit<Finding, 'level'> {
+  const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
+  return { state: 'link down', message: `there is no carrier on ${listDarkLinks(links).join(', ')}`, remedy }
+}
+
+/** Beside a link that works, one without a carrier may be a spare NIC. So it explains no other fault of its node, and hides none. */
+export const findFurtherLinks = ({ speakers }: Evidence): readonly Finding[] =>
+  speakers.nodes
+    .filter(({ lost, links }) => lost === null && listDarkLinks(links).length > 0 && links.some(({ carrier }) => carrier))
+    .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeDarkLinks(links) }))
 
 function judgeSpeaker(
   { name, missing: all, version }: NodeReport,
