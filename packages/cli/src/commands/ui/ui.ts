@@ -78,7 +78,9 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     })
     const stopped = new Promise((stop) => process.once('SIGINT', stop).once('SIGTERM', stop))
     const fragment = options.view === undefined ? '' : fragmentOf(readRoute(options.view))
-    say(`The page is at ${server.address}${fragment}\nKeep this address to yourself. Ctrl-C ends the command.\n`)
+    say(
+      `The page is at ${server.address}${fragment}\nIf no page opens, paste this address into your browser. Keep it to yourself. Ctrl-C ends the command.\n`,
+    )
     if (options.open)
       openBrowser(server.address + fragment, () => say('No browser could be started: open the address yourself.\n'))
     await stopped
