@@ -10,8 +10,11 @@ export type Groups = Readonly<Record<string, readonly string[]>>
 /** Larger groups would leave a worker idle at the end. */
 const MOST_FILES = 16
 
-/** Hooks outside of `describe`, mocks and changes of the process would reach the other files. Tests of the heap would measure them. */
-const NEEDS_OWN_CONTEXT = /^(before|after)(Each|All)\(|\bjest\.|\bprocess\.|\bglobalThis\b|\bgc\b/m
+/**
+ * Hooks outside of `describe`, mocks and changes of the process would reach the other files. Tests of the heap would measure them, and
+ * Jest would look for snapshots beside the first file.
+ */
+const NEEDS_OWN_CONTEXT = /^(before|after)(Each|All)\(|\bjest\.|\bprocess\.|\bglobalThis\b|\bgc\b|\btoMatchSnapshot\b/m
 
 export const packageOf = (path: string): string => path.split('/').slice(0, 2).join('/')
 
