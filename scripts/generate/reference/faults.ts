@@ -28,7 +28,7 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
   PoolTwice: [
     'warning',
     ['… has the same addresses and is older, so this pool is ignored until that one is deleted'],
-    'To finish a rename, delete the old pool: its Services keep their addresses. Until then, the advertisements of both pools apply to it.',
+    'To finish a rename, delete the old pool: its Services keep their addresses. Until then, it uses the new pool’s advertisements if it has none.',
   ],
   PoolNameTwice: ['refused', ['… objects are named …'], 'Rename one of them. This happens only in a folder of manifests.'],
   RestInvalid: [

@@ -12,17 +12,17 @@ export interface Covering {
 export interface PoolIndex {
   readonly pools: readonly PoolView[]
   readonly names: ReadonlySet<string>
-  /** The pool that each name stands for. A twin stands for the pool that is in force. */
-  readonly meant: ReadonlyMap<string, string>
+  /** Ignored twins whose advertisements cover the pool in force, each with the name of that pool. */
+  readonly twins: ReadonlyMap<PoolView, string>
 }
 
-export function indexPools(pools: readonly PoolView[]): PoolIndex {
-  const meant = pools.flatMap((pool) => withTwins(pool).map(({ name }) => [name, pool.name] as const))
-  return { pools, names: new Set(pools.map(({ name }) => name)), meant: new Map(meant) }
-}
-
-function withTwins(pool: PoolView): readonly PoolView[] {
-  return [pool, ...(pool.twins ?? [])]
+/** A twin's advertisements count only if its pool has none of this kind. Otherwise a careless copy would announce it on other networks. */
+export function indexPools(pools: readonly PoolView[], advertisements: readonly { readonly spec: Covering }[]): PoolIndex {
+  const index = { pools, names: new Set(pools.map(({ name }) => name)), twins: new Map() }
+  const isCovered = ({ name }: PoolView) =>
+    advertisements.some(({ spec }) => readCoveredPools(spec, (field) => ({ object: '', field }), index).pools.has(name))
+  const uncovered = pools.filter((pool) => pool.twins !== undefined && !isCovered(pool))
+  return { ...index, twins: new Map(uncovered.flatMap(({ name, twins = [] }) => twins.map((twin) => [twin, name] as const))) }
 }
 
 /**
@@ -32,16 +32,17 @@ function withTwins(pool: PoolView): readonly PoolView[] {
 export function readCoveredPools(
   { ipAddressPools, ipAddressPoolSelectors }: Covering,
   at: (field: string) => Place,
-  { pools, names: existing, meant }: PoolIndex,
+  { pools, names: existing, twins }: PoolIndex,
 ): { readonly pools: ReadonlySet<string>; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), meant, ['PoolUnknown', 'IPAddressPool'])
+  const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), existing, ['PoolUnknown', 'IPAddressPool'])
   const { selectors, faults } = readSelectors(ipAddressPoolSelectors, at('spec.ipAddressPoolSelectors'))
-  const named = [...seen].flatMap((name) => meant.get(name) ?? [])
   const isSelected = ({ labels }: PoolView) => selectors.some((one) => matches(one, labels))
-  const selected = selectors.length === 0 ? [] : pools.filter((pool) => withTwins(pool).some(isSelected))
+  const named = [...seen].filter((name) => existing.has(name))
+  const selected = selectors.length === 0 ? [] : pools.filter(isSelected)
+  const byTwins = [...twins].flatMap(([twin, name]) => (seen.has(twin.name) || isSelected(twin) ? name : []))
   const all = ipAddressPools.length === 0 && ipAddressPoolSelectors.length === 0
   return {
-    pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name)].sort(byText)),
+    pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name), ...byTwins].sort(byText)),
     faults: [...said.faults, ...faults],
     warnings: said.warnings,
   }
@@ -51,7 +52,7 @@ export function readCoveredPools(
 export function readNames(
   written: readonly string[],
   place: Place,
-  existing: Pick<ReadonlySet<string>, 'has'>,
+  existing: ReadonlySet<string>,
   [unknown, kind]: readonly [word: 'PoolUnknown' | 'PeerUnknown', kind: string],
 ) {
   const seen = new Set<string>()

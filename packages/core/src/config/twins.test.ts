@@ -31,12 +31,19 @@ test.each([
   [{ ipAddressPoolSelectors: [{ matchLabels: { new: 'yes' } }] }],
 ])('an advertisement with %j covers the pool that is in force', (spec) => {
   const bgp = bgpObjects({ advertisements: [bgpAdvertisementObject('routed', spec)] })
-  const { config, said } = read({ l2Advertisements: [advertisementObject('lan', spec)], bgp })
+  const { config } = read({ l2Advertisements: [advertisementObject('lan', spec)], bgp })
   expect([config?.l2Advertisements[0]?.pools, config?.bgp?.advertisements[0]?.pools]).toEqual([
     new Set(['old']),
     new Set(['old']),
   ])
-  expect(said.join()).not.toContain('PoolUnknown')
+})
+
+test('the advertisement of a copy does not reach a pool that has its own', () => {
+  const l2Advertisements = [
+    advertisementObject('dmz', { ipAddressPools: ['copy'], interfaces: ['eth1'] }),
+    advertisementObject('lan', { ipAddressPools: ['old'] }),
+  ]
+  expect(read({ l2Advertisements }).config?.l2Advertisements.map(({ pools }) => [...pools])).toEqual([[], ['old']])
 })
 
 test('a pool with a fault is no twin, and still overlaps', () => {

@@ -1,6 +1,6 @@
 /**
  * Pools with exactly the same addresses. A tool that deletes last renames a pool in this way, and the old one may stay for long. The oldest
- * of them is in force. The advertisements of the others cover it too, because the same edit may have given them the new name.
+ * of them is in force. If the same edit has given its advertisements the new name, they still cover it (covered-pools.ts).
  */
 import { cidrText } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'
