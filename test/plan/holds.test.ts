@@ -66,11 +66,13 @@ describe('labels are no request', () => {
     expect([listIps(stage), findToken(stage)]).toEqual([before, undefined])
   })
 
-  test('those that are left of an old hold stay held', async () => {
+  test('those that are left of an old hold stay held, and the commands see that', async () => {
     const { stage, before } = await open()
     await stage.apply(SIX.map(labelled('wep')), 3_000)
     await stage.apply(SIX.slice(1).map(labelled('web')))
     expect([listIps(stage), readSummary(stage)]).toEqual([before, expect.stringContaining('1 of the Services')])
+    expect(decideAll(stage.facts, undefined).hold?.token).toBe(findToken(stage))
+    expect(stage.plan([labelled('web')('new')])).toMatchObject({ hold: null, changes: [{ service: 'shop/new' }] })
   })
 })
 

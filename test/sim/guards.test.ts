@@ -155,7 +155,7 @@ describe('mass release', () => {
     expect([shown(), why('a'), why('f')]).toEqual([allOfThem, 'Kept', 'MassReleaseHeld'])
   })
 
-  test('a hold lasts when some of its Services are deleted, and ends with the last one', async () => {
+  test('a hold lasts when some of its Services are deleted, also over a restart, and ends with the last one', async () => {
     addPool('other', '203.0.113.1-203.0.113.9')
     await settle()
     removePool('web')
@@ -165,6 +165,8 @@ describe('mass release', () => {
     await sim.after(2_000)
     expect(token()).not.toBe(before)
     addPool('more', '198.51.100.1-198.51.100.9')
+    await sim.after(20_000)
+    sim.startController()
     await sim.after(20_000)
     expect([shown(), logged('MassReleaseEnded').length]).toEqual([allOfThem.slice(3), 0])
     for (const name of ['d', 'e', 'f']) removeService(name)

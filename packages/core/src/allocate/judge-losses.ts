@@ -8,13 +8,14 @@
  * After the delay the edit is whole: the loss is gone, has become a hold, or was meant.
  *
  * A restarted controller computes the same token. It does not know what was released in the minute before its start, because clocks of
- * two processes are not compared. It does not know what was held either, so it ends a hold that has shrunk below the threshold.
+ * two processes are not compared. A hold that has shrunk below the threshold shows in the conditions of its Services.
  */
 
 import type { Withheld } from '../addresses/decision.ts'
 import { DELIBERATE_MS, FOLLOW_MS } from '../config/deletion.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import type { Loss, Losses } from './losses.ts'
+import { isSaidToBeHeld } from './messages.ts'
 
 const MANY = 5 // Services
 const SHARE = 0.1
@@ -67,7 +68,8 @@ export function judgeLosses(
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
   const joinedAt = (id: string) => before.hold?.since.get(id) ?? now
-  const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || ids.values().some((id) => now - joinedAt(id) >= STEP_MS)
+  const isLasting = (loss: Loss) => (isStart ? !noPools && isSaidToBeHeld(loss.view) : now - joinedAt(idOf(loss)) >= STEP_MS)
+  const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || lost.some(isLasting)
   if (noPools || isLarge) {
     const token = hash([...lost.map(textOf), ...ranges].sort().join('\n')).slice(0, 8)
     if (token === confirmed) return { ...judged, confirmed: new Set([...leaving, ...lost.map(textOf)]) }

@@ -108,6 +108,9 @@ const RESTORED = ' (restored from a backup)'
 /** Backups drop the condition, so it can remember what the Service's annotation cannot: that this very Service was restored. */
 export const isSaidToBeRestored = ({ message }: ConditionView): boolean => message.endsWith(RESTORED)
 
+/** The condition carries a hold over a restart, and shows it to commands. */
+export const isSaidToBeHeld = ({ assignedCondition }: ServiceView): boolean => assignedCondition?.message.includes(HELD) === true
+
 function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>, decision: Decision): AssignedCondition {
   switch (decision.decision) {
     case 'Kept':
