@@ -160,3 +160,13 @@ test('the plan fails if owners could move into a range that the same edit takes 
   expect([report.hold, report.changes.filter(({ problem }) => problem), isFailure(report, false)]).toEqual([null, [], true])
   expect(isFailure(stage.plan(moves), false)).toBe(false)
 })
+
+test('the plan promises no hold that owners prevent by requesting a new pool which cannot serve them', async () => {
+  const { stage } = await start(LAN, ...SIX.map((name) => service(name)))
+  const edit = [
+    pool('six', { addresses: ['2001:db8::/120'] }),
+    ...SIX.slice(1).map(annotated({ 'metallb.io/address-pool': 'six' })),
+  ]
+  const { hold, changes } = stage.plan([...edit, pool('lan', NEW.spec)])
+  expect([hold, changes.find((one) => one.service === 'shop/a')?.change]).toEqual([null, 'Moved'])
+})

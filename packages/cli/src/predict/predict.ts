@@ -56,8 +56,8 @@ interface Rehearsed {
 }
 
 /**
- * An operator relies on a predicted hold. But edited Services that arrive first can give up their addresses, and leave too few for it.
- * Then the prediction is for that order, in which the others lose their addresses.
+ * An operator relies on a predicted hold. But edited Services can give up their addresses and leave too few for it, if they arrive first or
+ * right after a new pool that they request. Then the prediction is for that order, in which the others lose their addresses.
  */
 function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed {
   const rehearse = (...groups: readonly (readonly Edit[])[]): Rehearsed => {
@@ -69,7 +69,11 @@ function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed 
   const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
   if (held === undefined) return together
   const ownersFirst = rehearse(held, others)
-  return ownersFirst.ending.hold === undefined ? ownersFirst : together
+  if (ownersFirst.ending.hold === undefined) return ownersFirst
+  const existing = copyObjects(scene.before)
+  const { added = [], rest = [] } = Object.groupBy(others, ({ kind, name }) => (existing[kind].has(name) ? 'rest' : 'added'))
+  const afterAdditions = added.length === 0 ? together : rehearse(added, held, rest)
+  return afterAdditions.ending.hold === undefined ? afterAdditions : together
 }
 
 export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (decision && 'ips' in decision ? decision.ips : [])
