@@ -164,9 +164,13 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     const { printed } = await asViewer('explain', 'service', 'third', '-o', 'json')
     const { decision, notes } = JSON.parse(printed)
     assert.deepEqual(
-      [decision.no.why, decision.pools, notes],
-      ['PoolsExhausted', [{ pool: 'web', says: 'Full', family: 'ipv4', remedy: 'add addresses' }], []],
+      [decision.no.why, decision.pools],
+      ['PoolsExhausted', [{ pool: 'web', says: 'Full', family: 'ipv4', remedy: 'add addresses' }]],
     )
+    // No pod runs in Clarion's namespace here, and the role may not look in others.
+    assert.deepEqual(notes, [
+      'the pods of the installation cannot be listed, so name its namespace and class with --namespace and --lb-class',
+    ])
   })
 
   test('plan: 1 for a negative effect, 0 for none, 2 without a result', async () => {
