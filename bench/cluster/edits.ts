@@ -18,6 +18,7 @@ const WITHIN_MS = 1_800_000
 /** The controller has finished a pass over all Services by then. */
 const PASS_MS = 2_000
 const STANDS_BY_MS = 12_000
+const STOPS_WRITING_MS = 50
 
 interface Sample {
   readonly what: string
@@ -52,10 +53,11 @@ async function measureHandover(setting: Setting, leader: Program, dist: string |
   const successor = setting.controller('successor', dist)
   await sleep(STANDS_BY_MS)
   const begun = performance.now()
-  await stop(leader)
+  const stopped = stop(leader) // It gives up the Lease at once, but its webhooks drain for seconds.
+  await sleep(STOPS_WRITING_MS)
   await createService(setting.admin, 'waiting')
   const ms = await awaitServed(setting, begun)
-  await stop(successor)
+  await Promise.all([stopped, stop(successor)])
   return { what: 'change of leader: a new Service is served after', ms }
 }
 
