@@ -109,7 +109,7 @@ function judgeConnections(
   beyondLimit: number,
 ): Verdict {
   if (announced === undefined)
-    return cannotTell('This node looks healthy, but that proves nothing about the cluster or its clients.')
+    return cannotTell('Only this node was checked. If its clients fail, any warning above may be the cause.')
   const doubtful = connections.filter(({ verdict }) => verdict.outcome !== 'Works')
   const worst =
     doubtful.find(({ verdict }) => verdict.outcome === 'Fails') ??

@@ -87,6 +87,8 @@ export interface LinkState {
   readonly refused: string | null
   /** Missing before 0.2.0. */
   readonly mac?: string | undefined
+  /** It has no carrier, and is the node's only way into the subnet of an announced address. Missing before 0.13.0. */
+  readonly isNeeded?: boolean | undefined
 }
 
 /** An address and its owner, as this speaker has elected it. */

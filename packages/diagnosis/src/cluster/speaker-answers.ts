@@ -38,6 +38,7 @@ const link = z.object({
   carrier: z.boolean().nullable(),
   refused: z.string().nullable(),
   mac: z.string().optional(),
+  isNeeded: z.boolean().optional(),
 })
 const addressState = z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })
 

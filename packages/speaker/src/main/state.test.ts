@@ -74,6 +74,21 @@ describe('the answers of a speaker', () => {
     ])
   })
 
+  test.each([
+    ['198.51.100.1', '192.0.2.11', true],
+    ['192.0.2.12', '192.0.2.11', undefined],
+    ['198.51.100.1', '203.0.113.1', undefined],
+    ['198.51.100.1', 'fe80::1', undefined],
+  ])('beside a link at %s, whether clients miss one at %s that has no carrier: %s', (live, dark, isNeeded) => {
+    const { observed, state } = stage()
+    const counting = [live, dark].map((text) =>
+      aLink({ carrier: text === live, addresses: [{ ip: ip(text), prefixLength: 24 }] }),
+    )
+    observed.take({ type: 'links', counting, ignored: [] })
+    observed.take({ type: 'owners', changes: [change(VIP, 'b')] })
+    expect(state.speaker().links.items.map((link) => link.isNeeded)).toEqual([undefined, isNeeded])
+  })
+
   test('about itself: the gossip members, its links, its addresses with time and reason', () => {
     const { observed, state, later } = stage()
     const links = { counting: [{ name: 'eth0', carrier: true, addresses: [] }], ignored: [{ name: 'lo', why: 'LinkIsLoopback' }] }

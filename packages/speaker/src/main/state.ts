@@ -13,7 +13,7 @@ import {
   type Unanswered,
 } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
-import { isInSubnet, type Link } from '@clarion/link/rules'
+import { hasAddress, isInSubnet, type Link } from '@clarion/link/rules'
 import type { PeerStatus } from '../bgp-protocol.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import type { Observed, Owned } from './l2/observed.ts'
@@ -122,7 +122,13 @@ export function createState({
 
 export function describeLinks(observed: Observed): Some<LinkState> {
   const { counting, ignored } = observed.links()
-  const used = counting.map(({ name, carrier, mac }) => ({ name, carrier, refused: null, mac }))
+  const isReached = (address: Ip): boolean => counting.some((link) => link.carrier && isInSubnet(link, address))
+  const isNeeded = (link: Link): boolean =>
+    hasAddress(link) && Iterator.from(observed.owners()).some(({ address }) => isInSubnet(link, address) && !isReached(address))
+  const used = counting.map((link) => {
+    const { name, carrier, mac } = link
+    return { name, carrier, refused: null, mac, ...(!carrier && isNeeded(link) && { isNeeded: true }) }
+  })
   return some([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MOST_LINKS)
 }
 

@@ -119,9 +119,17 @@ describe('findings about the cluster', () => {
       [/^n1: .* of n2 on eth0/],
     ],
     [
-      'nothing in a node that is not heard on its spare NIC',
+      'filtered heartbeats on a NIC that has the name of the other node’s spare one',
       [{ unheard: some({ node: 'n2', interface: 'eth1' }) }, SPARE_NIC],
-      [],
+      [/^n1: .* of n2 on eth1/],
+    ],
+    [
+      'only the cable if a second NIC that clients need has no carrier',
+      [
+        { unheard: some({ node: 'n2', interface: 'eth1' }) },
+        { links: some(link('eth0', true), { ...link('eth1', false), isNeeded: true }) },
+      ],
+      [/^n2: link down: .* eth1$/],
     ],
     [
       'a speaker that is not ready beside a spare NIC',
@@ -160,6 +168,11 @@ describe('findings about the cluster', () => {
     [
       'is a problem if it came from a pool',
       '{metallb.io/ip-allocated-from-pool: lan}',
+      [expect.stringMatching(/^shop\/web: not announced/)],
+    ],
+    [
+      'is a problem if it came from a pool of an older MetalLB',
+      '{metallb.universe.tf/ip-allocated-from-pool: lan}',
       [expect.stringMatching(/^shop\/web: not announced/)],
     ],
     ['is none if another load balancer gave it', '{}', []],

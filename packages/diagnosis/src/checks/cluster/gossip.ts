@@ -5,7 +5,7 @@ import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { isOnlyRouted } from '../../evidence/survey.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
-import { findOutsiders, judgeNodes, listDarkLinks } from './speakers.ts'
+import { findOutsiders, judgeNodes } from './speakers.ts'
 
 /** The speakers that answered, without those that are not ready or have no carrier. */
 function listFitSpeakers({ states }: Evidence): readonly SpeakerState[] {
@@ -59,9 +59,8 @@ const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
 /** A speaker misses the nodes that have an interface in its subnet, and compete for its addresses. */
 export function findUnheard(evidence: Evidence): readonly Finding[] {
   const troubled = new Set(judgeNodes(evidence).map(({ name }) => name))
-  const darkLinks = new Map(evidence.speakers.nodes.map(({ name, links }) => [name, listDarkLinks(links)]))
   return listFitSpeakers(evidence).flatMap(({ node, unheard: all }): readonly Finding[] => {
-    const unheard = all?.items.filter((one) => !troubled.has(one.node) && !darkLinks.get(one.node)?.includes(one.interface)) ?? []
+    const unheard = all?.items.filter((one) => !troubled.has(one.node)) ?? []
     const message = `it hears no heartbeats of ${nameEach(unheard, 'node')} on ${nameEach(unheard, 'interface')}, so failover takes seconds`
     return unheard.length === 0 ? [] : [{ ...problem(message, UNHEARD_REMEDY), ...UNHEARD, name: node }]
   })

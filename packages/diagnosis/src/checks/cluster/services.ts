@@ -38,6 +38,10 @@ const BEFORE_FIRST_POOL = note('its IP is from another load balancer, and Clario
 const BY_FROZEN_ROUTES = warning('only the frozen routes of frr-k8s announce its IP', HAND_OVER)
 const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 
+/** Older releases of MetalLB name the pool in an annotation with their former prefix. */
+const isFromPool = ({ allocatedFromPool, deprecatedAnnotations }: ServiceView): boolean =>
+  allocatedFromPool !== undefined || deprecatedAnnotations.includes('metallb.universe.tf/ip-allocated-from-pool')
+
 export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const around = { connection: evidence.connection, config: evidence.allocation.config }
   const hasMetalLB = evidence.connection.facts.speakers.values().some(({ isMetalLB, state }) => isMetalLB && state === 'ready')
@@ -46,7 +50,7 @@ export function findUnannounced(evidence: Evidence): readonly Finding[] {
   return listUnannounced(evidence).map((view, i) => {
     const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
     // An IP that came from a pool is not another load balancer's: its pool was deleted, as by a prune during a migration.
-    if (awaitsFirstPool(evidence.connection.facts) && view.allocatedFromPool === undefined)
+    if (awaitsFirstPool(evidence.connection.facts) && !isFromPool(view))
       return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }
     if (hasMetalLB && ONLY_UNREPORTED.includes(reason.why)) return { ...PERHAPS_BY_METALLB, name: view.key, is: 'service' }
     if (NO_SESSION.includes(reason.why) && view.ips.every(isFrozen))

@@ -40,9 +40,8 @@ function judgeMachine(
   pod: SpeakerPodView | undefined,
   { connection }: Evidence,
 ): NodeFault | undefined {
-  const isCut = listDarkLinks(links).length > 0 && !links.some(({ carrier }) => carrier)
   const gone = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
-  if (lost !== null && isCut)
+  if (lost !== null && isCut(links))
     return { ...gone, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
   if (version === null && connection.facts.nodes.get(name)?.notReady)
     return {
@@ -53,10 +52,13 @@ function judgeMachine(
   if (version === null && pod?.stoppedBy !== undefined)
     return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
   if (lost !== null) return { ...gone, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
-  return isCut ? { kind: 'link', ...describeDarkLinks(links) } : undefined
+  return lacksNeededLink(links) ? { kind: 'link', ...describeDarkLinks(links) } : undefined
 }
 
-export const listDarkLinks = (links: NodeReport['links']): readonly string[] =>
+const isCut = (links: NodeReport['links']): boolean => listDarkLinks(links).length > 0 && !links.some(({ carrier }) => carrier)
+const lacksNeededLink = (links: NodeReport['links']): boolean => isCut(links) || links.some(({ isNeeded }) => isNeeded)
+
+const listDarkLinks = (links: NodeReport['links']): readonly string[] =>
   links.flatMap(({ name, carrier }) => (carrier === false ? name : []))
 
 function describeDarkLinks(links: NodeReport['links']): Omit<Finding, 'level'> {
@@ -64,10 +66,10 @@ function describeDarkLinks(links: NodeReport['links']): Omit<Finding, 'level'> {
   return { state: 'link down', message: `there is no carrier on ${listDarkLinks(links).join(', ')}`, remedy }
 }
 
-/** Beside a link that works, one without a carrier may be a spare NIC. So it explains no other fault of its node, and hides none. */
+/** A link without a carrier may be a spare NIC if no IP needs it. So it explains no other fault of its node, and hides none. */
 export const findFurtherLinks = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.nodes
-    .filter(({ lost, links }) => lost === null && listDarkLinks(links).length > 0 && links.some(({ carrier }) => carrier))
+    .filter(({ lost, links }) => lost === null && listDarkLinks(links).length > 0 && !lacksNeededLink(links))
     .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeDarkLinks(links) }))
 
 function judgeSpeaker(
