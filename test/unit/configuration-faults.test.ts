@@ -8,6 +8,7 @@ import { FAULTS } from '../../scripts/generate/reference/faults.ts'
 
 /** These faults have tests of their own, and no case in FAULT_ROWS. */
 const WITHOUT_CASE: readonly string[] = [
+  'PoolTwice',
   'AddressesAndFromPool',
   'NoAddresses',
   'StaticOnly',

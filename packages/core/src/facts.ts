@@ -183,8 +183,6 @@ export interface PoolView {
   readonly created?: number
   /** Addresses of it that nodes, pods, cluster IPs and externalIPs use, ascending: they are assigned where no other address is free. */
   readonly usedByCluster?: readonly Cidr[] | undefined
-  /** Younger pools with the same addresses (config/twins.ts). */
-  readonly twins?: readonly PoolView[] | undefined
   /** The addresses of nodes that it contains by accident, each with its node. No restore gives a Service one of them. */
   readonly nodeIps?: ReadonlyMap<Ip, string> | undefined
   /** IPv4 addresses ending in .0 and .255 do not exist for this pool. */

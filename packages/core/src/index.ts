@@ -129,9 +129,10 @@ export type {
   LabelSelectorRequirement,
 } from './config/objects.ts'
 export { poolOfAll } from './config/pool-of-all.ts'
-export { findOverlapsOfPools, NETBOX_TAG, POOL_ANNOTATIONS } from './config/pools.ts'
+export { NETBOX_TAG, POOL_ANNOTATIONS } from './config/pools.ts'
 export { type ConfigRead, readConfig } from './config/read-config.ts'
 export { matches, parseSelector, type Selector, type SelectorFault } from './config/selector.ts'
+export { readWithoutTwins } from './config/twins.ts'
 export {
   type Existing,
   type Verdict,

@@ -2,7 +2,7 @@
 import type { ConfigFaultWord } from '../../../packages/core/src/config/fault.ts'
 import { code, table } from './table.ts'
 
-type Effect = 'refused' | 'BGP refused' | 'deletion refused' | 'warning'
+type Effect = 'refused' | 'BGP refused' | 'deletion refused' | 'blocks changes' | 'warning'
 
 /** `messages` are the beginnings of the real messages, with … for any text. A fault whose messages vary too much has a description. */
 type Fault = readonly [effect: Effect, messages: readonly string[] | string, remedy: string]
@@ -26,9 +26,9 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
     'Remove the addresses from one of the two places. To rename a pool, create the new one with exactly the same addresses, then delete the old one.',
   ],
   PoolTwice: [
-    'warning',
-    ['… has the same addresses and is older, so this pool is ignored until that one is deleted'],
-    'To finish a rename, delete the old pool: its Services keep their addresses. Until then, it uses the new pool’s advertisements if it has none.',
+    'blocks changes',
+    ['… has the same addresses: no change of the configuration takes effect until one of the two is deleted'],
+    'If you rename a pool, delete the old one: its Services keep their addresses. Until then, new Services still get IPs, unless you also remove a range and the controller restarts.',
   ],
   PoolNameTwice: ['refused', ['… objects are named …'], 'Rename one of them. This happens only in a folder of manifests.'],
   RestInvalid: [

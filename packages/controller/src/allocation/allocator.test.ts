@@ -73,7 +73,7 @@ test('a pool that is renamed by a tool that deletes last keeps its Services', as
     cluster.tell({ kind: 'config' })
     await rest()
   }
-  expect(configs.map(({ faults }) => faults.length)).toEqual([0, 0, 0])
+  expect(configs.map(({ faults }) => faults.length)).toEqual([0, 1, 0])
   expect(cluster.asked).toEqual(['join-claim 192.0.2.1', 'write-status shop/web 192.0.2.1'])
 })
 

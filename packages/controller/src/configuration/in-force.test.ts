@@ -24,7 +24,11 @@ const MISSING: ClusterHealth = {
 
 async function stage(
   config: ConfigObjects,
-  { former, health = WELL, isUnread = false }: { isUnread?: boolean; former?: ConfigObjects; health?: ClusterHealth } = {},
+  {
+    former,
+    health = WELL,
+    isUnread = false,
+  }: { isUnread?: boolean; former?: ConfigObjects | undefined; health?: ClusterHealth } = {},
 ) {
   const cluster = fakeCluster([])
   cluster.facts.services.set('shop/web', service('web', { ips: [ip('192.0.2.1')], allocatedFromPool: 'p0' }))
@@ -229,4 +233,33 @@ test('the copy keeps a pool while the release of its addresses is only delayed',
     clock.advance(2_000)
   }
   expect(written).toEqual([OLD])
+})
+
+const [LAN, DMZ] = ['192.0.2.0/24', '198.51.100.0/24']
+/** p0 is the youngest pool. */
+function aged(...ranges: readonly string[]): ConfigObjects {
+  const objects = whole(...ranges)
+  return { ...objects, pools: objects.pools.map((pool, i) => ({ ...pool, created: 9_000 - 1_000 * i })) }
+}
+
+test.each([
+  ['assigns from the older one', aged(LAN, '192.0.2.0-192.0.2.255'), OLD, ['p1']],
+  ['chooses by name between equal ages', { ...OLD, pools: whole(LAN, LAN).pools.toReversed() }, OLD, ['p0']],
+  ['needs no copy', aged(LAN, LAN), undefined, ['p1']],
+  ['also assigns from a pool that has grown', aged(LAN, LAN, DMZ), whole(LAN, '198.51.100.0/25'), ['p1', 'p2']],
+  ['moves no Service out of a range that the speakers still use', aged(LAN, LAN, '203.0.113.0/24'), whole(LAN, DMZ), undefined],
+  ['accepts no other fault', aged(LAN, LAN, '192.0.2.0/25'), OLD, undefined],
+])('a controller that starts beside two pools with the same addresses %s', async (_, objects, former, expected) => {
+  const { keeping, written } = await stage(objects, { former })
+  const verdicts: unknown[] = []
+  keeping.onVerdict(({ taken, faults }) => verdicts.push([taken?.pools.map(({ name }) => name), faults[0]?.fault]))
+  expect([verdicts, written]).toEqual([[[expected, 'AddressesOverlap']], []])
+})
+
+test('beside two pools with the same addresses, a running controller takes no edit, as the speakers do not', async () => {
+  const { keeping, become } = await stage(OLD)
+  const counts: unknown[] = []
+  keeping.onVerdict(({ taken }) => counts.push(taken?.pools.length))
+  await become(aged(LAN, LAN, DMZ))
+  expect(counts).toEqual([1, undefined])
 })

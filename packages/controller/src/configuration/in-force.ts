@@ -21,6 +21,7 @@ import {
   type KeptConfig,
   type ListDormantPeers,
   readConfig,
+  readWithoutTwins,
   type ServiceKey,
   type ServiceView,
   type Span,
@@ -170,9 +171,14 @@ export class ConfigInForce {
     const { cluster, isLeftToOthers } = this.#options
     const { facts } = cluster
     this.#wasLeftToOthers = isLeftToOthers?.()
-    const read = readConfig(facts.config, { ...networksIn(facts), before: this.#allocating ?? this.#announcing })
+    const beside = { ...networksIn(facts), before: this.#allocating ?? this.#announcing }
+    const read = readConfig(facts.config, beside)
     const warnings = read.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !this.#wasLeftToOthers)
-    const verdict = verdictOf({ ...read, warnings })
+    const hasNoValidOne = 'faults' in read && this.#allocating === undefined
+    const verdict = {
+      ...verdictOf({ ...read, warnings }),
+      ...(hasNoValidOne && { taken: readWithoutTwins(facts.config, beside) }),
+    }
     this.#allocating = verdict.taken ?? this.#allocating
     const services = [...facts.services.values()]
     this.#poolSpans = joinSpans(this.#allocating?.pools.flatMap(({ cidrs }) => cidrs.map(spanOfCidr)) ?? [])
@@ -207,8 +213,7 @@ export class ConfigInForce {
     const { cluster, lead, perform } = this.#options
     const { objects } = this.#keeper.now
     const { taken, bgpFaults } = this.#announcingVerdict
-    // Releases before 0.13 refuse twins, so after a rollback their speakers could not start from such a copy.
-    const hasValidPools = taken !== undefined && objects.pools.length > 0 && taken.pools.every(({ twins }) => twins === undefined)
+    const hasValidPools = taken !== undefined && objects.pools.length > 0
     if (hasValidPools && bgpFaults.length === 0 && staleKinds(cluster).length === 0) this.#isCopyUnread = false
     if (this.#isCopyUnread) void this.#readCopyAgain()
     else if (hasValidPools && !this.#isReleaseHeld && lead?.leads() !== false)

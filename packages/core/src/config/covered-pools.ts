@@ -12,17 +12,10 @@ export interface Covering {
 export interface PoolIndex {
   readonly pools: readonly PoolView[]
   readonly names: ReadonlySet<string>
-  /** Ignored twins whose advertisements cover the pool in force, each with the name of that pool. */
-  readonly twins: ReadonlyMap<PoolView, string>
 }
 
-/** A twin's advertisements count only if its pool has none of this kind. Otherwise a careless copy would announce it on other networks. */
-export function indexPools(pools: readonly PoolView[], advertisements: readonly { readonly spec: Covering }[]): PoolIndex {
-  const index = { pools, names: new Set(pools.map(({ name }) => name)), twins: new Map() }
-  const isCovered = ({ name }: PoolView) =>
-    advertisements.some(({ spec }) => readCoveredPools(spec, (field) => ({ object: '', field }), index).pools.has(name))
-  const uncovered = pools.filter((pool) => pool.twins !== undefined && !isCovered(pool))
-  return { ...index, twins: new Map(uncovered.flatMap(({ name, twins = [] }) => twins.map((twin) => [twin, name] as const))) }
+export function indexPools(pools: readonly PoolView[]): PoolIndex {
+  return { pools, names: new Set(pools.map(({ name }) => name)) }
 }
 
 /**
@@ -32,17 +25,15 @@ export function indexPools(pools: readonly PoolView[], advertisements: readonly 
 export function readCoveredPools(
   { ipAddressPools, ipAddressPoolSelectors }: Covering,
   at: (field: string) => Place,
-  { pools, names: existing, twins }: PoolIndex,
+  { pools, names: existing }: PoolIndex,
 ): { readonly pools: ReadonlySet<string>; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
   const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), existing, ['PoolUnknown', 'IPAddressPool'])
   const { selectors, faults } = readSelectors(ipAddressPoolSelectors, at('spec.ipAddressPoolSelectors'))
-  const isSelected = ({ labels }: PoolView) => selectors.some((one) => matches(one, labels))
   const named = [...seen].filter((name) => existing.has(name))
-  const selected = selectors.length === 0 ? [] : pools.filter(isSelected)
-  const byTwins = [...twins].flatMap(([twin, name]) => (seen.has(twin.name) || isSelected(twin) ? name : []))
+  const selected = selectors.length === 0 ? [] : pools.filter(({ labels }) => selectors.some((one) => matches(one, labels)))
   const all = ipAddressPools.length === 0 && ipAddressPoolSelectors.length === 0
   return {
-    pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name), ...byTwins].sort(byText)),
+    pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name)].sort(byText)),
     faults: [...said.faults, ...faults],
     warnings: said.warnings,
   }

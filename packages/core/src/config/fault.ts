@@ -56,7 +56,7 @@ export type ConfigFaultWord =
   | 'KeepaliveLongerThanHold'
   | 'PasswordTwice'
   | 'ProfileInUse' // refuses a deletion
-  | 'PoolTwice' // a warning
+  | 'PoolTwice' // a warning at admission; afterwards they overlap
   // Warnings: the configuration is valid all the same.
   | 'PoolUnknown'
   | 'PeerUnknown'

@@ -38,7 +38,7 @@ export function narrowAdvertisements<Spec extends Covering>(
   inUse: readonly AddressesInUse[],
   pools: readonly PoolView[],
 ): { readonly kept: KeptAdvertisements<Spec>; readonly inForce: readonly ConfigObject<Spec>[] } | undefined {
-  const index = indexPools(pools, asWritten)
+  const index = indexPools(pools)
   const covering = asWritten.map((object) => ({
     object,
     covered: [...readCoveredPools(object.spec, (field) => ({ object: object.name, field }), index).pools],

@@ -17,7 +17,7 @@ export function readL2Advertisements(
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
 } {
-  const index = indexPools(pools, objects)
+  const index = indexPools(pools)
   const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index))
   return {
     advertisements: withoutRepeats(read.map(({ view }) => view)),

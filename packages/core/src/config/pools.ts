@@ -16,7 +16,6 @@ import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesT
 import type { ConfigObject, IPAddressPoolSpec, ServiceAllocationSpec } from './objects.ts'
 import { type AddressEntry, findOverlaps } from './overlaps.ts'
 import { readSelectors } from './selector.ts'
-import { mergeTwins } from './twins.ts'
 
 type PoolObject = ConfigObject<IPAddressPoolSpec>
 
@@ -27,18 +26,12 @@ export function readPools(objects: readonly PoolObject[]): {
   readonly warnings: readonly ConfigFault[]
 } {
   const read = objects.toSorted((a, b) => byText(a.name, b.name)).map(readPool)
-  const twice = namesTwice(objects, 'IPAddressPool', 'PoolNameTwice')
-  const faulty = read.flatMap(({ view, faults }) => (faults.length + twice.length > 0 ? view.name : []))
-  const views = read.map(({ view }) => view)
-  const { pools, ignored, warnings } = mergeTwins(views, new Set(faulty))
-  const inForce = read.filter(({ view }) => !ignored.has(view.name))
-  const faults = [...read.flatMap((pool) => pool.faults), ...findOverlaps(inForce.flatMap((pool) => pool.entries)), ...twice]
-  return { pools, faults, warnings: [...read.flatMap((pool) => pool.warnings), ...warnings] }
-}
-
-/** Twins count here too. They serve only for a rename, so no command and no edit should make one. */
-export function findOverlapsOfPools(objects: readonly PoolObject[]): readonly ConfigFault[] {
-  return findOverlaps(objects.flatMap((object) => readPool(object).entries))
+  const faults = [
+    ...read.flatMap((pool) => pool.faults),
+    ...findOverlaps(read.flatMap((pool) => pool.entries)),
+    ...namesTwice(objects, 'IPAddressPool', 'PoolNameTwice'),
+  ]
+  return { pools: read.map((pool) => pool.view), faults, warnings: read.flatMap((pool) => pool.warnings) }
 }
 
 function readPool({ name, labels, annotations, created, spec }: PoolObject): {

@@ -1,38 +1,35 @@
 /**
- * Pools with exactly the same addresses. A tool that deletes last renames a pool in this way, and the old one may stay for long. The oldest
- * of them is in force. If the same edit has given its advertisements the new name, they still cover it (covered-pools.ts).
+ * Twins are pools with exactly the same addresses. The webhook admits them, because a tool that deletes last renames a pool in this way.
+ * They still overlap, so the last valid configuration stays in force until one is deleted.
  */
 import { cidrText } from '@clarion/inet'
-import type { PoolView } from '../facts.ts'
-import { type ConfigFault, faultAt } from './fault.ts'
+import type { Configuration } from '../facts.ts'
+import { type Span, spanOfCidr, subtractSpans } from '../span.ts'
+import { byText } from './fault.ts'
+import type { ConfigObject, ConfigObjects, IPAddressPoolSpec } from './objects.ts'
+import { readPools } from './pools.ts'
+import { type Beside, readConfig } from './read-config.ts'
 
-export interface MergedTwins {
-  readonly pools: readonly PoolView[]
-  readonly ignored: ReadonlySet<string>
-  readonly warnings: readonly ConfigFault[]
+/** The addresses of a pool as one text; a pool with faults is like no other. */
+export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
+  const { pools, faults } = readPools([pool])
+  return faults.length > 0 ? pool.name : pools.flatMap(({ cidrs }) => cidrs.map(cidrText).sort()).join()
 }
 
-/** `pools` are in the order of their names, which decides between equal ages. A pool with faults is like no other. */
-export function mergeTwins(pools: readonly PoolView[], faulty: ReadonlySet<string>): MergedTwins {
-  const ageOf = ({ created = Number.MAX_VALUE }: PoolView) => created
-  const groups = Map.groupBy(pools, (pool) => (faulty.has(pool.name) ? pool : pool.cidrs.map(cidrText).sort().join()))
-  const twinsOf = new Map<PoolView, readonly PoolView[]>()
-  for (const group of groups.values()) {
-    const [oldest, ...twins] = group.sort((a, b) => ageOf(a) - ageOf(b))
-    if (oldest !== undefined && twins.length > 0) twinsOf.set(oldest, twins)
-  }
-  const ignored = new Set([...twinsOf.values()].flat().map(({ name }) => name))
-  return {
-    pools: pools.flatMap((pool) => {
-      const twins = twinsOf.get(pool)
-      return ignored.has(pool.name) ? [] : twins === undefined ? pool : { ...pool, twins }
-    }),
-    ignored,
-    warnings: [...twinsOf].flatMap(([oldest, twins]) => twins.map((twin) => warnOfTwin(twin, oldest))),
-  }
+/**
+ * A controller that starts beside twins has no last valid configuration, so it assigns from the oldest twin and the other pools.
+ * `beside.before` is what the speakers still announce. If a range of it was removed meanwhile, there is no result, because its Services
+ * would move to addresses that no speaker knows.
+ */
+export function readWithoutTwins(objects: ConfigObjects, beside: Beside): Configuration | undefined {
+  const oldestFirst = objects.pools.toSorted((a, b) => (a.created ?? 0) - (b.created ?? 0) || byText(a.name, b.name))
+  const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((twins) => twins.slice(0, 1))
+  const read = readConfig({ ...objects, pools }, beside)
+  if ('faults' in read) return undefined
+  const removed = subtractSpans(spansOf(beside.before), spansOf(read.config))
+  return removed.length === 0 ? read.config : undefined
 }
 
-function warnOfTwin({ name }: PoolView, oldest: PoolView): ConfigFault {
-  const what = `IPAddressPool/${oldest.name} has the same addresses and is older, so this pool is ignored until that one is deleted`
-  return faultAt({ object: `IPAddressPool/${name}`, field: 'spec.addresses' }, 'PoolTwice', oldest.name, what)
+function spansOf(config: Configuration | undefined): readonly Span[] {
+  return config?.pools.flatMap(({ cidrs }) => cidrs.map(spanOfCidr)) ?? []
 }

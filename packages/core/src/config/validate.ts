@@ -18,8 +18,8 @@ import type {
   IPAddressPoolSpec,
   L2AdvertisementSpec,
 } from './objects.ts'
-import { findOverlapsOfPools } from './pools.ts'
 import { readConfig } from './read-config.ts'
+import { addressesOf } from './twins.ts'
 
 /** The existing objects. More kinds allow more warnings; refusals need the kinds that MetalLB lists for each (metallb-compatibility.md#admission). */
 export interface Existing extends ConfigObjects, ClusterNetworks {}
@@ -31,18 +31,18 @@ export interface Verdict {
 }
 
 /**
- * Compares it with pools. A new pool may have the addresses of another one, for a rename (twins.ts). An existing pool may not get them, because
- * it might displace the pool that is in use.
+ * Compared with pools. A new pool may have the addresses of another one: this is how a tool that deletes last renames a pool. Until then the
+ * configuration has a fault, and the last valid one stays in force.
  */
 export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing: Existing): Verdict {
   const after = { ...existing, pools: replaced(existing.pools, incoming) }
   const verdict = judge(existing, after, `IPAddressPool/${incoming.name}`)
-  const old = existing.pools.find(({ name }) => name === incoming.name)
-  const isTwin = ({ fault }: ConfigFault) => fault === 'PoolTwice'
-  if (old === undefined || old.spec.addresses.join() === incoming.spec.addresses.join() || !verdict.warnings.some(isTwin))
-    return verdict
-  const overlaps = existing.pools.flatMap((pool) => (pool === old ? [] : findOverlapsOfPools([pool, incoming])))
-  return { faults: sortFaults([...verdict.faults, ...overlaps]), warnings: verdict.warnings.filter((one) => !isTwin(one)) }
+  const isNew = !existing.pools.some(({ name }) => name === incoming.name)
+  const former = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
+  if (former === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
+  const what = `IPAddressPool/${former.name} has the same addresses: no change of the configuration takes effect until one of the two is deleted`
+  const place = { object: `IPAddressPool/${incoming.name}`, field: 'spec.addresses' }
+  return { faults: [], warnings: sortFaults([...verdict.warnings, faultAt(place, 'PoolTwice', former.name, what)]) }
 }
 
 /** Compares it with L2Advertisements and pools. */

@@ -7,7 +7,6 @@ import {
   type ClusterNetworks,
   type ConfigFault,
   type ConfigObjects,
-  findOverlapsOfPools,
   readConfig,
   rebuildAddressIndex,
   type ServiceKey,
@@ -45,7 +44,7 @@ export function findHarmful(
 ): ReadonlyMap<Saved, string> {
   const faultsOf = (objects: ConfigObjects) => {
     const read = readConfig(objects, networks)
-    return [...('faults' in read ? read.faults : findOverlapsOfPools(objects.pools)), ...read.bgpFaults]
+    return [...('faults' in read ? read.faults : []), ...read.bgpFaults]
   }
   const placeOf = ({ fault, object, field }: ConfigFault) => `${fault} ${object} ${field}`
   const known = new Set(faultsOf(config).map(placeOf))

@@ -1,5 +1,5 @@
 /** Converts pools and BGP peers of other load balancers to metallb.io. */
-import { findOverlapsOfPools, readConfig } from '@clarion/core'
+import { readConfig } from '@clarion/core'
 import { type FoundObjects, factsOf } from '@clarion/folder'
 import { isPlainObject, textAt, unknownIn } from '@clarion/kinds'
 import { stringify } from 'yaml'
@@ -125,7 +125,7 @@ function faultsOf(converted: readonly Converted[], namespace: string): readonly 
   const facts = factsOf({ files: new Map([['', { objects }]]), unread: [] }, { namespace })
   const read = readConfig(facts.config)
   const invalid = facts.faults.map(({ message }) => ({ object: 'the result', message }))
-  const faults = [...invalid, ...('faults' in read ? read.faults : findOverlapsOfPools(facts.config.pools)), ...read.bgpFaults]
+  const faults = [...invalid, ...('faults' in read ? read.faults : []), ...read.bgpFaults]
   return faults.map(({ object, message }) => ({ object, why: 'ConfigurationFault', message }))
 }
 

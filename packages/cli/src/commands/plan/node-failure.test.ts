@@ -199,7 +199,7 @@ describe('the worst loss of a node', () => {
     ['BGP without a hold time', byBgp(', holdTime: 0s'), 'ShareFailsUntilNodeReturns', Infinity, /bfdProfile/],
     ['BGP with BFD', byBgp(', bfdProfile: fast'), 'BackAfterBFD', 0.3, null],
     ['BGP whose sessions are not up', { ...byBgp(''), isClarion: true }, 'NotAnnounced', 0, null],
-    ['a refused configuration', { more: poolYaml('inside', '192.0.2.128/29') }, 'CannotTell', Infinity, null],
+    ['a refused configuration', { more: poolYaml('twin', '192.0.2.128/28') }, 'CannotTell', Infinity, null],
   ])('%s', async (_, setting, outcome, seconds, remedy) => {
     const expected = { outcome, seconds, remedy: remedy && expect.stringMatching(remedy), code: seconds > 2 ? 1 : 0 }
     expect(await plan(setting)).toMatchObject(expected)

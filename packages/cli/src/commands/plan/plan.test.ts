@@ -110,16 +110,11 @@ test('warnings change the exit code with --strict only', async () => {
   expect(await plan('-f', doubtful, '--strict')).toEqual({ code: 1, said: warned })
 })
 
-test('a pool that is renamed and grows overlaps with its former self unless that one is deleted, and the plan says so', async () => {
+test('a pool that is renamed overlaps with its former self unless that one is deleted, and the plan says so', async () => {
   mkdirSync(join(folder, 'cluster'))
   write('cluster/all.yaml', POOL + WEB)
-  const renamed = write('renamed.yaml', poolYaml('office', '192.0.2.128/26'))
+  const renamed = write('renamed.yaml', POOL.replace('name: lan', 'name: office'))
   const planned = (...words: readonly string[]) => run('--cluster', `folder:${join(folder, 'cluster')}`, '-f', ...words)
-  const twin = write('twin.yaml', POOL.replace('name: lan', 'name: office'))
-  expect(await planned(twin)).toEqual({
-    code: 0,
-    said: expect.stringMatching(/Warning: IPAddressPool\/office, .* is ignored until/),
-  })
   expect(await planned(renamed)).toEqual({
     code: 1,
     said: expect.stringMatching(/IPAddressPool\/office, .* overlaps .*\n.*add --prune\n/),

@@ -36,7 +36,7 @@ export function readBgpAdvertisements(
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
 } {
-  const index = indexPools(surroundings.pools, objects)
+  const index = indexPools(surroundings.pools)
   const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index, surroundings))
   const advertisements = read.map(({ view }) => view)
   return {

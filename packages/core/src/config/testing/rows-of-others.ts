@@ -125,11 +125,6 @@ export const ROWS_OF_OTHERS: readonly FaultRow[] = [
     fragment: 'overlaps with already defined CIDR',
   },
   {
-    when: 'a pool with exactly the addresses of another',
-    written: { pools: [...pools, poolObject('x', ['10.0.0.0/24'])], l2Advertisements: [advertisementObject('all')] },
-    found: ['PoolTwice IPAddressPool/x spec.addresses web'],
-  },
-  {
     when: 'a pool name twice',
     written: { pools: [...pools, poolObject('web', ['10.1.0.0/24'])] },
     found: ['PoolNameTwice IPAddressPool/web metadata.name web'],
