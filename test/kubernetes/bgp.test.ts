@@ -1,6 +1,6 @@
 /** Helm installs Clarion with a BGP peer, and a client reaches a Service only by the routes that a real BIRD has learnt. */
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { becomes } from '@clarion/lab/bgp/routed-lan'
 import { type Router, whyNoRouter } from '@clarion/lab/bgp/routers'
 import { eventually } from '@clarion/lab/machine/eventually'
@@ -8,6 +8,7 @@ import { installWithPeer, startBird } from './bgp-peer.ts'
 import { answerers, curl, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import { WEB_IMAGE } from './images.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const skip = whyNoKubelets() ?? whyNoRouter('bird') ?? false
@@ -27,6 +28,7 @@ describe('a Service behind a router, installed by Helm', { skip, timeout: 600_00
     router = await startBird(cluster)
     address = await waitForAddress(cluster.kubectl, 'web')
   })
+  afterEach(() => assertDoctorPasses(cluster))
   after(() => cluster?.end())
 
   test('all nodes are next hops, with a password and BFD, and the client gets a page', async () => {

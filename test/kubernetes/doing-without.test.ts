@@ -1,7 +1,7 @@
 /** Losses that a cluster in use survives: gossip, all our objects in etcd, and in the end our controller. No address is lost. */
 
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { assertMovedAlone, timed } from '@clarion/lab/judges/stream'
@@ -11,6 +11,7 @@ import { answerers, applyClarion, POOL_MANIFEST, rolledOut, runLeave, waitForAdd
 import type { KubeCluster } from './cluster.ts'
 import { type InUse, MOVED_WITHIN, openInUse } from './in-use.ts'
 import type { Kubectl } from './kubectl.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** etcd's keys for the objects of the manifest and the programs, except for the pods and the objects that their kubelets need. */
@@ -38,7 +39,7 @@ describe('a cluster in use survives', { skip: whyNoKubelets() ?? false, timeout:
   const conditions = () => kubectl.run(['get', 'service', 'echo', '-o', 'jsonpath={.status.conditions[*].type}'])
   const claims = async () => (await kubectl('get addressclaims -o name')).split('\n').filter(Boolean)
   const later = async (name: string) => {
-    await kubectl(`create service loadbalancer ${name} --tcp=80`)
+    await kubectl(`expose deployment echo --name=${name} --type=LoadBalancer --port=80`)
     return waitForAddress(kubectl, name)
   }
   const movesAlone = async (what: string, act: () => Promise<unknown>) =>
@@ -54,6 +55,7 @@ describe('a cluster in use survives', { skip: whyNoKubelets() ?? false, timeout:
     cluster = use.cluster
     kubectl = cluster.kubectl
   })
+  afterEach(() => assertDoctorPasses(cluster))
   after(() => cluster?.end())
 
   test('memberlist switched off during use: one node answers all the time', async () => {

@@ -11,6 +11,7 @@ import { type MetalLBModule, metallbModule, whyNoMetalLB } from '../apiserver/me
 import { applyClarion, curl, ownerSeenBy, rolledOut, runLeave, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import { installMetalLB } from './metallb.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const [V4, V6] = ['192.0.2.128', '2001:db8:1:0:8000::5']
@@ -98,6 +99,7 @@ describe('a dual-stack Service', { skip: whyNoKubelets() ?? whyNoMetalLB() ?? fa
       await rolledOut(cluster.kubectl)
     })
     await servedToNewcomers()
+    await assertDoctorPasses(cluster)
   })
   test('and back', async () => {
     await losesNothing('Clarion to MetalLB', async () => {

@@ -11,6 +11,7 @@ import { type EchoService, exposeLocal } from './echo.ts'
 import { NOT_READY, openInUse, streamTo } from './in-use.ts'
 import type { ProxyMode } from './kube-proxy.ts'
 import type { Kubectl } from './kubectl.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** Gossip alone notices a death after 4 to 7 s in a cluster of three; longer on a busy machine. */
@@ -43,7 +44,10 @@ function nodesFail(mode: ProxyMode): void {
     return of.answeredBy(echo.owner, since, BACK_WITHIN)
   }
   const owner = () => cluster.node(echo.owner.name)
-  const ready = () => kubectl(`wait --for=condition=Ready node/${echo.owner.name} --timeout=60s`)
+  const ready = async () => {
+    await kubectl(`wait --for=condition=Ready node/${echo.owner.name} --timeout=60s`)
+    await assertDoctorPasses(cluster)
+  }
 
   before(async () => {
     ;({ cluster, echo, stream } = await openInUse(mode))
@@ -93,7 +97,7 @@ function nodesFail(mode: ProxyMode): void {
       ),
     )
     await kubectl.run(['wait', `node/${echo.owner.name}`, ...NOT_READY])
-    await kubectl('create service loadbalancer later --tcp=80')
+    await kubectl('expose deployment echo --name=later --type=LoadBalancer --port=80')
     await kubectl.run(['wait', '--for=jsonpath={.status.loadBalancer.ingress[0].ip}', 'service/later', '--timeout=30s'])
   })
 
@@ -126,5 +130,6 @@ function nodesFail(mode: ProxyMode): void {
     )
     assert.ok(back.lost < RULES_WITHIN, `${back.lost} lost`)
     await seen(echo.owner.name)
+    await ready()
   })
 }

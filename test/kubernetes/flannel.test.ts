@@ -1,6 +1,6 @@
 /** A real pod network: flannel with VXLAN and kube-proxy with iptables, as K3s has them. The pod never runs on the node that answers. */
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { run } from '@clarion/lab/machine/run'
@@ -10,6 +10,7 @@ import { answerers, curl, installClarion } from './clarion.ts'
 import { exposeLocal } from './echo.ts'
 import { whyNoFlannel } from './flannel.ts'
 import { BACK_WITHIN, type InUse, MOVED_WITHIN, openInUse } from './in-use.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** Gossip alone needs at least 4 s, so a move within this time is the work of heartbeats. */
@@ -26,6 +27,7 @@ describe('pods on flannel', { skip: whyNoKubelets() ?? whyNoFlannel() ?? false, 
   before(async () => {
     use = await openInUse('iptables', installClarion, { hasFlannel: true })
   })
+  afterEach(() => assertDoctorPasses(use.cluster))
   after(() => use?.cluster.end())
 
   test('one node answers, and reaches the pod through the tunnel', async () => {

@@ -21,7 +21,7 @@ import type { KubeCluster } from './cluster.ts'
 import { ADDRESS } from './echo.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import { bringImages, CONFIGURED_WITHIN, SILENCE_BACK } from './metallb.ts'
-import { openShell, type Shell } from './shell.ts'
+import { assertDoctorPasses, openShell, type Shell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const THEIRS = 'edge-lb'
@@ -110,6 +110,7 @@ for (const version of [METALLB_VERSION, OLD_METALLB_VERSION] as const)
       await use.losesNothing('the steps to Clarion', () => shell(copyCommands(printed, 'To migrate:').join('\n')))
       assert.match(await get('pods -l component=speaker', 'spec.containers[*].image'), /^(localhost\/clarion:\S+ ?){2}$/)
       await assertServed('ours')
+      await assertDoctorPasses(use.cluster)
     })
 
     test('and back', async () => {

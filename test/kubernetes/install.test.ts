@@ -5,6 +5,7 @@ import { eventually } from '@clarion/lab/machine/eventually'
 import { curl, installClarion, ownerSeenBy, POOL, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { ProxyMode } from './kube-proxy.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { Timeline } from './timeline.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
@@ -61,6 +62,7 @@ async function proceed(cluster: KubeCluster, timeline: Timeline): Promise<void> 
   ])
   assert.equal(statuses, owner)
   assert.match(await kubectl('-n metallb-system get ipaddresspool lan'), /lan/)
+  await assertDoctorPasses(cluster)
 }
 
 async function firstPage({ lan }: KubeCluster, address: string): Promise<string> {

@@ -11,6 +11,7 @@ import { installChart, LAN_POOL, openSite, waitForPods } from './connections/sit
 import { type Harm, NEW_PER_SECOND } from './connections/traffic.ts'
 import { WEB_IMAGE } from './images.ts'
 import { outputOf } from './output-of.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const LOCAL = { externalTrafficPolicy: 'Local' }
@@ -102,6 +103,7 @@ describe('the prediction for a dead node', { skip: whyNoKubelets() ?? false, tim
       services.join('') + renderService('needs-n1', 'marked/needed', { selector: { workload: 'needed', node: 'n1' } }),
     )
     await kubectl('wait service -A -l kind,kind!=needs-n1 --for=condition=clarion.dev/Announced --timeout=120s')
+    await assertDoctorPasses(cluster)
 
     // The operator asks for the worst node, and follows the fix.
     console.log(await plan())

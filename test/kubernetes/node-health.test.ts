@@ -81,6 +81,7 @@ async function assertNothingMoves(act: () => Promise<unknown>): Promise<void> {
   assert.deepEqual(listOwners(since), [echo.owner.mac])
   assert.deepEqual(listRouteChanges(since), [])
   assert.deepEqual(listNextHops(), cluster.lan.nodes)
+  await assertDoctorPasses(cluster)
 }
 
 async function assertTrafficLeaves(since: number, goalMs: number): Promise<void> {
@@ -113,8 +114,8 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_
     routeMonitor = start({ name: 'routes', host: lan.watcher, command: 'ip', args: ['-oneline', 'monitor', 'route'] }, lifetime)
     arp = await watchArp(lan.watcher, [echo.address], 200, lifetime)
     await waitForOwner(echo.owner, epoch())
-    await assertDoctorPasses(cluster, echo.address)
     await waitUntilServed()
+    await assertDoctorPasses(cluster)
   })
   after(() => cluster?.end())
 
@@ -192,6 +193,7 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_
     await waitUntilServed()
     assert.deepEqual(listOwners(since), [echo.next.mac, echo.owner.mac])
     assert.equal(listRouteChanges(since).length, 1)
+    await assertDoctorPasses(cluster)
   })
 
   test('traffic leaves an owner whose proxy is dead while the pod is replaced', async () => {
@@ -205,5 +207,6 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_
     await startProxy(node)
     await becomes(listNextHops, cluster.lan.nodes)
     await waitForEnd(echo.owner, 'ProxyUnhealthy')
+    await assertDoctorPasses(cluster)
   })
 })

@@ -9,6 +9,7 @@ import { answerers, curl, POOL, POOL_MANIFEST, rolledOut, waitForAddress } from 
 import { type KubeCluster, openCluster } from './cluster.ts'
 import { type ClusterHelm, openClusterHelm } from './helm.ts'
 import type { Kubectl } from './kubectl.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const ROOT = join(import.meta.dirname, '..', '..')
@@ -32,6 +33,7 @@ describe('packages', { skip: whyNoKubelets() ?? false, timeout: 600_000 }, () =>
     const address = await waitForAddress(kubectl, service)
     const fetched = () => curl(cluster.lan.client, `http://${address}/`, '--max-time', '1').catch(() => '')
     await eventually(`a page from ${address}`, async () => (await fetched()).startsWith('web-'))
+    await assertDoctorPasses(cluster)
     return address
   }
   const silent = (address: string) =>

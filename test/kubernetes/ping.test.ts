@@ -1,6 +1,6 @@
 /** The table of `clarion pools -o nftables` beside the real kube-proxy, for both families, by layer 2 and by BGP; and an IP for each node. */
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { startRouter, whyNoRouter } from '@clarion/lab/bgp/routers'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { answersPing, countCrossings, loadRules, reachesKernel, runNft } from '@clarion/lab/judges/strays'
@@ -10,7 +10,7 @@ import { setSysctl } from '@clarion/lab/network/topology'
 import { answerers, applyClarion, curl, echo, rolledOut } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import { WEB_IMAGE } from './images.ts'
-import { openShell, readCommands } from './shell.ts'
+import { assertDoctorPasses, openShell, readCommands } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const POOLS = { lan: ['192.0.2.128/28', '2001:db8:1:0:8000::/120'], routed: ['203.0.113.16/28', '2001:db8:5::/120'] }
@@ -136,6 +136,7 @@ for (const mode of ['iptables', 'nftables'] as const)
       for (const address of ADDRESSES)
         await eventually(`a page from ${address}`, () => curl(lan.client, urlOf(address)).then(Boolean, () => false), 90_000)
     })
+    afterEach(() => assertDoctorPasses(cluster))
     after(() => cluster?.end())
 
     test('without them Services work, no ping is answered, and a packet for a closed port circles', async () => {

@@ -5,6 +5,7 @@ import type { KubeCluster } from './cluster.ts'
 import { asDeployment, measureIngress, RECIPE, SMALL_SERVER, scaleIngressDown, updateIngress } from './connections/ingress.ts'
 import { installChart, LAN_POOL, openSite } from './connections/site.ts'
 import { NEW_PER_SECOND, NO_HARM } from './connections/traffic.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** This bound is four times the goal. */
@@ -20,7 +21,11 @@ describe('rollouts behind a Local Service', { skip: whyNoKubelets() ?? false, ti
   after(() => cluster?.end())
 
   test("an update by the manual's recipe fails no request and no transfer", async () => {
-    assert.deepEqual(await measureIngress(cluster, SMALL_SERVER, RECIPE, updateIngress), NO_HARM)
+    const harm = await measureIngress(cluster, SMALL_SERVER, RECIPE, async (ingress) => {
+      await updateIngress(ingress)
+      await assertDoctorPasses(cluster)
+    })
+    assert.deepEqual(harm, NO_HARM)
   })
 
   for (const [what, replicas, event] of [

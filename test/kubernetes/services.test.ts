@@ -1,12 +1,13 @@
 /** Services as in tutorials work: on real nodes, with requests from a client on the LAN. */
 
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { answerers, curl, echo, installClarion, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { Kubectl } from './kubectl.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { BALANCED, LEFT_ALONE, type Tutorial } from './tutorials.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
@@ -49,6 +50,7 @@ describe('Services as in tutorials', { skip: whyNoKubelets() ?? false, timeout: 
     await kubectl('rollout status deployment/web --timeout=60s')
     await kubectl('expose deployment web --type=LoadBalancer --port=80')
   })
+  afterEach(() => assertDoctorPasses(cluster))
   after(() => cluster?.end())
 
   for (const tutorial of BALANCED)
@@ -180,6 +182,7 @@ describe('Services as in tutorials', { skip: whyNoKubelets() ?? false, timeout: 
     const wrong = await kubectl.until('a warning', ['describe', 'service', 'wrong'], (text) => text.includes('AllocationFailed'))
     assert.match(wrong, /Warning +AllocationFailed .*10\.9\.9\.9/)
     assert.match(await kubectl('get service wrong'), /<pending>/)
+    await kubectl('delete service wrong')
   })
 
   test('dual stack: both addresses are given, and announced', async () => {

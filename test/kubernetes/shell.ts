@@ -22,8 +22,7 @@ export function openShell({ kubeconfig, lan, lifetime }: KubeCluster, withinMs =
 }
 
 /** Call it when a test has just proven that clients are served, because `doctor` must agree then. */
-export const assertDoctorPasses = (cluster: KubeCluster, ...addresses: readonly string[]): Promise<string> =>
-  openShell(cluster)(`clarion doctor --wait 1m ${addresses.join(' ')}`)
+export const assertDoctorPasses = (cluster: KubeCluster): Promise<string> => openShell(cluster)('clarion doctor --wait 1m')
 
 /** The code blocks below a heading that the test of the handbook does not run, because its nodes have no kubelets. */
 export function readCommands(page: string, heading: string): readonly string[] {

@@ -1,7 +1,7 @@
 /** Work of operators on a cluster in use: no datagram is lost. */
 
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '@clarion/lab/cluster/election'
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
@@ -11,7 +11,7 @@ import { rolledOut, waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 import { BACK_WITHIN, EXCLUDED, type InUse, MOVED_WITHIN, openInUse } from './in-use.ts'
 import type { Kubectl } from './kubectl.ts'
-import { openShell } from './shell.ts'
+import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const QUOTA_WATCHED = 15_000 // ms; gossip alone takes 5 to 7 s to give up a member
@@ -41,6 +41,7 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
     cluster = use.cluster
     kubectl = cluster.kubectl
   })
+  afterEach(() => assertDoctorPasses(cluster))
   after(() => cluster?.end())
 
   test('the speakers are replaced one by one', async () => {
@@ -88,7 +89,7 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
 
   test('the API server is restarted', async () => {
     await use.nothingMoves('API server restarted', () => cluster.restartApiServer())
-    await kubectl('create service loadbalancer later --tcp=80')
+    await kubectl('expose deployment echo --name=later --type=LoadBalancer --port=80')
     await waitForAddress(kubectl, 'later')
   })
 
@@ -98,7 +99,7 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
     const pod = leader.split('_')[0] ?? ''
     await use.nothingMoves('leader killed, a new Service has its address', async () => {
       await kubectl(`-n ${NAMESPACE} delete pod ${pod} --force --grace-period=0`)
-      await kubectl('create service loadbalancer orphan --tcp=80')
+      await kubectl('expose deployment echo --name=orphan --type=LoadBalancer --port=80')
       await waitForAddress(kubectl, 'orphan')
     })
     assert.notEqual(await kubectl.run(LEASE), leader)
@@ -126,7 +127,7 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
 
     const speakers = `-n ${NAMESPACE} -l ${SPEAKER_LABELS}`
     assert.equal(await kubectl(`get pods ${speakers} -o jsonpath={.items[*].status.containerStatuses[*].restartCount}`), '0 0 0')
-    const findings = await openShell(cluster)('clarion doctor --wait 1m')
+    const findings = await assertDoctorPasses(cluster)
     assert.match(findings, /CPU limit on n\d, n\d, n\d is 100m/)
     assert.match(findings, /memory limit on n\d, n\d, n\d is 100Mi/)
   })
