@@ -1,7 +1,7 @@
 /** Installations that look odd, and work. */
 import assert from 'node:assert/strict'
 import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { ipBatch, run } from '@clarion/lab/machine/run'
+import { ipBatch, succeeds } from '@clarion/lab/machine/run'
 import { setSysctl } from '@clarion/lab/network/topology'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE, METALLB_AT, SERVICES_AT } from '../support/lane.ts'
@@ -108,8 +108,11 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       await site.remove(ADVERTISEMENT)
       await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
       await stage.lane.admin('DELETE', '/api/v1/namespaces/default/events')
+      // A machine that has been behind a router meanwhile has lost its route already.
       const setRoute = (how: string) =>
-        [lan.client, lan.watcher].map(({ ns }) => run('ip', ['-n', ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip]))
+        [lan.client, lan.watcher].map(({ ns }) =>
+          succeeds('ip', ['-n', ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip]),
+        )
       setRoute('add')
       await site.startController([])
       await addShop(site)

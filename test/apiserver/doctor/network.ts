@@ -1,6 +1,7 @@
 /** Changes of the site's network. Each returns its reverse. */
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { ipBatch, succeeds } from '@clarion/lab/machine/run'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { ipBatch, run, succeeds } from '@clarion/lab/machine/run'
 import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import { METALLB_AT } from '../support/lane.ts'
 import { addRouter } from '../support/router.ts'
@@ -58,9 +59,13 @@ export function routeFarNetwork({ lan, stranger }: Site, name: string): Heal {
 export async function peerWithRouter(site: Site, pool: string): Promise<void> {
   const { stage, lan } = site
   const router = await addRouter(stage, site.stranger, lan.nodes, pool)
+  const hasSessions = () =>
+    run('ip', ['netns', 'exec', site.stranger.ns, 'ss', '-Ht', 'state', 'established', 'sport', '179']).trim() !== ''
   site.afterRow(async () => {
     await stage.lane.admin('DELETE', `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`)
     for (const kind of ['bgpadvertisements', 'bfdprofiles']) await stage.lane.admin('DELETE', `${METALLB_AT}/${kind}`)
+    // The speakers keep their last peer for some seconds, and the next row would find its sessions down.
+    await eventually('the speakers to forget the peer', async () => !hasSessions(), 60_000)
     await router.stop()
   })
 }
