@@ -12,7 +12,8 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   PoolsUnknown: 'The configuration has a fault, and there is no earlier valid one.',
   PoolsExhausted: 'No pool that assigns to this Service has a free IP of its family.',
   PoolExhausted: 'The requested pool is full.',
-  UnknownPool: 'The requested pool does not exist. The Service keeps its current IP while another pool has it.',
+  UnknownPool:
+    'The requested pool does not exist, or a configuration fault blocks it. The Service keeps its current IP while another pool has it.',
   NotForNamespace: 'The pool’s `serviceAllocation` excludes the namespace.',
   NotForService: 'The pool’s `serviceAllocation` excludes Services with these labels.',
   NamespaceUnknown: 'The controller has not read the namespace’s labels yet.',

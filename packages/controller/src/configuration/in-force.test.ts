@@ -236,6 +236,7 @@ test('the copy keeps a pool while the release of its addresses is only delayed',
 })
 
 const [LAN, DMZ] = ['192.0.2.0/24', '198.51.100.0/24']
+const reversed = (objects: ConfigObjects) => ({ ...objects, pools: objects.pools.toReversed() })
 /** p0 is the youngest pool. */
 function aged(...ranges: readonly string[]): ConfigObjects {
   const objects = whole(...ranges)
@@ -243,12 +244,12 @@ function aged(...ranges: readonly string[]): ConfigObjects {
 }
 
 test.each([
-  ['assigns from the older one', aged(LAN, '192.0.2.0-192.0.2.255'), OLD, ['p1']],
-  ['chooses by name between equal ages', { ...OLD, pools: whole(LAN, LAN).pools.toReversed() }, OLD, ['p0']],
-  ['needs no copy', aged(LAN, LAN), undefined, ['p1']],
-  ['also assigns from a pool that has grown', aged(LAN, LAN, DMZ), whole(LAN, '198.51.100.0/25'), ['p1', 'p2']],
-  ['moves no Service out of a range that the speakers still use', aged(LAN, LAN, '203.0.113.0/24'), whole(LAN, DMZ), undefined],
-  ['accepts no other fault', aged(LAN, LAN, '192.0.2.0/25'), OLD, undefined],
+  ['assigns from the pools of the copy', whole(LAN, DMZ, '192.0.2.0-192.0.2.255'), reversed(whole(LAN, DMZ)), ['p0', 'p1']],
+  ['chooses the older one without a copy', aged(LAN, LAN), undefined, ['p1']],
+  ['chooses by name between equal ages', reversed(whole(LAN, LAN)), undefined, ['p0']],
+  ['moves no Service to a pool that the speakers do not know', whole(LAN, LAN, DMZ), OLD, undefined],
+  ['moves no Service to a range that the speakers do not know', whole(LAN, '203.0.113.0/24', LAN), whole(LAN, DMZ), undefined],
+  ['accepts no other fault', whole(LAN, LAN, '192.0.2.0/25'), undefined, undefined],
 ])('a controller that starts beside two pools with the same addresses %s', async (_, objects, former, expected) => {
   const { keeping, written } = await stage(objects, { former })
   const verdicts: unknown[] = []

@@ -12,6 +12,7 @@ import {
   type BgpObjects,
   type ClusterNetworks,
   type ConfigFault,
+  type ConfigObjects,
   type ConfigRead,
   type Configuration,
   type FormerConfigOf,
@@ -79,6 +80,7 @@ export class ConfigInForce {
   #allocating: Configuration | undefined
   #announcing: Configuration | undefined
   #validBgp: BgpObjects | undefined
+  #copyAtStart: ConfigObjects | undefined
   #verdict: ConfigVerdict = { faults: [], bgpFaults: [], warnings: [], taken: undefined }
   #announcingVerdict = this.#verdict
   #poolSpans: readonly Span[] = []
@@ -136,6 +138,7 @@ export class ConfigInForce {
     this.#isCopyUnread = 'unread' in copy
     if ('objects' in copy && copy.objects !== undefined) {
       this.#keeper.begin(copy.objects)
+      this.#copyAtStart = copy.objects
       this.#validBgp = copy.objects.bgp
       this.#announcing = verdictOf(readConfig(copy.objects, networksIn(this.#options.cluster.facts))).taken
       this.#allocating = undefined
@@ -177,7 +180,7 @@ export class ConfigInForce {
     const hasNoValidOne = 'faults' in read && this.#allocating === undefined
     const verdict = {
       ...verdictOf({ ...read, warnings }),
-      ...(hasNoValidOne && { taken: readWithoutTwins(facts.config, beside) }),
+      ...(hasNoValidOne && { taken: readWithoutTwins(facts.config, this.#copyAtStart, beside) }),
     }
     this.#allocating = verdict.taken ?? this.#allocating
     const services = [...facts.services.values()]

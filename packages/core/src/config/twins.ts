@@ -4,7 +4,6 @@
  */
 import { cidrText } from '@clarion/inet'
 import type { Configuration } from '../facts.ts'
-import { type Span, spanOfCidr, subtractSpans } from '../span.ts'
 import { byText } from './fault.ts'
 import type { ConfigObject, ConfigObjects, IPAddressPoolSpec } from './objects.ts'
 import { readPools } from './pools.ts'
@@ -17,19 +16,24 @@ export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
 }
 
 /**
- * A controller that starts beside twins has no last valid configuration, so it assigns from the oldest twin and the other pools.
- * `beside.before` is what the speakers still announce. If a range of it was removed meanwhile, there is no result, because its Services
- * would move to addresses that no speaker knows.
+ * A controller that starts beside twins has no last valid configuration, so it leaves out the younger twins. The other pools must equal
+ * those of the `kept` copy. The speakers have refused any later edit, so that edit would move Services to addresses that nobody announces.
  */
-export function readWithoutTwins(objects: ConfigObjects, beside: Beside): Configuration | undefined {
+export function readWithoutTwins(
+  objects: ConfigObjects,
+  kept: ConfigObjects | undefined,
+  beside: Beside,
+): Configuration | undefined {
   const oldestFirst = objects.pools.toSorted((a, b) => (a.created ?? 0) - (b.created ?? 0) || byText(a.name, b.name))
   const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((twins) => twins.slice(0, 1))
+  if (kept !== undefined && describePools(pools) !== describePools(kept.pools)) return undefined
   const read = readConfig({ ...objects, pools }, beside)
-  if ('faults' in read) return undefined
-  const removed = subtractSpans(spansOf(beside.before), spansOf(read.config))
-  return removed.length === 0 ? read.config : undefined
+  return 'config' in read ? read.config : undefined
 }
 
-function spansOf(config: Configuration | undefined): readonly Span[] {
-  return config?.pools.flatMap(({ cidrs }) => cidrs.map(spanOfCidr)) ?? []
+function describePools(pools: ConfigObjects['pools']): string {
+  return pools
+    .map(({ name, spec }) => JSON.stringify([name, spec]))
+    .sort()
+    .join()
 }
