@@ -28,7 +28,7 @@ export const FAULTS: Readonly<Record<ConfigFaultWord, Fault>> = {
   PoolTwice: [
     'blocks changes',
     ['… has the same addresses: no change of the configuration takes effect until one of the two is deleted'],
-    'If you rename a pool, delete the old one: its Services keep their addresses. Until then, the old pool assigns IPs. If you edit any pool meanwhile, a restarted controller assigns none.',
+    'If you rename a pool, delete the old one: its Services keep their addresses. Until then, the old pool assigns IPs. A restarted controller assigns none if you have also added, changed or deleted a pool, or if it cannot read the kept configuration.',
   ],
   PoolNameTwice: ['refused', ['… objects are named …'], 'Rename one of them. This happens only in a folder of manifests.'],
   RestInvalid: [

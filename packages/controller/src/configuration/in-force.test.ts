@@ -245,11 +245,12 @@ function aged(...ranges: readonly string[]): ConfigObjects {
 
 test.each([
   ['assigns from the pools of the copy', whole(LAN, DMZ, '192.0.2.0-192.0.2.255'), reversed(whole(LAN, DMZ)), ['p0', 'p1']],
-  ['chooses the older one without a copy', aged(LAN, LAN), undefined, ['p1']],
-  ['chooses by name between equal ages', reversed(whole(LAN, LAN)), undefined, ['p0']],
+  ['chooses the older one', aged(LAN, LAN), { ...OLD, pools: whole(LAN, LAN).pools.slice(1) }, ['p1']],
+  ['cannot tell without a copy what the speakers know', whole(LAN, LAN), undefined, undefined],
+  ['chooses by name between equal ages', reversed(whole(LAN, LAN)), OLD, ['p0']],
   ['moves no Service to a pool that the speakers do not know', whole(LAN, LAN, DMZ), OLD, undefined],
   ['moves no Service to a range that the speakers do not know', whole(LAN, '203.0.113.0/24', LAN), whole(LAN, DMZ), undefined],
-  ['accepts no other fault', whole(LAN, LAN, '192.0.2.0/25'), undefined, undefined],
+  ['accepts no other fault', { ...whole(LAN, LAN), l2Advertisements: [AD, AD] }, OLD, undefined],
 ])('a controller that starts beside two pools with the same addresses %s', async (_, objects, former, expected) => {
   const { keeping, written } = await stage(objects, { former })
   const verdicts: unknown[] = []

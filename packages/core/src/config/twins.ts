@@ -26,7 +26,7 @@ export function readWithoutTwins(
 ): Configuration | undefined {
   const oldestFirst = objects.pools.toSorted((a, b) => (a.created ?? 0) - (b.created ?? 0) || byText(a.name, b.name))
   const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((twins) => twins.slice(0, 1))
-  if (kept !== undefined && describePools(pools) !== describePools(kept.pools)) return undefined
+  if (kept === undefined || describePools(pools) !== describePools(kept.pools)) return undefined
   const read = readConfig({ ...objects, pools }, beside)
   return 'config' in read ? read.config : undefined
 }
