@@ -32,7 +32,7 @@ import { type Harm, HELD_PER_ADDRESS, NO_HARM, startTraffic, type Traffic } from
 import { type MarkWatch, watchMarks, watchNeighbours } from './connections/witnesses.ts'
 import { POD_RANGE } from './containerd.ts'
 import type { ProxyMode } from './kube-proxy.ts'
-import { assertDoctorPasses, openShell } from './shell.ts'
+import { assertDoctorFindsOnlyLosses, openShell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** These two bounds are four times the goals. */
@@ -222,7 +222,7 @@ function useSite(mode: ProxyMode): void {
     await cluster.kubectl.until('no report of a lost node', states, (text) => !text.includes('NodesLost'))
     await waitForPods(cluster)
     await traffic.waitForCalm()
-    await assertDoctorPasses(cluster)
+    await assertDoctorFindsOnlyLosses(cluster)
     owner = (await findOwner(cluster, addresses.slice(0, 1))) ?? assert.fail('the router knows no owner')
     marks = await watchMarks(cluster, lifetime)
   })

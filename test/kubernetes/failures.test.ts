@@ -11,7 +11,7 @@ import { type EchoService, exposeLocal } from './echo.ts'
 import { NOT_READY, openInUse, streamTo } from './in-use.ts'
 import type { ProxyMode } from './kube-proxy.ts'
 import type { Kubectl } from './kubectl.ts'
-import { assertDoctorPasses } from './shell.ts'
+import { assertDoctorFindsOnlyLosses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** Gossip alone notices a death after 4 to 7 s in a cluster of three; longer on a busy machine. */
@@ -46,7 +46,7 @@ function nodesFail(mode: ProxyMode): void {
   const owner = () => cluster.node(echo.owner.name)
   const ready = async () => {
     await kubectl(`wait --for=condition=Ready node/${echo.owner.name} --timeout=60s`)
-    await assertDoctorPasses(cluster)
+    await assertDoctorFindsOnlyLosses(cluster)
   }
 
   before(async () => {

@@ -7,7 +7,7 @@ import { eventually } from '@clarion/lab/machine/eventually'
 import { answerers, curl, echo, installClarion, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { Kubectl } from './kubectl.ts'
-import { assertDoctorPasses } from './shell.ts'
+import { assertDoctorPasses, openShell } from './shell.ts'
 import { BALANCED, LEFT_ALONE, type Tutorial } from './tutorials.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
@@ -205,5 +205,8 @@ spec: {type: LoadBalancer, ipFamilyPolicy: RequireDualStack, selector: {app: web
     await kubectl.until('the log line', logs, (text) =>
       /announcing.*2001:db8:1:0:8000::|2001:db8:1:0:8000::.*announcing/.test(text),
     )
+    // The pods of this cluster have no IPv6 address.
+    assert.match(await openShell(cluster)('! clarion doctor'), /PROBLEM +owners +default\/dual: one IP is down \(NoEndpoints\)/)
+    await kubectl('delete service dual')
   })
 })

@@ -8,6 +8,7 @@ import { readPage } from '../handbook/page.ts'
 import type { KubeCluster } from './cluster.ts'
 
 const WITHIN_MS = 400_000
+const DOCTOR_WAITS_S = 60
 
 /** Resolves with the output of the script. All scripts of one shell run in the same folder. */
 export type Shell = (script: string) => Promise<string>
@@ -22,7 +23,20 @@ export function openShell({ kubeconfig, lan, lifetime }: KubeCluster, withinMs =
 }
 
 /** Call it when a test has just proven that clients are served, because `doctor` must agree then. */
-export const assertDoctorPasses = (cluster: KubeCluster): Promise<string> => openShell(cluster)('clarion doctor --wait 1m')
+export const assertDoctorPasses = (cluster: KubeCluster): Promise<string> =>
+  openShell(cluster)(`clarion doctor --wait ${DOCTOR_WAITS_S}s`)
+
+/** The same for tests that cut off one node three times or more, which `doctor` rightly reports for ten minutes. */
+export async function assertDoctorFindsOnlyLosses(cluster: KubeCluster): Promise<void> {
+  const shell = openShell(cluster)
+  const deadline = performance.now() + DOCTOR_WAITS_S * 1_000
+  const otherProblem = /^PROBLEM (?!.*: lost again and again: )/m
+  let printed: string
+  do printed = await shell('clarion doctor || [ $? = 1 ]')
+  while (otherProblem.test(printed) && performance.now() < deadline)
+  assert.doesNotMatch(printed, otherProblem)
+  assert.match(printed, /Announced Services: /)
+}
 
 /** The code blocks below a heading that the test of the handbook does not run, because its nodes have no kubelets. */
 export function readCommands(page: string, heading: string): readonly string[] {
