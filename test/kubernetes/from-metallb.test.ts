@@ -97,8 +97,9 @@ for (const [version, what, isHalted] of [
       const { down, announced } = JSON.parse(await shell('clarion doctor --no-connect -o json || true'))
       assert.deepEqual(down, [])
       if (version === OLD_METALLB_VERSION) return
+      // A starting API server can warn of the cluster IP of its own Service.
       const warnings = await use.cluster.kubectl(
-        'get events --field-selector type=Warning,involvedObject.kind=Service -o jsonpath={..message}',
+        'get events --field-selector type=Warning,involvedObject.kind=Service,involvedObject.name!=kubernetes -o jsonpath={..message}',
       )
       assert.deepEqual([announced, warnings], [services, ''])
     }

@@ -1,9 +1,13 @@
 /** The commands of the README end in an HTTP answer without a registry. Those of the manual then install a release from one. */
 import assert from 'node:assert/strict'
+import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { VERSION } from '@clarion/program'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
+import { fetchNode } from '../../scripts/image/node-package.ts'
+import { CLI_SYSTEMS } from '../../scripts/release/cli-archive.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { startRegistry, whyNoRegistry } from '../images/registry.ts'
 import { rolledOut, waitForAddress } from './clarion.ts'
@@ -50,7 +54,10 @@ test('the quick start', { skip, timeout: 900_000 }, async (t) => {
       .join('')
       .trim()
       .replace('registry.example', registry.address)
-    await shell(`${NPM}; rm -r release; SSL_CERT_FILE=${registry.certificate} ${push} --to "$PWD/release"`)
+    // The shell has no way out, so it takes the Node of other systems from our cache.
+    for (const { node } of CLI_SYSTEMS) if (typeof node === 'object') fetchNode(node.package)
+    const env = `XDG_CACHE_HOME='${dirname(cacheFolder())}' SSL_CERT_FILE=${registry.certificate}`
+    await shell(`${NPM}; rm -r release; ${env} ${push} --to "$PWD/release"`)
     await shell('kubectl apply -f release/manifests/clarion.yaml')
     await rolledOut(kubectl)
 
