@@ -25,7 +25,7 @@ test.each<[string, string, readonly Attempt[]]>([
 
 test.each([
   [[], /no announced Service/],
-  [undefined, /This node/],
+  [undefined, /^Only this node was checked/],
 ])('nothing is proved if the announced Services are %j', (announced, message) => {
   expect(judgeInstallation([], [], announced).verdict).toMatchObject({
     outcome: 'CannotTell',
