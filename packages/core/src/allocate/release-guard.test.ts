@@ -101,6 +101,24 @@ describe('a held release', () => {
     expect([before, undefined]).not.toContain(guard.judged.hold?.token)
   })
 
+  test('has another token if the Services would move to other addresses', () => {
+    const tokens = ['203.0.113.0/29', '203.0.113.8/29'].flatMap((range) =>
+      [
+        startGuard(six(), { pools: [pool('lan', [range])] }),
+        startGuard(six({ askReservation: 'door' }), { reserved: [reserve('door', range)] }),
+      ].flatMap(({ guard }) => guard.judged.hold?.token ?? []),
+    )
+    expect(new Set(tokens).size).toBe(4)
+  })
+
+  test('of one Service outlasts a restart if its condition says that it is held', () => {
+    // Clusters store these words, so later releases must still know them.
+    const message = 'its release is held until the change is undone or an administrator confirms it (MassReleaseHeld)'
+    const held = { ...at(1), assignedCondition: { status: 'True', reason: 'Assigned', message } } as const
+    const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.judged.hold?.why)
+    expect(holds).toEqual(['OutsidePools', undefined])
+  })
+
   test('keeps no Service that has stopped being a load balancer', () => {
     expect(startGuard(six(), { pools: [] }).whyKept(at(1, { type: 'ClusterIP' }))).toBeUndefined()
   })
@@ -157,6 +175,7 @@ describe('the IP of a node in the status of six Services', () => {
     ['is no loss', {}, 0],
     ['stays until a pool exists', { pools: [] }, 6],
     ['is a loss beside an IP of no node', { nodeIps: nodeIps.slice(1) }, 6],
+    ['is a loss if the nodes have other IPs', { nodeIps: ['198.51.100.11/32'] }, 6],
     ['is a loss if it only begins a network of pods', { nodeIps: ['198.51.100.10/31', '198.51.100.12/30'] }, 6],
   ])('%s', (_, options, held) => {
     expect(startGuard(left, { nodeIps, isClaimed: false, ...options }).countHeld()).toBe(held)
