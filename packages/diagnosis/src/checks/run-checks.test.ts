@@ -4,7 +4,7 @@ import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from 
 import { gatherEvidence } from '../evidence/evidence.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { judgeInstallation } from '../verdict.ts'
-import { type Finding, ok, problem } from './finding.ts'
+import { type Finding, note, ok, problem, skipped, warning } from './finding.ts'
 import { runChecks, writeLines } from './run-checks.ts'
 import { CHECKS, type CheckKind } from './table.ts'
 
@@ -65,6 +65,26 @@ describe('the table of checks', () => {
       { level: 'warning' },
       { level: 'problem', causes: [{ name: IP }] },
     ])
+  })
+
+  test.each([
+    ['a warning about the same Service', { ...warning('odd', 'look'), name: 'shop/web' }],
+    ['a problem of another Service', { ...problem('taken', 'mend it'), name: 'shop/mail' }],
+  ])('%s explains no failure', async (_, finding) => {
+    jest.spyOn(CHECKS.conflict, 'find').mockReturnValue([finding])
+    prescribe('connect', 'shop/web')
+    expect((await check()).filter(({ kind }) => kind === 'connect')).toMatchObject([{ level: 'problem', causes: [] }])
+  })
+
+  test.each([
+    ['a general remark', note('so'), 0],
+    ['a skipped check', { ...skipped('so'), name: IP }, 0],
+    ['a note with a subject', { ...note('so'), name: IP }, 1],
+    ['a problem without a subject', problem('so', 'mend it'), 1],
+  ])('whether %s stands under a problem that explains its whole row', async (_, finding, count) => {
+    prescribe('gossip', 'n1')
+    jest.spyOn(CHECKS.doubled, 'find').mockReturnValue([finding])
+    expect((await check()).find(({ kind }) => kind === 'doubled')?.causes).toHaveLength(count)
   })
 
   test.each([
