@@ -13,8 +13,11 @@ export interface RunOptions extends Surroundings {
   readonly print: (text: string) => void
 }
 
-/** These files keep the kernel's lock for links busy, which all namespaces share. They would delay the faults of their neighbours. */
-const ALONE = ['test/lan/link.test.ts']
+/** These files would disturb the timing of their neighbours. */
+const ALONE = [
+  'test/lan/link.test.ts', // It keeps the kernel's lock for links busy, which all namespaces share.
+  'test/apiserver/api-ip/keepalived.slow.test.ts', // It starts API servers with a raised priority, and overloads all cores.
+]
 
 const NODE_TEST = [
   '--disable-warning=ExperimentalWarning',
