@@ -5,7 +5,7 @@
  */
 import { createSocket } from 'node:dgram'
 import { createServer } from 'node:http'
-import { createServer as createTcpServer } from 'node:net'
+import { createServer as createTcpServer, type Socket, Server as TcpServer } from 'node:net'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { unreadDatagrams } from '@clarion/lab/judges/unread-datagrams'
@@ -32,7 +32,10 @@ createTcpServer((socket) => {
 /** One late piece would arrive also after the address has moved, because it needs no acknowledgement. */
 const TRANSFER = { pieces: 15, everyMs: 200 }
 const GRACE_MS = 10_000
-const ingress = createServer(async ({ url }, response) => {
+const idle = new Set<Socket>()
+const ingress = createServer(async ({ url, socket }, response) => {
+  idle.delete(socket)
+  response.on('finish', () => idle.add(socket))
   if (!ingress.listening) response.setHeader('connection', 'close')
   if (url !== '/transfer') return void response.end('end\n')
   response.setHeader('content-length', TRANSFER.pieces + 'end\n'.length)
@@ -42,11 +45,15 @@ const ingress = createServer(async ({ url }, response) => {
   }
   response.end('end\n')
 })
+ingress.on('connection', (socket) => socket.on('close', () => idle.delete(socket)))
 ingress.keepAliveTimeout = 0
 ingress.listen(8000)
 
 // The port closes at once, and open requests get time to finish. Process 1 of a container ignores signals without a handler.
 process.on('SIGTERM', () => {
-  ingress.close(() => process.exit(0))
+  // Node's HTTP server would destroy idle connections. The kernel resets those whose next request has just arrived, and a client cannot
+  // tell that from a move of the IP.
+  TcpServer.prototype.close.call(ingress, () => process.exit(0))
+  for (const socket of idle) socket.end()
   setTimeout(() => process.exit(0), GRACE_MS)
 })

@@ -1,7 +1,8 @@
 /**
  * `client.ts HELD RATE ADDRESS…` holds HELD connections to the echo at each address, and opens RATE new ones a second. It prints
  * {msg: failed, address, at} for a new connection without an answer, and {msg: broken, address, at, slot} for a held one, which it then
- * opens again. A line of input is answered by {msg: checked} when every held connection works, and all attempts until then have ended.
+ * opens again. Both also give the `cause`. A line of input is answered by {msg: checked} when every held connection works, and all
+ * attempts until then have ended.
  *
  * An ADDRESS that begins with http:// gets HTTP requests, and also transfers: {msg: cut, address, at} is one that did not finish.
  */
@@ -60,6 +61,13 @@ function exchange(socket: Socket, address: string, deadlineMs: number, path = '/
   })
 }
 
+/** Call it before the socket is destroyed. */
+function describeFailure({ errored, readableEnded, connecting }: Socket): string {
+  if (errored !== null) return 'code' in errored ? String(errored.code) : errored.message
+  if (readableEnded) return 'closed by the server'
+  return connecting ? 'no answer to the SYN' : 'no answer to the request'
+}
+
 async function tryTransfer(address: string): Promise<void> {
   const at = epoch()
   const socket = openSocket(address)
@@ -70,7 +78,7 @@ async function tryTransfer(address: string): Promise<void> {
 async function tryConnection(address: string): Promise<void> {
   const at = epoch()
   const socket = openSocket(address)
-  if (!(await exchange(socket, address, NEW_DEADLINE_MS))) print({ msg: 'failed', address, at })
+  if (!(await exchange(socket, address, NEW_DEADLINE_MS))) print({ msg: 'failed', address, at, cause: describeFailure(socket) })
   socket.destroy()
 }
 
@@ -88,8 +96,9 @@ async function holdConnection(slot: (typeof slots)[number], index: number): Prom
       await sleep(HELD_EVERY_MS)
     }
     const isClosedInOrder = isHttp(slot.address) && socket.readableEnded // HTTP lets a server close between two requests.
+    const cause = describeFailure(socket)
     socket.destroy()
-    if (isEstablished && !isClosedInOrder) print({ msg: 'broken', address: slot.address, at: epoch(), slot: index })
+    if (isEstablished && !isClosedInOrder) print({ msg: 'broken', address: slot.address, at: epoch(), slot: index, cause })
     else await sleep(HELD_EVERY_MS)
   }
 }

@@ -56,6 +56,7 @@ export function startTraffic({ lan, lifetime }: KubeCluster, addresses: readonly
     await act()
     await checkConnections()
     const lines = log.lines.slice(since)
+    printCauses(lines)
     const linesOf = (address?: string) => lines.filter(({ fields }) => address === undefined || fields.address === address)
     return (address?: string) => countHarm(linesOf(address), startedAt)
   }
@@ -68,6 +69,13 @@ export function startTraffic({ lan, lifetime }: KubeCluster, addresses: readonly
     },
     stop: kill,
   }
+}
+
+/** A count alone does not tell a reset from a silent node. */
+function printCauses(lines: readonly LogLine[]): void {
+  const explained = lines.filter(({ fields }) => fields.cause !== undefined)
+  for (const [what, { length }] of Map.groupBy(explained, ({ fields }) => `${fields.msg} at ${fields.address}: ${fields.cause}`))
+    console.error(`  client: ${length} ${what}`)
 }
 
 function countHarm(lines: readonly LogLine[], startedAt: number): Harm {
