@@ -42,8 +42,8 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
   await server.stop() // Only its etcd and its certificates are needed.
   const lan = buildLan({ prefix: 'clarion-vip', nodes: 3, lifetime })
   const faults = faultsOf(lan)
-  const config = join(server.folder, 'keepalived.conf')
-  writeFileSync(config, /```conf\n(.*?)```/s.exec(readFileSync(join(ROOT, PAGE), 'utf8'))?.[1] ?? '')
+  const configOf = ({ name }: Host): string => join(server.folder, `keepalived-${name}.conf`)
+  for (const [i, node] of lan.nodes.entries()) writeFileSync(configOf(node), readConfig(i))
   const planes = await openControlPlanes(server, lan, lifetime)
 
   const daemons = new Map<Host, Program>()
@@ -60,7 +60,7 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
   let starts = 0
   const startDaemon = (host: Host): void => {
     const pids = ['-p', join(server.folder, `${++starts}.pid`), '-r', join(server.folder, `${starts}-vrrp.pid`)]
-    const args = ['--dont-fork', '--log-console', '--vrrp', '-f', config, ...pids]
+    const args = ['--dont-fork', '--log-console', '--vrrp', '-f', configOf(host), ...pids]
     daemons.set(
       host,
       start(
@@ -116,7 +116,11 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
   return {
     async measure(death) {
       const owner = await awaitOwner()
+      const others = lan.nodes.filter((node) => node !== owner)
+      const countTakeovers = (): number => others.flatMap(listStates).filter((state) => state === 'MASTER').length
+      const takeoversBefore = countTakeovers()
       const outage = await measureDuring(() => die(owner, death))
+      assert.equal(countTakeovers() - takeoversBefore, 1, 'only one standby takes the IP')
       await repair(owner, death)
       assert.notEqual(await awaitOwner(), owner, 'a repaired node does not take the IP back')
       return outage
@@ -135,6 +139,13 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
       return said.some((line) => /^owner: .*Entering|Entering MASTER/.test(line)) ? said.join('\n') : undefined
     },
   }
+}
+
+/** Returns the manual's file for one control plane. The line of the priority lists the values for all three. */
+function readConfig(index: number): string {
+  const file = /```conf\n(.*?)```/s.exec(readFileSync(join(ROOT, PAGE), 'utf8'))?.[1] ?? ''
+  const priority = /^ +priority .*/m.exec(file)?.[0].match(/\d+/g)?.[index] ?? assert.fail(`${PAGE} lacks a priority`)
+  return file.replace(/^( +priority) \d+/m, `$1 ${priority}`)
 }
 
 function findChild(pid: number | undefined): number {
