@@ -19,9 +19,10 @@ export const RELEASES = {
   '0.10': '252f7a8',
   '0.11': 'e21e836',
   '0.12': '643d0be',
+  '0.13': '9fd55d3',
 }
 /** The release that clusters run before this one. */
-export const RELEASED = RELEASES['0.12']
+export const RELEASED = RELEASES['0.13']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** They have `clarion backup`, but no late restore. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
