@@ -4,14 +4,14 @@ import { type Effect, isLeftToOthers } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
 import type { Clock, Log } from '@clarion/program'
 import type { ControllerFlags } from './flags.ts'
-import type { LeaderView } from './leader/leader.ts'
+import type { Election } from './leader/leader.ts'
 import type { ControllerMetrics } from './metrics.ts'
 
 /** The program passes the real ones, and the simulation its own. A folder has neither a client nor an election. */
 export interface ControllerHost {
   readonly cluster: Cluster
   readonly client?: ApiClient
-  readonly lead?: LeaderView
+  readonly lead?: Election
   readonly log: Log
   /** It leaves out repeated lines. */
   readonly lasting: Log

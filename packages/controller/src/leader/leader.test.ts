@@ -166,3 +166,25 @@ test.each([100, 2_000, 5_000])('a lone controller that stops %i ms after its suc
   await clock.pass(900)
   expect(b.leader.leads()).toBe(true)
 })
+
+test('a late renewal keeps the term, and another leader in between ends it', async () => {
+  const { clock, candidate, setAway } = stage()
+  const a = candidate('a')
+  await clock.pass(1_000)
+  const first = a.leader.term()
+  setAway('a')
+  await clock.pass(30_000)
+  setAway(undefined)
+  await clock.pass(30_000)
+  expect([a.changes, a.leader.term()]).toEqual([[true, false, true], first])
+
+  setAway('a')
+  const b = candidate('b')
+  await clock.pass(60_000)
+  const released = b.leader.stop(async () => true)
+  setAway(undefined)
+  await clock.pass(30_000)
+  await released
+  expect([b.changes, a.leader.leads()]).toEqual([[true, false], true])
+  expect(a.leader.term()).not.toBe(first)
+})

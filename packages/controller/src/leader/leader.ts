@@ -31,6 +31,8 @@ export interface LeaderOptions {
 
 export interface Leader {
   leads(): boolean
+  /** Identifies this controller's term as the holder of the Lease. A late renewal keeps the term, unless another controller took the Lease. */
+  readonly term: () => number
   /** From now on it wants to lead; before, it only reads the Lease. */
   join(): void
   /** Reports every change, and at once if it leads already. Returns a function that stops it. */
@@ -45,6 +47,7 @@ export interface Leader {
 
 /** Several controllers read; one of them plans and writes. */
 export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
+export type Election = LeaderView & Pick<Leader, 'term'>
 
 export function startLeader({ requestLease, me, clock, random, times = LEAD_TIMES, seen = () => {} }: LeaderOptions): Leader {
   let lead: Lead = startLead(me, times, clock.now(), false)
@@ -103,6 +106,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
   step({ type: 'tick', now: clock.now(), dice: random() })
   return {
     leads,
+    term: () => lead.from,
     join: () => step({ type: 'join', now: clock.now() }),
     onChange(listener) {
       listeners.add(listener)

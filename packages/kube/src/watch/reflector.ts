@@ -138,7 +138,7 @@ export class Reflector {
   }
 
   /** Reads everything again at once. Resolves after that list, or when the server lacks or forbids the kind. */
-  readAnew(): Promise<void> {
+  relistNow(): Promise<void> {
     this.relist()
     this.#waiting.abort()
     return this.#listed.promise
