@@ -8,6 +8,8 @@ export interface Backoff<K> {
   /** Calls `again` later, unless the key succeeds before. */
   failed(key: K, again: () => void): void
   succeeded(key: K): void
+  /** Whether the key has failed, and its `again` is still to come. */
+  isWaiting(key: K): boolean
   /** Their common obstacle is gone: calls every waiting `again`. */
   hurry(): void
   stop(): void
@@ -41,6 +43,7 @@ export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K>
       failures.get(key)?.cancel()
       failures.delete(key)
     },
+    isWaiting: (key) => failures.get(key)?.again !== undefined,
     hurry() {
       for (const failure of [...failures.values()]) {
         failure.cancel()

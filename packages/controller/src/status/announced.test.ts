@@ -163,6 +163,13 @@ test('an unavailable server is asked at the same low rate, and at once when it i
   expect(world.written).toHaveLength(tries + 1)
 })
 
+test('a write that succeeds beside a failed one does not make the pause endless', async () => {
+  const { world, advance, services } = announcedStage(2)
+  Object.defineProperty(world, 'refuse', { get: () => (world.written.length === 1 ? refusal('Unavailable') : undefined) })
+  await advance(60_000)
+  expect(Array.from(services.values(), ({ announcedCondition }) => announcedCondition?.status)).toEqual(['False', 'False'])
+})
+
 test.each(['Conflict', 'Invalid'] as const)('%s is tried again, ever more seldom', async (why) => {
   const { world, advance } = announcedStage(1)
   world.refuse = refusal(why)

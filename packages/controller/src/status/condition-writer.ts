@@ -61,7 +61,6 @@ export class ConditionWriter {
   readonly #repairs: Repairs
   #cancelPass: (() => void) | undefined
   #isWriting = false
-  #isPaused = false
   #isStopped = false
 
   constructor(options: WriterOptions, wanted: WantedConditions) {
@@ -95,6 +94,11 @@ export class ConditionWriter {
     this.#isStopped = true
     this.#cancelPass?.()
     for (const part of [this.#repairs, this.#serviceBackoff, this.#serverBackoff]) part.stop()
+  }
+
+  /** The writer pauses after a failure of the API server. The pause is the back-off's wait itself, so it cannot outlive its timer. */
+  get #isPaused(): boolean {
+    return this.#serverBackoff.isWaiting('server')
   }
 
   #schedulePass(ms: number): void {
@@ -164,7 +168,8 @@ export class ConditionWriter {
 
   #noteSuccess(step: ConditionStep): void {
     const { service: key } = step
-    this.#serverBackoff.succeeded('server')
+    // A write that was sent before the pause does not show that the API server has recovered.
+    if (!this.#isPaused) this.#serverBackoff.succeeded('server')
     const left = this.#wanted.findSteps(key)
     // The same condition is wanted again if it has changed meanwhile, or if the server changes the value.
     if (left.some(({ type }) => type === step.type)) this.#markAfterBackoff(key)
@@ -190,12 +195,8 @@ export class ConditionWriter {
   }
 
   #pause(step: ConditionStep, why: string, message: string): void {
-    this.#isPaused = true
     this.#options.undone(step, why, message)
-    this.#serverBackoff.failed('server', () => {
-      this.#isPaused = false
-      this.#schedulePass(0)
-    })
+    this.#serverBackoff.failed('server', () => this.#schedulePass(0))
   }
 
   #findShown({ service, type }: ConditionStep): ConditionView | undefined {
