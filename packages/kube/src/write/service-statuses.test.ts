@@ -38,6 +38,7 @@ function server(losesAnswer = false) {
           return noAnswer('Unreachable', 'the answer broke off')
         }
       }
+      if (method === 'PATCH' && !objects.has(/l2-\w+/.exec(path)?.[0] ?? '')) return answered(404, {}, undefined)
       if (method === 'DELETE') objects.delete(path.split('/').at(-1) ?? '')
       return { ok: true, body }
     },
@@ -111,4 +112,25 @@ test('an annotation whose write had no answer is removed when it no longer holds
   failing.clear()
   await statuses.write(status)
   expect(writes.at(-1)).toBe('{"metadata":{"annotations":{"clarion.dev/unanswered":null}}}')
+})
+
+test('a status whose deletion had no answer is there again when this node answers again', async () => {
+  const { objects, statuses, failing } = server()
+  await statuses.write(status)
+  failing.set('DELETE', noAnswer('Unreachable', 'the answer broke off'))
+  await statuses.delete(about)
+  failing.clear()
+  objects.clear()
+  await statuses.write(status)
+  expect(objects.size).toBe(1)
+})
+
+test('the former interfaces are written again after a change of them had no answer', async () => {
+  const { writes, statuses, failing } = server()
+  await statuses.write(status)
+  failing.set('PATCH', noAnswer('Unreachable', 'the answer broke off'))
+  await statuses.write({ ...status, interfaces: ['eth1'] })
+  failing.clear()
+  await statuses.write(status)
+  expect(writes.at(-1)).toContain('"interfaces":[{"name":"eth0"}]')
 })

@@ -36,7 +36,7 @@ interface Written {
   readonly name: string
   /** undefined: the request to create it had no answer, so it may exist. */
   annotations: PlainObject | undefined
-  /** undefined: it has none yet, or somebody else has written the object. */
+  /** undefined: it has none yet, somebody else has written the object, or a request without an answer may have changed or deleted it. */
   status: string | undefined
 }
 
@@ -162,6 +162,7 @@ export class ServiceStatuses<Write extends AboutService> {
     if (!begun.done || known === undefined) return begun
     const outcome = await this.#remove(known.name)
     if (outcome.done) this.#written.delete(service)
+    else known.status = undefined // The next write patches the object, and creates it if it is gone.
     return outcome
   }
 
@@ -215,7 +216,10 @@ export class ServiceStatuses<Write extends AboutService> {
     const { client } = this.#options
     const path = `${this.#path}/${known.name}/status`
     const answer = await client.request({ method: 'PATCH', path, patch: 'merge', body: { status } })
-    if (!answer.ok) return outcomeOf(answer)
+    if (!answer.ok) {
+      if (refusalOf(answer) === 'Unavailable') known.status = undefined // The patch may have been applied.
+      return outcomeOf(answer)
+    }
     known.status = text
     this.#keep(effect, known, answer.body)
     return DONE
