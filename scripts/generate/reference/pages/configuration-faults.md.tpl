@@ -5,7 +5,7 @@ for names and values of your objects.
 
 | effect | meaning |
 | --- | --- |
-| refused | The webhook refuses the object. If a faulty pool or L2Advertisement is stored anyway, the last valid configuration stays in force. |
+| refused | The webhook refuses the object. If a faulty pool or L2Advertisement is stored anyway, the last valid configuration stays in force, and the webhook warns that further changes have no effect. |
 | BGP refused | The same, but only for the BGP objects, and only on the nodes that use the faulty one. Changes to pools and L2Advertisements still take effect. |
 | blocks changes | The webhook only warns, but the last valid configuration stays in force. |
 | warning | The configuration is in force, but it may not do what you want. |

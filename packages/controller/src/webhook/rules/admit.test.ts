@@ -89,7 +89,10 @@ describe('a pool', () => {
   })
   test('is not refused for a fault that existed before', () => {
     const there = listsOf(pool('a', '192.0.2.0/24'), pool('b', '192.0.2.0/25'))
-    expect(admit(create(pool('c', '203.0.113.0/24')), around(there))).toEqual({ refused: undefined, warnings: [] })
+    expect(admit(create(pool('c', '203.0.113.0/24')), around(there))).toEqual({
+      refused: undefined,
+      warnings: [expect.stringContaining('has no effect until')],
+    })
   })
   test('with a fault may change only fields that no rule reads', () => {
     const there = listsOf(pool('a', '192.0.2.0/24'), pool('b', '192.0.2.0/25'))
@@ -294,5 +297,33 @@ describe('an edit that leaves a Service without an advertisement', () => {
       around(lists, { allocator: allocatorOf(views) }),
     )
     expect([refused, warnings]).toEqual([undefined, expected.map((sentence) => `${kind}/${name}: ${sentence}`)])
+  })
+})
+
+describe('while the stored configuration is refused', () => {
+  const [lan, copy, other] = [pool('lan', '192.0.2.0/28'), pool('copy', '192.0.2.0/28'), pool('other', '198.51.100.0/28')]
+  const warningsOf = (proposal: Proposal, ...stored: ConfigItem<'IPAddressPool'>[]) =>
+    admit(proposal, around(listsOf(...stored))).warnings
+
+  test('a further object is admitted with a warning that names the fault', () => {
+    const { refused, warnings } = admit(create(other), around(listsOf(lan, copy)))
+    expect(refused).toBeUndefined()
+    expect(warnings).toEqual([expect.stringMatching(/^IPAddressPool\/other: this change has no effect until .*overlaps/)])
+  })
+
+  test('an object of another kind gets that warning too', () => {
+    const advertisement = { ...create(other), kind: 'L2Advertisement', item: item('L2Advertisement', 'other', {}) } as Proposal
+    expect(warningsOf(advertisement, lan, copy)).toEqual([
+      expect.stringMatching(/^L2Advertisement\/other: this change has no effect/),
+    ])
+  })
+
+  test('the change that mends it gets no warning', () => {
+    expect(warningsOf(remove(copy), lan, copy)).toEqual([])
+    expect(warningsOf(update(copy, pool('copy', '203.0.113.0/28')), lan, copy)).toEqual([])
+  })
+
+  test('the change that causes it gets only its own warning', () => {
+    expect(warningsOf(create(copy), lan)).toEqual([expect.stringContaining('has the same addresses')])
   })
 })

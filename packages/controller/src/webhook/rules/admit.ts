@@ -3,6 +3,7 @@ import {
   type ClusterNetworks,
   type ConfigObject,
   type Existing,
+  readConfig,
   type Verdict,
   validateBFDProfile,
   validateBFDProfileDeletion,
@@ -74,10 +75,11 @@ export function admit<K extends ConfigKind>(proposal: Proposal<K>, around: Clust
   if (namespace !== around.namespace) return elsewhere(operation, around.namespace)
   const unreadable = around.unreadable.map((one) => `${one} cannot be read and is ignored`)
   const { faults, warnings } = item === undefined ? judgeDeletion(proposal, around) : judgeItem(item, proposal, around)
-  const ofServices = faults.length === 0 ? [...warnOfServices(proposal, around), ...warnOfSilenced(proposal, around)] : []
+  const consequences =
+    faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, around)) : []
   return {
     refused: faults.length === 0 ? undefined : { code: 403, message: listed(textsOf(faults)) },
-    warnings: [...ofServices, ...textsOf(warnings), ...unreadable],
+    warnings: [...consequences, ...textsOf(warnings), ...unreadable],
   }
 }
 
@@ -109,6 +111,22 @@ function existingOf({ lists, networks }: ClusterState): Existing {
 
 function sameLabels(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, string>): boolean {
   return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)
+}
+
+/** While the stored configuration is refused, the last valid one stays in force. So a change has no effect unless it mends every fault. */
+function warnOfRefusedConfig<K extends ConfigKind>(
+  { kind, name, item, old }: Proposal<K>,
+  { lists }: ClusterState,
+): readonly string[] {
+  const findFaultWith = (version: ConfigItem<K> | undefined) => {
+    // A fault of a BGP object refuses only the BGP part, so those objects are left out.
+    const read = readConfig({ ...configObjectsOf(withItem(lists, kind, name, version)), bgp: undefined })
+    return 'faults' in read ? read.faults[0] : undefined
+  }
+  if (findFaultWith(old) === undefined) return []
+  const fault = findFaultWith(item)
+  if (fault === undefined || fault.object === `${kind}/${name}`) return [] // Its own fault has a warning already.
+  return [`${kind}/${name}: this change has no effect until the stored configuration is corrected: ${fault.message}`]
 }
 
 /** A pool that is deleted, or loses addresses in use, is never refused: the client gets a warning. */
