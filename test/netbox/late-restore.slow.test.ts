@@ -72,6 +72,13 @@ test.each([
   expect(renderRestore(report)).toMatch(remedy)
 })
 
+test('a dual-stack Service that misses only one of its addresses gets it back', async () => {
+  const { site, saved, wanted, found } = await rebuild('dual', 'web dual')
+  expect([wanted.dual, found.dual]).toEqual([`${at(1)},2001:db8::1`, `${at(2)},2001:db8::1`])
+  await site.restore(saved, { move: true })
+  expect(tableOf(site).dual).toBe(wanted.dual)
+})
+
 test('an address that a waiting Service requests goes to no other', async () => {
   const { site, saved } = await rebuild('web mail', 'mail web pinned')
   await site.restore(saved, { move: true })

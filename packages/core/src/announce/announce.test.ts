@@ -25,6 +25,20 @@ test('the sample is announced, by the order of its address', () => {
   })
 })
 
+test('a preference counts only on the nodes that its advertisement selects', () => {
+  const preferences = [{ weight: 50, selector: selector({ disk: 'ssd' }) }]
+  const advertisements = [
+    advertisement({ name: 'all' }),
+    advertisement({ nodeSelectors: [selector({ rack: '1' })], preferences }),
+  ]
+  const withLabels = (rack: string) => ({ labels: new Map(Object.entries({ disk: 'ssd', rack })) })
+  const [first = '', second = '', last = ''] = announced(sampleFacts()).candidates
+  const orderWithLastIn = (rack: string) =>
+    announced(sampleFacts({ advertisements, nodes: [node(first), node(second), node(last, withLabels(rack))] })).candidates
+  expect(orderWithLastIn('1')).toEqual([last, first, second])
+  expect(orderWithLastIn('2')).toEqual([first, second, last])
+})
+
 test('an address that avoidBuggyIPs excludes is announced as long as a Service holds it', () => {
   const ips = [ip('192.0.2.255')]
   const facts = sampleFacts({ services: [service({ ips })], pools: [pool({ avoidBuggyIps: true })] })

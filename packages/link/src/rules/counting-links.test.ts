@@ -80,6 +80,12 @@ describe('links that need their name in an advertisement', () => {
     expect(under('bridge', 'eth0').ignored[0]).toEqual({ link: card, why: 'LinkEnslaved' })
   })
 
+  test('a macvlan that counts only by its name takes no announcements from its parent', () => {
+    const addresses = [{ ip: ip('192.0.2.21'), prefixLength: 24 }]
+    const links = [aLink({ addresses: [] }), aLink({ index: 3, name: 'ovn0', kind: 'macvlan', parent: 2, addresses })]
+    expect(countingLinks(links, DEFAULT_EXCLUDE, new Set(['ovn0']))).toMatchObject({ counting: links, onlyByName: new Set([3]) })
+  })
+
   test.each([
     ['macvlan', '192.0.2.11', '192.0.2.21', 'child'],
     ['macvlan', 'fe80::1', '192.0.2.21', 'card'],
