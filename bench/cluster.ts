@@ -6,7 +6,8 @@
  * namespaces.
  *
  * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
- * `--edits [--services 1000] [--rounds 3]` measures only a restart, an edit of the pool and a change of leader, beside the last release.
+ * `--edits [--services 1000] [--rounds 3] [--beside COMMIT]` measures only a restart, an edit of the pool and a change of leader, by
+ * default beside the last release.
  */
 
 import { earlierRelease } from '@clarion/lab/cluster/release'
@@ -15,10 +16,11 @@ import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { metallbModule } from '../test/apiserver/metallb/module.ts'
 import { readOptions } from './cluster/options.ts'
 
-const { metallb, released, shapes, edits } = readOptions(process.argv.slice(2))
+const { metallb, released, shapes, edits, beside } = readOptions(process.argv.slice(2))
 await continueIsolated(async () => {
   await kubernetesBinaries(console.log)
-  if (released || edits) earlierRelease(console.log)
+  if (released) earlierRelease(console.log)
+  if (edits) earlierRelease(console.log, beside)
   if (metallb) await metallbModule(console.log)
 })
 if (edits) await import('./cluster/edits.ts')

@@ -1,6 +1,6 @@
-/** A restart of the controller, an edit of its pool and a change of leader, beside the last release. The two take turns at one API server. */
+/** A restart of the controller, an edit of its pool and a change of leader, beside an earlier release. The two take turns at one API server. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { earlierRelease, RELEASED } from '@clarion/lab/cluster/release'
+import { earlierRelease } from '@clarion/lab/cluster/release'
 import { summarize } from '@clarion/lab/judges/measure'
 import type { Program } from '@clarion/lab/machine/processes'
 import { exactCpuMs } from '@clarion/lab/machine/usage'
@@ -48,7 +48,7 @@ async function measureEdit(setting: Setting, controller: Program): Promise<reado
   ]
 }
 
-/** The leader stops as in a drain. Its successor has stood by for so long that it must read the cluster anew. */
+/** The leader stops as in a drain. Its successor has stood by for so long that its watches are established. */
 async function measureHandover(setting: Setting, leader: Program, dist: string | undefined): Promise<Sample> {
   const successor = setting.controller('successor', dist)
   await sleep(STANDS_BY_MS)
@@ -73,7 +73,7 @@ async function measureRound(setting: Setting, dist: string | undefined): Promise
   return [...samples, await measureHandover(setting, controller, dist)]
 }
 
-const { services, rounds } = readOptions(process.argv.slice(2))
+const { services, rounds, beside } = readOptions(process.argv.slice(2))
 const [ours, released]: [Sample[], Sample[]] = [[], []]
 runIp('link set lo up')
 const setting = await openSetting({ metallb: false })
@@ -84,7 +84,7 @@ try {
   await quiet(setting.server, 'controller')
   await stop(first)
   for (let round = 0; round < rounds; round++) {
-    released.push(...(await measureRound(setting, earlierRelease(console.error).dist)))
+    released.push(...(await measureRound(setting, earlierRelease(console.error, beside).dist)))
     ours.push(...(await measureRound(setting, undefined)))
   }
 } finally {
@@ -100,4 +100,4 @@ const rows = [...new Set(ours.map(({ what }) => what))].map((what) => {
     `${(now / before).toFixed(2)}${now / before > GOAL ? ', missed' : ''}`,
   ]
 })
-console.log(table([[`medians with ${services} Services`, 'this commit', RELEASED, `ratio (goal: ${GOAL.toFixed(2)})`], ...rows]))
+console.log(table([[`medians with ${services} Services`, 'this commit', beside, `ratio (goal: ${GOAL.toFixed(2)})`], ...rows]))

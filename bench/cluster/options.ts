@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { RELEASED } from '@clarion/lab/cluster/release'
 
 export interface Options {
   readonly services: number
@@ -8,8 +9,10 @@ export interface Options {
   readonly metallb: boolean
   /** Measures only the failures of an API server. */
   readonly onlyFailures: boolean
-  /** Measures only a restart and an edit of the pool, beside the last release. */
+  /** Measures only a restart and an edit of the pool, beside an earlier release. */
   readonly edits: boolean
+  /** The commit of the release that `edits` compares with. */
+  readonly beside: string
   /** Measures the cost in clusters of these sizes, in place of many Services. */
   readonly shapes: boolean
   readonly nodes: readonly number[]
@@ -24,6 +27,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: { type: 'boolean' },
     'only-failures': { type: 'boolean' },
     edits: { type: 'boolean' },
+    beside: { type: 'string' },
     shapes: { type: 'boolean' },
     nodes: { type: 'string' },
     released: { type: 'boolean' },
@@ -36,6 +40,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: values.metallb ?? false,
     onlyFailures: values['only-failures'] ?? false,
     edits: values.edits ?? false,
+    beside: values.beside ?? RELEASED,
     shapes: values.shapes ?? false,
     nodes: (values.nodes ?? '3,100,500,1000')
       .split(',')
