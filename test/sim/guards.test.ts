@@ -81,6 +81,33 @@ describe('mass release', () => {
     ])
   })
 
+  const warned = () => sim.folder.events.filter(({ reason }) => reason === 'MassReleaseHeld')
+
+  test('each held Service gets one Warning, also if the hold shrinks or the controller restarts', async () => {
+    addPool('web', '198.51.100.1-198.51.100.9')
+    await sim.after(5_000)
+    removeService('a')
+    await sim.after(5_000)
+    sim.stopController()
+    sim.startController()
+    await sim.after(5_000)
+    expect([why('b'), warned().map(({ service }) => service)]).toEqual(['MassReleaseHeld', NAMES.map((name) => `shop/${name}`)])
+    expect(warned()[0]).toMatchObject({
+      type: 'Warning',
+      message: expect.stringMatching(
+        /because no pool offers the address any more\..*metallb\.io\/address-pool.*administrator to confirm/,
+      ),
+    })
+  })
+
+  test('the next hold warns the same Services again', async () => {
+    for (const range of ['198.51.100.1-198.51.100.9', '192.0.2.1-192.0.2.9', '198.51.100.1-198.51.100.9']) {
+      addPool('web', range)
+      await sim.after(5_000)
+    }
+    expect(warned()).toHaveLength(2 * NAMES.length)
+  })
+
   test('another pool instead serves new Services and takes nothing from the others', async () => {
     addPool('web', '198.51.100.1-198.51.100.9')
     await settle()

@@ -40,7 +40,15 @@ export {
 } from './allocate/judge-losses.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
 export { asksToMove } from './allocate/losses.ts'
-export { assignedStep, isSaidToBeRestored, refusedWriteSentence, refusedWriteStep, sentence } from './allocate/messages.ts'
+export {
+  assignedStep,
+  heldEvent,
+  isSaidToBeHeld,
+  isSaidToBeRestored,
+  refusedWriteSentence,
+  refusedWriteStep,
+  sentence,
+} from './allocate/messages.ts'
 export { whyNoWayOut } from './allocate/move-back.ts'
 export {
   afterQuiet,

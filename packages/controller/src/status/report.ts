@@ -19,6 +19,7 @@ import { type Clock, type Log, standingFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/parts.ts'
 import type { LeaderView } from '../leader/leader.ts'
 import type { ControllerMetrics } from '../metrics.ts'
+import { HoldWarnings } from './hold-warnings.ts'
 import { createPoolStatus } from './pool-status.ts'
 
 interface ReportOptions {
@@ -47,6 +48,7 @@ const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...
 export function createReport({ log, lasting, metrics, clock, lead, perform }: ReportOptions): Report {
   const leads = () => lead?.leads() !== false
   const poolStatus = createPoolStatus(clock, leads, perform)
+  const holdWarnings = new HoldWarnings(perform)
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
   let hold: ReleaseHold | undefined
   let others: Others | undefined
@@ -128,6 +130,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     holdChanged(now) {
       const before = hold
       hold = now
+      holdWarnings.noteHold(now)
       metrics.massReleaseHeld.set(now?.lost.size ?? 0)
       if (now !== undefined) {
         const message = holdSentence(now)
@@ -182,6 +185,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     decided(service, decision) {
       metrics.updates.inc()
       logDecision(service, decision)
+      holdWarnings.noteDecision(service, decision)
     },
     undone(effect, why, message) {
       metrics.updateErrors.inc()

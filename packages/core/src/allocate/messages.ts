@@ -88,6 +88,15 @@ function allocationFailed(view: ServiceView, no: Refusal): ServiceEvent {
   return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${sentenceFor(view, no)}`)
 }
 
+/** The Warning for the owner of a held Service. `because` is the cause of its loss, as the end of a sentence. */
+export function heldEvent(because: string): ServiceEvent {
+  const cause = `The Service would lose its IP, because ${because}. It keeps the IP for now, because that may be a mistake.`
+  const byOwner = 'To move it now, request another pool with the annotation metallb.io/address-pool.'
+  const byAdministrator =
+    'Or ask an administrator to confirm the release, as the status of configurationstate/controller explains.'
+  return warning('MassReleaseHeld', `${cause} ${byOwner} ${byAdministrator}`)
+}
+
 function normal(reason: string, message: string): ServiceEvent {
   return { type: 'Normal', reason, message }
 }
@@ -102,14 +111,18 @@ function warning(reason: string, message: string): ServiceEvent {
 /** Undefined: no condition. `as-it-is`: the present condition stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined
 
-const HELD = 'its release is held until the change is undone or an administrator confirms it (MassReleaseHeld)'
+/** Clusters store this mark in conditions, so it must never change. */
+const HELD_MARK = '(MassReleaseHeld)'
+/** Release 0.13 looks for this whole sentence. With other words, a rollback to it would end a hold that has shrunk. */
+const HELD = `its release is held until the change is undone or an administrator confirms it ${HELD_MARK}`
 const RESTORED = ' (restored from a backup)'
 
 /** Backups drop the condition, so it can remember what the Service's annotation cannot: that this very Service was restored. */
 export const isSaidToBeRestored = ({ message }: ConditionView): boolean => message.endsWith(RESTORED)
 
 /** The condition carries a hold over a restart, and shows it to commands. */
-export const isSaidToBeHeld = ({ assignedCondition }: ServiceView): boolean => assignedCondition?.message.includes(HELD) === true
+export const isSaidToBeHeld = ({ assignedCondition }: ServiceView): boolean =>
+  assignedCondition?.message.includes(HELD_MARK) === true
 
 function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>, decision: Decision): AssignedCondition {
   switch (decision.decision) {

@@ -111,9 +111,10 @@ describe('a held release', () => {
     expect(new Set(tokens).size).toBe(4)
   })
 
-  test('of one Service outlasts a restart if its condition says that it is held', () => {
-    // Clusters store these words, so later releases must still know them.
-    const message = 'its release is held until the change is undone or an administrator confirms it (MassReleaseHeld)'
+  test.each([
+    'its release is held until the change is undone or an administrator confirms it (MassReleaseHeld)', // Release 0.13 stores this.
+    'other words (MassReleaseHeld)',
+  ])('of one Service outlasts a restart if its condition says: %s', (message) => {
     const held = { ...at(1), assignedCondition: { status: 'True', reason: 'Assigned', message } } as const
     const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.judged.hold?.why)
     expect(holds).toEqual(['OutsidePools', undefined])

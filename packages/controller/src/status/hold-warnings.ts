@@ -1,0 +1,30 @@
+/** Tells the owners of held Services about the hold, because they may not be allowed to read the controller's status. */
+import { type Decision, type Effect, heldEvent, isSaidToBeHeld, type ReleaseHold, type ServiceKey } from '@clarion/core'
+
+/** A hold of thousands must not delay other events. Its further Services show the hold only in their condition. */
+const MAX_WARNINGS_PER_HOLD = 500
+
+export class HoldWarnings {
+  readonly #perform: (effect: Effect) => void
+  readonly #warnedUids = new Set<string>()
+  #hold: ReleaseHold | undefined
+
+  constructor(perform: (effect: Effect) => void) {
+    this.#perform = perform
+  }
+
+  noteHold(hold: ReleaseHold | undefined): void {
+    this.#hold = hold
+    if (hold === undefined) this.#warnedUids.clear()
+  }
+
+  /** Records one Warning for a held Service. If its condition already shows the hold, a former leader has recorded it. */
+  noteDecision(key: ServiceKey, decision: Decision): void {
+    if (decision.decision !== 'Refused' || decision.refusal.why !== 'MassReleaseHeld') return
+    const service = this.#hold?.lost.get(key)
+    if (service === undefined || isSaidToBeHeld(service)) return
+    if (this.#warnedUids.has(service.uid) || this.#warnedUids.size >= MAX_WARNINGS_PER_HOLD) return
+    this.#warnedUids.add(service.uid)
+    this.#perform({ do: 'record-event', service: key, uid: service.uid, ...heldEvent(decision.refusal.because) })
+  }
+}
