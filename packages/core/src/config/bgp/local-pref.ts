@@ -113,10 +113,10 @@ export class Placement {
     this.#nodes = nodes
   }
 
-  /** Whether both select a node. While no node is known, they count as selecting a common one. */
+  /** Whether both select a node. While no node is known, only an equal selector or an empty list shows that. */
   share(a: readonly Selector[], b: readonly Selector[]): boolean {
-    if (this.#nodes.size === 0) return true
     const [keyA, keyB] = [anyOf(a), anyOf(b)]
+    if (this.#nodes.size === 0) return keyA.length === 0 || keyB.length === 0 || keyA.some((text) => keyB.includes(text))
     const [nodesA, nodesB] = [this.nodesOf(a), this.nodesOf(b)]
     if (keyA.length === 0 || keyB.length === 0) return nodesA.size > 0 && nodesB.size > 0
     const [few, many] = nodesA.size <= nodesB.size ? [nodesA, nodesB] : [nodesB, nodesA]
@@ -142,7 +142,7 @@ export class Placement {
 
   /** The peers that meet on a node: one list for each node, in the given order. Nodes with the same peers have one list together. */
   meetings<T extends { readonly nodeSelectors: readonly Selector[] }>(all: readonly T[]): readonly (readonly T[])[] {
-    if (this.#nodes.size === 0) return [all]
+    if (this.#nodes.size === 0) return groupBySelector(all)
     const order = new Map(all.map((one, i) => [one, i]))
     const alike = [...Map.groupBy(all, ({ nodeSelectors }) => anyOf(nodeSelectors).join('|')).values()]
     const byNode = new Map<string, number[]>()
@@ -158,6 +158,16 @@ export class Placement {
       here.flatMap((i) => alike[i] ?? []).sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)),
     )
   }
+}
+
+/** Groups the objects that would meet on any node that a selector matches: those with that selector, and those without any. */
+function groupBySelector<T extends { readonly nodeSelectors: readonly Selector[] }>(
+  all: readonly T[],
+): readonly (readonly T[])[] {
+  const textsOf = all.map(({ nodeSelectors }) => anyOf(nodeSelectors))
+  const selectors = new Set(textsOf.flat())
+  if (selectors.size === 0) return [all]
+  return Array.from(selectors, (text) => all.filter((_, i) => textsOf[i]?.length === 0 || textsOf[i]?.includes(text)))
 }
 
 /** Equal texts mean the same selection. No selector means the same as one that selects everything. */

@@ -139,7 +139,12 @@ export const ROWS_OF_BGP_ADVERTISEMENTS: readonly FaultRow[] = [
   },
   { when: 'two localPrefs from nodes apart', written: two({ ...LOW, ...R1 }, { ...HIGH, ...R2 }), nodes: NODES, found: [] },
   { when: 'two localPrefs from nodes that meet', written: two({ ...LOW, ...R1 }, HIGH), nodes: NODES, found: CONFLICT },
-  { when: 'two localPrefs from nodes that are not known', written: two({ ...LOW, ...R1 }, { ...HIGH, ...R2 }), found: CONFLICT },
+  { when: 'two localPrefs from nodes that are not known', written: two({ ...LOW, ...R1 }, { ...HIGH, ...R2 }), found: [] },
+  {
+    when: 'two localPrefs with one selector, and no known node',
+    written: two({ ...LOW, ...R1 }, { ...HIGH, ...R1 }),
+    found: CONFLICT,
+  },
   {
     when: 'two localPrefs, one of them with selectors of Services: each Service is checked alone',
     written: two(LOW, { ...HIGH, serviceSelectors: [inRack('r1')] }),

@@ -202,9 +202,15 @@ export const ROWS_OF_PEERS: readonly FaultRow[] = [
   },
   { when: 'one address in two VRFs', written: two({ ...SAME, vrf: 'red' }, SAME), found: [] },
   { when: 'one address from two sets of nodes', written: two({ ...SAME, ...R1 }, { ...SAME, ...R2 }), nodes: NODES, found: [] },
+  { when: 'one address with two selectors, and no known node', written: two({ ...SAME, ...R1 }, { ...SAME, ...R2 }), found: [] },
   {
-    when: 'two peers at one address, whose nodes are not known',
-    written: two({ ...SAME, ...R1 }, { ...SAME, ...R2 }),
+    when: 'one address with one selector, and no known node',
+    written: two({ ...SAME, ...R1 }, { ...SAME, ...R1 }),
+    found: ['PeerTwice BGPPeer/b metadata.name 10.0.0.1'],
+  },
+  {
+    when: 'one address with and without a selector, and no known node',
+    written: two({ ...SAME, ...R1 }, SAME),
     found: ['PeerTwice BGPPeer/b metadata.name 10.0.0.1'],
   },
   {
