@@ -4,7 +4,7 @@ import type { ClusterFacts } from '@clarion/cluster'
 import { type Fits, type MisfitsOf, textAt, type V1DaemonSet, type V1Node } from '@clarion/kinds'
 import { type ApiClient, readObjects } from '@clarion/kube'
 import * as z from 'zod'
-import type { Reading } from './reading.ts'
+import { isUnread, type Reading } from './reading.ts'
 
 const texts = z.array(z.string()).default([])
 const dictionary = z.record(z.string(), z.string()).default({})
@@ -41,8 +41,8 @@ export interface Neighbours {
   readonly cilium: Cilium | string | undefined
   /** The taints by node. Nodes are read only if one has no speaker, or kube-router runs. */
   readonly taints: ReadonlyMap<string, readonly Taint[]>
-  /** The routers in kube-router's annotation of Nodes. */
-  readonly annotatedRouters: readonly string[]
+  /** The routers in kube-router's annotations of Nodes. */
+  readonly annotatedRouters: readonly Rival[]
 }
 
 export interface Cilium {
@@ -54,7 +54,11 @@ export interface Cilium {
   readonly announcementPolicies: readonly string[]
 }
 
-export const PEERS_ANNOTATION = 'kube-router.io/peer.ips'
+const PEERS_ANNOTATION = 'kube-router.io/peers'
+const FORMER_PEERS_ANNOTATION = 'kube-router.io/peer.ips'
+const REMOTE_IP = /\bremoteip["']?\s*:\s*["']?([\da-f.:]+)/gi
+/** Calico keeps its objects in one of these, depending on its release and its settings. */
+const CALICO_GROUPS = ['/apis/crd.projectcalico.org/v1', '/apis/projectcalico.org/v3']
 
 export const listKubeRouters = (daemonSets: readonly DaemonSet[]): readonly Container[] =>
   daemonSets
@@ -74,8 +78,17 @@ export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Pr
     daemonSets,
     cilium: agent && (await readCilium(client, agent.metadata.namespace)),
     taints: new Map(nodes.map((one) => [one.metadata.name, one.spec.taints])),
-    annotatedRouters: nodes.flatMap((one) => one.metadata.annotations[PEERS_ANNOTATION]?.split(',') ?? []),
+    annotatedRouters: nodes.flatMap((one) => listAnnotatedRouters(one.metadata.annotations)),
   }
+}
+
+/** The newer annotation replaces the former. It is YAML that also holds passwords, so only the addresses are taken from it. */
+function listAnnotatedRouters(annotations: Readonly<Record<string, string>>): readonly Rival[] {
+  const peers = annotations[PEERS_ANNOTATION]
+  if (peers !== undefined)
+    return Array.from(peers.matchAll(REMOTE_IP), ([, address = '']) => ({ setting: `annotation ${PEERS_ANNOTATION}`, address }))
+  const addresses = annotations[FORMER_PEERS_ANNOTATION]?.split(',') ?? []
+  return addresses.map((address) => ({ setting: `annotation ${FORMER_PEERS_ANNOTATION}`, address }))
 }
 
 async function readCilium(client: ApiClient, namespace: string): Promise<Neighbours['cilium']> {
@@ -107,7 +120,14 @@ export interface Rival {
 }
 
 export async function readCalicoRouters(client: ApiClient): Promise<Reading<readonly Rival[]>> {
-  const group = '/apis/crd.projectcalico.org/v1'
+  for (const group of CALICO_GROUPS) {
+    const routers = await readCalicoGroup(client, group)
+    if (isUnread(routers) || routers.length > 0) return routers
+  }
+  return []
+}
+
+async function readCalicoGroup(client: ApiClient, group: string): Promise<Reading<readonly Rival[]>> {
   // Every account may ask whether the group exists. A refused list does not tell.
   const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return answer.status === 404 ? [] : { failure: answer.message }

@@ -48,7 +48,7 @@ export function describeConflict(
   const policies = typeof neighbours?.cilium === 'object' ? neighbours.cilium.announcementPolicies : []
   const remedy =
     policies.length > 0
-      ? `Cilium announces IPs too: delete its CiliumL2AnnouncementPolicy ${nameSome(policies)}`
+      ? `Cilium announces IPs too: let the serviceSelector of its CiliumL2AnnouncementPolicy ${nameSome(policies)} leave this Service out`
       : `on ${node}, run: ip address show to ${address}. If it is on kube-ipvs0, set strictARP. If another load balancer has put it there, stop that one. If it is the node’s own IP, or a virtual IP such as that of the API server, take it out of the pool`
   return { who: `node ${node} (${mac})`, remedy }
 }

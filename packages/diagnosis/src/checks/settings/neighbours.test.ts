@@ -1,7 +1,9 @@
 import { CILIUM_IPAM } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
 import { describe, expect, test } from '@jest/globals'
+import { readCalicoRouters } from '../../cluster/read-neighbours.ts'
 import { ifRead } from '../../cluster/reading.ts'
+import { FakeApi } from '../../cluster/testing/fake-api.ts'
 import {
   AT,
   advertisementYaml,
@@ -101,11 +103,22 @@ describe('kube-router', () => {
     expect(await report([router('', `--run-service-proxy=false ${args}`)], undefined, PEER)).toMatch(expected),
   )
 
-  test('with the same router in an annotation of a Node', async () => {
-    const nodes = { items: [{ metadata: { annotations: { 'kube-router.io/peer.ips': '192.0.2.1' } }, spec: {} }] }
+  test.each([
+    [{ 'kube-router.io/peer.ips': '192.0.2.1' }, 1],
+    [{ 'kube-router.io/peers': '- remoteip: 192.0.2.2\n- password: c2VjcmV0\n  remoteip: 192.0.2.1\n' }, 1],
+    [{ 'kube-router.io/peers': '[{"remoteip":"192.0.2.1","password":"c2VjcmV0"}]' }, 1],
+    [{ 'kube-router.io/peers': '- {remoteip: 192.0.2.2, localip: 192.0.2.1}', 'kube-router.io/peer.ips': '192.0.2.1' }, 0],
+  ])('with the annotations %j of a Node', async (annotations, problems) => {
+    const nodes = { items: [{ metadata: { annotations }, spec: {} }] }
     const evidence = await open(LAN + PEER, { nodes, daemonsets: { items: [router(':v2.7.1', '')] } })
-    expect(checkKubeRouterPeers(evidence)).toMatchObject([{ level: 'problem' }])
+    expect(checkKubeRouterPeers(evidence).filter(isProblem)).toHaveLength(problems)
+    expect(JSON.stringify(evidence.neighbours)).not.toContain('c2VjcmV0')
   })
+})
+
+test.each(['crd.projectcalico.org/v1', 'projectcalico.org/v3'])('Calico’s peers are found in %s', async (apiVersion) => {
+  const { client } = new FakeApi([{ apiVersion, kind: 'BGPPeer', metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.1:179' } }])
+  expect(await readCalicoRouters(client)).toEqual([{ setting: 'BGPPeer rack', address: '192.0.2.1' }])
 })
 
 describe('Cilium', () => {
@@ -170,7 +183,7 @@ describe('Cilium', () => {
   })
 
   test.each([
-    ['true', /delete its CiliumL2AnnouncementPolicy team$/],
+    ['true', /CiliumL2AnnouncementPolicy team leave this Service out$/],
     ['false', /^on n2, run: ip address show.*take it out of the pool$/],
   ])('with announcements %s, and a second node that answers', async (isOn, expected) => {
     const { neighbours } = await openCilium({ 'enable-l2-announcements': isOn })

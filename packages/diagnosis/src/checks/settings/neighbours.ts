@@ -8,7 +8,6 @@ import {
   type DaemonSet,
   listKubeRouters,
   type Neighbours,
-  PEERS_ANNOTATION,
   type Rival,
   type Taint,
   type Toleration,
@@ -122,13 +121,10 @@ function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Fin
   return [problem(message, 'add the networks of the pools to --loadbalancer-ip-range of kube-router')]
 }
 
-function listRivals(kubeRouter: Container, annotated: readonly string[]): readonly Rival[] {
+function listRivals(kubeRouter: Container, annotated: readonly Rival[]): readonly Rival[] {
   if (!isOn(kubeRouter, 'run-router')) return []
   const byFlag = readFlag(kubeRouter, 'peer-router-ips').flatMap((list) => list.split(','))
-  return [
-    ...byFlag.map((address) => ({ setting: '--peer-router-ips', address })),
-    ...annotated.map((address) => ({ setting: `annotation ${PEERS_ANNOTATION}`, address })),
-  ]
+  return [...byFlag.map((address) => ({ setting: '--peer-router-ips', address })), ...annotated]
 }
 
 function covers(ranges: readonly Cidr[], cidr: Cidr): boolean {
