@@ -107,7 +107,7 @@ describe('the prediction for a dead node', { skip: whyNoKubelets() ?? false, tim
 
     // The operator asks for the worst node, and follows the fix.
     console.log(await plan())
-    assert.equal((await predict()).get('fixed')?.remedy, 'set externalTrafficPolicy: Local in the Service')
+    assert.match((await predict()).get('fixed')?.remedy ?? '', /^set externalTrafficPolicy: Local in the Service/)
     const explained = await clarion('explain', 'fixed')
     console.log(explained)
     assert.match(explained, /^If a node dies\n.*set externalTrafficPolicy: Local in the Service/ms)

@@ -92,7 +92,11 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
       ['netlink', 'interfaces can be listed and watched'],
     ])
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
-    assert.deepEqual([well.code, /^Clarion itself looks healthy\..*\n$/m.test(well.output)], [0, true], well.output)
+    assert.deepEqual(
+      [well.code, /^\S+ was not tested, because a folder has no proxy\..*\n$/m.test(well.output)],
+      [0, true],
+      well.output,
+    )
     run('ip', ['-n', lan.client.ns, 'address', 'add', `${ADDRESS}/32`, 'dev', 'eth0'])
     const ill = clarion(heir(), 'doctor', '-owide', ADDRESS)
     const atHome = clarion(owner(), 'doctor', '-owide', ADDRESS)

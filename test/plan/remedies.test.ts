@@ -128,24 +128,22 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
       [lan(), holder({}, local('a')), web({ [IPS]: ONE })],
       {
         ...ANOTHER_ADDRESS,
-        'release it at shop/holder': [RELEASED],
-        'different ports and externalTrafficPolicy Cluster': [holder(SHARED), web(SHARED, HTTPS)],
+        'give it and shop/holder': [holder(SHARED, local('a')), web(SHARED, { ...HTTPS, ...local('a') })],
       },
     ],
   ],
   SharingDiffers: [
     [[lan(), holder(), web(SHARED)], { ...ANOTHER_ADDRESS, 'give it and shop/holder': [holder(SHARED), web(SHARED, HTTPS)] }],
     [
-      [lan(), holder(SHARED, local('a')), web(SHARED, HTTPS)],
+      [lan(), holder(SHARED), web(SHARED, { ...HTTPS, ...local('a') })],
       {
-        'externalTrafficPolicy: Cluster in it and in shop/holder': [holder(SHARED), web(SHARED, HTTPS)],
-        'select the same pods': [web(SHARED, { ...HTTPS, ...local('a') })],
+        'give it the externalTrafficPolicy of shop/holder': [web(SHARED, HTTPS)],
       },
     ],
     [
       [lan(), holder(SHARED, local('a')), web(SHARED, { ...HTTPS, ...local('b') })],
       {
-        'externalTrafficPolicy: Cluster in it and in shop/holder': [holder(SHARED), web(SHARED, HTTPS)],
+        ...ANOTHER_ADDRESS,
         'select the same pods': [web(SHARED, { ...HTTPS, ...local('a') })],
       },
     ],

@@ -82,7 +82,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       asksSpeakers: true,
       exits: [
         'the Service was explained, even if it is pending',
-        'with --connect: it is not announced, or one of its IPs cannot be reached',
+        'with --connect: it is not announced, or an IP fails, even if only sometimes',
       ],
     },
     diagnose: {

@@ -90,6 +90,7 @@ export {
   describeStanding,
   describeTakeover,
   type Explanation,
+  needsFix,
   type OwnerPart,
   type ReadyPods,
   type Reason,

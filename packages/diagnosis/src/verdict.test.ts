@@ -18,9 +18,9 @@ test.each<[string, string, readonly Attempt[]]>([
   ['About proxy.', 'CannotTell', [UNTRIED, SILENT]],
   ['About gateway.', 'CannotTell', [UNTRIED, PARTLY]],
   ['About shop.', 'Fails', [SILENT, FAILS, WORKS]],
-  ['no connection was tested', 'CannotTell', []],
+  ['No connection was tested.', 'CannotTell', []],
 ])('the worst connection decides: %s', (message, outcome, attempts) => {
-  expect(judgeInstallation([], attempts, ['web']).verdict).toMatchObject({ outcome, message: expect.stringContaining(message) })
+  expect(judgeInstallation([], attempts, ['web']).verdict).toMatchObject({ outcome, message })
 })
 
 test.each([
@@ -43,4 +43,13 @@ test('Services outside the sample, and those without a port to test, are unteste
 test('a Service beyond the limit leaves a doubt, unlike one that the user has not named', () => {
   const judge = (beyondLimit: number) => judgeInstallation([], [WORKS], ['web', 'mail'], beyondLimit).verdict.outcome
   expect([judge(1), judge(0)]).toEqual(['CannotTell', 'Works'])
+})
+
+test.each<[readonly Attempt[], string]>([
+  [[WORKS], 'Clarion ignores a request of web.'],
+  [[], 'Clarion ignores a request of web. No connection was tested.'],
+  [[FAILS], 'About shop. Clarion ignores a request of web.'],
+])('the verdict begins with the worst that was found: %#', (attempts, message) => {
+  const ignored = { kind: 'ignored-request', level: 'warning', name: 'web', message: '', remedy: '', causes: [] } as const
+  expect(judgeInstallation([ignored], attempts, ['web']).verdict.message).toBe(message)
 })

@@ -100,8 +100,6 @@ export function judgeInstallation(
   return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
 }
 
-const HEALTHY = 'Clarion itself looks healthy'
-
 /** It says "No problem was found" only if no connection left a doubt. */
 function judgeConnections(
   connections: readonly Attempt[],
@@ -115,20 +113,26 @@ function judgeConnections(
     doubtful.find(({ verdict }) => verdict.outcome === 'Fails') ??
     doubtful.find(({ ports }) => !ports.every(isAccepted) || ports.some(lacksReply)) ??
     doubtful[0]
-  if (worst !== undefined) return { ...worst.verdict, message: `${HEALTHY}. ${worst.verdict.message}` }
-  if (announced.length === 0) return cannotTell('Clarion looks healthy. There is no announced Service to test.')
-  if (connections.length === 0) return cannotTell(`${HEALTHY}, but no connection was tested.`)
-  if (beyondLimit > 0) return cannotTell(`${HEALTHY}, but doctor tests at most ${MOST_TRIED} Services.`)
+  if (worst !== undefined) return worst.verdict
+  if (announced.length === 0) return cannotTell('There is no announced Service to test.')
+  if (connections.length === 0) return cannotTell('No connection was tested.')
+  if (beyondLimit > 0) return cannotTell(`Only ${MOST_TRIED} Services were tested.`)
   const unproven = [...new Set(connections.flatMap(({ verdict }) => verdict.unproven ?? []))]
   return { outcome: 'Works', message: 'No problem was found.', unproven }
 }
 
+/** A tired reader stops after the first sentence, so a failure comes first, then the doubts, and then the limits of the test. */
 function addDoubts(verdict: Verdict, found: readonly Found[]): Verdict {
   const byKind = Map.groupBy(
     found.filter(({ name }) => name !== undefined),
     ({ kind }) => kind,
   )
-  const doubts = [...byKind].flatMap(([kind, own]) => CHECKS[kind].doubt?.(nameSome(own.flatMap(({ name }) => name ?? []))) ?? [])
-  const { outcome, message } = verdict.outcome === 'Works' ? cannotTell(`${HEALTHY}.`) : verdict
-  return doubts.length === 0 ? verdict : { outcome, message: [message, ...doubts].join(' ') }
+  const doubts = [...byKind].flatMap(([kind, own]) => {
+    const names = new Set(own.flatMap(({ name }) => name ?? []))
+    return CHECKS[kind].doubt?.(nameSome([...names])) ?? []
+  })
+  if (doubts.length === 0) return verdict
+  if (verdict.outcome === 'Works') return cannotTell(doubts.join(' '))
+  if (verdict.outcome === 'Fails') return fails([verdict.message, ...doubts].join(' '))
+  return cannotTell([...doubts, verdict.message].join(' '))
 }

@@ -122,6 +122,13 @@ describe('a troubled cluster:', () => {
     await transcribe('explain shop/waiting', 'pools')
   })
 
+  test('an account of one namespace tries only the port that it names', async () => {
+    install(TROUBLED, (path) => !path.includes('/namespaces/shop/'))
+    const tryPort = async (port: number) => await terminal.run(`explain 192.0.2.128:${port} -n shop --connect -o json`)
+    expect(await tryPort(80)).toContain('"result": "Reached"')
+    expect(await tryPort(8)).toMatch(/"result": "Untried".*\[exit 1\]/s)
+  })
+
   test('an account that may not list BGPPeers', async () => {
     install(TROUBLED, (path) => path.endsWith('/bgppeers'))
     await transcribe('explain shop/unlabelled', 'backup ~/refused.yaml')
@@ -209,6 +216,27 @@ describe('doctor:', () => {
     const metadata = { deletionTimestamp: LONG_AGO, finalizers: ['finalizer.lb.kubesphere.io/v1alpha1'] }
     install([...HEALTHY, service('old', ['192.0.2.129'], { metadata }), ...announced('old')])
     await transcribe('doctor', 'explain shop/old')
+  })
+
+  test('requests that Clarion ignores', async () => {
+    const annotations = { 'metallb.io/loadBalancerIP': '192.0.2.130', 'kube-vip.io/loadbalancerIPs': '192.0.2.130' }
+    install([...PROGRAMS, ...LAN, service('web', ['192.0.2.128'], { metadata: { annotations } }), ...announced('web')])
+    await transcribe('doctor')
+  })
+
+  test('doctor and explain both fail for a Service that works only sometimes', async () => {
+    const pods = ['n1', 'n2'].map((nodeName) => ({ addresses: ['10.244.0.9'], nodeName }))
+    install([...HEALTHY, mergePatch(endpoints('web'), { metadata: { name: 'web-2' }, endpoints: pods })])
+    let dials = 0
+    Object.defineProperty(laptop.dead, '192.0.2.128', { get: () => (dials++ % 2 === 0 ? 'accepted' : 'timed out') })
+    expect(await terminal.run('doctor')).toMatch(/sometimes times out.*\[exit 1\]/s)
+    expect(await terminal.run('explain shop/web --connect')).toMatch(/works only sometimes.*\[exit 1\]/s)
+  })
+
+  test('the policy Local, and endpoints that name no node', async () => {
+    const nodeless = mergePatch(endpoints('web'), { endpoints: [{ addresses: ['192.0.2.11'] }] })
+    install([...PROGRAMS, ...LAN, service('web', ['192.0.2.128'], { spec: { externalTrafficPolicy: 'Local' } }), nodeless])
+    expect(await terminal.run('doctor')).toMatch(/endpoints name no node\s+Fix: set externalTrafficPolicy: Cluster/)
   })
 
   test('a migration has installed Clarion, and no pool yet', async () => {

@@ -95,10 +95,7 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
     'no L2Advertisement of the Service selects the node',
     'let spec.nodeSelectors of an L2Advertisement select the node',
   ],
-  NoLocalEndpoints: [
-    'externalTrafficPolicy is Local, and no endpoint on the node is ready',
-    'run a ready pod on the node, or set externalTrafficPolicy: Cluster',
-  ],
+  NoLocalEndpoints: ['externalTrafficPolicy is Local, and no endpoint on the node is ready', 'run a ready pod on the node'],
   ConfigNotLoaded: ['its speaker has no valid configuration', 'correct the configuration: kubectl get configurationstates -A'],
   NoLinks: [
     'none of its interfaces may announce',

@@ -82,7 +82,7 @@ export const WORDS = {
   ],
   GatewayHasPeer: [
     'another BGPPeer of the node names its default gateway, and has the session',
-    'delete that BGPPeer, or leave the node out with spec.nodeSelectors',
+    'leave the node out of one of the two with spec.nodeSelectors',
   ],
   TooManyGateways: [
     'the default route has more than 8 next hops, and the speaker dials only 8',

@@ -2,7 +2,7 @@
 
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
-import { OUTSIDE_SUBNETS, whyUnusable } from '../connect/find-cause.ts'
+import { OUTSIDE_SUBNETS, ROUTED_ON_LINK, whyUnusable } from '../connect/find-cause.ts'
 import { judgeTrial } from '../connect/judge-trial.ts'
 import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
 import { type Evidence, MOST_TRIED, type Sample } from '../evidence/evidence.ts'
@@ -29,9 +29,16 @@ function listSparedPorts({ trials }: Sample): readonly Finding[] {
 
 function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attempt): string {
   const { failure } = trial
-  const ofFailure = failure && [failure.lacksPort, failure.comparison?.failing, whyUnusable(trial, failure)]
+  const ofFailure = failure && [
+    failure.result,
+    failure.lacksPort,
+    failure.comparison?.failing,
+    failure.policy?.admitsNobody && failure.policy.name,
+    whyUnusable(trial, failure),
+  ]
   const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))
-  return [place, caveat, trial.other?.is, ports.some(isErratic), message.includes(OUTSIDE_SUBNETS), ofFailure, ...dnsCodes].join()
+  const ofSubnet = [OUTSIDE_SUBNETS, ROUTED_ON_LINK].find((cause) => message.includes(cause))
+  return [place, caveat, trial.other?.is, ports.some(isErratic), ofSubnet, ofFailure, ...dnsCodes].join()
 }
 
 /** It names no IP and no port, so that the consequences of one cause share a line. */

@@ -26,6 +26,7 @@ import {
   findConflicts,
   findExternalIps,
   findIdle,
+  findIgnoredRequests,
   findOtherClass,
   findRefused,
   findScaledToZero,
@@ -270,6 +271,12 @@ export const CHECKS = defineChecks({
     check: 'services',
     find: findExternalIps,
     doubt: (names) => `Perhaps nobody announces an IP in spec.externalIPs of ${names}.`,
+  },
+  'ignored-request': {
+    check: 'services',
+    find: findIgnoredRequests,
+    doubt: (names) => `Clarion ignores a request of ${names}.`,
+    hasSection: true,
   },
   refused: {
     check: 'services',

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { findPolicy, findWorkload, type ListObjects } from './service-objects.ts'
+import { findWorkload, type ListObjects } from './service-objects.ts'
 
 const WEB = { namespace: 'shop', name: 'web' }
 const SELECTOR = { app: 'web' }
@@ -9,21 +9,7 @@ const POD = { metadata: { labels: { app: 'web', tier: 'front' } } }
 const listing =
   (kinds: Record<string, readonly object[] | undefined>): ListObjects =>
   async (path, item) =>
-    kinds[/(\w+)(\?|$)/.exec(path)?.[1] ?? '']?.filter(() => !path.includes('calico')).map((one) => item.parse(one))
-
-test.each<[object, readonly object[] | undefined, boolean]>([
-  [{}, [POD], true],
-  [{ matchLabels: { tier: 'front' } }, [POD], true],
-  [{ matchLabels: { name: 'redis' } }, [POD], false],
-  [{ matchLabels: { name: 'redis' } }, undefined, true],
-  [{ matchLabels: { app: 'redis' } }, undefined, false],
-  [{ matchExpressions: [{ key: 'tier', operator: 'NotIn', values: ['front'] }] }, [POD], false],
-  [{ matchExpressions: [{ key: 'tier', operator: 'Exists' }] }, [POD], true],
-  [{ matchExpressions: [{ key: 'name', operator: 'DoesNotExist' }] }, [POD], true],
-])('a policy for %j and the pods %j', async (podSelector, pods, isFound) => {
-  const networkpolicies = [{ metadata: { name: 'deny' }, spec: { podSelector, policyTypes: ['Ingress'] } }]
-  expect((await findPolicy(WEB, SELECTOR, listing({ pods, networkpolicies }))) !== undefined).toBe(isFound)
-})
+    kinds[/(\w+)(\?|$)/.exec(path)?.[1] ?? '']?.map((one) => item.parse(one))
 
 const scaled = (replicas: number, template: object = POD) => ({ metadata: { name: 'web' }, spec: { replicas, template } })
 

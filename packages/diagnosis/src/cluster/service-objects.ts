@@ -1,9 +1,9 @@
-/** Reads what a diagnosis needs and no rule does: a Service's ports, source ranges, network policies and workloads. */
+/** Reads what a diagnosis needs and no rule does: a Service's ports, source ranges, pods and workloads. */
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ServiceView } from '@clarion/core'
 import { type Cidr, parseCidr } from '@clarion/inet'
-import type { Fits, MisfitsOf, V1Deployment, V1EndpointSlice, V1NetworkPolicy, V1Pod, V1Service } from '@clarion/kinds'
+import type { Fits, MisfitsOf, V1Deployment, V1EndpointSlice, V1Pod, V1Service } from '@clarion/kinds'
 import { type ApiClient, readObjects } from '@clarion/kube'
 import * as z from 'zod'
 
@@ -39,12 +39,9 @@ const slice = z.object({
 })
 const pod = z.object({ metadata: z.object({ labels: dictionary }) })
 const workload = z.object({ metadata: named, spec: z.object({ replicas: z.number().optional(), template: pod }) })
-const requirement = z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).default([]) })
-const podSelector = z.object({ matchLabels: dictionary, matchExpressions: z.array(requirement).default([]) }).prefault({})
-const policy = z.object({ metadata: named, spec: z.object({ podSelector, policyTypes: z.array(z.string()) }) })
 
-type Labels = Readonly<Record<string, string>>
-type Named = Pick<ServiceView, 'namespace' | 'name'>
+export type Labels = Readonly<Record<string, string>>
+export type Named = Pick<ServiceView, 'namespace' | 'name'>
 export type ServicePort = z.output<typeof port>
 
 export interface ServiceSpec {
@@ -99,56 +96,15 @@ const writeSelector = (selector: Labels): string =>
     .map((pair) => pair.join('='))
     .join()
 
-async function listPodLabels(namespace: string, selector: Labels, list: ListObjects): Promise<readonly Labels[] | undefined> {
+export async function listPodLabels(
+  namespace: string,
+  selector: Labels,
+  list: ListObjects,
+): Promise<readonly Labels[] | undefined> {
   const labelSelector = writeSelector(selector)
   if (labelSelector === '') return undefined
   const query = new URLSearchParams({ labelSelector, limit: `${MOST_PODS}` })
   return (await list(`/api/v1/namespaces/${namespace}/pods?${query}`, pod))?.map(({ metadata }) => metadata.labels)
-}
-
-export interface Policy {
-  readonly name: string
-  /** False: its selector was not read, so it may be meant for other pods. */
-  readonly selectsPods: boolean
-}
-
-/** Finds a policy that may keep clients from the pods. Its rules are not judged, because proxies change the source address. */
-export async function findPolicy({ namespace }: Named, selector: Labels, list: ListObjects): Promise<Policy | undefined> {
-  const ofPlugins = [
-    `cilium.io/v2/namespaces/${namespace}/ciliumnetworkpolicies`,
-    'cilium.io/v2/ciliumclusterwidenetworkpolicies',
-    `crd.projectcalico.org/v1/namespaces/${namespace}/networkpolicies`,
-    'crd.projectcalico.org/v1/globalnetworkpolicies',
-  ]
-  const [pods = [], policies, ...others] = await Promise.all([
-    listPodLabels(namespace, selector, list),
-    list(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`, policy),
-    ...ofPlugins.map((path) => list(`/apis/${path}?limit=1`, z.unknown())),
-  ])
-  if (policies === undefined) return { name: 'a NetworkPolicy (they could not be listed)', selectsPods: false }
-  const found = policies.find(({ spec }) => spec.policyTypes.includes('Ingress') && selectsAny(spec.podSelector, pods, selector))
-  if (found !== undefined) return { name: `NetworkPolicy ${found.metadata.name}`, selectsPods: true }
-  return others.some((items) => items?.length) ? { name: 'a policy of Cilium or Calico', selectsPods: false } : undefined
-}
-
-/** If the pods cannot be read, only the labels in the Service's selector are known, and any other label may match. */
-function selectsAny(
-  { matchLabels, matchExpressions }: z.output<typeof podSelector>,
-  pods: readonly Labels[],
-  known: Labels,
-): boolean {
-  const all = [
-    ...matchExpressions,
-    ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
-  ]
-  if (pods.length === 0) return all.every((one) => known[one.key] === undefined || meets(known, one))
-  return pods.some((labels) => all.every((one) => meets(labels, one)))
-}
-
-function meets(labels: Labels, { key, operator, values }: z.output<typeof requirement>): boolean {
-  const value = labels[key]
-  const isThere = value !== undefined && (values.length === 0 || values.includes(value))
-  return isThere === (operator === 'In' || operator === 'Exists')
 }
 
 /** What stands behind a Service without a ready pod. */
@@ -194,5 +150,4 @@ export type Misfits = [
   Fits<MisfitsOf<typeof slice, V1EndpointSlice>>,
   Fits<MisfitsOf<typeof pod, V1Pod>>,
   Fits<MisfitsOf<typeof workload, V1Deployment>>,
-  Fits<MisfitsOf<typeof policy, V1NetworkPolicy>>,
 ]

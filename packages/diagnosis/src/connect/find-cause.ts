@@ -11,6 +11,8 @@ import { type Failure, isAccepted, isErratic, isOpen, type Share, type Trial } f
 
 export const PLACES = { Way: 'the network path to the node', Node: 'the node or the pod network', Pod: 'the pod’s port' } as const
 export const OUTSIDE_SUBNETS = 'the IP is in no subnet of the nodes'
+export const ROUTED_ON_LINK = 'only BGP announces the IP, but it is in this machine’s subnet, where clients ask no router'
+const ADD_LAYER2 = 'create an L2Advertisement that lists its pool, or give the Service an IP of a pool in another subnet'
 const AVOID_IP = 'take the IP out of its pool, so that the Service gets another. avoidBuggyIPs: true does that for .0 and .255'
 const READ_RESULT = 'docs/reference/troubleshooting.md#results-of-the-next-test explains the result'
 
@@ -27,9 +29,8 @@ export const findNeighbour = (own: Trial['own'], ip: Ip | undefined): Ip | undef
 export function findCause(trial: Trial, failure: Failure): Cause {
   const { port, result, comparison } = failure
   const atNodePort = failure.atNodePort?.result
-  const describe = `kubectl -n ${trial.service.namespace} describe service ${trial.service.name}`
   if (failure.lacksPort && atNodePort !== 'accepted') {
-    const remedy = `set targetPort to the name or number of a container port. In an EndpointSlice of your own, name the port as the Service does: ${describe}`
+    const remedy = `set targetPort to the name or number of a container port. In an EndpointSlice of your own, name the port as the Service does: ${describeCommand(trial)}`
     return { place: 'Pod', because: `no endpoint has its port (targetPort ${port.targetPort})`, remedy }
   }
   const unusable = whyUnusable(trial, failure)
@@ -40,6 +41,8 @@ export function findCause(trial: Trial, failure: Failure): Cause {
   const needsRoute = isOutside || result === 'unreachable'
   if (needsRoute && isSilent && isOutsideSubnets(trial))
     return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial) }
+  if (isOutside && isSilent && trial.isRouted && findNeighbour(trial.own, trial.address) !== undefined)
+    return { place: 'Way', because: ROUTED_ON_LINK, remedy: ADD_LAYER2 }
   if (comparison !== undefined) {
     const { failing, serving, firstAid } = comparison
     const test = adviseOnNode(trial, failure)
@@ -48,13 +51,31 @@ export function findCause(trial: Trial, failure: Failure): Cause {
   }
   const because = describeNodePort(trial, failure)
   if (isOutside && atNodePort === 'accepted') return { place: 'Way', because, remedy: adviseOnWay(trial, failure) }
-  if (result !== 'refused' || atNodePort === 'accepted') return { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
+  if (atNodePort === 'accepted') return { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
+  const cause: Cause =
+    result === 'refused'
+      ? { place: 'Pod', because, remedy: adviseOnPods(trial, failure) }
+      : { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
+  return failure.policy?.admitsNobody ? blamePolicy(failure, cause) : cause
+}
+
+/**
+ * The policy may be right and the targetPort wrong, and some CNIs enforce no policy, so the other test follows.
+ * The fix is a new policy, because a rule in the present one would open every pod that it selects.
+ */
+function blamePolicy({ policy, port: { targetPort } }: Failure, otherwise: Cause): Cause {
+  const open = `if targetPort ${targetPort} is right, add a NetworkPolicy that selects only these pods, and admits your clients to that port`
   return {
     place: 'Pod',
-    because,
-    remedy: `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${describe}`,
+    because: `${policy?.name} admits no client to port ${targetPort}`,
+    remedy: `${open}. If that does not help, ${otherwise.remedy}`,
   }
 }
+
+const describeCommand = ({ service }: Trial): string => `kubectl -n ${service.namespace} describe service ${service.name}`
+
+const adviseOnPods = (trial: Trial, { port }: Failure): string =>
+  `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${describeCommand(trial)}`
 
 /** No host can have the first address of a subnet, or the last in IPv4, unless the subnet has only two (RFC 3021, RFC 4291 §2.6.1). */
 export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Failure): string | undefined {

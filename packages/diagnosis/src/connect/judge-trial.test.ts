@@ -1,7 +1,9 @@
 /** test/apiserver/doctor has the cases that one LAN can show. */
 import { type Cidr, type Ip, parseCidr, parseIp } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
+import { checkConnections } from '../checks/connections.ts'
 import type { DialResult } from '../cluster/dial.ts'
+import type { Evidence } from '../evidence/evidence.ts'
 import { judgeInstallation } from '../verdict.ts'
 import { judgeTrial } from './judge-trial.ts'
 import { countNeededDials, MOST_DIALS } from './shares.ts'
@@ -13,6 +15,7 @@ const at = (address: string) => ({ own: [{ ip: ip(address), subnet: cidr(`${addr
 const service = { key: 'shop/web', namespace: 'shop', name: 'web', onlyLocalEndpoints: false }
 const ranges = (range: string) => ({ sourceRanges: [cidr(range)] })
 const policy = (selectsPods: boolean) => ({ policy: { name: 'NetworkPolicy deny', selectsPods } })
+const CLOSED = { policy: { name: 'NetworkPolicy deny', selectsPods: true, admitsNobody: true } }
 const all = (result: DialResult): Share => ({ result, tried: 1, accepted: Number(result === 'accepted') })
 const of12 = (accepted: number, result: DialResult = 'timed out'): Share => ({ result, tried: 12, accepted })
 const CONFLICT = { place: 'Way', message: 'another machine answers too', remedy: 'move it' } as const
@@ -86,6 +89,12 @@ test.each<[string, Partial<Trial & Failure>, RegExp]>([
   ['source ranges with everybody', { ...AWAY, ...ranges('0.0.0.0/0') }, /^Node/],
   ['source ranges, and perhaps NAT on the way', { ...AWAY, ...ranges('203.0.113.0/24') }, /^Fails.*SourceRanges/],
   ['a policy that selects the pods', { ...policy(true), ...REFUSED }, /^Fails.*deny may block/],
+  ['a policy that admits nobody', CLOSED, /^Pod: if targetPort 8080 is right, add a NetworkPolicy.*each pod/],
+  ['a policy that admits nobody, and is not enforced', { ...CLOSED, atNodePort: all('accepted') }, /^Way/],
+  ['a routed IP in this subnet', { isRouted: true, result: 'unreachable', atNodePort: all('accepted') }, /^Way: create an L2Adv/],
+  ['a routed IP in this subnet, and no node port', { isRouted: true, atNodePort: undefined }, /^Way: create an L2Adv/],
+  ['a routed IP in this subnet that is refused', { isRouted: true, ...REFUSED }, /^Pod/],
+  ['a routed IP in the subnet of this node', { isRouted: true, vantage: 'node' }, /^Node/],
   ['an unread policy and a time-out', policy(false), /^Fails.*deny may block/],
   ['an unread policy and a refusal', { ...policy(false), ...REFUSED }, /^Pod/],
   ['a policy that lets the node port pass', { ...policy(true), atNodePort: all('accepted') }, /^Way/],
@@ -142,6 +151,15 @@ test.each([
   const { message, remedy } = judgeTrial(trial)
   const isNamed = [/NetworkPolicy deny/.test(message), /NetworkPolicy deny admit the nodes.*hides the client/.test(remedy ?? '')]
   expect(isNamed).toEqual([hidesClient, hidesClient])
+})
+
+test('only Services with the same symptom share a line', () => {
+  const trials = (['refused', 'timed out', 'timed out'] as const).map((result) => {
+    const failure = { ...DROPPED, result, atNodePort: all('accepted') }
+    return { ...REACHED, failure, ports: [{ port: 80, ...all(result) }] }
+  })
+  const [refused, first, second] = checkConnections({ sample: { trials, others: [] } } as unknown as Evidence)
+  expect([refused?.likeness === first?.likeness, first?.likeness === second?.likeness]).toEqual([false, true])
 })
 
 test('a known fault is the headline, and a success says what it did not prove', () => {

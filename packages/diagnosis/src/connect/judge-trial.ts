@@ -19,7 +19,7 @@ import {
 
 const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network that is not a node'
 const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
-const ALLOW_MACHINE = 'change that setting to allow this machine, or test from a client that it allows'
+const ALLOW_MACHINE = 'test from a client that it allows, or allow this machine if it is meant to be a client'
 const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
 const OF_OTHER_IP = {
   working: 'accepts connections',
@@ -232,7 +232,7 @@ function judgeErratic(trial: Trial, failure: Failure): Judged {
 function adviseOnHiddenClient({ service }: Trial, failure: Failure): string | undefined {
   const policy = findBlockingPolicy(failure)
   if (policy === undefined || !failure.policy?.selectsPods || service.onlyLocalEndpoints) return undefined
-  return `let ${policy} admit the nodes’ addresses, because externalTrafficPolicy: Cluster hides the client’s address. Or set it to Local`
+  return `let ${policy} admit the nodes’ addresses, because externalTrafficPolicy: Cluster hides the client’s address. That admits every client, so first list yours in spec.loadBalancerSourceRanges`
 }
 
 /** Says why this machine cannot find the place of the failure. */
@@ -267,8 +267,9 @@ function findFilter({ own, address, ports }: Trial, failure: Failure): string | 
   return policy === undefined ? null : `${policy} may block this machine`
 }
 
+/** Names a policy that may block this machine and yet admit clients. One that admits nobody is a cause, and no excuse. */
 function findBlockingPolicy({ policy, result, atNodePort }: Failure): string | undefined {
-  if (atNodePort?.result === 'accepted') return undefined
+  if (policy?.admitsNobody || atNodePort?.result === 'accepted') return undefined
   // Most CNIs drop what a policy forbids, so a refusal is not blamed on a policy that may be meant for other pods.
   return policy?.selectsPods || result !== 'refused' ? policy?.name : undefined
 }

@@ -2,7 +2,8 @@
 import type { ServiceView } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { DialResult, OwnAddress } from '../cluster/dial.ts'
-import type { Policy, ServicePort } from '../cluster/service-objects.ts'
+import type { Policy } from '../cluster/network-policies.ts'
+import type { ServicePort } from '../cluster/service-objects.ts'
 import type { Reply } from './read-reply.ts'
 import type { NodeAddress, Vantage } from './vantage.ts'
 

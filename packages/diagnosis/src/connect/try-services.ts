@@ -4,15 +4,9 @@ import { familyOf, type Ip } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { listOwnAddresses } from '../cluster/dial.ts'
+import { findPolicy } from '../cluster/network-policies.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
-import {
-  endpointsLackPort,
-  findPolicy,
-  openLists,
-  readSpec,
-  type ServicePort,
-  type ServiceSpec,
-} from '../cluster/service-objects.ts'
+import { endpointsLackPort, openLists, readSpec, type ServicePort, type ServiceSpec } from '../cluster/service-objects.ts'
 import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
 import type { Site } from '../prediction/site.ts'
 import type { OwnerReport } from '../reports/owners.ts'
@@ -82,7 +76,7 @@ export async function tryServices(
       ofOwner,
       site && mayCompare ? compareNodes(site, view, tryNode) : undefined,
       endpointsLackPort(view, port, list),
-      findPolicy(view, spec.selector, list),
+      findPolicy(view, { selector: spec.selector, port, family: familyOf(address) }, list),
     ])
     return { ...failed, atNodePort, comparison, lacksPort, policy, sourceRanges: spec.sourceRanges }
   }

@@ -29,6 +29,8 @@ export interface Entrance {
   readonly eligible: readonly string[]
   /** The nodes that get it now. */
   readonly used: readonly string[]
+  /** The router has no host route, so nodes without a pod can draw the traffic too. The policy Local would drop it there. */
+  readonly isAggregated?: boolean
   /** The nodes that get it once the loss of this one is noticed. */
   usedWithout(dead: string): readonly string[]
   /** The outage until then. */
@@ -95,6 +97,7 @@ function enterByBgp(site: Site, { key }: ServiceView): Entrance {
   return {
     protocol: 'bgp',
     eligible: listNodes(senders),
+    isAggregated: best.some(({ cost: [hostBits] }) => hostBits !== 0),
     used,
     usedWithout: (dead) => listNodes(chooseBest(dead)),
     switchFrom: (dead) =>

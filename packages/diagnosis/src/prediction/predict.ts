@@ -7,6 +7,7 @@
  */
 import { peersInCondition, readConfig, type ServiceView } from '@clarion/core'
 import { BGP_KINDS } from '@clarion/kinds'
+import { API_SERVER_SERVICE } from '../cluster/api-server-service.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { isHandled, judgeable } from '../cluster/decide.ts'
 import { isUnread } from '../cluster/reading.ts'
@@ -24,8 +25,11 @@ const MARKED_CONTROL_PLANE_SECONDS = 21
 const NOTICED_SECONDS = 50
 /** Pods tolerate an unreachable node for five minutes by default. */
 const REPLACED_SECONDS = NOTICED_SECONDS + 300
+/** The other API servers take a dead one out of the endpoints when its lease has run out. */
+const API_SERVER_LEASE_SECONDS = 15
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
-const SET_LOCAL = 'set externalTrafficPolicy: Local in the Service'
+const SET_LOCAL =
+  'set externalTrafficPolicy: Local in the Service. Its pods then see the clients’ IPs, which any NetworkPolicy must admit'
 
 /** Without `node`, each Service gets the node whose loss is worst. The Services of other load balancers are left out. */
 export async function predictNodeFailures(
@@ -99,14 +103,30 @@ export function predictLostPods(site: Site, view: ServiceView, ownFix?: string):
     if (!isAll && (view.onlyLocalEndpoints || entries.length === 0)) return undefined
     const share = isAll ? 1 : entries.reduce((sum, entry) => sum + shareAt(entry), 0) / entries.length
     if (share === 0) return undefined
+    if (view.key === API_SERVER_SERVICE) return loseApiServer(share, isAll || stopsControlPlane(site, node))
     const unmanaged = lost.find(({ manager }) => manager !== KUBERNETES)
     if (unmanaged !== undefined) return loseOwnEndpoints(unmanaged, isAll, share, ownFix)
     return isAll ? loseAllPods(site, view, node, lost) : loseSomePods(site, view, node, share, ownFix)
   }
 }
 
+/** The policy Local is never a fix here: the endpoints name no nodes, so no node would announce the IP. */
+function loseApiServer(share: number, stopsKubernetes: boolean): Outage {
+  if (!stopsKubernetes) {
+    const why = 'the other API servers wait until its lease ends'
+    return { outcome: 'ShareFailsUntilNoticed', seconds: API_SERVER_LEASE_SECONDS, share, why, remedy: null }
+  }
+  return {
+    outcome: 'DownUntilNodeReturns',
+    seconds: Infinity,
+    share: 1,
+    why: 'Kubernetes stops too',
+    remedy: 'run three control planes',
+  }
+}
+
 function loseOwnEndpoints({ manager }: Endpoint, isAll: boolean, share: number, ownFix: string | undefined): Outage {
-  const remedy = ownFix ?? `list endpoints on two nodes with their nodeName, and ${SET_LOCAL}`
+  const remedy = ownFix ?? null
   if (manager !== undefined)
     return { ...cannotTell(`only ${manager} can take the dead endpoints out of its EndpointSlice`), share, remedy }
   const outcome = isAll ? 'DownUntilNodeReturns' : 'ShareFailsUntilNodeReturns'
@@ -123,13 +143,11 @@ const isNumbered = ({ targetRef }: Endpoint): boolean => /-\d{1,4}$/.test(target
 
 function loseAllPods(site: Site, view: ServiceView, dead: string, pods: readonly Endpoint[]): Outage {
   const selected = site.backends.selected.get(view.key)
-  const spread = {
+  const remedy = {
     'one pod': 'it selects one pod, so give clients a Service that selects pods on two nodes',
     DaemonSet: 'let its DaemonSet select a second node',
     other: 'run its pods on two nodes (docs/recipes.md#spread-pods-over-nodes)',
   }[selected ?? 'other']
-  const needsLocal = !view.onlyLocalEndpoints && !isShared(site, view) && selected !== 'one pod'
-  const remedy = `${spread}${needsLocal ? `, and ${SET_LOCAL}` : ''}`
   const why = 'all its pods run there'
   const endless = (more: string): Outage => ({
     outcome: 'DownUntilNodeReturns',
@@ -153,7 +171,10 @@ function loseSomePods(site: Site, view: ServiceView, dead: string, share: number
     remedy: ownFix ?? remedy,
   })
   if (site.backends.neverUnready.has(view.key))
-    return endless('publishNotReadyAddresses keeps its dead pods in use', 'remove publishNotReadyAddresses from the Service')
+    return endless(
+      'publishNotReadyAddresses keeps its dead pods in use',
+      'remove publishNotReadyAddresses from the Service, unless its pods find each other through it',
+    )
   if (stopsControlPlane(site, dead))
     return endless('Kubernetes stops too, so its dead pods stay in use', 'run no pods of it there, or run three control planes')
   const obstacle = findMarkingObstacle(site, view, dead)
@@ -180,7 +201,7 @@ function loseSomePods(site: Site, view: ServiceView, dead: string, share: number
 function adviseOnService(site: Site, view: ServiceView, now: readonly Entrance[]): string | undefined {
   const asLocal = findEntrances(site, { ...view, onlyLocalEndpoints: true })
   if (asLocal.length < now.length || asLocal.some(({ eligible }) => eligible.length < 2)) return undefined
-  if (!isShared(site, view)) return SET_LOCAL
+  if (!isShared(site, view) && !asLocal.some(({ isAggregated }) => isAggregated)) return SET_LOCAL
   const hasPodsEverywhere = asLocal.every(({ eligible }, i) => eligible.length === now[i]?.eligible.length)
   return hasPodsEverywhere ? 'set trafficDistribution: PreferSameNode in the Service' : undefined
 }

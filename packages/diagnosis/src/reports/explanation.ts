@@ -151,3 +151,13 @@ export function describeTakeover({ because, member }: Pick<OwnerPart, 'because' 
 /** A Service that only BGP should announce has no L2Advertisement, and that is no fault. */
 export const usesLayer2 = ({ bgp, announcement }: Pick<Explanation, 'bgp' | 'announcement'>): boolean =>
   bgp === undefined || announcement.advertisements.length + announcement.owners.length > 0
+
+/**
+ * Whether a node's fix is worth showing. While a standby exists, the Service needs no further node, and the others are often left out on
+ * purpose, as control planes are.
+ */
+export function needsFix({ standing, rank }: CandidatePart, { no, candidates }: AnnouncementPart): boolean {
+  if (standing === 'NotOwner') return false
+  const hasStandby = no === null && candidates.some((other) => other.standing === 'NotOwner' || other.standing === 'Returning')
+  return rank !== null || !hasStandby
+}

@@ -53,8 +53,8 @@ test('an unreadable request is advised by its fault', () => {
   )
 })
 
-test('a full pool offers the policy Cluster to a Service that wants to share', () => {
-  expect([true, false].map((shares) => poolRemedy({ pool: 'lan', says: 'Full' }, shares).includes('Cluster'))).toEqual([
+test('a full pool names the terms of sharing to a Service that wants to share', () => {
+  expect([true, false].map((shares) => poolRemedy({ pool: 'lan', says: 'Full' }, shares).includes('allow-shared-ip'))).toEqual([
     true,
     false,
   ])

@@ -13,12 +13,12 @@ const SAME_STACK = 'request one address of each of its families, or remove the r
 const ADDRESSES = { ipv4: 'IPv4 addresses', ipv6: 'IPv6 addresses', dual: 'addresses of both families' }
 const ONE_OF_EACH = 'request exactly one address for each of its spec.ipFamilies'
 const NOT_THIS_POOL = 'request neither this pool nor an address of it'
-const TO_SHARE = 'the same metallb.io/allow-shared-ip, different ports and externalTrafficPolicy Cluster'
+const TO_SHARE = 'the same metallb.io/allow-shared-ip and different ports'
 
 const REFUSALS: Remedies = {
   PoolsUnknown: () => 'fix the faults of the configuration',
   NoPools: (_, namespace) =>
-    `create an IPAddressPool in the namespace ${namespace}, or name Clarion’s namespace with --namespace; \`clarion convert\` makes pools of MetalLB’s former ConfigMap`,
+    `create an IPAddressPool in the namespace ${namespace}, because pools elsewhere are ignored (kubectl get ipaddresspools -A); \`clarion convert\` makes pools of MetalLB’s former ConfigMap`,
   NoClusterIPs: () => 'wait for its cluster IP; a headless Service (clusterIP: None) cannot be a load balancer',
   NotEnoughClusterIPs: () => 'set ipFamilyPolicy to PreferDualStack or SingleStack',
   RequestInvalid: ({ message }) => {
@@ -47,13 +47,11 @@ const REFUSALS: Remedies = {
   },
   NotInOnePool: ({ pools }) => `request addresses of one pool: these are of ${pools.join(' and ')}`,
   AddressTaken: ({ by }) =>
-    by === undefined
-      ? 'request another address, or release it'
-      : `request another address, release it at ${by}, or give both ${TO_SHARE}`,
+    by === undefined ? 'request another address' : `request another address, or give it and ${by} ${TO_SHARE}`,
   SharingDiffers: ({ by: [holder = 'its holders'], differs }) =>
     differs === undefined
-      ? `request another address, or give it and ${holder} ${TO_SHARE}`
-      : `request another address, or set externalTrafficPolicy: Cluster in it and in ${holder}, which hides the clients’ IPs. With Local, both must select the same pods`,
+      ? `request another address, or give it and ${holder} ${TO_SHARE}, without changing a key that ${holder} has`
+      : `request another address, or give it the externalTrafficPolicy of ${holder}. With Local, both must select the same pods`,
   PortInUse: ({ port, by }) => `use another port than ${port}, which ${by} has, or request another address`,
   TooManySharers: () => 'request another address',
   AddressReleasing: () => 'wait a moment: its claim is being released',
@@ -132,6 +130,7 @@ export function remedyFor(no: Refusal, namespace: string): string {
 
 /** Empty for a pool with free addresses. */
 export function poolRemedy({ pool, says }: PoolAnswer, wantsToShare = false): string {
-  if (says === 'Full' && wantsToShare) return `${POOLS.Full(pool)}, or share one: both Services need ${TO_SHARE}`
+  if (says === 'Full' && wantsToShare)
+    return `${POOLS.Full(pool)}, or share one: both Services need ${TO_SHARE}, and with externalTrafficPolicy: Local the same pods`
   return POOLS[says](pool)
 }

@@ -20,6 +20,7 @@ export function describeUnannounced(reason: Reason, view: ServiceView, around: C
   if (reason.why === 'IPNotAllowed') return { ...reason, ...describeForeign(view, around) }
   if (reason.why === 'NoEndpoints' && around.workload) return { ...reason, ...describeWorkload(view, around.workload) }
   if (reason.why === 'NoSpeaker' && view.onlyLocalEndpoints) return { ...reason, ...describeSpeakerless(view, around) }
+  if (reason.why === 'NoLocalEndpoints') return { ...reason, ...describeNodeless(view, around) }
   return reason
 }
 
@@ -34,6 +35,16 @@ function describeSpeakerless({ key }: ServiceView, { connection: { facts } }: Ci
   if (nodes.length === 0 || !nodes.every((node) => lacksSpeaker(node, facts))) return {}
   const message = `externalTrafficPolicy is Local, and its pods are only on ${nameSome(nodes)}, where no speaker runs`
   return { message, remedy: RUN_SPEAKER }
+}
+
+/** The endpoints of the API servers, and many that a person has written, name no node. No further pod would help them. */
+function describeNodeless({ key }: ServiceView, { connection: { facts } }: Circumstances): Words {
+  const slices = facts.endpoints.get(key) ?? []
+  if (slices.length === 0 || slices.some(({ servingNodes }) => servingNodes.length > 0)) return {}
+  return {
+    message: 'externalTrafficPolicy is Local, and its endpoints name no node',
+    remedy: 'set externalTrafficPolicy: Cluster',
+  }
 }
 
 function describeUnadvertised(view: ServiceView, { connection, config }: Circumstances): Words {

@@ -26,6 +26,9 @@ const MOST_HINTS = 10
 /** A template writes an empty value as text: Go, JSON and Python do. */
 const EMPTY_AS_TEXT = /^(nil|null|none)$/i
 
+export const EXTERNAL_IPS_HINT =
+  'field spec.externalIPs requests no address of a pool: annotation metallb.io/loadBalancerIPs does'
+
 export const MOVE_ON_TERMINATION = 'clarion.dev/move-on-termination'
 
 /** Returns undefined for a value that is neither true nor false. */
@@ -51,8 +54,7 @@ export function serviceHints(
   if (type !== 'LoadBalancer') return []
   const hints: string[] = []
   // The field has a use of its own: kube-proxy accepts packets for these addresses on every node.
-  if (Array.isArray(externalIPs) && externalIPs.length > 0 && !requests('loadBalancerIPs'))
-    hints.push('field spec.externalIPs requests no address of a pool: annotation metallb.io/loadBalancerIPs does')
+  if (Array.isArray(externalIPs) && externalIPs.length > 0 && !requests('loadBalancerIPs')) hints.push(EXTERNAL_IPS_HINT)
   if (typeof loadBalancerClass === 'string' && EMPTY_AS_TEXT.test(loadBalancerClass))
     hints.push(`spec.loadBalancerClass is the text ${loadBalancerClass}, which is a class too: remove the field for no class`)
   if (isPlainObject(annotations) && readMoveOnTermination(annotations) === undefined)

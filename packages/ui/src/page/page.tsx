@@ -132,7 +132,7 @@ function Moves({ moves, movesSince }: View): VNode {
           </li>
         ))}
       </ol>
-      <p class="soft">Moves before {formatTime(movesSince)} are not listed.</p>
+      <p class="soft">Moves before {formatTime(movesSince)} may be missing.</p>
     </div>
   )
 }

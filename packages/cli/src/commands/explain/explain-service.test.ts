@@ -86,8 +86,13 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
   RANK   NODE   STATE                         FIX
   1      n2     first choice                  -
   2      n1     standby                       -
-  -      n3     NodeLabeledExcludeBalancers   remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb
+  -      n3     NodeLabeledExcludeBalancers   -
 `)
+  })
+
+  test('without a standby, a node that is left out gets its fix', async () => {
+    const { text } = await explained(LAN + NODES.replace(nodeYaml('n1'), '') + WITH_ADDRESS + endpointsYaml('web', 'n2'))
+    expect(text).toMatch(/n3 +NodeLabeledExcludeBalancers +remove the label/)
   })
 
   test('manifests without the pods of speakers: the node that answers if they run, as plan says it', async () => {

@@ -41,9 +41,9 @@ export async function runExplain(
 const toAnswer = (explanation: Explanation): Answer => ({
   value: explanation,
   text: (paint) => renderExplanation(explanation, paint),
-  code: isUnreached(explanation) ? 1 : 0,
+  code: hasFailed(explanation) ? 1 : 0,
 })
 
-/** A port that the Service does not have is not tried, and fails all the same. */
-const isUnreached = ({ connection, verdict }: Explanation): boolean =>
-  connection?.result === 'Failed' || (connection?.result === 'Untried' && verdict.outcome === 'Fails')
+/** Only --connect can fail: if no connection opened, or by the verdict, as for a Service that works only sometimes. */
+const hasFailed = ({ connection, verdict }: Explanation): boolean =>
+  connection !== undefined && (connection.result === 'Failed' || verdict.outcome === 'Fails')

@@ -13,6 +13,7 @@ import {
   type Explanation,
   type NodeFailure,
   nameSome,
+  needsFix,
   type OwnerPart,
   type ReadyPods,
   type Reason,
@@ -121,7 +122,7 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
             String(one.rank ?? '-'),
             one.node,
             describeStanding(one, part),
-            (one.standing !== 'NotOwner' && one.remedy) || '-',
+            (needsFix(one, part) && one.remedy) || '-',
           ]),
           '  ',
         ),
@@ -130,12 +131,14 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
 }
 
 function renderBgp({ sentTo, no, warning, advertisements, routes }: BgpPart, paint: Paint): string {
+  // With two senders the Service needs no further node, and the others are often left out on purpose.
+  const isRedundant = new Set(routes.flatMap(({ node, standing }) => (standing === 'Sent' ? node : []))).size > 1
   const rows = routes.map(({ node, peer, gateways, prefixes, standing, remedy }) => [
     node,
     gateways === undefined ? (peer ?? '-') : `${peer} (${gateways.join(', ')})`,
     prefixes.join(',') || '-',
     standing,
-    remedy || '-',
+    isRedundant && peer === null ? '-' : remedy || '-',
   ])
   return [
     no === null ? `  ${paint.good(`sent to ${sentTo.join(', ')}`)}\n` : renderReason(no, paint),

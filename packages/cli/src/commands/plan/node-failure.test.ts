@@ -141,7 +141,7 @@ describe('the worst loss of a node', () => {
       Infinity,
       /Local/,
     ],
-    ['one pod', { pods: ['n2'] }, 'DownUntilPodReplaced', 350, /two nodes.*Local/],
+    ['one pod', { pods: ['n2'] }, 'DownUntilPodReplaced', 350, /^run its pods on two nodes(?!.*Local)/],
     [
       'one pod on the control plane',
       { pods: ['n1'], nodes: { n1: CONTROL_PLANE, n2: '' } },
@@ -182,7 +182,7 @@ describe('the worst loss of a node', () => {
     ['its own slice', { edit: [/.*managed-by.*/, ''] }, 'ShareFailsUntilNodeReturns', Infinity, /^set .*Local/],
     ['its own slice and Local', { edit: [/.*managed-by.*/, ''], spec: LOCAL }, 'BackWithinSecond', 1, null],
     ['its own Endpoints', { edit: [/-controller/, 'mirroring-controller'] }, 'ShareFailsUntilNodeReturns', Infinity, /Local/],
-    ['a node’s address', { edit: [/.*(managed-by|nodeName).*/g, ''], more: N9 }, 'DownUntilNodeReturns', Infinity, /nodeName/],
+    ['a node’s address', { edit: [/.*(managed-by|nodeName).*/g, ''], more: N9 }, 'DownUntilNodeReturns', Infinity, null],
     ['the slice of an operator', { edit: [/endpointslice-controller/, 'operator'] }, 'CannotTell', Infinity, /Local/],
     [
       'hints on one pod',
@@ -195,6 +195,14 @@ describe('the worst loss of a node', () => {
     ['MetalLB on n2', { spec: LOCAL, metallb: ['n2'] }, 'BackAfterGossip', 7, /speakers/],
     ['no pod', { pods: [] }, 'NotAnnounced', 0, null],
     ['BGP', byBgp(''), 'BackAfterHoldTime', 90, /bfdProfile/],
+    ['BGP and the policy Cluster', { ...byBgp(', bfdProfile: fast'), spec: '' }, 'ShareFailsUntilNoticed', 50, /Local/],
+    [
+      'an aggregate, which would draw traffic to nodes without a pod',
+      { isClarion: false, advertised: bgp(', bfdProfile: fast').replace('spec: {}', 'spec: {aggregationLength: 28}') },
+      'ShareFailsUntilNoticed',
+      50,
+      /^turn on marking/,
+    ],
     ['BGP with a short hold time', byBgp(', holdTime: 9s'), 'BackAfterHoldTime', 9, /bfdProfile/],
     ['BGP without a hold time', byBgp(', holdTime: 0s'), 'ShareFailsUntilNodeReturns', Infinity, /bfdProfile/],
     ['BGP with BFD', byBgp(', bfdProfile: fast'), 'BackAfterBFD', 0.3, null],
@@ -256,6 +264,17 @@ describe('the worst loss of a node', () => {
   })
 })
 
+test.each([
+  [['n1', 'n2', 'n3'], { outcome: 'ShareFailsUntilNoticed', seconds: 15, share: 1 / 3, remedy: null }],
+  [['n1', 'n2'], { outcome: 'DownUntilNodeReturns', remedy: 'run three control planes' }],
+  [['n1'], { outcome: 'DownUntilNodeReturns', remedy: 'run three control planes' }],
+])('the Service of API servers on %j is never advised to change its policy', async (pods, expected) => {
+  const slice = sliceYaml('kubernetes', pods).replace(/.*managed-by.*/, '')
+  const more = (serviceYaml('kubernetes', { ip: '192.0.2.131' }) + slice).replaceAll('namespace: shop', 'namespace: default')
+  const nodes = { n1: '', n2: '', n3: '', ...Object.fromEntries(pods.map((node) => [node, CONTROL_PLANE])) }
+  expect(await plan({ more, nodes }, 'n1')).toMatchObject({ service: 'default/kubernetes', ...expected })
+})
+
 describe('early marking cannot act, and the policy Local would leave no node to announce', () => {
   const base = { flags: MARKING, advertised: advertisementYaml('lan', onlyOn('n3')) }
   test.each<[Setting, RegExp, RegExp]>([
@@ -283,7 +302,7 @@ test('the table names the worst node, and its fix stands below', async () => {
     'SERVICE    DEAD NODE   CLIENTS SEE               WHY                                                       FIX',
     'shop/web   n2          75% fail for about 50 s   its dead pods stay in use: marking pods NotReady is off   1',
     '',
-    'Fix 1: set externalTrafficPolicy: Local in the Service',
+    expect.stringMatching(/^Fix 1: set externalTrafficPolicy: Local in the Service/),
   ])
 })
 

@@ -50,7 +50,7 @@ export function findMistakes({ connection, allocation, services }: Evidence): re
 
 /** It is only a warning, because the pool may come later, or belong to another installation. */
 export function findWithoutPool({ allocation: { isBlind, unmatched } }: Evidence): readonly Finding[] {
-  const remedy = 'adapt it to the present pools, or delete it'
+  const remedy = 'adapt it to the present pools, or delete it if no other installation or later pool needs it'
   return isBlind
     ? []
     : unmatched.map(({ object, message }) => ({ ...warning(message, remedy), name: object, state: 'missing pool' }))

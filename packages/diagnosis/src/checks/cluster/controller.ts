@@ -91,7 +91,7 @@ function whyNotLeading({ pod, node, stoppedBy, missing, healthPort }: Controller
 }
 
 const LEFTOVER_REMEDY =
-  'its configuration has a wrong certificate or Service. Delete one that an earlier installation has left: kubectl get validatingwebhookconfigurations'
+  'its configuration has a wrong certificate or Service. If an earlier installation of MetalLB or Clarion has left a second one, delete only that: kubectl get validatingwebhookconfigurations'
 const WEBHOOK_REMEDY =
   'let the API server reach the controller’s pod on TCP 9443: check firewalls, NetworkPolicies, the pod network, and NO_PROXY of the API server'
 

@@ -2,6 +2,7 @@
 
 import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
+import { EXTERNAL_IPS_HINT } from '@clarion/kinds'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { awaitsFirstPool } from '../../cluster/decide.ts'
@@ -88,6 +89,19 @@ export function findExternalIps({ connection, allocation }: Evidence): readonly 
   return found.map(([name, words]) => ({ level: 'problem', name, is: 'service', state: 'IP not requested', ...words }))
 }
 
+/**
+ * Finds the requests that have no effect, such as a misspelt annotation. Such a Service works, but not at the IP that DNS may name.
+ * spec.externalIPs is left to `findExternalIps`, because that field is often meant as it is.
+ */
+export function findIgnoredRequests({ allocation }: Evidence): readonly Finding[] {
+  const remedy = 'if clients expect what it requests, correct it, which can change the Service’s IP. Otherwise remove it'
+  return allocation.services.flatMap(({ key, unknownAnnotations = [], hints = [] }) =>
+    [...unknownAnnotations, ...hints]
+      .filter((message) => message !== EXTERNAL_IPS_HINT)
+      .map((message): Finding => ({ ...warning(message, remedy), name: key, is: 'service' })),
+  )
+}
+
 export function findWaiting({ connection, allocation, services }: Evidence): readonly Finding[] {
   const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
   return (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => {
@@ -144,7 +158,7 @@ export function findOtherClass({ connection: { facts, client, settings }, alloca
   )
   const overlapping = warning(
     'Clarion does not announce it because of its class, and may give its IP to another Service',
-    `recreate the Service ${wanted}. If another load balancer announces the IP, take that IP out of the pool`,
+    `if another load balancer announces the IP, take that IP out of the pool. Otherwise recreate the Service ${wanted}`,
   )
   const foreign = client === undefined ? [] : [...facts.services.values()].filter(isForeign)
   return foreign.flatMap(({ key, ips, hasHostname }) => {

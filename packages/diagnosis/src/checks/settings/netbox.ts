@@ -21,7 +21,7 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
     ...leftOver.map(({ name }) =>
       warning(
         `AddressReservation/${name} still excludes addresses, but no pool follows NetBox with it`,
-        `restore the pool’s annotation ${NETBOX_TAG}, or run: kubectl delete addressreservation ${name}`,
+        `restore the pool’s annotation ${NETBOX_TAG}. If no other machine uses those addresses, you can instead run: kubectl delete addressreservation ${name}`,
       ),
     ),
   ]

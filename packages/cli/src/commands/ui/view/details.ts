@@ -9,6 +9,7 @@ import {
   joinEvidence,
   listHealthNotes,
   listReservedFor,
+  needsFix,
   type OwnerPart,
   type PeerSession,
   reachPorts,
@@ -137,6 +138,10 @@ function tabulateExplanation(
 ): readonly Table[] {
   const { from, owners, advertisements } = announcement
   const candidates = usesLayer2({ bgp, announcement }) ? announcement.candidates : []
+  const adviseOn = (candidate: (typeof candidates)[number]): string => {
+    if (candidate.standing === 'NotOwner') return 'it takes over when the nodes before it are gone'
+    return needsFix(candidate, announcement) ? candidate.remedy : ''
+  }
   return [
     tabulate('Address and pool', addresses, (address) => [code(address), pool === null ? plain('') : link('pool', pool)]),
     tabulate('Kept for it', rests, ({ address, until }) => [code(address), plain(`until ${until}`)]),
@@ -154,7 +159,7 @@ function tabulateExplanation(
     tabulate('Who may announce it, in this order', candidates, (one) => [
       link('node', one.node),
       plain(describeStanding(one, announcement)),
-      soft(one.standing === 'NotOwner' ? 'it takes over when the nodes before it are gone' : one.remedy),
+      soft(adviseOn(one)),
     ]),
     tabulate('BGP routes', bgp?.routes ?? [], ({ node, peer, prefixes, standing, remedy }) => [
       link('node', node),

@@ -1,0 +1,73 @@
+import { expect, test } from '@jest/globals'
+import { findPolicy, type Policy } from './network-policies.ts'
+import type { ListObjects } from './service-objects.ts'
+
+const WEB = { namespace: 'shop', name: 'web' }
+const POD = { metadata: { labels: { app: 'web', tier: 'front' } } }
+const TO_8080 = { selector: { app: 'web' }, port: { protocol: 'TCP', targetPort: 8080 }, family: 'ipv4' } as const
+const OFFICE = { from: [{ ipBlock: { cidr: '192.0.2.0/28' } }] }
+
+/** Each key is a part of a path. Other paths are forbidden. */
+const listing =
+  (lists: Record<string, readonly object[] | undefined>): ListObjects =>
+  async (path, item) =>
+    Object.entries(lists)
+      .find(([part]) => path.includes(part))?.[1]
+      ?.map((object) => item.parse(object))
+
+const policy = (name: string, ingress?: readonly object[], podSelector: object = {}) => ({
+  metadata: { name },
+  spec: { podSelector, policyTypes: ['Ingress'], ingress },
+})
+
+const describePolicy = (found: Policy | undefined): string =>
+  found === undefined ? 'none' : `${found.name.replace('NetworkPolicy ', '')} admits ${found.admitsNobody ? 'nobody' : 'some'}`
+
+test.each<[object, readonly object[] | undefined, boolean]>([
+  [{}, [POD], true],
+  [{ matchLabels: { tier: 'front' } }, [POD], true],
+  [{ matchLabels: { name: 'redis' } }, [POD], false],
+  [{ matchLabels: { name: 'redis' } }, undefined, true],
+  [{ matchLabels: { app: 'redis' } }, undefined, false],
+  [{ matchExpressions: [{ key: 'tier', operator: 'NotIn', values: ['front'] }] }, [POD], false],
+  [{ matchExpressions: [{ key: 'tier', operator: 'Exists' }] }, [POD], true],
+  [{ matchExpressions: [{ key: 'name', operator: 'DoesNotExist' }] }, [POD], true],
+])('a policy for %j and the pods %j', async (podSelector, pods, isFound) => {
+  const list = listing({ '/pods': pods, 'networking.k8s.io': [policy('deny', [], podSelector)] })
+  expect((await findPolicy(WEB, TO_8080, list)) !== undefined).toBe(isFound)
+})
+
+test.each<[string, readonly object[], string]>([
+  ['no rule', [policy('a')], 'a admits nobody'],
+  ['an empty rule', [policy('a', [{}])], 'none'],
+  ['a rule for the port', [policy('a', [{ ports: [{ port: 8080 }] }])], 'none'],
+  ['a range with the port', [policy('a', [OFFICE, { ports: [{ port: 8000, endPort: 8080 }] }])], 'none'],
+  ['all TCP ports', [policy('a', [OFFICE, { ports: [{ protocol: 'TCP' }] }])], 'none'],
+  ['another port', [policy('a', [{ ports: [{ port: 80 }] }])], 'a admits nobody'],
+  ['another protocol', [policy('a', [{ ports: [{ port: 8080, protocol: 'UDP' }] }])], 'a admits nobody'],
+  ['a port’s name', [policy('a', [{ ports: [{ port: 'http' }] }])], 'none'],
+  ['a port’s name, and sources for all ports', [policy('a', [OFFICE, { ports: [{ port: 'http' }] }])], 'a admits some'],
+  ['sources', [policy('a'), policy('b', [OFFICE])], 'b admits some'],
+  ['sources only for the metrics', [policy('a', [{ ports: [{ port: 8080 }] }, { ...OFFICE, ports: [{ port: 9090 }] }])], 'none'],
+  ['sources, and a second policy for everybody', [policy('a', [OFFICE]), policy('b', [{}])], 'none'],
+  ['everybody, but to other pods', [policy('a'), policy('b', [{}], { matchLabels: { app: 'redis' } })], 'a admits nobody'],
+  ['all IPv4 addresses', [policy('a', [{ from: [{ ipBlock: { cidr: '0.0.0.0/0' } }] }])], 'none'],
+  ['all IPv6 addresses', [policy('a', [{ from: [{ ipBlock: { cidr: '::/0' } }] }])], 'a admits some'],
+  ['an exception', [policy('a', [{ from: [{ ipBlock: { cidr: '0.0.0.0/0', except: ['192.0.2.0/24'] } }] }])], 'a admits some'],
+])('policies with %s', async (_, policies, expected) => {
+  const list = listing({ '/pods': [POD], 'networking.k8s.io': policies })
+  expect(describePolicy(await findPolicy(WEB, TO_8080, list))).toBe(expected)
+})
+
+test.each(['/cilium.io/v2/', '/crd.projectcalico.org/v1/', '/projectcalico.org/v3/'])(
+  'a policy in %s may admit clients that no NetworkPolicy admits',
+  async (group) => {
+    const list = listing({ 'networking.k8s.io': [policy('deny')], [group]: [{}] })
+    expect(describePolicy(await findPolicy(WEB, TO_8080, list))).toBe('a policy of Cilium or Calico admits some')
+  },
+)
+
+test('no policy applies to the API servers', async () => {
+  const list = listing({ 'networking.k8s.io': [policy('deny')] })
+  expect(await findPolicy({ namespace: 'default', name: 'kubernetes' }, { ...TO_8080, selector: {} }, list)).toBeUndefined()
+})

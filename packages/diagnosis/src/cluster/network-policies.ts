@@ -1,0 +1,149 @@
+/**
+ * Finds the network policy that may have blocked a connection. It does not compare a rule's sources with this machine's address, because
+ * proxies change the source address. It only asks whether the rules for the port admit everybody, nobody, or some clients.
+ */
+
+import { type Family, parseCidr } from '@clarion/inet'
+import { type Fits, type MisfitsOf, serviceKey, type V1NetworkPolicy } from '@clarion/kinds'
+import * as z from 'zod'
+import { API_SERVER_SERVICE } from './api-server-service.ts'
+import { type Labels, type ListObjects, listPodLabels, type Named, type ServicePort } from './service-objects.ts'
+
+const requirement = z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).default([]) })
+const podSelector = z
+  .object({ matchLabels: z.record(z.string(), z.string()).default({}), matchExpressions: z.array(requirement).default([]) })
+  .prefault({})
+const source = z.object({ ipBlock: z.object({ cidr: z.string(), except: z.array(z.string()).default([]) }).optional() })
+const portRange = z.object({
+  protocol: z.string().default('TCP'),
+  port: z.union([z.number(), z.string()]).optional(),
+  endPort: z.number().optional(),
+})
+const ingressRule = z.object({ from: z.array(source).default([]), ports: z.array(portRange).default([]) })
+const networkPolicy = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ podSelector, policyTypes: z.array(z.string()), ingress: z.array(ingressRule).default([]) }),
+})
+
+type Requirement = z.output<typeof requirement>
+type IngressRule = z.output<typeof ingressRule>
+type NetworkPolicy = z.output<typeof networkPolicy>
+type Match = 'yes' | 'perhaps' | 'no'
+
+export interface Policy {
+  readonly name: string
+  /** False: its selector was not read, so it may be meant for other pods. */
+  readonly selectsPods: boolean
+  /** No rule opens the port, so every client fails like this machine. Otherwise the policy may admit other clients. */
+  readonly admitsNobody?: boolean
+}
+
+/** Where the failed connection was going. */
+export interface Destination {
+  readonly selector: Labels
+  readonly port: Pick<ServicePort, 'protocol' | 'targetPort'>
+  readonly family: Family
+}
+
+export async function findPolicy(service: Named, destination: Destination, list: ListObjects): Promise<Policy | undefined> {
+  const { namespace, name } = service
+  if (serviceKey(namespace, name) === API_SERVER_SERVICE) return undefined
+  const [pods = [], policies, hasOthers] = await Promise.all([
+    listPodLabels(namespace, destination.selector, list),
+    list(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`, networkPolicy),
+    hasCniPolicies(namespace, list),
+  ])
+  if (policies === undefined) return { name: 'a NetworkPolicy (they could not be listed)', selectsPods: false }
+  const found = findRestricting(policies, pods, destination)
+  if (!hasOthers) return found
+  // A policy of the CNI can admit clients that no NetworkPolicy admits.
+  return found === undefined || found.admitsNobody ? { name: 'a policy of Cilium or Calico', selectsPods: false } : found
+}
+
+/** Calico keeps its objects in one of two API groups, depending on its release and its settings. */
+async function hasCniPolicies(namespace: string, list: ListObjects): Promise<boolean> {
+  const listOne = (path: string) => list(`/apis/${path}?limit=1`, z.unknown())
+  const listOfCalico = async (path: string) =>
+    (await listOne(`crd.projectcalico.org/v1/${path}`)) ?? (await listOne(`projectcalico.org/v3/${path}`))
+  const lists = await Promise.all([
+    listOne(`cilium.io/v2/namespaces/${namespace}/ciliumnetworkpolicies`),
+    listOne('cilium.io/v2/ciliumclusterwidenetworkpolicies'),
+    listOfCalico(`namespaces/${namespace}/networkpolicies`),
+    listOfCalico('globalnetworkpolicies'),
+  ])
+  return lists.some((items) => items?.length)
+}
+
+/** NetworkPolicies add up, so one rule that admits everybody to the port makes all others harmless. */
+function findRestricting(
+  policies: readonly NetworkPolicy[],
+  pods: readonly Labels[],
+  { selector, port, family }: Destination,
+): Policy | undefined {
+  const selecting = policies
+    .filter(({ spec }) => spec.policyTypes.includes('Ingress'))
+    .map(({ metadata, spec }) => ({
+      name: `NetworkPolicy ${metadata.name}`,
+      podMatch: matchPods(spec.podSelector, pods, selector),
+      rules: spec.ingress.filter((rule) => matchPort(rule, port) !== 'no'),
+    }))
+    .filter(({ podMatch }) => podMatch !== 'no')
+  const opensPort = (rule: IngressRule): boolean => admitsEverybody(rule, family) && matchPort(rule, port) === 'yes'
+  if (selecting.some(({ podMatch, rules }) => podMatch === 'yes' && rules.some(opensPort))) return undefined
+
+  const selective = selecting.find(({ rules }) => rules.some((rule) => !admitsEverybody(rule, family)))
+  if (selective !== undefined) return { name: selective.name, selectsPods: true }
+
+  const [first] = selecting
+  if (first === undefined || selecting.some(({ rules }) => rules.length > 0)) return undefined
+  return { name: first.name, selectsPods: true, admitsNobody: true }
+}
+
+function admitsEverybody({ from }: IngressRule, family: Family): boolean {
+  if (from.length === 0) return true
+  return from.some(({ ipBlock }) => {
+    const cidr = ipBlock?.except.length === 0 ? parseCidr(ipBlock.cidr) : undefined
+    return cidr?.length === 0 && cidr.family === family
+  })
+}
+
+/** A port's name and a port's number may mean the same port. Only the pod's spec would tell. */
+function matchPort({ ports }: IngressRule, { protocol, targetPort }: Destination['port']): Match {
+  if (ports.length === 0) return 'yes'
+  const ranges = ports.filter((range) => range.protocol === protocol)
+  const hasTarget = ranges.some(({ port, endPort }) => {
+    if (typeof port === 'number' && typeof targetPort === 'number') return port <= targetPort && targetPort <= (endPort ?? port)
+    return port === undefined || port === targetPort
+  })
+  if (hasTarget) return 'yes'
+  return ranges.some(({ port }) => typeof port !== typeof targetPort) ? 'perhaps' : 'no'
+}
+
+/** If the pods cannot be read, only the labels in the Service's selector are known, and any other label may match. */
+function matchPods(
+  { matchLabels, matchExpressions }: z.output<typeof podSelector>,
+  pods: readonly Labels[],
+  known: Labels,
+): Match {
+  const requirements = [
+    ...matchExpressions,
+    ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
+  ]
+  if (pods.length === 0) {
+    const decidable = requirements.filter(({ key }) => known[key] !== undefined)
+    if (!decidable.every((required) => meets(known, required))) return 'no'
+    return decidable.length === requirements.length ? 'yes' : 'perhaps'
+  }
+  const selected = pods.filter((labels) => requirements.every((required) => meets(labels, required)))
+  if (selected.length === 0) return 'no'
+  return selected.length === pods.length ? 'yes' : 'perhaps'
+}
+
+function meets(labels: Labels, { key, operator, values }: Requirement): boolean {
+  const value = labels[key]
+  const isThere = value !== undefined && (values.length === 0 || values.includes(value))
+  return isThere === (operator === 'In' || operator === 'Exists')
+}
+
+/** The client library's types rename the field `from`, so it cannot be compared with them. */
+export type Misfits = [Fits<Exclude<MisfitsOf<typeof networkPolicy, V1NetworkPolicy>, 'from'>>]
