@@ -1,6 +1,7 @@
 {{- /*
-  What the installation made by its hook becomes part of the release by the first upgrade. Helm 3 takes it over as it is, without the
-  changes of that upgrade (`changed`), and no Helm takes away what is not among the values any more (`left`).
+  What the installation made by its hook becomes part of the release by the first upgrade. A release that Helm applies
+  client-side takes it over as it is, without the changes of that upgrade (`changed`). That is every release that Helm 3 has installed, even
+  if Helm 4 upgrades it. No Helm takes away what is not among the values any more (`left`).
 */ -}}
 {{- define "clarion.firstUpgrade" -}}
 {{- $changed := list }}{{- $left := list }}
@@ -16,7 +17,11 @@
 {{- range $field, $value := default dict (get (get $.Values $key) $live.metadata.name).spec }}
 {{- if ne (toJson $value) (toJson (get $live.spec $field)) }}{{- $differs = true }}{{ end }}
 {{- end }}
-{{- if $differs }}{{- $changed = append $changed $called }}{{ end }}
+{{- $isServerSide := false }}
+{{- range $live.metadata.managedFields }}
+{{- if and (eq .operation "Apply") (hasPrefix "helm" .manager) }}{{- $isServerSide = true }}{{ end }}
+{{- end }}
+{{- if and $differs (not $isServerSide) }}{{- $changed = append $changed $called }}{{ end }}
 {{- else }}{{- $left = append $left $called }}{{ end }}
 {{- end }}
 {{- end }}

@@ -22,8 +22,8 @@ Raise {{ $program }}.resources.limits.memory to 128Mi, or 320Mi for 10,000 Servi
 {{- if and .Values.rbac.create (or $isFastest .Values.markPodsOfLostNodes.enabled) }}
 {{- $nodes = len (default list (lookup "v1" "Node" "" "").items) }}
 {{- end }}
-{{- if and $isFastest (gt $nodes 18) }}
-speaker.failoverProfile: fastest suits up to 18 speakers, and the cluster has {{ $nodes }} nodes.
+{{- if and $isFastest (gt $nodes 16) }}
+speaker.failoverProfile: fastest suits up to 16 speakers, and the cluster has {{ $nodes }} nodes.
 {{- end }}
 {{- if and .Values.markPodsOfLostNodes.enabled (has $nodes (list 1 2)) }}
 markPodsOfLostNodes needs three nodes, and the cluster has {{ $nodes }}.

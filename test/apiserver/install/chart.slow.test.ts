@@ -84,6 +84,24 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 300_000 }, () =>
     })
   })
 
+  test('the first upgrade of a client-side release, as Helm 3 makes it, refuses an edit that it would drop', async () => {
+    const withPool = (range: string) => ({
+      controller: { webhookMode: 'disabled' },
+      addressPools: { early: { spec: { addresses: [range] } } },
+    })
+    const readRange = async () => at(await lane.admin('GET', `${METALLB_AT}/ipaddresspools/early`), 'spec', 'addresses')
+    const [narrow, wide] = ['203.0.113.0/28', '203.0.113.0/27']
+    await answered(helm.run('install', 'clarion', withPool(narrow), ['--server-side=false']))
+    const { code, said } = await helm.run('upgrade', 'clarion', withPool(wide))
+    assert.notEqual(code, 0)
+    assert.match(said, /would leave these as they are: IPAddressPool early\./)
+
+    await answered(helm.run('upgrade', 'clarion', withPool(narrow)))
+    await answered(helm.run('upgrade', 'clarion', withPool(wide)))
+    assert.deepEqual(await readRange(), [wide])
+    await answered(helm.run('uninstall', 'clarion'))
+  })
+
   describe('its objects are accepted by the API server', () => {
     before(() => {
       const args = ['--kubeconfig', lane.server.kubeconfig('admin'), 'apply', '-f', '-']
