@@ -95,6 +95,15 @@ describe('a condition in the state folder', () => {
     expect(known().announcedCondition).toBeUndefined()
   })
 
+  test('leaves the IPs that the manifest has from a former load balancer', async () => {
+    const status = { loadBalancer: { ingress: [{ ip: '192.0.2.21' }] } }
+    await folder.done()
+    folder = await TemporaryFolder.make({ 'a.yaml': stringify({ ...parse(documents(serviceYaml('a'))), status }) })
+    controller = await folder.open()
+    expect(await controller.cluster.perform(write(TRUE))).toEqual(DONE)
+    expect(known()).toMatchObject({ ips: ['192.0.2.21'], announcedCondition: TRUE })
+  })
+
   test('is the same after a restart', async () => {
     await controller.cluster.perform(write(TRUE))
     await controller.cluster.close()
