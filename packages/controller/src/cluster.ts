@@ -1,9 +1,7 @@
-import { randomUUID } from 'node:crypto'
-import { hostname } from 'node:os'
 import { leaseName } from '@clarion/core'
 import { openFolder } from '@clarion/folder'
 import { CONTROLLER_KINDS, SPEAKER_LABELS } from '@clarion/kinds'
-import { type ApiLog, connectApi, leasePort, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
+import { type ApiClient, type ApiLog, connectApi, leasePort, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
 import { VERSION } from '@clarion/program'
 import { StartRefused } from '@clarion/program/error-of'
 import { type ControllerHost, createContext, type HostContext } from './context.ts'
@@ -28,8 +26,13 @@ export type Context = Program & Connection & HostContext
 /** Opens the cluster that the flags name. */
 export async function connectCluster(program: Program): Promise<Context> {
   const { flags } = program
-  const connection = await (flags.cluster.at === 'folder' ? connectFolder(program, flags.cluster.path) : connectServer(program))
-  return createContext(flags, { ...program, ...connection })
+  if (flags.cluster.at === 'folder') return connectFolder(program, flags.cluster.path)
+  const client = await connectApi({
+    kubeconfig: flags.kubeconfig || undefined,
+    env: process.env,
+    userAgent: `clarion-controller/${VERSION}`,
+  })
+  return connectServer(program, client)
 }
 
 const commonOptions = ({ namespace, log }: Program) => ({
@@ -39,21 +42,18 @@ const commonOptions = ({ namespace, log }: Program) => ({
   onLog: ({ level, msg, ...fields }: ApiLog) => log[level](msg, fields),
 })
 
-async function connectFolder(program: Program, path: string): Promise<Connection> {
+async function connectFolder(program: Program, path: string): Promise<Context> {
   const { flags } = program
   const cluster = await openFolder({ ...commonOptions(program), path })
   if (flags['webhook-mode'] === 'onlywebhook') throw new StartRefused('a folder has no webhooks: --webhook-mode onlywebhook')
   if (flags['mark-pods-of-lost-nodes']) throw new StartRefused('a folder has no pods to mark: --mark-pods-of-lost-nodes')
-  return { cluster, async releaseLease() {}, checkLease: () => [], wallNow: () => Date.now() }
+  const connection: Connection = { cluster, async releaseLease() {}, checkLease: () => [], wallNow: program.localNow }
+  return createContext(flags, { ...program, ...connection })
 }
 
-async function connectServer(program: Program): Promise<Connection> {
-  const { flags, namespace, log, clock, random } = program
-  const client = await connectApi({
-    kubeconfig: flags.kubeconfig || undefined,
-    env: process.env,
-    userAgent: `clarion-controller/${VERSION}`,
-  })
+/** Starts the election and the watches at an API server. The simulation calls it with a client of its own. */
+export function connectServer(program: Program, client: ApiClient): Context {
+  const { flags, namespace, identity, log, clock, localNow, random } = program
   const name = flags['webhook-mode'] === 'onlywebhook' ? WEBHOOKS_LEASE : leaseName(flags['lb-class'])
   let trouble: string | undefined
   const onTrouble = (now: string | undefined) => {
@@ -66,8 +66,8 @@ async function connectServer(program: Program): Promise<Connection> {
     else log.warn('cannot renew or take the lease', { op: 'leaderElection', lease: name, error })
   }
   const leader = startLeader({
-    requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: Date.now, onTrouble, onWriteTrouble }),
-    me: `${flags['pod-name'] || hostname()}_${randomUUID()}`,
+    requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: localNow, onTrouble, onWriteTrouble }),
+    me: identity,
     clock,
     random,
     seen: (lease) => {
@@ -79,6 +79,8 @@ async function connectServer(program: Program): Promise<Connection> {
   const cluster = openApiCluster({
     ...commonOptions(program),
     client,
+    clock,
+    random,
     wallNow,
     kinds: CONTROLLER_KINDS,
     gossipSecret: flags['ml-secret-name'] || undefined,
@@ -88,7 +90,7 @@ async function connectServer(program: Program): Promise<Connection> {
     writeWithin: leader.writeWithin,
   })
   const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)
-  return {
+  const connection: Connection = {
     cluster: { ...cluster, perform: writes.perform },
     lead: leader,
     review: metricsReview(client.sibling(), (error) => log.warn('token review failed', { op: 'metrics', error })),
@@ -97,6 +99,7 @@ async function connectServer(program: Program): Promise<Connection> {
     client,
     wallNow,
   }
+  return createContext(flags, { ...program, ...connection })
 }
 
 /** For controllers that give no addresses: their leader renews certificates, and controllers that give addresses do not wait for it. */

@@ -1,10 +1,11 @@
 /** The controller is a list of parts. Each gets finished parts from above, and they stop from the bottom up. */
 import { randomBytes } from 'node:crypto'
-import { connectCluster } from './cluster.ts'
+import { type Context, connectCluster } from './cluster.ts'
 import type { ControllerFlags } from './flags.ts'
 import { makeGossipSecret } from './gossip-secret.ts'
+import { type ProbePort, probePort } from './marking/probe-port.ts'
 import { startMarking } from './marking/start-marking.ts'
-import { serveProbes } from './probes.ts'
+import { type Probes, serveProbes } from './probes.ts'
 import { openProgram } from './program.ts'
 import { startController } from './start-controller.ts'
 import { runWebhooks } from './webhook/run-webhooks.ts'
@@ -12,13 +13,20 @@ import { runWebhooks } from './webhook/run-webhooks.ts'
 /** Runs until `stop` is aborted. Every replica runs all parts, and leadership gates only their writes. */
 export async function runController(flags: ControllerFlags, warnings: readonly string[], stop: AbortSignal): Promise<void> {
   const context = await connectCluster(await openProgram(flags, warnings, stop))
-  const { cluster, lead, use, stopped, stopParts } = context
+  const { cluster, use } = context
 
   use({ stop: () => cluster.close() })
   const probes = use(await serveProbes(context, stop))
   use(runWebhooks(context, probes)) // They drain from the signal on, so the successor gets the Lease meanwhile.
+  await runClusterParts(context, probes, probePort, stop)
+}
+
+/** Runs the parts that listen on no port, and stops all parts at the end. The simulation of an API server enters here. */
+export async function runClusterParts(context: Context, probes: Probes, probeNode: ProbePort, stop: AbortSignal): Promise<void> {
+  const { flags, cluster, lead, use, stopped, stopParts } = context
+
   use({ stop: context.releaseLease })
-  const marking = use(startMarking(context, probes))
+  const marking = use(startMarking(context, probes, probeNode))
   const secret = { name: flags['ml-secret-name'], deployment: flags.deployment || undefined, bytes: () => randomBytes(16) }
   if (secret.name !== '') use({ stop: makeGossipSecret({ ...context, ...secret }) })
 

@@ -1,4 +1,6 @@
 /** The controller's process: its flags, log, metrics and clock, and the parts that it must stop. */
+import { randomUUID } from 'node:crypto'
+import { hostname } from 'node:os'
 import { aborted } from 'node:util'
 import { createLog, lastingLog, namespaceOr, systemClock, VERSION } from '@clarion/program'
 import type { ControllerHost } from './context.ts'
@@ -9,9 +11,17 @@ export interface Part {
   stop(): unknown
 }
 
-export interface Program extends Pick<ControllerHost, 'log' | 'lasting' | 'metrics' | 'clock' | 'random'> {
-  readonly flags: ControllerFlags
+/** What the controller takes from its machine. The simulation passes its own. */
+export interface Machine extends Pick<ControllerHost, 'log' | 'metrics' | 'clock' | 'random'> {
   readonly namespace: string
+  /** The name of this process in the Lease. It is unique, because a pod of the same name can come again. */
+  readonly identity: string
+  /** Milliseconds since the epoch by this machine's clock, which may differ from the API server's. */
+  readonly localNow: () => number
+}
+
+export interface Program extends Machine, Pick<ControllerHost, 'lasting'> {
+  readonly flags: ControllerFlags
   /** Resolves at the signal to stop, also if that came during the start. */
   readonly stopped: Promise<void>
   /** Adds a part to the list, and returns it. A part that the flags turn off is undefined. */
@@ -23,15 +33,25 @@ export async function openProgram(flags: ControllerFlags, warnings: readonly str
   const log = createLog('controller', flags['log-level'], systemClock.now)
   for (const warning of warnings) log.warn(warning, { op: 'startup' })
   log.info('starting', { op: 'startup', version: VERSION })
-  const parts: (Part | undefined)[] = []
-  return {
-    flags,
+  const machine: Machine = {
     namespace: await namespaceOr(flags.namespace),
+    identity: `${flags['pod-name'] || hostname()}_${randomUUID()}`,
     log,
-    lasting: lastingLog(log, systemClock),
     metrics: controllerMetrics(VERSION),
     clock: systemClock,
+    localNow: Date.now,
     random: Math.random,
+  }
+  return createProgram(flags, machine, stop)
+}
+
+export function createProgram(flags: ControllerFlags, machine: Machine, stop: AbortSignal): Program {
+  const { log, clock } = machine
+  const parts: (Part | undefined)[] = []
+  return {
+    ...machine,
+    flags,
+    lasting: lastingLog(log, clock),
     stopped: aborted(stop, stop),
     use(part) {
       parts.push(part)

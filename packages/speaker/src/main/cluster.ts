@@ -1,8 +1,8 @@
 import type { Cluster } from '@clarion/cluster'
 import { openFolder } from '@clarion/folder'
 import { BGP_KINDS, SPEAKER_KINDS } from '@clarion/kinds'
-import { connectApi, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
-import { type Log, VERSION } from '@clarion/program'
+import { type ApiClient, type ApiLog, connectApi, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
+import { type Clock, type Log, systemClock, VERSION } from '@clarion/program'
 import type { SpeakerFlags } from '../flags.ts'
 
 export interface ClusterConnection {
@@ -11,30 +11,46 @@ export interface ClusterConnection {
   readonly review: ((token: string) => Promise<MetricsReview>) | undefined
 }
 
+/** What a speaker needs to follow an API server. The simulation passes its own. */
+export interface ServerHost {
+  readonly client: ApiClient
+  readonly namespace: string
+  readonly log: Log
+  readonly clock: Clock
+  readonly wallNow: () => number
+  readonly random: () => number
+}
+
 /** Opens the cluster that the flags name. */
 export async function connectCluster(flags: SpeakerFlags, namespace: string, log: Log): Promise<ClusterConnection> {
-  const options = {
-    writer: `speaker-${flags['node-name']}`,
-    namespace,
-    speakerSelector: flags['ml-labels'],
-    onLog: ({ level, msg, ...fields }: { level: 'info' | 'warn'; msg: string }) => log[level](msg, fields),
-  }
   const location = flags.cluster
-  if (location.at === 'folder') return { cluster: await openFolder({ ...options, path: location.path }), review: undefined }
+  if (location.at === 'folder')
+    return { cluster: await openFolder({ ...commonOptions(flags, namespace, log), path: location.path }), review: undefined }
   const client = await connectApi({
     kubeconfig: flags.kubeconfig || undefined,
     env: process.env,
     userAgent: `clarion-speaker/${VERSION}`,
   })
-  const podName = flags['pod-name'] || undefined
+  return connectServer(flags, { client, namespace, log, clock: systemClock, wallNow: Date.now, random: Math.random })
+}
+
+export function connectServer(flags: SpeakerFlags, host: ServerHost): ClusterConnection {
+  const { client, namespace, log } = host
   return {
     cluster: openApiCluster({
-      ...options,
-      client,
+      ...host,
+      ...commonOptions(flags, namespace, log),
       kinds: flags.bgp ? [...SPEAKER_KINDS, ...BGP_KINDS] : SPEAKER_KINDS,
-      podName,
+      podName: flags['pod-name'] || undefined,
       gossipSecret: flags['ml-secret-name'] || undefined,
     }),
     review: metricsReview(client.sibling(), (error) => log.warn('token review failed', { op: 'metrics', error })),
   }
 }
+
+const commonOptions = (flags: SpeakerFlags, namespace: string, log: Log) => ({
+  writer: `speaker-${flags['node-name']}`,
+  namespace,
+  speakerSelector: flags['ml-labels'],
+  onLog: ({ level, msg, ...fields }: ApiLog) => log[level](msg, fields),
+})
