@@ -35,6 +35,11 @@ export interface WriteStatus {
   /** The condition clarion.dev/AddressAssigned that goes with it; null removes it, undefined leaves it. */
   readonly condition?: ConditionView | null
   /**
+   * The write also removes clarion.dev/Announced, because the Service is no load balancer any more. A later write could be lost in a change
+   * of leader: the next leader lists only load balancers, and finds this Service only while it has a claim.
+   */
+  readonly removesAnnounced?: true
+  /**
    * Addresses that go back into the status because of claims read earlier. The Service may be newer than the known claims: the claims are
    * read first, past every cache, and if one is not Assigned to this uid, the effect is refused with Conflict.
    */

@@ -296,19 +296,18 @@ export function conditionPatch(
   return { metadata: { uid: effect.uid }, status: { conditions: [entryOf(effect, view, now)] } }
 }
 
-/** The condition that goes with a status, as such a patch. */
+/** The conditions that go with a status, as such a patch. */
 export function assignedPatch(
-  { service, uid, condition }: WriteStatus,
+  { service, uid, condition, removesAnnounced }: WriteStatus,
   view: ShownConditions | undefined,
   now: number,
 ): PlainObject | undefined {
-  if (condition === undefined) return undefined
-  const about = { service, uid, type: ADDRESS_ASSIGNED } as const
-  return conditionPatch(
-    condition === null ? { do: 'remove-condition', ...about } : { do: 'write-condition', ...about, ...condition },
-    view,
-    now,
-  )
+  const steps: (WriteCondition | RemoveCondition)[] = []
+  if (condition === null) steps.push({ do: 'remove-condition', service, uid, type: ADDRESS_ASSIGNED })
+  if (condition) steps.push({ do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...condition })
+  if (removesAnnounced) steps.push({ do: 'remove-condition', service, uid, type: ANNOUNCED })
+  if (steps.length === 0) return undefined
+  return { metadata: { uid }, status: { conditions: steps.map((step) => entryOf(step, view, now)) } }
 }
 
 function entryOf(effect: WriteCondition | RemoveCondition, view: ShownConditions | undefined, now: number): PlainObject {
