@@ -46,7 +46,7 @@ export function startController(options: ControllerOptions): SimController {
 
 /** Prometheus registries are slow to make, and few tests read them here. */
 let shared: ControllerMetrics | undefined
-function sharedMetrics(): ControllerMetrics {
+export function sharedMetrics(): ControllerMetrics {
   shared ??= controllerMetrics(VERSION)
   return shared
 }

@@ -3,6 +3,7 @@
  * here: neither ever blocks.
  */
 import type { Cluster } from '@clarion/cluster'
+import type { ConfigObjects } from '@clarion/core'
 import { heartbeatPorts } from '@clarion/heartbeat/net'
 import { type Ip, parseIp } from '@clarion/inet'
 import type { MemoryHost } from '@clarion/link/net'
@@ -49,6 +50,8 @@ export interface SpeakerOptions {
   readonly nodeChecks?: MainThreadOptions['nodeChecks']
   /** The API server is away: the speaker begins with these facts, until the cluster is synced. */
   readonly kept?: KeptFacts | undefined
+  /** The configuration that the controller has kept. Held Services are announced by it. */
+  readonly formerConfig?: ConfigObjects | undefined
   /** By default the speaker takes over the emptied metrics of its predecessor, which lack the series that exist from the start. */
   readonly metrics?: SpeakerMetrics | undefined
 }
@@ -70,13 +73,8 @@ export interface SimSpeaker {
 }
 
 export function startSpeaker(options: SpeakerOptions): SimSpeaker {
-  const { node, ip, gossips, cluster, host, clock, random, log, kept } = options
-  const flags = readFlags([
-    '--node-name',
-    node,
-    ...(gossips ? ['--ml-bindaddr', ip, '--ml-labels', 'component=speaker'] : []),
-    ...options.args,
-  ])
+  const { node, cluster, host, clock, random, log, kept } = options
+  const flags = readSpeakerFlags(options)
   const stop = new AbortController()
   let transport: Transport | undefined
   let worker: FastWorker
@@ -112,7 +110,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     },
   })
   const secret = cluster.facts.gossipSecret
-  if (kept === undefined) speaker.serve(secret)
+  if (kept === undefined) speaker.serve(secret, options.formerConfig)
   else {
     speaker.begin(kept, secret)
     void cluster.synced.then(() => clock.run(() => speaker.serve(secret)))
@@ -140,8 +138,14 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
   }
 }
 
-function readFlags(args: readonly string[]): SpeakerFlags {
-  const parsed = speakerFlags(VERSION, args, {})
+export function readSpeakerFlags({
+  node,
+  ip,
+  gossips,
+  args,
+}: Pick<SpeakerOptions, 'node' | 'ip' | 'gossips' | 'args'>): SpeakerFlags {
+  const gossipArgs = gossips ? ['--ml-bindaddr', ip, '--ml-labels', 'component=speaker'] : []
+  const parsed = speakerFlags(VERSION, ['--node-name', node, ...gossipArgs, ...args], {})
   if ('exit' in parsed) throw new Error(parsed.text)
   return parsed.values
 }

@@ -1,0 +1,179 @@
+/** Connects the programs' real `ApiClient` and transport to the API server in memory. All delays and faults of that server happen here. */
+import { Readable } from 'node:stream'
+import type { PlainObject } from '@clarion/kinds'
+import type { Clock } from '@clarion/program'
+import { ApiClient } from '../../../../kube/src/client/client.ts'
+import { type ApiFailure, noAnswer } from '../../../../kube/src/client/failure.ts'
+import { fromJson, toJson } from '../../../../kube/src/client/json.ts'
+import { type HttpAnswer, type HttpRequest, SILENT } from '../../../../kube/src/client/link.ts'
+import { parsePath } from './paths.ts'
+import { failure, type ServerAnswer, type SimApiServer } from './server.ts'
+
+/** A healthy server takes up to so long for a request, an answer or a batch of events. */
+const MAX_DELAY_MS = 10
+const BOOKMARK_EVERY_MS = 60_000
+const RESTARTED = noAnswer('Unreachable', 'the server has restarted')
+
+/** How the server misbehaves at present. A chance is from 0 to 1. */
+export interface ServerFaults {
+  readonly slow?: { readonly chance: number; readonly maxDelayMs: number }
+  /** Until this time etcd answers nothing. Watches still open, because the watch cache serves them. */
+  readonly etcdPausedUntil?: number
+  readonly throttleChance?: number
+  readonly errorChance?: number
+  /** A write is stored, but its client gets a 500 or no answer. */
+  readonly lostAnswerChance?: number
+  /** Returns an answer that authorization or admission gives instead of the store. */
+  readonly refuse?: (program: string, request: HttpRequest) => ServerAnswer | undefined
+}
+
+export interface OpenWatch {
+  readonly program: string
+  readonly path: string
+  /** No event is delivered before this time. */
+  lagsUntil: number
+  end(how: 'cleanly' | 'broken'): void
+}
+
+export interface NetworkOptions {
+  readonly server: SimApiServer
+  readonly clock: Clock
+  readonly random: () => number
+  /** Gets each request when it is sent. */
+  readonly onRequest?: ((program: string, request: HttpRequest) => void) | undefined
+}
+
+export class SimApiNetwork {
+  faults: ServerFaults = {}
+  readonly watches = new Set<OpenWatch>()
+  readonly #options: NetworkOptions
+  #restarts = 0
+
+  constructor(options: NetworkOptions) {
+    this.#options = options
+  }
+
+  /** The client runs on its program's clock. */
+  connect(program: string, clock: Clock): ApiClient {
+    const credentials = { read: async () => ({ headers: {}, tls: {} }), forget() {} }
+    return new ApiClient({
+      connection: { server: new URL('http://api-server.invalid'), credentials, namespace: undefined },
+      clock,
+      wallNow: clock.now,
+      userAgent: program,
+      openLink: () => ({ send: (request) => this.#send(program, request), retire() {}, destroy() {} }),
+    })
+  }
+
+  /** Breaks every open request and watch, as a restart of the server does. */
+  restart(): void {
+    this.#restarts++
+    for (const watch of this.watches) watch.end('broken')
+  }
+
+  #send(program: string, request: HttpRequest): Promise<HttpAnswer | ApiFailure> {
+    const { clock, onRequest } = this.#options
+    const { promise, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
+    const restartsBefore = this.#restarts
+    const isCut = (): boolean => this.#restarts !== restartsBefore
+    const reply = (answer: ServerAnswer): void => this.#afterDelay(() => resolve(isCut() ? RESTARTED : toHttp(answer)))
+
+    const reachEtcd = (): void => {
+      const { etcdPausedUntil = 0 } = this.faults
+      if (clock.now() < etcdPausedUntil) clock.after(etcdPausedUntil - clock.now() + this.#drawDelay(), reachEtcd)
+      else if (isCut()) resolve(RESTARTED)
+      else this.#store(request, reply)
+    }
+
+    onRequest?.(program, request)
+    request.signal.addEventListener('abort', () => resolve(noAnswer('TimedOut', SILENT)))
+    this.#afterDelay(() => {
+      const refusal = this.#refuse(program, request)
+      if (refusal !== undefined) reply(refusal)
+      else if (request.watchSilence === undefined) reachEtcd()
+      else if (!request.signal.aborted) resolve(httpAnswer(200, this.#openWatch(program, request)))
+    })
+    return promise
+  }
+
+  #refuse(program: string, request: HttpRequest): ServerAnswer | undefined {
+    const { throttleChance, errorChance, refuse } = this.faults
+    if (this.#happens(throttleChance)) return failure(429, 'TooManyRequests')
+    if (this.#happens(errorChance)) return failure(500, 'InternalError', 'etcdserver: leader changed')
+    return refuse?.(program, request)
+  }
+
+  #store({ method, path, headers, body, signal }: HttpRequest, reply: (answer: ServerAnswer) => void): void {
+    // A request whose client has given up or died may still be carried out.
+    if (signal.aborted && this.#happens(0.5)) return
+    const sent = body === undefined ? undefined : (fromJson(body) as PlainObject)
+    const answer = this.#options.server.answer({ method, path, body: sent, contentType: headers['content-type'] })
+    if (method === 'GET' || !this.#happens(this.faults.lostAnswerChance)) reply(answer)
+    else if (this.#happens(0.5)) reply(failure(500, 'InternalError', 'etcdserver: request timed out'))
+  }
+
+  #openWatch(program: string, { path, signal }: HttpRequest): Readable {
+    const { server, clock } = this.#options
+    const stream = new Readable({ read() {} })
+    const unsent: string[] = []
+    const flush = (): void => {
+      if (!this.watches.has(watch)) return
+      if (clock.now() < watch.lagsUntil) clock.after(watch.lagsUntil - clock.now() + 1, flush)
+      else stream.push(unsent.splice(0).join(''))
+    }
+    const enqueue = (event: PlainObject): void => {
+      if (unsent.push(toLine(event)) === 1) this.#afterDelay(flush)
+    }
+    const sendBookmark = (): void => {
+      enqueue({ type: 'BOOKMARK', object: { metadata: { resourceVersion: String(server.version) } } })
+      cancelBookmark = clock.after(BOOKMARK_EVERY_MS, sendBookmark)
+    }
+
+    const unsubscribe = server.watch(path, enqueue)
+    if (unsubscribe === undefined) return streamOf({ type: 'ERROR', object: failure(410, 'Expired').body })
+    let cancelBookmark = clock.after(BOOKMARK_EVERY_MS, sendBookmark)
+    const cancelTimeout = clock.after(1_000 * Number(parsePath(path).query.get('timeoutSeconds')), () => watch.end('cleanly'))
+    const watch: OpenWatch = {
+      program,
+      path,
+      lagsUntil: 0,
+      end: (how) => {
+        if (!this.watches.delete(watch)) return
+        for (const stop of [unsubscribe, cancelBookmark, cancelTimeout]) stop()
+        if (how === 'broken') stream.destroy()
+        else stream.push(null)
+      },
+    }
+    this.watches.add(watch)
+    signal.addEventListener('abort', () => watch.end('broken'))
+    return stream
+  }
+
+  #afterDelay(callback: () => void): void {
+    this.#options.clock.after(this.#drawDelay(), callback)
+  }
+
+  #drawDelay(): number {
+    const { slow } = this.faults
+    return 1 + this.#options.random() * (slow !== undefined && this.#happens(slow.chance) ? slow.maxDelayMs : MAX_DELAY_MS)
+  }
+
+  #happens(chance = 0): boolean {
+    return chance > 0 && this.#options.random() < chance
+  }
+}
+
+const toLine = (value: PlainObject): string => `${toJson(value)}\n`
+
+const toHttp = ({ status, body }: ServerAnswer): HttpAnswer => httpAnswer(status, streamOf(body))
+
+function httpAnswer(status: number, body: Readable): HttpAnswer {
+  return { status, body, retryAfter: status === 429 ? '1' : undefined, date: undefined, encoding: undefined }
+}
+
+function streamOf(value: PlainObject): Readable {
+  const stream = new Readable({ read() {} })
+  stream.push(toLine(value))
+  stream.push(null)
+  return stream
+}

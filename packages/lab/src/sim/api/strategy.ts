@@ -1,0 +1,54 @@
+/** What the API server makes of a new object or a patch before it stores the result: subresources, defaults and generations. */
+import { isDeepStrictEqual } from 'node:util'
+import { at, isPlainObject, KINDS, mergePatch, type PlainObject, textAt } from '@clarion/kinds'
+import { mergeConditions } from '../../../../kinds/src/kubernetes/service.ts'
+import type { Target } from './paths.ts'
+
+const CUSTOM_RESOURCES: ReadonlySet<string> = new Set(
+  Object.values(KINDS).flatMap(({ apiVersion, plural }) => (/^(metallb\.io|clarion\.dev)\//.test(apiVersion) ? plural : [])),
+)
+/** The status of a claim is written together with its spec. Every other status has a subresource. */
+const CLAIMS = KINDS.AddressClaim.plural
+const CLUSTER_IPS: Readonly<Record<string, string>> = { IPv4: '10.96.0.10', IPv6: 'fd96::10' }
+
+export function prepareForCreate({ plural }: Target, sent: PlainObject): PlainObject {
+  const object = mergePatch({}, plural === CLAIMS ? sent : omitStatus(sent))
+  if (plural === 'services') return omitEmptyMaps(withServiceDefaults(object))
+  return omitEmptyMaps(CUSTOM_RESOURCES.has(plural) ? mergePatch(object, { metadata: { generation: 1 } }) : object)
+}
+
+/** Server-side apply counts as a merge patch, which is right while each status has a single field manager. */
+export function applyPatch(target: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
+  if (target.subresource === 'status') return omitEmptyMaps(patchStatus(target, old, patch, isStrategic))
+  const patched = omitEmptyMaps(mergePatch(old, target.plural === CLAIMS ? patch : omitStatus(patch)))
+  if (target.plural === 'services' && textAt(patched, 'spec', 'type') !== 'LoadBalancer')
+    return mergePatch(patched, { status: { loadBalancer: { ingress: null } } })
+  const generation = at(old, 'metadata', 'generation')
+  const hasNewContent = !isDeepStrictEqual([old.spec, old.status], [patched.spec, patched.status])
+  return typeof generation === 'number' && hasNewContent
+    ? mergePatch(patched, { metadata: { generation: generation + 1 } })
+    : patched
+}
+
+/** The subresource of a built-in kind also takes metadata. A strategic patch merges conditions by their type. */
+function patchStatus({ plural }: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
+  const { status = {}, metadata = {} } = patch
+  if (CUSTOM_RESOURCES.has(plural)) return mergePatch(old, { status })
+  if (!isStrategic || !isPlainObject(status)) return mergePatch(old, { metadata, status })
+  const { conditions = [], ...others } = status
+  return mergeConditions(mergePatch(old, { metadata, status: others }), { status: { conditions } })
+}
+
+/** All Services get the same cluster IPs, because only their families matter here. */
+function withServiceDefaults(service: PlainObject): PlainObject {
+  const families = [at(service, 'spec', 'ipFamilies') ?? 'IPv4'].flat()
+  const clusterIPs = families.flatMap((family) => CLUSTER_IPS[String(family)] ?? [])
+  return mergePatch({ spec: { clusterIP: clusterIPs[0] ?? '', clusterIPs }, status: { loadBalancer: {} } }, service)
+}
+
+const omitStatus = ({ status: _, ...object }: PlainObject): PlainObject => object
+
+function omitEmptyMaps(object: PlainObject): PlainObject {
+  const empty = ['labels', 'annotations'].filter((field) => isDeepStrictEqual(at(object, 'metadata', field), {}))
+  return empty.length === 0 ? object : mergePatch(object, { metadata: Object.fromEntries(empty.map((field) => [field, null])) })
+}
