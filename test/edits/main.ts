@@ -1,19 +1,23 @@
-/** `npm run test:edits -- [--seed N] [--count EDITS] [--digest | --show]`: plays random edits, and prints each breach. */
+/** `npm run test:edits -- [--seed N] [--count EDITS] [--api] [--digest | --show]`: plays random edits, and prints each breach. */
 import { createHash } from 'node:crypto'
 import { inspect, parseArgs } from 'node:util'
 import { renderPlan } from '../../packages/cli/src/commands/plan/render.ts'
 import { PLAIN } from '../../packages/cli/src/output/paint.ts'
+import { type Backend, openApiBackend, openFolderBackend } from './backends.ts'
 import { EDITS_PER_SEED, type Played, playEdits } from './play.ts'
-import type { EditStage, Sight } from './stage.ts'
+import type { Site } from './site.ts'
+import type { Sight } from './stage.ts'
 
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '1000' },
+    api: { type: 'boolean' },
     digest: { type: 'boolean' },
     show: { type: 'boolean' },
   },
 })
+const openBackend = values.api ? openApiBackend : openFolderBackend
 const seeds = Array.from({ length: Math.ceil(Number(values.count) / EDITS_PER_SEED) }, (_, i) => Number(values.seed) + i)
 if (seeds.length === 0 || !Number.isInteger(seeds[0])) throw new Error('--seed and --count take positive numbers')
 
@@ -21,11 +25,13 @@ if (seeds.length === 0 || !Number.isInteger(seeds[0])) throw new Error('--seed a
 async function printDigest(seed: number): Promise<void> {
   const hash = createHash('sha256')
   let lines: readonly object[] = []
-  const watch = ({ sim }: EditStage) => {
-    lines = sim.lines
-    sim.beforeEachEffect((effect) => Boolean(hash.update(inspect([sim.clock.now(), effect], { depth: null }))))
+  const openWatchedBackend = (site: Site): Backend => {
+    const backend = openBackend(site)
+    lines = backend.lines
+    backend.onWrite((write) => hash.update(inspect([backend.clock.now(), write], { depth: null })))
+    return backend
   }
-  for await (const _ of playEdits(seed, watch));
+  for await (const _ of playEdits(seed, openWatchedBackend));
   console.log(`seed ${seed}: ${hash.update(JSON.stringify(lines)).digest('hex').slice(0, 12)}`)
 }
 
@@ -46,7 +52,7 @@ async function judgeSeeds(): Promise<void> {
   const tally: Record<string, number> = {}
   let failed = 0
   for (const seed of seeds) {
-    for await (const played of playEdits(seed)) {
+    for await (const played of playEdits(seed, openBackend)) {
       const { names, findings, planned, after } = played
       const breaches = findings.filter(({ exception }) => exception === undefined)
       const words = findings.map(({ breach, exception }) => (exception ? `${breach}, excused by ${exception}` : breach))

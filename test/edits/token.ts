@@ -1,0 +1,5 @@
+import { textAt } from '@clarion/kinds'
+
+/** Reads the token of a hold from the controller's ConfigurationState, as the manual does. */
+export const findToken = (state: unknown): string | undefined =>
+  /confirm-release: (\w+)/.exec(textAt(state, 'status', 'errorSummary') ?? '')?.[1]
