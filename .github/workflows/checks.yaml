@@ -28,6 +28,8 @@ jobs:
               'LAN, the rest'
           - name: demo
             steps: demo 'demo, simulated' 'demo, BGP' 'chaos, one history'
+          - name: outages
+            steps: outages
           - name: systems
             steps: servers images
           - name: apiserver

@@ -37,6 +37,8 @@ jobs:
           - name: bugs
             steps: >-
               'planted bugs' fuzzing
+          - name: outages
+            steps: outages 'outages, more'
           - name: search
             steps: search
           - name: histories

@@ -4,9 +4,15 @@ import { ROOT } from '../../scripts/tools.ts'
 import { ALLOCATION_MUTANTS } from './allocation.ts'
 import { FAILOVER_MUTANTS } from './failover.ts'
 import type { Mutant } from './mutant.ts'
+import { OUTAGE_MUTANTS } from './outages.ts'
 import { SOCKET_MUTANTS } from './sockets.ts'
 
-const LISTS = { 'allocation.ts': ALLOCATION_MUTANTS, 'failover.ts': FAILOVER_MUTANTS, 'sockets.ts': SOCKET_MUTANTS }
+const LISTS = {
+  'allocation.ts': ALLOCATION_MUTANTS,
+  'failover.ts': FAILOVER_MUTANTS,
+  'outages.ts': OUTAGE_MUTANTS,
+  'sockets.ts': SOCKET_MUTANTS,
+}
 
 export const MUTANTS: readonly Mutant[] = Object.values(LISTS).flat()
 

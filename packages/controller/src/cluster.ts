@@ -1,7 +1,15 @@
 import { leaseName } from '@clarion/core'
 import { openFolder } from '@clarion/folder'
 import { CONTROLLER_KINDS, SPEAKER_LABELS } from '@clarion/kinds'
-import { type ApiClient, type ApiLog, connectApi, leasePort, type MetricsReview, metricsReview, openApiCluster } from '@clarion/kube'
+import {
+  type ApiClient,
+  type ApiLog,
+  connectApi,
+  leasePort,
+  type MetricsReview,
+  metricsReview,
+  openApiCluster,
+} from '@clarion/kube'
 import { VERSION } from '@clarion/program'
 import { StartRefused } from '@clarion/program/error-of'
 import { type ControllerHost, createContext, type HostContext } from './context.ts'

@@ -1,0 +1,41 @@
+/** A few short histories with chosen faults. The planted bugs of test/mutants prove their judges, and `npm run test:outages` draws others. */
+import { hash } from 'node:crypto'
+import { expect, test } from '@jest/globals'
+import type { FaultName } from './faults.ts'
+import { playHistory } from './play.ts'
+
+const TIMEOUT_MS = 120_000
+
+test.each<FaultName>(['etcd-pause', 'leader-stop', 'lost-answers'])(
+  'the cluster recovers from three rounds of %s',
+  async (fault) => {
+    expect(await playHistory(1, { rounds: [[fault], [fault], [fault]], hasBgp: true, marksPods: false })).toEqual([])
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  "a dead node's pods are marked, but not while a watch is broken",
+  async () => {
+    expect(await playHistory(1, { rounds: [['node-death'], ['node-death-unwatched']], hasBgp: false, marksPods: true })).toEqual(
+      [],
+    )
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  'a seed repeats its history exactly, and another seed does not',
+  async () => {
+    const trace = async (seed: number): Promise<string> => {
+      const lines: string[] = []
+      const rounds = [['slow-server', 'leader-crash', 'speaker-crash']] as const
+      await playHistory(seed, { rounds, hasBgp: false, marksPods: false }, { trace: (line) => lines.push(line) })
+      return hash('sha256', lines.join('\n'))
+    }
+    const first = await trace(1)
+    expect(await trace(1)).toBe(first)
+    expect(await trace(2)).not.toBe(first)
+  },
+  TIMEOUT_MS,
+)

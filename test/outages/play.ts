@@ -1,0 +1,189 @@
+/**
+ * Plays one history. In each of its rounds the API server misbehaves or programs die, while the operator edits Services and pools. Then
+ * the faults end, and the cluster must recover. After the last round it must come to rest.
+ */
+import { at } from '@clarion/kinds'
+import { SimApiCluster } from '@clarion/lab/sim/api/cluster'
+import { parsePath, type Target } from '@clarion/lab/sim/api/paths'
+import type { ServerAnswer, ServerRequest, StoredWrite } from '@clarion/lab/sim/api/server'
+import { dice as seeded } from '@clarion/lab/sim/dice'
+import { createDice, type Dice } from '../edits/draw.ts'
+import { FAULTS, type FaultName, type Load, MAX_FAULT_MS, MAX_ONSET_MS, RANDOM_FAULTS } from './faults.ts'
+import { type Breach, isMarked, judgeLoad, judgeMarks, judgeState, judgeWrite, type World } from './judge.ts'
+import { Operator } from './operator.ts'
+import { Programs } from './programs.ts'
+
+const RANDOM_ROUNDS = 4
+const ROUND_MS = MAX_ONSET_MS + MAX_FAULT_MS
+const SERVICE_EDITS_PER_ROUND = 8
+const ROLLOUTS_PER_ROUND = 4
+/** The programs wait up to 30 s before they repeat a request. After this time all must be right, and nobody may write. */
+const MAX_RECOVERY_MS = 45_000
+/** A round ends early once all is right and nobody has written for so long. */
+const QUIET_MS = 3_000
+const REST_MS = 20_000
+/** Lists of Services then have several pages. */
+const MAX_PAGE_SIZE = 10
+const LARGE_KINDS: readonly string[] = ['services', 'addressclaims']
+
+export interface Scenario {
+  /** The faults of each round. */
+  readonly rounds: readonly (readonly FaultName[])[]
+  readonly hasBgp: boolean
+  /** Three nodes send heartbeats, and the controllers mark the pods of a dead one. Otherwise two nodes only gossip. */
+  readonly marksPods: boolean
+}
+
+export interface Observer {
+  /** Gets a line for each request, answer, stored object and log entry. */
+  readonly trace?: ((line: string) => void) | undefined
+  readonly onRequest?: (path: string) => void
+  readonly onAnswer?: (request: ServerRequest, answer: ServerAnswer) => void
+}
+
+export function drawScenario(seed: number): Scenario {
+  const { pick } = createDice(seeded(seed ^ 0x5eed))
+  const drawFaults = () => [...new Set(Array.from({ length: pick([1, 1, 2, 4]) }, () => pick(RANDOM_FAULTS)))]
+  const hasBgp = seed % 3 === 0
+  if (seed % 10 === 0) return { rounds: [['node-death'], drawFaults(), ['node-death-unwatched']], hasBgp, marksPods: true }
+  return { rounds: Array.from({ length: RANDOM_ROUNDS }, drawFaults), hasBgp, marksPods: false }
+}
+
+/** Returns the breaches of the first round that has any, because later rounds would only repeat them. */
+export function playHistory(seed: number, scenario: Scenario, observer: Observer = {}): Promise<readonly Breach[]> {
+  return new History(seed, scenario, observer).play()
+}
+
+/** A request for only the server's version is no list. Nor is a look-up of the objects of named Services. */
+function isList({ name, query }: Target): boolean {
+  const isLookUp = /service-name(=| in)/.test(query.get('labelSelector') ?? '')
+  return name === undefined && !isLookUp && query.get('limit') !== '1'
+}
+
+class History {
+  readonly #scenario: Scenario
+  readonly #observer: Observer
+  /** The faults and edits have dice of their own, so they stay the same when a program changes. */
+  readonly #dice: Dice
+  readonly #world: World
+  readonly #breaches: Breach[] = []
+  #load: Record<keyof Load, number> = { lists: 0, largeLists: 0, writes: 0 }
+  #marks = 0
+  #lastWrite = { at: 0, text: '' }
+  #faultsEndedAt = 0
+
+  constructor(seed: number, scenario: Scenario, observer: Observer) {
+    const { hasBgp, marksPods } = scenario
+    this.#scenario = scenario
+    this.#observer = observer
+    this.#dice = createDice(seeded(-seed))
+    const cluster = new SimApiCluster({
+      seed,
+      nodes: marksPods ? ['n1', 'n2', 'n3'] : ['n1', 'n2'],
+      maxPageSize: MAX_PAGE_SIZE,
+      onRequest: (program, request) => this.#noteRequest(program, request),
+      onAnswer: (request, answer) => this.#noteAnswer(request, answer),
+      onLine: ({ program, level, msg, fields }) => this.#trace(() => `${program} ${level}: ${msg} ${JSON.stringify(fields)}`),
+    })
+    const operator = new Operator(cluster, this.#dice)
+    operator.install(hasBgp)
+    this.#world = { cluster, operator, hasBgp, programs: new Programs(cluster, marksPods) }
+    cluster.server.onWrite((write) => this.#noteStored(write))
+  }
+
+  async play(): Promise<readonly Breach[]> {
+    try {
+      await this.#awaitRecovery()
+      let stage = 'start'
+      for (const [i, faults] of this.#scenario.rounds.entries()) {
+        if (this.#breaches.length > 0) break
+        stage = `round ${i + 1} (${faults.join(', ')})`
+        this.#trace(() => stage)
+        await this.#playRound(faults)
+      }
+      if (this.#breaches.length === 0) await this.#rest()
+      return this.#breaches.map((breach) => `${stage}: ${breach}`)
+    } finally {
+      for (const program of this.#world.programs.all()) program.kill()
+    }
+  }
+
+  async #playRound(faults: readonly FaultName[]): Promise<void> {
+    const { cluster, operator, programs } = this.#world
+    const { clock } = cluster
+    const dice = this.#dice
+    this.#load = { lists: 0, largeLists: 0, writes: 0 }
+    this.#marks = 0
+    operator.isConfirming = false
+    for (const name of faults) {
+      const severity = dice.below(100) / 100
+      const durationMs = 2_000 + dice.below(MAX_FAULT_MS - 2_000)
+      const ownDice = createDice(seeded(dice.below(2 ** 32)))
+      clock.after(dice.below(MAX_ONSET_MS), () => FAULTS[name].inject({ cluster, programs, dice: ownDice, severity, durationMs }))
+    }
+    for (let i = 0; i < SERVICE_EDITS_PER_ROUND; i++) clock.after(dice.below(ROUND_MS), () => operator.editService())
+    for (let i = 0; i < ROLLOUTS_PER_ROUND; i++) clock.after(dice.below(MAX_FAULT_MS), () => operator.rollOut())
+    if (dice.below(3) > 0) clock.after(dice.below(MAX_FAULT_MS), () => operator.editPool())
+    await clock.pass(ROUND_MS)
+
+    this.#trace(() => 'the faults end')
+    cluster.network.faults = {}
+    this.#faultsEndedAt = clock.now()
+    this.#breaches.push(...judgeMarks(faults, this.#marks))
+    await this.#awaitRecovery()
+    this.#trace(() => `load of ${faults}: ${JSON.stringify(this.#load)}`)
+    this.#breaches.push(...judgeLoad(faults, this.#load))
+  }
+
+  async #awaitRecovery(): Promise<void> {
+    const { cluster, operator } = this.#world
+    const { clock } = cluster
+    while (clock.now() < this.#faultsEndedAt + MAX_RECOVERY_MS) {
+      operator.finishEdits()
+      await clock.pass(1_000)
+      if (clock.now() - this.#lastWrite.at >= QUIET_MS && judgeState(this.#world).length === 0) return
+    }
+    this.#breaches.push(...judgeState(this.#world))
+  }
+
+  async #rest(): Promise<void> {
+    const { clock } = this.#world.cluster
+    const restsFrom = this.#faultsEndedAt + MAX_RECOVERY_MS
+    await clock.pass(restsFrom + REST_MS - clock.now())
+    if (this.#lastWrite.at > restsFrom) this.#breaches.push(`WriteAtRest: ${this.#lastWrite.text}`)
+    this.#breaches.push(...judgeState(this.#world))
+  }
+
+  #noteRequest(program: string, { method, path, body = '' }: { method: string; path: string; body?: string | undefined }): void {
+    this.#observer.onRequest?.(path)
+    this.#trace(() => `${program} ${method} ${path} ${body}`)
+    if (method === 'GET' || path.includes('/leases')) return
+    this.#load.writes++
+    this.#lastWrite = { at: this.#world.cluster.clock.now(), text: `${program} ${method} ${path}` }
+  }
+
+  #noteAnswer(request: ServerRequest, answer: ServerAnswer): void {
+    this.#observer.onAnswer?.(request, answer)
+    this.#trace(() => `server ${answer.status} for ${request.method} ${request.path}`)
+    if (request.method !== 'GET') return
+    const target = parsePath(request.path)
+    const isLastPage = answer.status === 200 && at(answer.body, 'metadata', 'continue') === undefined
+    if (!isList(target) || !isLastPage) return
+    this.#load.lists++
+    if (target.namespace === undefined && LARGE_KINDS.includes(target.plural)) this.#load.largeLists++
+  }
+
+  #noteStored(write: StoredWrite): void {
+    const { plural, before, after } = write
+    this.#trace(() =>
+      after ? `stored ${plural} ${JSON.stringify(after)}` : `deleted ${plural} ${JSON.stringify(before?.metadata)}`,
+    )
+    if (plural === 'pods' && after !== undefined && isMarked(after)) this.#marks++
+    this.#breaches.push(...judgeWrite(this.#world, write))
+  }
+
+  /** The line is made only if somebody reads it. The installation is over before the clock exists here, so it has the time 0. */
+  #trace(line: () => string): void {
+    this.#observer.trace?.(`${((this.#world?.cluster.clock.now() ?? 0) / 1_000).toFixed(3)} ${line()}`)
+  }
+}
