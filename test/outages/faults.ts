@@ -10,6 +10,8 @@ export const MAX_ONSET_MS = 3_000
 export const MAX_FAULT_MS = 10_000
 /** After this time the speakers have reported a dead node, and the controllers have probed it. */
 const MARKED_WITHIN_MS = 5_000
+/** The API server is down for so long while etcd is restored. */
+const RESTORE_MS = 4_000
 
 /** The requests of all programs in one round. */
 export interface Load {
@@ -95,9 +97,9 @@ export const FAULTS = {
     maxLoad: { lists: 120, largeLists: 12, writes: 200 },
     inject({ cluster: { server, network, clock }, durationMs }) {
       const restore = server.snapshot()
-      clock.after(durationMs, () => {
+      clock.after(durationMs / 2, () => {
         restore()
-        network.restart()
+        network.restart(RESTORE_MS)
       })
     },
   },

@@ -12,7 +12,7 @@ import { failure, type ServerAnswer, type SimApiServer } from './server.ts'
 /** A healthy server takes up to so long for a request, an answer or a batch of events. */
 const MAX_DELAY_MS = 10
 const BOOKMARK_EVERY_MS = 60_000
-const RESTARTED = noAnswer('Unreachable', 'the server has restarted')
+const RESTARTED = noAnswer('Unreachable', 'the server is restarting')
 
 /** How the server misbehaves at present. A chance is from 0 to 1. */
 export interface ServerFaults {
@@ -48,6 +48,7 @@ export class SimApiNetwork {
   readonly watches = new Set<OpenWatch>()
   readonly #options: NetworkOptions
   #restarts = 0
+  #downUntil = 0
 
   constructor(options: NetworkOptions) {
     this.#options = options
@@ -65,8 +66,9 @@ export class SimApiNetwork {
     })
   }
 
-  /** Breaks every open request and watch, as a restart of the server does. */
-  restart(): void {
+  /** Breaks every open request and watch, and refuses connections until the server is back. */
+  restart(downMs: number): void {
+    this.#downUntil = this.#options.clock.now() + downMs
     this.#restarts++
     for (const watch of this.watches) watch.end('broken')
   }
@@ -75,7 +77,8 @@ export class SimApiNetwork {
     const { clock, onRequest } = this.#options
     const { promise, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
     const restartsBefore = this.#restarts
-    const isCut = (): boolean => this.#restarts !== restartsBefore
+    const wasDown = clock.now() < this.#downUntil
+    const isCut = (): boolean => wasDown || this.#restarts !== restartsBefore
     const reply = (answer: ServerAnswer): void => this.#afterDelay(() => resolve(isCut() ? RESTARTED : toHttp(answer)))
 
     const reachEtcd = (): void => {
@@ -89,7 +92,8 @@ export class SimApiNetwork {
     request.signal.addEventListener('abort', () => resolve(noAnswer('TimedOut', SILENT)))
     this.#afterDelay(() => {
       const refusal = this.#refuse(program, request)
-      if (refusal !== undefined) reply(refusal)
+      if (isCut()) resolve(RESTARTED)
+      else if (refusal !== undefined) reply(refusal)
       else if (request.watchSilence === undefined) reachEtcd()
       else if (!request.signal.aborted) resolve(httpAnswer(200, this.#openWatch(program, request)))
     })
