@@ -49,6 +49,12 @@ export const failure = (status: number, reason: string, message = reason): Serve
   body: { kind: 'Status', code: status, reason, message },
 })
 
+/** The uid in a patch is no precondition, but a field that validation keeps from changing. */
+const UID_IS_IMMUTABLE: ServerAnswer = {
+  status: 422,
+  body: { ...failure(422, 'Invalid').body, details: { causes: [{ field: 'metadata.uid' }] } },
+}
+
 export class SimApiServer {
   readonly #clock: Clock
   readonly #options: ServerOptions
@@ -132,7 +138,8 @@ export class SimApiServer {
     if (method === 'GET') return { status: 200, body: old }
     const preconditions = method === 'DELETE' ? body.preconditions : body.metadata
     const isUnmet = (field: string) => ![undefined, textAt(old, 'metadata', field)].includes(textAt(preconditions, field))
-    if (isUnmet('uid') || isUnmet('resourceVersion')) return failure(409, 'Conflict')
+    if (isUnmet('resourceVersion')) return failure(409, 'Conflict')
+    if (isUnmet('uid')) return method === 'DELETE' ? failure(409, 'Conflict') : UID_IS_IMMUTABLE
     if (method === 'DELETE') return this.#delete(target, old)
     const patched = applyPatch(target, old, body, contentType.includes('strategic'))
     return { status: 200, body: isDeepStrictEqual(patched, old) ? old : this.#store(target, old, patched) }
