@@ -3,7 +3,7 @@ import { DONE, refuse } from '@clarion/cluster'
 import type { KeepConfig, ListDormantPeers, Outcome } from '@clarion/core'
 import { at, DORMANT_PEERS, KEPT_CONFIG_NAME, keptConfigObject, mergePatch, readKeptConfig, textAt } from '@clarion/kinds'
 import type { ApiClient, ApiRequest } from '../client/client.ts'
-import { outcomeOf } from '../client/failure.ts'
+import { outcomeOf, refusalOf } from '../client/failure.ts'
 
 export interface Keeping {
   readonly client: Pick<ApiClient, 'request'>
@@ -31,7 +31,8 @@ export async function writeKeptConfig({ objects }: KeepConfig, { client, namespa
 
 export async function fetchKeptConfig({ client, namespace }: Keeping): Promise<KeptConfigAnswer> {
   const answer = await client.request({ method: 'GET', path: keptConfigIn(namespace) })
-  if (!answer.ok) return answer.status === 404 ? { objects: undefined } : { unread: answer.message }
+  if (!answer.ok && answer.status === 404) return { objects: undefined }
+  if (!answer.ok) return { unread: answer.message, ...(refusalOf(answer) === 'Unavailable' && { isTransient: true }) }
   const read = readKeptConfig(at(answer.body, 'data', 'objects.json'))
   return 'invalid' in read ? { unread: `ConfigMap ${namespace}/${KEPT_CONFIG_NAME}: ${read.invalid}` } : read
 }

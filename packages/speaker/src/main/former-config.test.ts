@@ -59,6 +59,18 @@ describe('the kept configuration', () => {
     expect([one.found(), one.warned]).toEqual([WHOLE, []])
   })
 
+  test.each([
+    [15, WHOLE],
+    [16, undefined],
+  ])('is awaited for 15 s at a busy server, which refuses %i reads', async (refusals, expected) => {
+    const speaker = start(NO_POOLS, [
+      ...Array(refusals).fill({ unread: 'too many requests', isTransient: true }),
+      { objects: WHOLE },
+    ])
+    for (let second = 0; second < 15; second++) await speaker.later(1_000)
+    expect(speaker.found()).toEqual(expected)
+  })
+
   test('only the advertisements are gone: it is read again when the controller must have decided', async () => {
     const one = start(NO_ADVERTISEMENTS, [{ objects: WHOLE }, { objects: NO_ADVERTISEMENTS }])
     await one.later(DELIBERATE_MS)

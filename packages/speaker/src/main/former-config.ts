@@ -9,7 +9,10 @@ import type { Clock, Log } from '@clarion/program'
 
 /** The controller writes it a moment after it has decided that the deletion of advertisements was meant. */
 const WRITTEN_MS = 5_000
-/** A failed first read is repeated, but only briefly: neither a damaged copy nor a silent server may keep the speaker from serving. */
+/**
+ * A failed first read is repeated, but only briefly: neither a damaged copy nor a silent server may keep the speaker from serving. A busy
+ * or failing server gets the whole time, because a speaker without the copy does not announce held Services.
+ */
 const FIRST_READ = { repeats: 3, everyMs: 1_000, withinMs: 15_000 }
 
 export interface FormerConfigSource {
@@ -28,7 +31,7 @@ export async function findFormerConfig({ cluster, clock, log }: FormerConfigSour
   const read = async (repeats = 0): Promise<ConfigObjects | undefined> => {
     const answer = await cluster.keptConfig?.()
     if (answer === undefined || 'objects' in answer) return answer?.objects
-    if (repeats > 0 && clock.now() < repeatUntil) {
+    if ((repeats > 0 || answer.isTransient) && clock.now() < repeatUntil) {
       log.info('reading the kept configuration again', { op: 'startup', error: answer.unread })
       await wait(FIRST_READ.everyMs)
       return read(repeats - 1)
