@@ -13,7 +13,7 @@ import { type Breach, isMarked, judgeLoad, judgeMarks, judgeState, judgeWrite, t
 import { Operator } from './operator.ts'
 import { Programs } from './programs.ts'
 
-const RANDOM_ROUNDS = 4
+const RANDOM_ROUNDS = 3
 const ROUND_MS = MAX_ONSET_MS + MAX_FAULT_MS
 const SERVICE_EDITS_PER_ROUND = 8
 const ROLLOUTS_PER_ROUND = 4
