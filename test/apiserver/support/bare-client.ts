@@ -26,9 +26,12 @@ export function bareClient(server: {
   const authorization = `Bearer ${server.token('admin')}`
   const ask = (method: string, path: string, body?: string | object, type = 'application/json', accept = 'application/json') =>
     new Promise<ApiServerAnswer>((resolve, reject) => {
+      const sent = body === undefined || typeof body === 'string' ? body : JSON.stringify(body)
+      // Node states no length for the body of a DELETE, so the server would read it as the next request.
+      const length = sent !== undefined && { 'content-length': Buffer.byteLength(sent) }
       const asked = request(
         server.url + path,
-        { method, agent, headers: { authorization, accept, 'content-type': type } },
+        { method, agent, headers: { authorization, accept, 'content-type': type, ...length } },
         (answer) => {
           const chunks: Buffer[] = []
           answer.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -43,7 +46,7 @@ export function bareClient(server: {
         },
       )
       asked.on('error', reject)
-      asked.end(body === undefined || typeof body === 'string' ? body : JSON.stringify(body))
+      asked.end(sent)
     })
   return Object.assign(ask, { close: () => agent.destroy() })
 }

@@ -13,14 +13,14 @@ const CLUSTER_IPS: Readonly<Record<string, string>> = { IPv4: '10.96.0.10', IPv6
 
 export function prepareForCreate({ plural }: Target, sent: PlainObject): PlainObject {
   const object = mergePatch({}, plural === CLAIMS ? sent : omitStatus(sent))
-  if (plural === 'services') return omitEmptyMaps(withServiceDefaults(object))
-  return omitEmptyMaps(CUSTOM_RESOURCES.has(plural) ? mergePatch(object, { metadata: { generation: 1 } }) : object)
+  if (plural === 'services') return omitEmptyMetadata(withServiceDefaults(object))
+  return omitEmptyMetadata(CUSTOM_RESOURCES.has(plural) ? mergePatch(object, { metadata: { generation: 1 } }) : object)
 }
 
 /** Server-side apply counts as a merge patch, which is right while each status has a single field manager. */
 export function applyPatch(target: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
-  if (target.subresource === 'status') return omitEmptyMaps(patchStatus(target, old, patch, isStrategic))
-  const patched = omitEmptyMaps(mergePatch(old, target.plural === CLAIMS ? patch : omitStatus(patch)))
+  if (target.subresource === 'status') return omitEmptyMetadata(patchStatus(target, old, patch, isStrategic))
+  const patched = omitEmptyMetadata(mergePatch(old, target.plural === CLAIMS ? patch : omitStatus(patch)))
   if (target.plural === 'services' && textAt(patched, 'spec', 'type') !== 'LoadBalancer')
     return mergePatch(patched, { status: { loadBalancer: { ingress: null } } })
   const generation = at(old, 'metadata', 'generation')
@@ -30,14 +30,20 @@ export function applyPatch(target: Target, old: PlainObject, patch: PlainObject,
     : patched
 }
 
-/** The subresource of a built-in kind also takes metadata. A strategic patch merges conditions by their type. */
+/** The subresource of a built-in kind also takes metadata. A strategic patch merges conditions by their type, and puts new ones first. */
 function patchStatus({ plural }: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
   const { status = {}, metadata = {} } = patch
   if (CUSTOM_RESOURCES.has(plural)) return mergePatch(old, { status })
   if (!isStrategic || !isPlainObject(status)) return mergePatch(old, { metadata, status })
   const { conditions = [], ...others } = status
-  return mergeConditions(mergePatch(old, { metadata, status: others }), { status: { conditions } })
+  const merged = mergeConditions(mergePatch(old, { metadata, status: others }), { status: { conditions } })
+  const formerTypes = listConditions(old).map(({ type }) => type)
+  const ordered = listConditions(merged).toSorted((a, b) => formerTypes.indexOf(a.type) - formerTypes.indexOf(b.type))
+  return ordered.length === 0 ? merged : mergePatch(merged, { status: { conditions: ordered } })
 }
+
+const listConditions = (object: PlainObject): readonly PlainObject[] =>
+  [at(object, 'status', 'conditions')].flat().filter(isPlainObject)
 
 /** All Services get the same cluster IPs, because only their families matter here. */
 function withServiceDefaults(service: PlainObject): PlainObject {
@@ -48,7 +54,9 @@ function withServiceDefaults(service: PlainObject): PlainObject {
 
 const omitStatus = ({ status: _, ...object }: PlainObject): PlainObject => object
 
-function omitEmptyMaps(object: PlainObject): PlainObject {
-  const empty = ['labels', 'annotations'].filter((field) => isDeepStrictEqual(at(object, 'metadata', field), {}))
-  return empty.length === 0 ? object : mergePatch(object, { metadata: Object.fromEntries(empty.map((field) => [field, null])) })
+function omitEmptyMetadata(object: PlainObject): PlainObject {
+  const fields = Object.entries(object.metadata ?? {})
+  const empty = fields.filter(([, value]) => typeof value === 'object' && Object.keys(value).length === 0)
+  if (empty.length === 0) return object
+  return mergePatch(object, { metadata: Object.fromEntries(empty.map(([field]) => [field, null])) })
 }
