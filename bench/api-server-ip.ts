@@ -8,12 +8,12 @@ import { summarize } from '@clarion/lab/judges/measure'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { continueIsolated } from '@clarion/lab/network/isolation'
 import { bundle } from '../scripts/build.ts'
-import { DEATHS, type Death, type Outage } from '../test/apiserver/api-ip/control-planes.ts'
-import { openKeepalivedRecipe, STRAINS, whyNoKeepalived } from '../test/apiserver/api-ip/keepalived.ts'
+import { DEATHS, type Outage } from '../test/apiserver/api-ip/control-planes.ts'
+import { FAILURES, type Failure, openKeepalivedRecipe, STRAINS, whyNoKeepalived } from '../test/apiserver/api-ip/keepalived.ts'
 import { openServiceRecipe, whyNoServiceRecipe } from '../test/apiserver/api-ip/service.ts'
 import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 
-const GOAL_SECONDS: Readonly<Record<Death, number>> = { 'power lost': 2, 'server killed': 2, 'server hangs': 5 }
+const GOAL_SECONDS: Readonly<Partial<Record<Failure, number>>> = { 'power lost': 2, 'server killed': 2, 'server hangs': 5 }
 
 const runs = Number(parseArgs({ options: { runs: { type: 'string', default: '5' } } }).values.runs)
 const missing = whyNoKeepalived() ?? whyNoServiceRecipe()
@@ -40,7 +40,7 @@ async function report(name: string, measure: () => Promise<Outage>, goal?: numbe
 const lifetime = openLifetime()
 try {
   const keepalived = await openKeepalivedRecipe(lifetime)
-  for (const death of DEATHS) await report(`keepalived, ${death}`, () => keepalived.measure(death), GOAL_SECONDS[death])
+  for (const death of FAILURES) await report(`keepalived, ${death}`, () => keepalived.measure(death), GOAL_SECONDS[death])
   for (const strain of STRAINS)
     console.log(
       `keepalived, ${strain}: the IP ${(await keepalived.findMove(strain)) === undefined ? 'stays' : 'MOVES'}; ${describeLoad()}`,

@@ -1,4 +1,4 @@
-/** Three nodes with a real API server each, which share one etcd outside of them, and a client that measures the outages of their IP. */
+/** Three nodes with a real API server each, and a client that measures the outages of their IP. */
 import { join } from 'node:path'
 import { OWN_SHARE } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
@@ -8,7 +8,6 @@ import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes
 import type { Requirement } from '@clarion/lab/machine/requirements'
 import type { Host, Lan } from '@clarion/lab/network/topology'
 import type { ApiServer } from '../support/apiserver.ts'
-import { makeReachable } from '../support/reach.ts'
 
 export const PAGE = 'docs/api-server-ip.md'
 export const CURL: Requirement = { command: 'curl', apt: 'curl' }
@@ -20,14 +19,14 @@ const KNOCK_EVERY_MS = 100
 export interface ControlPlanes {
   serverOn(node: Host): Program
   /** Starts the API servers of these nodes, and resolves when they are ready. */
-  startServers(nodes: readonly Host[]): Promise<void>
+  startServers(nodes: readonly Host[], flags?: readonly string[]): Promise<void>
 }
 
+/** Each node must reach an etcd at `server.etcdPort` of its own loopback address. */
 export async function openControlPlanes(server: ApiServer, lan: Lan, lifetime: Lifetime): Promise<ControlPlanes> {
-  await makeReachable(server.etcdPort, lan.nodes, join(server.folder, 'reach-etcd'), lifetime)
   const servers = new Map<Host, Program>()
   const isReady = async (host: Host): Promise<boolean> => {
-    const args = ['-sfk', '--max-time', '10', 'https://127.0.0.1:6443/readyz']
+    const args = ['-sfk', '--max-time', '10', '--oauth2-bearer', server.token('viewer'), 'https://127.0.0.1:6443/readyz']
     return (await start({ name: 'curl', host, command: 'curl', args }, lifetime).ended) === 'ended with code 0'
   }
   const planes: ControlPlanes = {
@@ -36,8 +35,8 @@ export async function openControlPlanes(server: ApiServer, lan: Lan, lifetime: L
       if (program === undefined) throw new Error(`${node.name} has no API server`)
       return program
     },
-    async startServers(nodes) {
-      for (const node of nodes) servers.set(node, server.startOn(node))
+    async startServers(nodes, flags) {
+      for (const node of nodes) servers.set(node, server.startOn(node, flags))
       for (const node of nodes) await eventually(`the API server of ${node.name}`, () => isReady(node), SETTLES_WITHIN_MS, 500)
     },
   }
@@ -54,13 +53,13 @@ export interface Outage {
 
 /** Counts the new connections that fail during `fault`, and afterwards until all work again. */
 export async function measureOutage(
-  url: string,
+  { url, token }: { readonly url: string; readonly token: string },
   client: Host,
   lifetime: Lifetime,
   fault: () => Promise<unknown>,
 ): Promise<Outage> {
   const knocker = start(
-    { name: 'client', host: client, inside: OWN_SHARE, ...nodeProgram(join(import.meta.dirname, 'knock.ts'), [url]) },
+    { name: 'client', host: client, inside: OWN_SHARE, ...nodeProgram(join(import.meta.dirname, 'knock.ts'), [url, token]) },
     lifetime,
   )
   const awaitCalm = (): Promise<unknown> => {

@@ -1,4 +1,4 @@
-/** Debian's keepalived on three control planes, with the file of the manual. */
+/** Debian's keepalived on three control planes with stacked etcd, and with the file of the manual. */
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,21 +15,29 @@ import { findPrivileges } from '@clarion/lab/network/privileges'
 import { buildLan, type Host } from '@clarion/lab/network/topology'
 import { ROOT } from '../../../scripts/tools.ts'
 import { startApiServer } from '../support/apiserver.ts'
-import { CURL, type Death, measureOutage, type Outage, openControlPlanes, PAGE, SETTLES_WITHIN_MS } from './control-planes.ts'
+import { CURL, DEATHS, measureOutage, type Outage, openControlPlanes, PAGE, SETTLES_WITHIN_MS } from './control-planes.ts'
+import { openEtcdMembers } from './etcd-members.ts'
 
 const IP = '192.0.2.105'
 /** keepalived is process 1 of its own namespace, so that its children end with it. */
 const WITH_CHILDREN = ['unshare', '--pid', '--fork', '--kill-child']
 
+/** These must move the IP. */
+export const FAILURES = [...DEATHS, 'etcd member ends'] as const
+export type Failure = (typeof FAILURES)[number]
+
 /** These must move nothing. */
 export const STRAINS = ['etcd stalls 20 s', 'server stalls 15 s', 'node stalls 1 s', 'CPUs overloaded 30 s'] as const
-export type Strain = (typeof STRAINS)[number]
+/** The last one outlasts the check's time limit, so it moves the IP unless the check cannot see etcd. */
+export type Strain = (typeof STRAINS)[number] | 'etcd member stalls 30 s'
 
 export interface KeepalivedRecipe {
   /** Lets the owner of the IP die, and repairs it afterwards. */
-  measure(death: Death): Promise<Outage>
+  measure(death: Failure): Promise<Outage>
   /** Returns undefined if the IP has stayed on its node, and otherwise what the daemons have logged meanwhile. */
   findMove(strain: Strain): Promise<string | undefined>
+  /** Restarts all API servers, which then answer the check with 401. */
+  turnOffAnonymousAuth(): Promise<void>
 }
 
 export function whyNoKeepalived(): string | undefined {
@@ -39,12 +47,14 @@ export function whyNoKeepalived(): string | undefined {
 
 export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<KeepalivedRecipe> {
   const server = await startApiServer(lifetime)
-  await server.stop() // Only its etcd and its certificates are needed.
+  await server.stop() // Only its certificates and tokens are needed.
   const lan = buildLan({ prefix: 'clarion-vip', nodes: 3, lifetime })
   const faults = faultsOf(lan)
   const configOf = ({ name }: Host): string => join(server.folder, `keepalived-${name}.conf`)
   for (const [i, node] of lan.nodes.entries()) writeFileSync(configOf(node), readConfig(i))
+  const etcd = await openEtcdMembers(server, lan, lifetime)
   const planes = await openControlPlanes(server, lan, lifetime)
+  let serverFlags: readonly string[] = []
 
   const daemons = new Map<Host, Program>()
   const listStates = (node: Host): readonly string[] =>
@@ -70,29 +80,36 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
     )
   }
   for (const node of lan.nodes) startDaemon(node)
-  const measureDuring = (fault: () => Promise<unknown>): Promise<Outage> =>
-    measureOutage(`https://${IP}:6443/version`, lan.client, lifetime, fault)
+  // A server without etcd still answers /version, so the client reads an object.
+  const request = { url: `https://${IP}:6443/api/v1/namespaces/default`, token: server.token('admin') }
+  const measureDuring = (fault: () => Promise<unknown>): Promise<Outage> => measureOutage(request, lan.client, lifetime, fault)
 
-  async function die(owner: Host, death: Death): Promise<void> {
+  async function die(owner: Host, death: Failure): Promise<void> {
     if (death === 'power lost') faults.pullCable(owner)
-    planes.serverOn(owner).signal(death === 'server hangs' ? 'SIGSTOP' : 'SIGKILL')
+    const victim = death === 'etcd member ends' ? etcd.memberOn(owner) : planes.serverOn(owner)
+    victim.signal(death === 'server hangs' ? 'SIGSTOP' : 'SIGKILL')
     if (death === 'power lost') await daemons.get(owner)?.kill()
     await eventually('another owner', () => findOwners().some((node) => node !== owner), SETTLES_WITHIN_MS)
   }
 
-  async function repair(node: Host, death: Death): Promise<void> {
+  async function repair(node: Host, death: Failure): Promise<void> {
     await planes.serverOn(node).kill()
     if (death === 'power lost') {
       ipBatch(node.ns, [`address flush dev eth0 to ${IP}/32`])
       faults.plugCable(node)
       startDaemon(node)
     }
-    await planes.startServers([node])
+    if (death === 'etcd member ends') etcd.startMember(node)
+    await planes.startServers([node], serverFlags)
   }
 
   /** Each strain begins, and returns its end. */
   const strains: Readonly<Record<Strain, (owner: Host) => () => unknown>> = {
-    'etcd stalls 20 s': () => server.freezeEtcd(),
+    'etcd stalls 20 s'() {
+      const thaws = lan.nodes.map((node) => freeze(etcd.memberOn(node)))
+      return () => thaws.map((thaw) => thaw())
+    },
+    'etcd member stalls 30 s': (owner) => freeze(etcd.memberOn(owner)),
     'server stalls 15 s': (owner) => freeze(planes.serverOn(owner)),
     'node stalls 1 s'(owner) {
       // unshare has started keepalived, and that has started its process for VRRP.
@@ -124,6 +141,12 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
       await repair(owner, death)
       assert.notEqual(await awaitOwner(), owner, 'a repaired node does not take the IP back')
       return outage
+    },
+    async turnOffAnonymousAuth() {
+      serverFlags = ['--anonymous-auth=false']
+      await Promise.all(lan.nodes.map((node) => planes.serverOn(node).kill()))
+      await eventually('no owner', () => lan.nodes.every((node) => listStates(node).at(-1) === 'FAULT'), SETTLES_WITHIN_MS)
+      await planes.startServers(lan.nodes, serverFlags)
     },
     async findMove(strain) {
       const owner = await awaitOwner()

@@ -1,4 +1,4 @@
-/** `knock.ts URL`: asks for the URL on a new connection every 0.1 s, for at most half an hour, and prints each result in the order of asking. */
+/** `knock.ts URL TOKEN`: asks for the URL on a new connection every 0.1 s, for at most half an hour, and prints each result in the order of asking. */
 import { get } from 'node:https'
 import { setInterval as every } from 'node:timers/promises'
 import { epoch } from '@clarion/lab/instruments/epoch'
@@ -9,11 +9,12 @@ const MOST_KNOCKS = 18_000
 const CONNECTED_WITHIN_MS = 900
 const ANSWERED_WITHIN_MS = 4_000
 
-const [url = ''] = process.argv.slice(2)
+const [url = '', token = ''] = process.argv.slice(2)
+const headers = { authorization: `Bearer ${token}` }
 
 const knock = (): Promise<boolean> =>
   new Promise((resolve) => {
-    const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(ANSWERED_WITHIN_MS) }
+    const options = { headers, agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(ANSWERED_WITHIN_MS) }
     const request = get(url, options, (response) => resolve(response.resume().statusCode === 200))
     request.on('error', () => resolve(false))
     setTimeout(() => request.socket?.connecting && request.destroy(), CONNECTED_WITHIN_MS)

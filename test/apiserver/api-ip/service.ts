@@ -15,6 +15,7 @@ import { openSite, type Site } from '../doctor/site.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { installOldestKubernetes } from '../kubernetes/oldest.ts'
 import { saidToAnswer } from '../support/nodes.ts'
+import { makeReachable } from '../support/reach.ts'
 import { CURL, type Death, measureOutage, type Outage, openControlPlanes, PAGE, SETTLES_WITHIN_MS } from './control-planes.ts'
 
 export const SERVICE_IP = '192.0.2.129'
@@ -56,6 +57,7 @@ async function setUpRecipe(site: Site): Promise<ServiceRecipe> {
   const { stage, lan, faults } = site
   const { lane, lifetime } = stage
   const kubeconfig = lane.server.kubeconfig('admin')
+  await makeReachable(lane.server.etcdPort, lan.nodes, join(lane.server.folder, 'reach-etcd'), lifetime)
   const planes = await openControlPlanes(lane.server, lan, lifetime)
   const command = join(installOldestKubernetes(console.error) ?? '', 'kube-proxy')
   for (const host of lan.nodes) {
@@ -81,7 +83,7 @@ async function setUpRecipe(site: Site): Promise<ServiceRecipe> {
       250,
     )
   const measureDuring = (fault: () => Promise<unknown>): Promise<Outage> =>
-    measureOutage(`https://${SERVICE_IP}/version`, lan.client, lifetime, fault)
+    measureOutage({ url: `https://${SERVICE_IP}/version`, token: lane.server.token('viewer') }, lan.client, lifetime, fault)
   const findOwner = async (): Promise<Host | undefined> => {
     const [name, another] = await saidToAnswer(stage, 'kubernetes')
     return name === undefined || another !== undefined ? undefined : lan.node(name)

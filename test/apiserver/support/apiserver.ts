@@ -46,7 +46,7 @@ export interface ApiServer {
   /** Starts a further API server on the same etcd, and resolves when it is ready. It ends with the lifetime. */
   startReplica(address: string, port: number): Promise<Program>
   /** Starts a further API server on a host, as kubeadm does: at port 6443, and as an endpoint of the Service `kubernetes`. The host must reach `etcdPort`. */
-  startOn(host: Host): Program
+  startOn(host: Host, flags?: readonly string[]): Program
   readonly etcdPort: number
   /** Suspends etcd, and returns a function that continues it. */
   freezeEtcd(): () => void
@@ -96,7 +96,7 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
       },
       lifetime,
     )
-  const startServer = (address = '127.0.0.1', securePort = port, host?: Host): Program =>
+  const startServer = (address = '127.0.0.1', securePort = port, host?: Host, flags: readonly string[] = []): Program =>
     start(
       {
         name: 'kube-apiserver',
@@ -121,6 +121,7 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
           `--audit-log-path=${join(folder, 'audit.log')}`,
           '--audit-log-maxsize=10000', // MB: a reader continues at its last position
           '--v=0',
+          ...flags,
         ],
       },
       lifetime,
@@ -171,7 +172,7 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
       await ready(replica, `https://${address}:${securePort}`)
       return replica
     },
-    startOn: (host) => startServer('0.0.0.0', 6443, host),
+    startOn: (host, flags) => startServer('0.0.0.0', 6443, host, flags),
     etcdPort,
     freezeEtcd: () => freeze(etcd),
     async compact() {
