@@ -93,7 +93,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     ])
       assert.match(well.output, new RegExp(`ok +${check} +${message}\\n`))
     assert.deepEqual(
-      [well.code, /^\S+ was not tested, because a folder has no proxy\..*\n$/m.test(well.output)],
+      [well.code, /\S+ was not tested, because a folder has no proxy\..*\n$/m.test(well.output)],
       [0, true],
       well.output,
     )
