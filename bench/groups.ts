@@ -16,13 +16,13 @@ import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { addressOf } from './groups/addresses.ts'
 
-const MOST_JOINING_MS = 300_000
-const MOST_REPORTING_MS = 60_000
+const MAX_JOINING_MS = 300_000
+const MAX_REPORTING_MS = 60_000
 /** The kernel repeats a report within a second (RFC 3810 §9.11): after a longer silence none will come. */
 const SILENCE_MS = 3_000
 const LOOK_EVERY_MS = 50
 /** A Linux bridge with more groups than this stops snooping; its default is 4,096. */
-const MOST_GROUPS = 65_536
+const MAX_GROUPS = 65_536
 
 const { values } = parseArgs({
   options: { counts: { type: 'string', default: '1,100,1000,10000' }, count: { type: 'string', default: '2000' } },
@@ -33,12 +33,12 @@ async function measure(groups: number): Promise<void> {
   try {
     const lan = buildLan({ prefix: 'clarion-groups', nodes: 1, lifetime })
     const node = lan.node('n1')
-    ipBatch(lan.switchNs, [`link set br0 type bridge mcast_snooping 1 mcast_hash_max ${MOST_GROUPS}`])
+    ipBatch(lan.switchNs, [`link set br0 type bridge mcast_snooping 1 mcast_hash_max ${MAX_GROUPS}`])
     await reportsAfter(node)
     const [memory, reports] = [kernelMemory(), reportsOf(node)]
     const program = nodeProgram(join(import.meta.dirname, 'groups', 'answerer.ts'), ['eth0', `${groups}`])
     const answerer = start({ name: 'answerer', host: node, ...program }, lifetime)
-    const { seconds, each, sockets } = (await answerer.log.message('joined', { within: MOST_JOINING_MS })).fields
+    const { seconds, each, sockets } = (await answerer.log.message('joined', { within: MAX_JOINING_MS })).fields
     const sent = (await reportsAfter(node)) - reports
     const grown = kernelMemory() - memory
     const times = await compareAnswerTimes(
@@ -74,10 +74,10 @@ const reportsOf = ({ ns }: Host): number =>
 /** The same, once no more come. */
 async function reportsAfter(node: Host): Promise<number> {
   let [reports, since] = [reportsOf(node), performance.now()]
-  for (const deadline = since + MOST_REPORTING_MS; performance.now() < since + SILENCE_MS; await sleep(LOOK_EVERY_MS)) {
+  for (const deadline = since + MAX_REPORTING_MS; performance.now() < since + SILENCE_MS; await sleep(LOOK_EVERY_MS)) {
     const now = reportsOf(node)
     if (now !== reports) [reports, since] = [now, performance.now()]
-    if (since > deadline) throw new Error(`the node still sends reports after ${MOST_REPORTING_MS / 1_000} s`)
+    if (since > deadline) throw new Error(`the node still sends reports after ${MAX_REPORTING_MS / 1_000} s`)
   }
   return reports
 }
@@ -97,7 +97,7 @@ async function carrierReturns(lan: Lan, node: Host, { pullCable, plugCable }: Fa
   const from = performance.now()
   plugCable(node)
   while (known(lan, node) < groups) {
-    if (performance.now() > from + MOST_REPORTING_MS)
+    if (performance.now() > from + MAX_REPORTING_MS)
       throw new Error(`the switch has learnt ${known(lan, node)} of ${groups} groups`)
     await sleep(LOOK_EVERY_MS)
   }

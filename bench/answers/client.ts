@@ -58,7 +58,7 @@ function openAsker({ etherType, answer: [offset, value], sender, request }: Prot
   let before = 0
   const socket = openPacketSocket(link, {
     etherType,
-    mostAgeMs: 60_000, // the kernel's time of arrival counts
+    maxAgeMs: 60_000, // the kernel's time of arrival counts
     onFrame({ bytes, ageMicros }) {
       const key = ((bytes[sender] ?? 0) << 8) | (bytes[sender + 1] ?? 0)
       const at = bytes[offset] === value ? open.get(key) : undefined

@@ -9,9 +9,9 @@ import type { Claim } from '@clarion/lab/judges/history'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { judge } from '@clarion/lab/machine/processes'
 
-const MOST_READING_MS = 300_000
+const MAX_READING_MS = 300_000
 /** A speaker announces at most 100 times a second after the first time, and refreshes with a quarter of it (packages/l2/src/rules). */
-const MOST_MS_EACH = 120
+const MAX_MS_EACH = 120
 const ANNOUNCING = { frames: 100, withinMs: 2_000 }
 
 /** Adds Services, and resolves when each address was announced once. */
@@ -19,7 +19,7 @@ export async function addServices({ programs }: LanCluster, watch: ArpWatch, cou
   const missing = new Set(Array.from({ length: count }, (_, i) => manyAddress(i)))
   programs.write('many.yaml', services(count))
   const isLast = ({ kind, ip }: Claim) => kind === 'gratuitous' && missing.delete(ip) && missing.size === 0
-  await watch.waitFor(isLast, `${count} addresses to be announced`, MOST_READING_MS)
+  await watch.waitFor(isLast, `${count} addresses to be announced`, MAX_READING_MS)
 }
 
 /** Resolves when the speaker only refreshes: until then it repeats the announcements of each address. */
@@ -29,7 +29,7 @@ export async function announcementsEnded(watch: ArpWatch, count: number): Promis
     const since = epoch() - ANNOUNCING.withinMs
     return last.filter(({ kind, at }) => kind === 'gratuitous' && at > since).length < ANNOUNCING.frames
   }
-  await eventually('the announcements to end', isEnded, MOST_READING_MS + 10 * count * MOST_MS_EACH)
+  await eventually('the announcements to end', isEnded, MAX_READING_MS + 10 * count * MAX_MS_EACH)
 }
 
 /**
@@ -43,11 +43,7 @@ export const watchAnnouncements = ({ lan, lifetime }: LanCluster): Promise<ArpWa
 export async function keepServices({ lan, programs }: LanCluster, count: number): Promise<void> {
   programs.write('many.yaml', services(count))
   const ask = ['-c', '1', '-W', '0.2', '-i', 'eth0', manyAddress(count)]
-  await eventually(
-    `no answer for ${manyAddress(count)}`,
-    async () => judge(lan.client, 'arping', ask).code !== 0,
-    MOST_READING_MS,
-  )
+  await eventually(`no answer for ${manyAddress(count)}`, async () => judge(lan.client, 'arping', ask).code !== 0, MAX_READING_MS)
 }
 
 const services = (count: number) => `apiVersion: metallb.io/v1beta1

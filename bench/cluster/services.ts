@@ -1,7 +1,7 @@
 /** The Services of the bench, and operations on all of them. */
 import assert from 'node:assert/strict'
 import type { PlainObject } from '../../packages/kinds/src/plain.ts'
-import { MOST } from '../../packages/kube/src/client/window.ts'
+import { MAX_IN_FLIGHT } from '../../packages/kube/src/client/window.ts'
 import type { BareClient } from '../../test/apiserver/support/bare-client.ts'
 import { inside } from './inside.ts'
 
@@ -16,7 +16,7 @@ export const BENCH_POOL = 'bench'
 /** RFC 2544's benchmark network. */
 export const ADDRESSES = '198.18.0.0/15'
 const CREATED_AT_ONCE = 32
-export const WRITTEN_AT_ONCE = MOST // the number of parallel writes of the controller's client
+export const WRITTEN_AT_ONCE = MAX_IN_FLIGHT // the number of parallel writes of the controller's client
 
 /** Calls `run` for each, so many at once. */
 export async function each<T>(

@@ -6,7 +6,7 @@ import { epoch } from '@clarion/lab/instruments/epoch'
 
 const ECHO_PORT = 7
 const EVERY_MS = 10
-const MOST_ATTEMPTS = 1_000
+const MAX_ATTEMPTS = 1_000
 
 function knock(address: string): void {
   const over = new AbortController()
@@ -17,7 +17,7 @@ function knock(address: string): void {
   }
   let attempts = 0
   const timer = setInterval(() => {
-    if (++attempts > MOST_ATTEMPTS) return over.abort()
+    if (++attempts > MAX_ATTEMPTS) return over.abort()
     const socket = connect({ host: address, port: ECHO_PORT, signal: over.signal })
     socket.on('error', () => {}).once('data', onEcho)
     socket.write('word\n')

@@ -4,7 +4,7 @@
  * and not each other: one process cannot do the work of a hundred. Prints {msg: speaking}.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import { Failover, type Heartbeat, type HeartbeatEffect, type MemberReport, MOST_REPORTS, paced } from '@clarion/heartbeat'
+import { Failover, type Heartbeat, type HeartbeatEffect, MAX_REPORTS, type MemberReport, paced } from '@clarion/heartbeat'
 import { heartbeatKey, heartbeatPorts } from '@clarion/heartbeat/net'
 import type { Mac } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -30,8 +30,8 @@ let first = 0
 
 /** Others in their turn: reports have room for some only. */
 function withOthers(reports: readonly MemberReport[]): readonly MemberReport[] {
-  first = (first + MOST_REPORTS) % asHeard.length
-  return [...reports, ...asHeard.slice(first), ...asHeard.slice(0, first)].slice(0, MOST_REPORTS)
+  first = (first + MAX_REPORTS) % asHeard.length
+  return [...reports, ...asHeard.slice(first), ...asHeard.slice(0, first)].slice(0, MAX_REPORTS)
 }
 
 /** One card hears the nodes, and hands their heartbeats to all. */

@@ -12,9 +12,9 @@ import { eventually } from '@clarion/lab/machine/eventually'
 import type { Host } from '@clarion/lab/network/topology'
 
 const ASK_EVERY = 20 // ms
-const MOST_ALLOCATING = 240_000 // ms
-const MOST_MOVING = 30_000 // ms
-const MOST_SETTLING = 120_000 // ms
+const MAX_ALLOCATING = 240_000 // ms
+const MAX_MOVING = 30_000 // ms
+const MAX_SETTLING = 120_000 // ms
 const STILL = 8_000 // ms without a move: longer than a node that is back waits before it takes its addresses again
 const LOOK_EVERY = 100 // ms
 
@@ -45,13 +45,13 @@ export async function measureMany(
     return last
   }
   const isStill = () => holders().size > count && epoch() - movedAt > STILL
-  await eventually(`${count} Services to be announced`, () => holders().size > count, MOST_ALLOCATING, LOOK_EVERY)
+  await eventually(`${count} Services to be announced`, () => holders().size > count, MAX_ALLOCATING, LOOK_EVERY)
   const meter = await startMeter(lan.client, { address, port: UDP_PORT, rate: RATE }, lifetime)
   const [counts, firsts, lasts, late]: [number[], number[], number[], number[]] = [[], [], [], []]
   for (let run = isPair ? -1 : 0; run < runs; run++) {
     let owner = await ownerAlone(watch, cluster, settled)
     while (!isPair && !isStill()) {
-      await eventually('each node to have its own addresses', isStill, MOST_SETTLING, LOOK_EVERY)
+      await eventually('each node to have its own addresses', isStill, MAX_SETTLING, LOOK_EVERY)
       owner = await ownerAlone(watch, cluster, settled)
     }
     const held = () => [...holders()].flatMap(([ip, mac]) => (mac === owner.mac ? [ip] : []))
@@ -67,7 +67,7 @@ export async function measureMany(
       taken = takenSince(watch.records().slice(before), from, owner.mac)
       return lost.every((ip) => taken.has(ip))
     }
-    await eventually(`${lost.length} addresses to move`, areTaken, MOST_MOVING, LOOK_EVERY)
+    await eventually(`${lost.length} addresses to move`, areTaken, MAX_MOVING, LOOK_EVERY)
     const fault = timeOfFault(await meter.lap(), from)
     mend()
     movedAt = epoch()

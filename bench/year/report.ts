@@ -4,7 +4,7 @@ import { table } from '../cluster/table.ts'
 import type { Counts, ProgramSample, Sample } from './sample.ts'
 
 export const QUARTERS = 4
-const MOST_GROWTH = 0.03
+const MAX_GROWTH = 0.03
 /** A fault comes at any moment between two heartbeats, so two failovers differ by up to their interval. */
 const FAILOVER_SPREAD_MS = 100
 
@@ -67,7 +67,7 @@ function judgeMemory(second: Sample | undefined, last: Sample | undefined, patte
   const result = growths.map(
     ({ what, growth }) => `${what.replace(/:( heap of| RSS)/, '')} ${growth < 0 ? '' : '+'}${(100 * growth).toFixed(1)} %`,
   )
-  return { goal, result: result.join(', '), isMet: growths.every(({ growth }) => growth <= MOST_GROWTH) }
+  return { goal, result: result.join(', '), isMet: growths.every(({ growth }) => growth <= MAX_GROWTH) }
 }
 
 function judgeCounts(goal: string, [start, ...quarters]: readonly Sample[], read: (sample: Sample) => Counts): Verdict {

@@ -21,7 +21,7 @@ import { openNamespaceStage } from './stages/namespaces.ts'
 import type { OpenStage } from './stages/stage.ts'
 
 /** One fault can cause a breach for each client and address of a history. */
-const MOST_PRINTED = 12
+const MAX_PRINTED = 12
 
 const { values, positionals: files } = parseArgs({
   allowPositionals: true,
@@ -146,7 +146,7 @@ async function playAll(open: OpenStage): Promise<number> {
       excused++
       continue
     }
-    for (const { kind, text } of [...unlisted.slice(0, MOST_PRINTED), ...stale]) console.log(`${name}: ${kind}: ${text}`)
+    for (const { kind, text } of [...unlisted.slice(0, MAX_PRINTED), ...stale]) console.log(`${name}: ${kind}: ${text}`)
     const earlier = failed.get(breach.kind) ?? 0
     failed.set(breach.kind, earlier + 1)
     if (earlier < mostShrunk && !values.log && breach === found[0]) await printShrunk(history, breach)

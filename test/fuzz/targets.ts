@@ -3,7 +3,7 @@
  * fit, because a sender can do that too, and the fuzzer would never get past them.
  */
 import assert from 'node:assert/strict'
-import { decodeHeartbeat, encodeHeartbeat, Failover, type HeartbeatEffect, MOST_BYTES } from '@clarion/heartbeat'
+import { decodeHeartbeat, encodeHeartbeat, Failover, type HeartbeatEffect, MAX_BYTES } from '@clarion/heartbeat'
 import { concatBytes, fromHex, type Ip, isDrop, type Mac, putU16, u8, u16 } from '@clarion/inet'
 import { answerArp, answerNdp, decodeArpFrame, decodeNdpFrame, encodeArpFrame, encodeNdpFrame } from '@clarion/l2'
 import { applyLinkMessages, NO_LINKS } from '@clarion/link/rules'
@@ -50,7 +50,7 @@ const ZEROS = new Uint8Array(48)
 const ANY_KEY = { keys: [ZEROS], hmac: () => ZEROS }
 const CODE_BYTES = 16
 /** Rules that want more ticks without any time between them would hang the worker. */
-const MOST_TICKS_AT_ONCE = 100
+const MAX_TICKS_AT_ONCE = 100
 
 /** The input is a series of heartbeats. The bytes in the place of each signature give the sender's MAC, and the time until the next one. */
 export function heartbeats(input: Uint8Array): void {
@@ -66,7 +66,7 @@ export function heartbeats(input: Uint8Array): void {
     stage.lan.tick(now)
     for (const until = now + 10 * u8(rest, length + 1); now < until; now += 100)
       for (let ticks = 0; rules.wakeAt(now) <= now; ticks++) {
-        assert.ok(ticks < MOST_TICKS_AT_ONCE, 'the rules never rest')
+        assert.ok(ticks < MAX_TICKS_AT_ONCE, 'the rules never rest')
         encodeSent(rules.tick(now))
       }
   }
@@ -93,7 +93,7 @@ function startRules(): Failover {
 
 function encodeSent(effects: readonly HeartbeatEffect[]): void {
   for (const effect of effects)
-    if (effect.do === 'send') assert.ok(encodeHeartbeat(effect.heartbeat, ANY_KEY).length <= MOST_BYTES)
+    if (effect.do === 'send') assert.ok(encodeHeartbeat(effect.heartbeat, ANY_KEY).length <= MAX_BYTES)
 }
 
 const PLAINTEXT = sealingOf()

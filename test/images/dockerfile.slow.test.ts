@@ -16,7 +16,7 @@ import { ROOT } from '../../scripts/tools.ts'
 const NEEDS = ['buildah', 'debootstrap'].map((name) => ({ command: name, apt: name }))
 const skip = process.getuid?.() === 0 ? (ensure(NEEDS, console.error) ?? false) : 'debootstrap needs root.'
 const BASE = 'localhost/base'
-const MOST_MEGABYTES = 200
+const MAX_MEGABYTES = 200
 
 const runLong = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, {
@@ -82,7 +82,7 @@ describe('the Dockerfile', { skip, timeout: 1_200_000 }, () => {
       buildah('run', container, '--', 'node', '-p', 'require("/opt/clarion/link.node") && process.getuid()'),
       `${NOBODY}`,
     )
-    assert.ok(Number.parseInt(runLong('du', '-sm', buildah('mount', container)), 10) < MOST_MEGABYTES)
+    assert.ok(Number.parseInt(runLong('du', '-sm', buildah('mount', container)), 10) < MAX_MEGABYTES)
   })
 
   test('has a default image, which starts the programs and makes a release', () => {

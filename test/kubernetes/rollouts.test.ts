@@ -9,7 +9,7 @@ import { assertDoctorPasses } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
 
 /** This bound is four times the goal. */
-const MOST_FAILED_WITHOUT_SLEEP = 2 * NEW_PER_SECOND
+const MAX_FAILED_WITHOUT_SLEEP = 2 * NEW_PER_SECOND
 
 describe('rollouts behind a Local Service', { skip: whyNoKubelets() ?? false, timeout: 900_000 }, () => {
   let cluster: KubeCluster
@@ -37,6 +37,6 @@ describe('rollouts behind a Local Service', { skip: whyNoKubelets() ?? false, ti
       test(`${what}, ${sleeps ? 'with' : 'without'} a preStop sleep`, async () => {
         const harm = await measureIngress(cluster, SMALL_SERVER, asDeployment(replicas, sleeps), event)
         console.log(`  figures: ${JSON.stringify(harm)}`)
-        assert.ok(harm.failed <= (sleeps ? 0 : MOST_FAILED_WITHOUT_SLEEP), JSON.stringify(harm))
+        assert.ok(harm.failed <= (sleeps ? 0 : MAX_FAILED_WITHOUT_SLEEP), JSON.stringify(harm))
       })
 })

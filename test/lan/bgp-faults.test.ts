@@ -17,7 +17,7 @@ const ON_LAN = '192.0.2.129'
 const ADDRESSES = FAULTY_VECTORS.map((_, i) => `192.0.2.${64 + i}`)
 const ONLY_N1 = { nodeSelectors: [{ matchLabels: { 'kubernetes.io/hostname': 'n1' } }] }
 /** The million routes have 48 MB. */
-const MOST_GROWTH_MB = 30
+const MAX_GROWTH_MB = 30
 
 clusterTest('faulty peers', 'bird', 2, async (cluster, t) => {
   const { lan, lifetime } = cluster
@@ -62,7 +62,7 @@ clusterTest('faulty peers', 'bird', 2, async (cluster, t) => {
     await event
     const growth = residentMegabytes(speaker) - before
     console.log(`  figures: ${growth} MB more`)
-    assert.ok(growth < MOST_GROWTH_MB)
+    assert.ok(growth < MAX_GROWTH_MB)
   }
 
   await t.test('a million routes are read and forgotten', () =>

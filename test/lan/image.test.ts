@@ -28,7 +28,7 @@ const GOSSIP_NOTICES_MS = 9_000
 /** `terminationGracePeriodSeconds` of a speaker's pod. */
 const GRACE_MS = 5_000
 /** A client repeats its ARP request after a second. */
-const MOST_SILENCE_MS = 1_000
+const MAX_SILENCE_MS = 1_000
 const NET_RAW = 1n << 13n // CAP_NET_RAW, capability.h
 const CLUSTER = '/cluster'
 
@@ -266,7 +266,7 @@ describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout:
         const { at } = await answer(told, GRACE_MS, (mac) => mac === other.mac)
         const { silence } = historyOf(watch.records(), web, told, at)
         console.log(`  handover after ${Math.round(at - told)} ms, longest gap ${Math.round(silence)} ms`)
-        assert.ok(silence < MOST_SILENCE_MS, `nobody answered for ${silence} ms`)
+        assert.ok(silence < MAX_SILENCE_MS, `nobody answered for ${silence} ms`)
       }
       assert.equal(await leaving.ended, 'ended with code 0', leaving.name)
       assert.ok(epoch() - told < GRACE_MS, `${leaving.name} took ${epoch() - told} ms`)

@@ -22,7 +22,7 @@ const READY_MS = 15_000
 const SECRET = 'two-and-twenty-letters'
 const METRICS = 'http://127.0.0.1:9120/metrics'
 const HEALTH = 'http://127.0.0.1:17472'
-const MOST_GROWN_MB = 60
+const MAX_GROWN_MB = 60
 const POOL = ['192.0.2.128/25']
 const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
 
@@ -207,7 +207,7 @@ describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: 240_0
     const arp = [...counted].filter(([word]) => word.startsWith('arp-') || word.startsWith('frame-'))
     assert.ok(gossip.length >= 4 && arp.length >= 4, JSON.stringify([...counted]))
     assert.equal(counted.get('gossip-internal-error'), undefined)
-    assert.ok(rssMb(speaker(has)) - before < MOST_GROWN_MB, `${before} MB before, ${rssMb(speaker(has))} MB after`)
+    assert.ok(rssMb(speaker(has)) - before < MAX_GROWN_MB, `${before} MB before, ${rssMb(speaker(has))} MB after`)
   })
 
   test('an IPv6 address is given and announced', async () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { MOST_ROUTER_ENTRIES } from '@clarion/l2/rules'
+import { MAX_ROUTER_ENTRIES } from '@clarion/l2/rules'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import {
   announceServices,
@@ -110,13 +110,13 @@ describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 },
       (await getHttp(node, 'http://127.0.0.1:9120/metrics', lifetime)).body.split('\nmetallb_layer2_gratuitous_sent{').length - 1
     const countEntries = () => [...router.readNeighbours().keys()].filter((address) => address.includes(':8000:')).length
     await sleep(90_000) // The start has used the speakers' shares for a minute.
-    assert.ok(countEntries() <= MOST_ROUTER_ENTRIES, `${countEntries()} entries after the start`)
+    assert.ok(countEntries() <= MAX_ROUTER_ENTRIES, `${countEntries()} entries after the start`)
     ipBatch(router.ns, ['neigh flush dev eth0'])
     powerOff(lan.node('n1'))
     await eventually('n2 to announce all IPs', async () => (await countAnnounced(lan.node('n2'))) === services.length)
     await sleep(AFTERMATH_MS)
     t.diagnostic(`${countEntries()} entries`)
-    assert.ok(countEntries() > 0 && countEntries() <= MOST_ROUTER_ENTRIES, `${countEntries()} entries after the takeover`)
+    assert.ok(countEntries() > 0 && countEntries() <= MAX_ROUTER_ENTRIES, `${countEntries()} entries after the takeover`)
   })
 
   test('nodes that forward IPv6 pass the router’s answer on neither in a loop nor to all', async (t) => {

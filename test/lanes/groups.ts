@@ -8,7 +8,7 @@ import type { Tally } from './tally.ts'
 export type Groups = Readonly<Record<string, readonly string[]>>
 
 /** Larger groups would leave a worker idle at the end. */
-const MOST_FILES = 16
+const MAX_FILES = 16
 
 /**
  * Hooks outside of `describe`, mocks and changes of the process would reach the other files. Tests of the heap would measure them, and
@@ -22,7 +22,7 @@ export function groupFiles(files: readonly string[], readSource: (file: string) 
   const runsAlone = (file: string): boolean => file.endsWith('.slow.test.ts') || NEEDS_OWN_CONTEXT.test(readSource(file))
   const groups: Record<string, readonly string[]> = {}
   for (const related of Map.groupBy(files, (file) => (runsAlone(file) ? file : packageOf(file))).values()) {
-    for (const [i, file] of related.entries()) if (i % MOST_FILES === 0) groups[file] = related.slice(i + 1, i + MOST_FILES)
+    for (const [i, file] of related.entries()) if (i % MAX_FILES === 0) groups[file] = related.slice(i + 1, i + MAX_FILES)
   }
   return groups
 }

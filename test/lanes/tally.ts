@@ -46,15 +46,15 @@ export async function collectTally(name: string, run: (env: NodeJS.ProcessEnv) =
   }
 }
 
-const MOST_NAMED = 50
+const MAX_NAMED = 50
 
 /** Returns the last lines of a run. `.ci/run` reads them. */
 export function formatTally({ passed, failures, retried, skipped }: Tally): string {
-  const more = failures.length - MOST_NAMED
+  const more = failures.length - MAX_NAMED
   return [
     ...skipped.map(({ name, reason }) => `skipped: ${name}: ${reason}`),
     ...retried.map((name) => `passed at the second try: ${name}`),
-    ...failures.slice(0, MOST_NAMED).map((name) => `failed: ${name}`),
+    ...failures.slice(0, MAX_NAMED).map((name) => `failed: ${name}`),
     ...(more > 0 ? [`failed: ${more} more`] : []),
     `${passed} passed, ${failures.length} failed`,
   ].join('\n')

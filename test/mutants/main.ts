@@ -13,7 +13,7 @@ import type { Mutant } from './mutant.ts'
 import { findStaleMutants, MUTANTS } from './mutants.ts'
 import { copyTree, findFalseAlarms, plantBug } from './run/plant.ts'
 
-const MOST_COPIES = 4
+const MAX_COPIES = 4
 
 const { values, positionals: parts } = parseArgs({
   allowPositionals: true,
@@ -31,7 +31,7 @@ const failures = named.flatMap((mutant) => stale.get(mutant) ?? [])
 let passed = 0
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
 console.log(`${waiting.length} of ${MUTANTS.length} bugs are chosen`)
-await Promise.all(Array.from({ length: Math.min(waiting.length, availableParallelism(), MOST_COPIES) }, plantWaitingBugs))
+await Promise.all(Array.from({ length: Math.min(waiting.length, availableParallelism(), MAX_COPIES) }, plantWaitingBugs))
 
 if (waiting.length > 0) console.log(`Left out after ${values.seconds} s:`)
 for (const [file, left] of Map.groupBy(waiting, ({ file }) => file)) console.log(`  ${left.length} in ${file}`)

@@ -13,7 +13,7 @@ import type { Gate } from './site.ts'
 const STEPS_OF_LIFE = 50
 const STEPS_AFTER_OLD_BACKUP = 25
 const NARROW_RANGES = ['192.0.2.0/30', '2001:db8::100/126']
-const MOST_RUNS = 6
+const MAX_RUNS = 6
 const MINUTE = 60_000
 const DUAL = { ipFamilies: ['IPv4', 'IPv6'], ipFamilyPolicy: 'RequireDualStack' }
 
@@ -169,7 +169,7 @@ async function restoreLate(history: History, cluster: Cluster, saved: readonly S
   const withPasses: Gate = (what, request) => (what === 'WAIT' ? history.pass(cluster).then(request) : request())
   const ranges = [...RANGES]
   for (let run = 0, repeats = true; repeats; run++) {
-    expect(run).toBeLessThan(MOST_RUNS)
+    expect(run).toBeLessThan(MAX_RUNS)
     if (renderRestore(await site.restore(saved, { dryRun: true })).includes('add a free address')) {
       history.steps.push('the operator adds free addresses, as the command advises')
       const added = [`198.51.100.${32 * run}/27`, `2001:db8:${run + 1}::/123`]

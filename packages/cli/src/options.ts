@@ -35,10 +35,10 @@ function port(text: string): number {
 export const listenPort = (text: string): number => (text === '0' ? 0 : port(text))
 
 export const numberOf =
-  (what: string, most: number) =>
+  (what: string, max: number) =>
   (text: string): number => {
     const n = Number(text)
-    if (!/^\d+$/.test(text) || n < 1 || n > most) throw new FlagRefused(`must be a number of ${what}, 1 to ${most}`)
+    if (!/^\d+$/.test(text) || n < 1 || n > max) throw new FlagRefused(`must be a number of ${what}, 1 to ${max}`)
     return n
   }
 

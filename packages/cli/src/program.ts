@@ -6,7 +6,7 @@ import {
   connectCluster,
   isProblem,
   type KindsToRead,
-  MOST_PORTS,
+  MAX_PORTS,
   ownerReports,
   peerReports,
   readFiles,
@@ -19,7 +19,7 @@ import { Argument, Command, Option } from 'commander'
 import {
   type AddressFilter,
   listAddresses,
-  MOST_LISTED,
+  MAX_LISTED,
   renderAddresses,
   reportAddresses,
   SHEET_FORMATS,
@@ -121,7 +121,7 @@ function addReportCommands({ program, take, say }: Commands): void {
       .description('show why a Service has its address or none, and which node answers')
       .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS[:PORT]')
       .argument('<service...>', 'a Service, or an address')
-      .option('--connect', `connect to its lowest ${MOST_PORTS} ports, and wait for a reply`, false),
+      .option('--connect', `connect to its lowest ${MAX_PORTS} ports, and wait for a reply`, false),
     runExplain,
     { ...WITH_BGP, mayBeForbidden: true },
   )
@@ -150,7 +150,7 @@ function addReportCommands({ program, take, say }: Commands): void {
       .addOption(new Option('--state <state>', 'only addresses in this state').choices(ADDRESS_STATES))
       .addOption(
         new Option('--free <n>', 'list the next free addresses')
-          .argParser(parsed(numberOf('addresses', MOST_LISTED)))
+          .argParser(parsed(numberOf('addresses', MAX_LISTED)))
           .conflicts('state'),
       ),
     async (connection, options: CommonOptions & Omit<AddressFilter, 'pools'>, pools) => {

@@ -18,7 +18,7 @@ const TURN_MS = 15_000
 const EARLY_TURNS = 3
 const TURNS_PER_SUCCESS = 4
 /** It is half of the allocator's writes in flight, so first tries find room. */
-const MOST_AT_ONCE = 8
+const MAX_AT_ONCE = 8
 
 type Failure = Omit<Extract<Outcome, { done: false }>, 'done'>
 
@@ -119,7 +119,7 @@ export class Refusals {
     write.group.failedTurns = 0
     write.group.dueAt = 0
     this.#ended++
-    this.#earnedTurns = Math.min(this.#earnedTurns + TURNS_PER_SUCCESS, 2 * MOST_AT_ONCE)
+    this.#earnedTurns = Math.min(this.#earnedTurns + TURNS_PER_SUCCESS, 2 * MAX_AT_ONCE)
     this.#remove(object)
     this.#schedule()
   }
@@ -183,7 +183,7 @@ export class Refusals {
   }
 
   #spendEarnedTurns(): void {
-    while (!this.#isClosed && this.#earnedTurns > 0 && this.#turns.size < MOST_AT_ONCE) {
+    while (!this.#isClosed && this.#earnedTurns > 0 && this.#turns.size < MAX_AT_ONCE) {
       this.#earnedTurns--
       if (!this.#beginTurn(({ endedBefore }) => endedBefore < this.#ended)) this.#earnedTurns = 0
     }

@@ -66,8 +66,8 @@ test('never more tasks than allowed run at once, and all run, in order of arriva
       fc.scheduler(),
       fc.integer({ min: 1, max: 4 }),
       fc.array(fc.boolean(), { maxLength: 12 }),
-      async (s, most, fails) => {
-        const limiter = createLimiter(most)
+      async (s, max, fails) => {
+        const limiter = createLimiter(max)
         let running = 0
         let peak = 0
         const begun: number[] = []
@@ -81,7 +81,7 @@ test('never more tasks than allowed run at once, and all run, in order of arriva
           }).catch(() => {}),
         )
         await s.waitFor(Promise.all(work))
-        expect(peak).toBeLessThanOrEqual(most)
+        expect(peak).toBeLessThanOrEqual(max)
         expect(begun).toEqual(fails.map((_, i) => i))
       },
     ),

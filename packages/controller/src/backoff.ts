@@ -58,11 +58,11 @@ export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K>
 }
 
 /** Runs at most `most` tasks at once, the others in order of arrival. */
-export function createLimiter(most: number): <T>(run: () => Promise<T>) => Promise<T> {
+export function createLimiter(max: number): <T>(run: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = []
   let running = 0
   return async (run) => {
-    if (running >= most) await new Promise<void>((resolve) => waiting.push(resolve))
+    if (running >= max) await new Promise<void>((resolve) => waiting.push(resolve))
     else running++
     try {
       return await run()

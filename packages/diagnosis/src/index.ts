@@ -50,7 +50,7 @@ export { type ClusterOptions, DEFAULT_HEALTH_PORT, type Settings, USUAL_NAMESPAC
 export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'
 export { type Attempt, isErratic } from './connect/trial.ts'
 export { TrialMemory } from './connect/trial-memory.ts'
-export { MOST_PORTS } from './connect/try-services.ts'
+export { MAX_PORTS } from './connect/try-services.ts'
 export { type Inspection, inspectCluster, joinEvidence } from './evidence/evidence.ts'
 export {
   type Assignments,
@@ -110,5 +110,5 @@ export { type PeerReports, type PeerSession, peerReports, refuseUnknownPeers } f
 export { remedyFor } from './reports/remedies.ts'
 export { type PoolSurvey, surveyPools } from './reports/survey-pools.ts'
 export type { Examination } from './verdict.ts'
-export { MOST_NAMED, nameNodes } from './words/name-nodes.ts'
+export { MAX_NAMED, nameNodes } from './words/name-nodes.ts'
 export { age, timeText } from './words/times.ts'

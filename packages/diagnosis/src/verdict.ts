@@ -10,7 +10,7 @@ import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
 import { judgeTrial } from './connect/judge-trial.ts'
 import { type Attempt, isAccepted, type KnownFault, lacksReply, type Verdict } from './connect/trial.ts'
-import { type Evidence, MOST_TRIED } from './evidence/evidence.ts'
+import { type Evidence, MAX_TRIED } from './evidence/evidence.ts'
 import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 
 const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
@@ -116,7 +116,7 @@ function judgeConnections(
   if (worst !== undefined) return worst.verdict
   if (announced.length === 0) return cannotTell('There is no announced Service to test.')
   if (connections.length === 0) return cannotTell('No connection was tested.')
-  if (beyondLimit > 0) return cannotTell(`Only ${MOST_TRIED} Services were tested.`)
+  if (beyondLimit > 0) return cannotTell(`Only ${MAX_TRIED} Services were tested.`)
   const unproven = [...new Set(connections.flatMap(({ verdict }) => verdict.unproven ?? []))]
   return { outcome: 'Works', message: 'No problem was found.', unproven }
 }

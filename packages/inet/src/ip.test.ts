@@ -170,6 +170,6 @@ function plainIpv6Text(groups: readonly number[]): readonly string[] {
     for (let to = from + 2; to <= 8; to++)
       if (groups.slice(from, to).every((g) => g === 0)) ways.push(`${hex.slice(0, from).join(':')}::${hex.slice(to).join(':')}`)
   const zerosHidden = (way: string) => (way.includes('::') ? 8 - way.split(':').filter((part) => part !== '').length : 0)
-  const most = Math.max(...ways.map(zerosHidden))
-  return ways.filter((way) => zerosHidden(way) === most).slice(0, 1)
+  const max = Math.max(...ways.map(zerosHidden))
+  return ways.filter((way) => zerosHidden(way) === max).slice(0, 1)
 }

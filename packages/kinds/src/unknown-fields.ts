@@ -10,7 +10,7 @@ import { didYouMean, isMistyped, unknownAnnotations } from './unknown-names.ts'
 
 const GROUPS = ['metallb.io', 'clarion.dev']
 const OPERATORS = 'MetalLB' // the MetalLB Operator's own object
-const MOST = 10 // of one object
+const MAX_UNKNOWN_FIELDS = 10 // of one object
 
 /** Sentences that name the object. */
 export function unknownIn(object: Plain): readonly string[] {
@@ -44,7 +44,7 @@ export function unknownIn(object: Plain): readonly string[] {
   }
   const schema = isPlainObject(object) && isOldBgpPeer(object) ? bgpPeerV1beta1Schema : found[1].schema
   const fields = unknownFields(object, schemaOf(schema), '')
-  return [...texts, ...fields, ...secretElsewhere(object)].slice(0, MOST).map((text) => `${name}: ${text}`)
+  return [...texts, ...fields, ...secretElsewhere(object)].slice(0, MAX_UNKNOWN_FIELDS).map((text) => `${name}: ${text}`)
 }
 
 /** Speakers read the password of a BGPPeer only in their own namespace, as MetalLB's do. */
@@ -78,7 +78,7 @@ const PORT_FIELDS = ['name', 'protocol', 'appProtocol', 'port', 'targetPort', 'n
 function strayFields(map: unknown, known: readonly string[], path: string): readonly string[] {
   return Object.keys(isPlainObject(map) ? map : {})
     .filter((name) => !known.includes(name))
-    .slice(0, MOST)
+    .slice(0, MAX_UNKNOWN_FIELDS)
     .map((name) => `field ${path}${name} is unknown and has no effect${properPlace(name) || didYouMean(name, known)}`)
 }
 

@@ -24,7 +24,7 @@ const ANNOTATIONS: readonly string[] = [
 export const isKnownAnnotation = (name: string): boolean => name === BACKUP || ANNOTATIONS.includes(name)
 
 /** The API server admits thousands of annotations on one object. Each named one costs a search and an event. */
-export const MOST_NAMED = 5
+export const MAX_NAMED = 5
 const LONGEST_NAME = 100
 
 interface Written {
@@ -35,7 +35,7 @@ interface Written {
 /** A sentence for each of the first unknown annotations, and for each label that is meant as an annotation. */
 export function unknownAnnotations({ annotations, labels }: Written): readonly string[] {
   const unknown = Object.keys(annotations).filter((name) => OURS.test(name) && !ANNOTATIONS.includes(name))
-  const named = unknown.slice(0, MOST_NAMED).map((name) => printable(name, LONGEST_NAME))
+  const named = unknown.slice(0, MAX_NAMED).map((name) => printable(name, LONGEST_NAME))
   const more = unknown.length - named.length
   const misplaced = Object.keys(labels).filter((name) => ANNOTATIONS.includes(name) && annotations[name] === undefined)
   return [

@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto'
 import { joinSpans, type KeptEntry, type Span, spanSize, spansWithin, spanText } from '@clarion/core'
 import { ipFromInt } from '@clarion/inet'
-import { MOST_RESERVED_ADDRESSES } from '@clarion/kinds'
+import { MAX_RESERVED_ADDRESSES } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import { type Closure, closure } from './openings.ts'
 import { contains } from './read-netbox.ts'
 
 /** The annotations of an object can have 256 KiB together, and the report has other parts too. */
-const MOST_KEPT_BYTES = 100_000
+const MAX_KEPT_BYTES = 100_000
 
 export interface Exclusion {
   /** Each entry of spec.addresses, and why NetBox closes it. */
@@ -36,10 +36,10 @@ export function fitExclusion(
     if (!spansWithin(ranges, withEnds).some((part) => contains(part, withEnds))) return []
     return { next, size: spanSize(withEnds) - 2n, hasSpare: spares.some((spare) => contains(withEnds, spare)) }
   })
-  const excess = Math.max(0, closures.length - MOST_RESERVED_ADDRESSES)
+  const excess = Math.max(0, closures.length - MAX_RESERVED_ADDRESSES)
   if (excess > gaps.length)
     throw new CommandRefused(
-      `NetBox has unavailable addresses in more than ${MOST_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
+      `NetBox has unavailable addresses in more than ${MAX_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
     )
   const filled = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
   const joining = new Set(filled.map(({ next }) => next))
@@ -76,7 +76,7 @@ export function fitKept(
   for (const one of kept) {
     const entry = { why: one.why, for: one.for }
     bytes += Buffer.byteLength(JSON.stringify([spanText(one), entry]))
-    if (bytes > MOST_KEPT_BYTES) others.push(one)
+    if (bytes > MAX_KEPT_BYTES) others.push(one)
     else fitted[spanText(one)] = entry
   }
   const joined = others.length === 0 ? {} : fitExclusion(pool, addresses, others, spares).closed

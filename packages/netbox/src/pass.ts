@@ -45,7 +45,7 @@ import { type Conflict, type PassFacts, type PassPlan, type PoolChanges, planPas
 import { readNetBox } from './read-netbox.ts'
 
 const WRITE_FOR_MS = 40_000
-const MOST_RECORDED_CONFLICTS = 20
+const MAX_RECORDED_CONFLICTS = 20
 
 /** Its writes reject with CommandRefused. */
 export interface PassCluster {
@@ -239,7 +239,7 @@ async function recordSuccess(
   const now = pass.options.now()
   const { lastPass = 0, failure } = before.report
   const isRecent = failure === undefined && Math.abs(now - lastPass) < NETBOX_REFRESH_MS
-  const conflicts = all.slice(0, MOST_RECORDED_CONFLICTS).map(({ message }) => message)
+  const conflicts = all.slice(0, MAX_RECORDED_CONFLICTS).map(({ message }) => message)
   const outcome = { lastPass: isRecent ? lastPass : now, failure: undefined, conflictCount: all.length, conflicts }
   const otherClusters = Object.fromEntries(Array.from(others, ([id, held]) => [id, held.length]))
   await store(pool, before.addresses, { ...before.report, ...outcome, otherClusters }, pass)

@@ -32,7 +32,7 @@ import {
 
 const KEEP_RELEASED_MS = 24 * 3_600_000
 const LARGEST_RECORDED_RESERVATION = 256n
-const MOST_OTHER_CLUSTERS = 20
+const MAX_OTHER_CLUSTERS = 20
 
 export interface PassFacts {
   readonly netbox: NetBoxFacts
@@ -157,7 +157,7 @@ function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts
   const idOf = (record: IpRecord) => readWriting(record).clusterId
   const ids = new Set(tagged.flatMap((one) => idOf(one) ?? []).filter((id) => !clusterIds.includes(id)))
   const held = Map.groupBy(former, idOf)
-  return new Map([...ids].slice(0, MOST_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
+  return new Map([...ids].slice(0, MAX_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
 }
 
 const stretchesOf = ({ ranges }: PoolPlan): readonly Stretch[] => ranges.flatMap(({ stretches }) => stretches)

@@ -7,8 +7,8 @@ import * as z from 'zod'
 import type { AskNetBox } from './client.ts'
 
 const PAGE_SIZE = 1_000 // the default of NetBox's MAX_PAGE_SIZE
-const MOST_OBJECTS = 100_000
-const MOST_TAGGED = 200
+const MAX_OBJECTS = 100_000
+const MAX_TAGGED = 200
 const LONGEST_NAME = 60
 
 interface NetBoxObject extends Span {
@@ -157,7 +157,7 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
       hasMore = next !== null
       objects += read.length
       if (hasMore && id <= lastId) throw new CommandRefused(`NetBox does not advance to the next page of its ${list}.`)
-      if (objects > MOST_OBJECTS) throw new CommandRefused(`The tag ${tag} covers more than ${MOST_OBJECTS} objects in NetBox.`)
+      if (objects > MAX_OBJECTS) throw new CommandRefused(`The tag ${tag} covers more than ${MAX_OBJECTS} objects in NetBox.`)
       read.forEach(keep)
       lastId = id
     }
@@ -168,8 +168,7 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
   const tagged = [...blocks.values()].filter(({ tags }) => tags.includes(tag))
   if (tagged.length === 0)
     throw new CommandRefused(`No prefix and no IP range in NetBox has the tag ${tag}, or a permission hides them.`)
-  if (tagged.length > MOST_TAGGED)
-    throw new CommandRefused(`More than ${MOST_TAGGED} prefixes and IP ranges have the tag ${tag}.`)
+  if (tagged.length > MAX_TAGGED) throw new CommandRefused(`More than ${MAX_TAGGED} prefixes and IP ranges have the tag ${tag}.`)
   const grants = tagged.filter(({ status }) => status === 'active')
   for (const [vrf, own] of Map.groupBy(grants, (one) => `vrf_id=${one.vrf}`)) {
     await readList('ip-ranges', vrf) // The filter `parent` would miss a range that lies partly inside.

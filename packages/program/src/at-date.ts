@@ -3,7 +3,7 @@ import type { Clock } from './clock.ts'
 /** A step of the wall clock is noticed within this time. */
 const COMPARE_EVERY_MS = 15_000
 /** A smaller difference is a slewed clock, or the error of a time that was read from an API server. */
-const LEAST_STEP_MS = 5_000
+const MIN_STEP_MS = 5_000
 
 export interface Clocks {
   readonly clock: Clock
@@ -22,7 +22,7 @@ export function atDate({ clock, wallNow }: Clocks, date: number, look: () => voi
     const offset = now - clock.now()
     cancel = clock.after(Math.min(Math.max(0, date - now), COMPARE_EVERY_MS), () => {
       const later = wallNow()
-      const hasJumped = Math.abs(later - clock.now() - offset) > LEAST_STEP_MS
+      const hasJumped = Math.abs(later - clock.now() - offset) > MIN_STEP_MS
       if (later >= date || hasJumped) look()
       else wait(later)
     })

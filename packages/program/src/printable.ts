@@ -3,8 +3,8 @@
 const escaped = (letter: string): string => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`
 
 /** One line of at most `most` characters of the text. Control characters are written as JSON writes them. */
-export function printable(text: string, most: number): string {
-  const cut = text.length > most ? `${text.slice(0, most).toWellFormed()}…` : text
+export function printable(text: string, max: number): string {
+  const cut = text.length > max ? `${text.slice(0, max).toWellFormed()}…` : text
   return cut.replaceAll(/\p{Cc}/gu, escaped)
 }
 

@@ -3,7 +3,7 @@
 /** The stream `events` has a ping this often. */
 export const PING_EVERY_MS = 5_000
 /** A cluster with more nodes is shown as tiles, without addresses. */
-export const MOST_CARDS = 12
+export const MAX_CARDS = 12
 export const PAGE_ROWS = 25
 
 /** The first event `view` has all fields, and each later one has those that changed. */

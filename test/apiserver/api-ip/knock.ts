@@ -4,7 +4,7 @@ import { setInterval as every } from 'node:timers/promises'
 import { epoch } from '@clarion/lab/instruments/epoch'
 
 const EVERY_MS = 100
-const MOST_KNOCKS = 18_000
+const MAX_KNOCKS = 18_000
 /** The kernel repeats a SYN after one second, which would hide a failure. */
 const CONNECTED_WITHIN_MS = 900
 const ANSWERED_WITHIN_MS = 4_000
@@ -25,5 +25,5 @@ let count = 0
 for await (const _ of every(EVERY_MS)) {
   const [at, result] = [epoch(), knock()]
   printed = printed.then(async () => console.log(JSON.stringify({ at, isAnswered: await result })))
-  if (++count === MOST_KNOCKS) break
+  if (++count === MAX_KNOCKS) break
 }

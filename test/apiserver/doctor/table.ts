@@ -13,8 +13,8 @@ import { behindRouter } from './network.ts'
 import { endpoints, type Row, service } from './row.ts'
 import { openSite, type Place, type Said, type Site } from './site.ts'
 
-const MOST_HEALTHY_LINES = 15
-const MOST_PROBLEMS = 3
+const MAX_HEALTHY_LINES = 15
+const MAX_PROBLEMS = 3
 /** The programs need some seconds to notice a fault and to report it. */
 const SETTLES_WITHIN_MS = 60_000
 
@@ -30,7 +30,7 @@ function judgeVerdict({ is, says, onLaptop = says, service = 'web' }: Row, place
   assert.equal(code, hasProblem ? 1 : 0)
   if (is !== 'healthy' && is !== 'warned') assert.doesNotMatch(lastLine, /No problem was found/)
   assert.match(hasProblem ? (problems[0] ?? '') : printed, expected)
-  assert.ok(problems.length <= MOST_PROBLEMS, `${problems.length} problems`)
+  assert.ok(problems.length <= MAX_PROBLEMS, `${problems.length} problems`)
   if (is === 'down') assert.match(lastLine, new RegExp(` down: [^.]*default/${service}`))
   else assert.doesNotMatch(lastLine, / down: /)
 }
@@ -46,7 +46,7 @@ function judgeOnNode({ code, printed }: Said): void {
 
 function judgeHealthy(_: Place, { code, printed }: Said): void {
   assert.equal(code, 0)
-  assert.ok(printed.split('\n').length <= MOST_HEALTHY_LINES)
+  assert.ok(printed.split('\n').length <= MAX_HEALTHY_LINES)
 }
 
 export interface Table {

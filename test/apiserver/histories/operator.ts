@@ -19,8 +19,8 @@ const range = (first: number, count: number): readonly string[] => Array.from({ 
 /** The pool of the rig, a pool for requests, and a pool that comes and goes. */
 const [LAN, MANUAL, EXTRA] = [range(128, 16), range(160, 4), range(176, 4)]
 export const ALL_ADDRESSES = [...LAN, ...MANUAL, ...EXTRA]
-const MOST_SERVICES = 8
-const MOST_RESERVATIONS = 3
+const MAX_SERVICES = 8
+const MAX_RESERVATIONS = 3
 const RESET_EVERY_SERVICES = 5
 
 export class Operator {
@@ -62,7 +62,7 @@ export class Operator {
 
   /** Makes one change, and returns it in words. */
   change(keepsPools: boolean): Promise<string> {
-    const isFull = this.#allowed.size >= MOST_SERVICES
+    const isFull = this.#allowed.size >= MAX_SERVICES
     const changes = isFull
       ? [this.#delete]
       : [this.#create, this.#create, this.#delete, this.#request, this.#reserve, this.#togglePool, this.#export]
@@ -164,7 +164,7 @@ export class Operator {
 
   /** A reservation has the name of its Service. */
   async #reserve(): Promise<string> {
-    if (this.#reservations.size >= MOST_RESERVATIONS) return this.#create()
+    if (this.#reservations.size >= MAX_RESERVATIONS) return this.#create()
     const name = `s${this.#count + 1}`
     const spec = { mode: 'Static', fromPool: { pool: 'web', ipv4: 2 }, allow: [{ namespaces: ['default'] }] }
     const reservation = { apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata: { name }, spec }

@@ -56,7 +56,7 @@ export function openHost(
   const listen = (etherType: number, read: (bytes: Uint8Array) => void): PacketSocket =>
     open(link, {
       etherType,
-      mostAgeMs: 60_000,
+      maxAgeMs: 60_000,
       onFrame: ({ bytes }) => isForUs(macAt(bytes, 0)) && read(bytes),
       onDrop() {},
       onClosed() {},

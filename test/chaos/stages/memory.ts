@@ -27,7 +27,7 @@ const JUDGED_METRICS = ['metallb_speaker_announced', 'clarion_layer2_corrections
 const ANSWERS_WITHIN_MS = 20
 /** Speakers never start in the same millisecond, and their timers do not run in step. */
 const STARTS_WITHIN_MS = 40
-const MOST_LATE_MS = 40
+const MAX_LATE_MS = 40
 
 /** A test can watch what the machines send, and what the speakers write and log. */
 export interface Taps {
@@ -260,7 +260,7 @@ class MemoryNode {
     const { name, ports, random, transport, router, trace, onEffect, amendHost = (_, host) => host } = this.#machine
     for (const path of this.#statusPaths()) this.#folder.removeState(path) // A real cluster does this when a speaker opens it.
     this.statuses.clear()
-    const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MOST_LATE_MS * random() ** 2 : undefined)
+    const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MAX_LATE_MS * random() ** 2 : undefined)
     const synced = Promise.withResolvers<void>()
     const log: Reports['log'][number][] = []
     const folder = this.#folder.open(`speaker-${name}`, clock)

@@ -3,8 +3,8 @@ import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { printEvent, trackEvents } from '../../../packages/cli/src/commands/owners-watch.ts'
 import { answered } from '../../../packages/kube/src/client/failure.ts'
-import { MOST_MOVES } from '../../../packages/speaker/src/main/owners/history.ts'
-import { MOST_CLIENTS } from '../../../packages/speaker/src/main/owners/owners-page.ts'
+import { MAX_MOVES } from '../../../packages/speaker/src/main/owners/history.ts'
+import { MAX_CLIENTS } from '../../../packages/speaker/src/main/owners/owners-page.ts'
 import { openStage, WEB } from './stage.ts'
 
 const TAKEOVER = { because: 'MemberLost', from: ['n1'], to: ['n2', 'n3'], outageMs: 371 }
@@ -223,7 +223,7 @@ describe('the feed', () => {
 describe('a speaker', () => {
   test('refuses one client too many, until another goes', async () => {
     const { clock, n1, follow } = await openStage()
-    const others = await Promise.all(Array.from({ length: MOST_CLIENTS }, () => follow([n1.port])))
+    const others = await Promise.all(Array.from({ length: MAX_CLIENTS }, () => follow([n1.port])))
     const screen = await follow([n1.port])
     expect(screen.shown.silent).toEqual([{ from: 'n1', failure: 'too many clients follow it' }])
     others[0]?.feed.close()
@@ -236,10 +236,10 @@ describe('a speaker', () => {
     const { body } = n2.page.open(new URLSearchParams())
     if (!(body instanceof Readable)) throw new Error('no stream')
     body.read(0)
-    for (let i = 0; i < MOST_MOVES + 100; i++) n2.sees(`10.0.${i >> 8}.${i & 255}` as Ip, 'n2', { before: 'n1' })
+    for (let i = 0; i < MAX_MOVES + 100; i++) n2.sees(`10.0.${i >> 8}.${i & 255}` as Ip, 'n2', { before: 'n1' })
     await clock.pass(60_000)
     expect(body.readableLength).toBeLessThan(200_000)
     const { shown } = await follow([n2.port])
-    expect([shown.moves[0]?.addresses.length, shown.movesSince]).toEqual([MOST_MOVES, '2026-05-01T10:01:00.000Z'])
+    expect([shown.moves[0]?.addresses.length, shown.movesSince]).toEqual([MAX_MOVES, '2026-05-01T10:01:00.000Z'])
   })
 })

@@ -5,7 +5,7 @@ export interface UdpSocket {
   /** Returns false if the kernel did not take the packet. */
   send(bytes: Uint8Array, to: Ip, port: number): boolean
   /** The kernel drops packets with a lower TTL than `least`, or than their sender's entry. */
-  requireTtl(least: number, bySource?: ReadonlyMap<Ip, number>): void
+  requireTtl(min: number, bySource?: ReadonlyMap<Ip, number>): void
   /** Delivers the waiting packets now. */
   drain(): void
   close(): void
@@ -23,11 +23,11 @@ export interface LocalEnd {
 export type OpenUdp = (end: LocalEnd, port: number, onPacket: (bytes: Uint8Array, from: Ip) => void) => UdpSocket
 
 /** The length field of a control packet has one byte. */
-const MOST_PACKET_BYTES = 255
+const MAX_PACKET_BYTES = 255
 
 export const openUdp: OpenUdp = ({ local, device }, port, onPacket) => {
   const socket = openRoutingSocket('udp', familyOf(local), device, (opened) => opened.bind(socketAddress(local, port)))
-  const close = readMessages(socket, MOST_PACKET_BYTES, {
+  const close = readMessages(socket, MAX_PACKET_BYTES, {
     onMessage({ bytes, sender }) {
       const from = ipOfSocketAddress(sender)
       if (from !== undefined) onPacket(bytes, from)
@@ -43,7 +43,7 @@ export const openUdp: OpenUdp = ({ local, device }, port, onPacket) => {
         return false // The route or the address has gone, which is what BFD is there to notice.
       }
     },
-    requireTtl: (least, bySource) => socket.attachFilter(ttlFilter(familyOf(local), least, bySource)),
+    requireTtl: (min, bySource) => socket.attachFilter(ttlFilter(familyOf(local), min, bySource)),
     drain: () => socket.receive(),
     close,
   }

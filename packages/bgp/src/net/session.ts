@@ -44,7 +44,7 @@ type Phase =
 
 type Timer = 'hold' | 'keepalive' | 'sendHold' | 'update'
 /** RFC 4271 §4.4 */
-const LEAST_KEEPALIVE_MS = 1_000
+const MIN_KEEPALIVE_MS = 1_000
 
 export class Session {
   readonly #ports: SessionPorts
@@ -177,7 +177,7 @@ export class Session {
   #sendKeepalives(holdMs: number): void {
     if (!this.#isBlocked) this.#send({ type: 'keepalive' })
     if (holdMs === 0) return
-    const everyMs = Math.max(LEAST_KEEPALIVE_MS, Math.min(this.#ports.config().timers.keepalive || holdMs, holdMs / 3))
+    const everyMs = Math.max(MIN_KEEPALIVE_MS, Math.min(this.#ports.config().timers.keepalive || holdMs, holdMs / 3))
     this.#startTimer('keepalive', jitter(everyMs, this.#ports.random()), () => this.#sendKeepalives(holdMs))
   }
 

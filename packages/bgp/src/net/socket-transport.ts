@@ -7,7 +7,7 @@ import { errnoOf, HIGHEST_TTL, ipOfSocketAddress, openRoutingSocket, readMessage
 import { isLinkLocal, type Target } from '../rules/addresses.ts'
 import { ROUTER_ADVERTISEMENT } from '../wire/router-discovery.ts'
 import { findForeignSessions } from './foreign-sessions.ts'
-import { type Connection, type ConnectionEvents, MOST_PASSWORD_BYTES, type Transport } from './transport.ts'
+import { type Connection, type ConnectionEvents, MAX_PASSWORD_BYTES, type Transport } from './transport.ts'
 
 const [SOL_TCP, TCP_MD5SIG] = [6, 14]
 const [SOL_ICMPV6, ICMPV6_FILTER] = [58, 1]
@@ -98,7 +98,7 @@ const openTcp = ({ address, device, password, source }: Target): number =>
  */
 function md5Key(peer: Ip, password: string): Uint8Array {
   const key = Buffer.from(password)
-  const b = Buffer.alloc(136 + MOST_PASSWORD_BYTES)
+  const b = Buffer.alloc(136 + MAX_PASSWORD_BYTES)
   b.set(socketAddress(peer, 0))
   b.writeUInt16LE(key.length, 130)
   b.set(key, 136)

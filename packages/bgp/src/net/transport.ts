@@ -40,4 +40,4 @@ export interface Transport {
   openDiscovery(device: string, onAdvertisement: (bytes: Uint8Array, from: Ip) => void): DiscoveryPort
 }
 
-export const MOST_PASSWORD_BYTES = 80 // TCP_MD5SIG_MAXKEYLEN
+export const MAX_PASSWORD_BYTES = 80 // TCP_MD5SIG_MAXKEYLEN

@@ -2,7 +2,7 @@
 import type { Family } from '@clarion/inet'
 
 export const HEADER_BYTES = 19
-export const MOST_MESSAGE_BYTES = 4_096
+export const MAX_MESSAGE_BYTES = 4_096
 export const FAMILIES: readonly Family[] = ['ipv4', 'ipv6']
 export const AFI: Readonly<Record<Family, number>> = { ipv4: 1, ipv6: 2 }
 export const SAFI_UNICAST = 1

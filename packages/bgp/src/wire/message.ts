@@ -5,7 +5,7 @@
  *     | 16 × 0xff | length | type | body … |
  */
 import { concatBytes, type Drop, drop, type Family, isDrop, putU16, startsWith, u8, u16 } from '@clarion/inet'
-import { AFI, bytes16, HEADER_BYTES, MOST_MESSAGE_BYTES, SAFI_UNICAST, unicastFamily } from './fields.ts'
+import { AFI, bytes16, HEADER_BYTES, MAX_MESSAGE_BYTES, SAFI_UNICAST, unicastFamily } from './fields.ts'
 import { type Faulty, faulty, type Notification } from './notification.ts'
 import { decodeOpen, encodeOpen, type Open } from './open.ts'
 import { decodeUpdate, encodeUpdate, type Update } from './update.ts'
@@ -51,7 +51,7 @@ export function decodeMessage(b: Uint8Array): Message | Faulty | Drop<'bgp-incom
   if (b.length < HEADER_BYTES) return drop('bgp-incomplete')
   if (!startsWith(b, MARKER)) return faulty('connection not synchronized')
   const length = u16(b, 16)
-  if (length < HEADER_BYTES || length > MOST_MESSAGE_BYTES) return badLength(length)
+  if (length < HEADER_BYTES || length > MAX_MESSAGE_BYTES) return badLength(length)
   if (b.length < length) return drop('bgp-incomplete')
   const body = b.subarray(HEADER_BYTES, length)
   switch (u8(b, 18)) {

@@ -54,7 +54,7 @@ const ERRORS = {
 export type ErrorName = keyof typeof ERRORS
 const NAMES = new Map(Object.entries(ERRORS).map(([name, numbers]) => [numbers.join('/'), name as ErrorName]))
 /** RFC 9003 allows 255 bytes, but routers that follow RFC 8203 take no more than this. */
-const MOST_TEXT_BYTES = 128
+const MAX_TEXT_BYTES = 128
 
 export function notification(name: ErrorName, data: ArrayLike<number> = []): Notification {
   const [code, subcode] = ERRORS[name]
@@ -63,7 +63,7 @@ export function notification(name: ErrorName, data: ArrayLike<number> = []): Not
 
 /** A Cease with an ASCII text for the router's operator (RFC 9003). */
 export function shutdownNotification(text: string): Notification {
-  const bytes = Array.from(text.slice(0, MOST_TEXT_BYTES), (character) => character.charCodeAt(0))
+  const bytes = Array.from(text.slice(0, MAX_TEXT_BYTES), (character) => character.charCodeAt(0))
   return notification('administrative shutdown', [bytes.length, ...bytes])
 }
 

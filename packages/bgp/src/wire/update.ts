@@ -8,7 +8,7 @@
  *     MP_UNREACH_NLRI | AFI, 2 | SAFI | prefixes |
  */
 import { concatBytes, type Family, familyOf, type Ip, ipBytes, u16 } from '@clarion/inet'
-import { AFI, bytes16, bytes32, HEADER_BYTES, MOST_MESSAGE_BYTES, SAFI_UNICAST, twoOctetAs } from './fields.ts'
+import { AFI, bytes16, bytes32, HEADER_BYTES, MAX_MESSAGE_BYTES, SAFI_UNICAST, twoOctetAs } from './fields.ts'
 import { type Faulty, faulty } from './notification.ts'
 
 /** The parts stay bytes: the speaker uses no received route, so no attribute can be a reason to end the session. */
@@ -91,7 +91,7 @@ export function withdrawal(family: Family, extendedNextHop: boolean): Envelope {
 export const endOfRib = (family: Family): Update => withdrawal(family, false)(NONE)
 
 export const roomForPrefixes = (envelope: Envelope): number =>
-  MOST_MESSAGE_BYTES - HEADER_BYTES - encodeUpdate(envelope(NONE)).length
+  MAX_MESSAGE_BYTES - HEADER_BYTES - encodeUpdate(envelope(NONE)).length
 
 export const prefixFamily = (prefix: string): Family => (prefix.includes(':') ? 'ipv6' : 'ipv4')
 

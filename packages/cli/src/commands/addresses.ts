@@ -26,7 +26,7 @@ import type { Format } from '../output/answer.ts'
 import { table } from '../output/table.ts'
 
 export const SHEET_FORMATS = ['csv', 'netbox'] as const
-export const MOST_LISTED = 65_536
+export const MAX_LISTED = 65_536
 
 export interface AddressFilter {
   readonly pools: readonly string[]
@@ -151,8 +151,8 @@ const LONGEST_DESCRIPTION = 200
  */
 function renderForNetBox({ entries }: AddressList): string {
   const recorded = entries.filter(({ stretch }) => stretch.state in NETBOX_STATUS)
-  if (recorded.reduce((sum, { stretch }) => sum + stretch.size, 0n) > MOST_LISTED)
-    throw new CommandRefused(`NetBox needs a row for each address, and there are more than ${MOST_LISTED}. Add --state used.`)
+  if (recorded.reduce((sum, { stretch }) => sum + stretch.size, 0n) > MAX_LISTED)
+    throw new CommandRefused(`NetBox needs a row for each address, and there are more than ${MAX_LISTED}. Add --state used.`)
   const rows = Array.from(expand(recorded), (entry) => {
     const row = toAddressRow(entry)
     const description = [...row.services, describeRow(row)].filter((part) => part !== '').join(', ')

@@ -71,8 +71,8 @@ export function poolReports({ plan, held, notes }: PoolSurvey): PoolReports {
 }
 
 /** The status of a pool has no larger number. */
-const MOST = 2n ** 63n - 1n
-const upToMost = (n: bigint): bigint => (n < MOST ? n : MOST)
+const MAX_COUNT = 2n ** 63n - 1n
+const capCount = (n: bigint): bigint => (n < MAX_COUNT ? n : MAX_COUNT)
 
 function reportPool({ view, ranges, counts }: PoolPlan): PoolReport {
   const stretches = ranges.flatMap((range) => range.stretches)
@@ -89,12 +89,12 @@ function reportPool({ view, ranges, counts }: PoolPlan): PoolReport {
       const taken = count.used + (view.rest?.strict ? count['cool-down'] : 0n)
       return {
         family,
-        size: toCount(upToMost(size)),
+        size: toCount(capCount(size)),
         used: toCount(count.used),
         releasing: stretches.filter((one) => one.family === family && isReleasing(one)).length,
         resting: toCount(count['cool-down']),
         reserved: toCount(reserved),
-        free: toCount(upToMost(size - reserved) - taken),
+        free: toCount(capCount(size - reserved) - taken),
       }
     }),
     holders: stretches.flatMap(reportHolder).sort((a, b) => compareIps(a.address, b.address)),

@@ -20,14 +20,14 @@ export interface Prediction extends Ending {
 }
 
 const ORDERS_OF_ONE_EDIT = 12
-const MOST_ORDERS = 200
+const MAX_ORDERS = 200
 const FEWEST_ORDERS = 2
 /** Large clusters get fewer orders: this bounds the product of orders and Services. */
-const MOST_REHEARSED_SERVICES = 10_000
+const MAX_REHEARSED_SERVICES = 10_000
 /** Many edits arrive in at most so many groups, because a group may make the controller look at every Service. */
-const MOST_GROUPS = 8
+const MAX_GROUPS = 8
 
-export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
+export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const edits = findEdits(scene)
   const { rehearsal, standing, ending } = rehearseReportedOrder(scene, edits)
   if (ending.hold !== undefined) rehearsal.confirmRelease()
@@ -35,7 +35,7 @@ export function predict(scene: Scene, mostOrders = MOST_ORDERS): Prediction {
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
-  for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(mostOrders)) {
+  for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(maxOrders)) {
     mayBeHeld ||= ending.hold === undefined && other.hold?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
@@ -97,12 +97,12 @@ function withoutHistory(object: object | undefined): object | undefined {
 function* rehearseOtherOrders(scene: Scene, edits: readonly Edit[]): Generator<Ending> {
   yield rehearseGroups(new Rehearsal(scene), splitEdits(edits))
   yield rehearseGroups(new Rehearsal(scene), splitEdits(edits.toReversed()))
-  const orders = Math.min(ORDERS_OF_ONE_EDIT * edits.length ** 2, MOST_REHEARSED_SERVICES / scene.after.services.size)
+  const orders = Math.min(ORDERS_OF_ONE_EDIT * edits.length ** 2, MAX_REHEARSED_SERVICES / scene.after.services.size)
   for (let seed = FEWEST_ORDERS; seed < orders; seed++) yield rehearseAtRandom(scene, edits, seededRandom(seed))
 }
 
 function splitEdits(edits: readonly Edit[]): readonly (readonly Edit[])[] {
-  return [...Map.groupBy(edits, (_, i) => Math.floor((i * MOST_GROUPS) / edits.length)).values()]
+  return [...Map.groupBy(edits, (_, i) => Math.floor((i * MAX_GROUPS) / edits.length)).values()]
 }
 
 /** The controller finishes each group of edits before the next one arrives, and its writes are done in turns. */

@@ -126,9 +126,9 @@ export class WorkQueue {
   }
 
   /** Removes and returns the first ones. */
-  take(most: number): readonly ServiceKey[] {
+  take(max: number): readonly ServiceKey[] {
     if (this.#news.length > 0) this.#sortIn()
-    const keys = this.#sorted.slice(this.#at, this.#at + most)
+    const keys = this.#sorted.slice(this.#at, this.#at + max)
     this.#at += keys.length
     for (const key of keys) this.#pending.delete(key)
     return keys

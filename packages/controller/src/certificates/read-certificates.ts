@@ -30,11 +30,11 @@ export interface CertificatesRead {
 export const NOTHING_READ: CertificatesRead = { view: NO_CERTIFICATES, authorities: [], served: undefined }
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
-const MOST_AUTHORITIES = 16
+const MAX_AUTHORITIES = 16
 
 /** An unreadable entry counts as missing. */
 export function readCertificates(texts: Partial<SecretTexts>): CertificatesRead {
-  const authorities = (texts['ca.crt']?.match(CERTIFICATE) ?? []).slice(0, MOST_AUTHORITIES).flatMap((pem) => {
+  const authorities = (texts['ca.crt']?.match(CERTIFICATE) ?? []).slice(0, MAX_AUTHORITIES).flatMap((pem) => {
     const certificate = certificateOf(pem)
     return certificate?.ca ? [{ certificate, pem: `${pem}\n`, ...validityOf(certificate) }] : []
   })

@@ -10,7 +10,7 @@ import type { Clock } from '@clarion/program'
 const GATHER_MS = 1_000
 /** The API server deletes an event after an hour. */
 const TELL_AGAIN_MS = 1_800_000
-const MOST_TOLD_AGAIN = 100
+const MAX_TOLD_AGAIN = 100
 
 export class RefusedWrites {
   readonly #cluster: Pick<Cluster, 'facts' | 'perform' | 'refusals'>
@@ -58,7 +58,7 @@ export class RefusedWrites {
     for (const key of begun) this.#recordEvent(key)
     if (before.size === 0 || this.#clock.now() - this.#toldAt >= TELL_AGAIN_MS) {
       this.#toldAt = this.#clock.now()
-      for (const key of before.keys().take(MOST_TOLD_AGAIN)) this.#recordEvent(key)
+      for (const key of before.keys().take(MAX_TOLD_AGAIN)) this.#recordEvent(key)
     }
     if (begun.length + ended.length > 0) this.#onChange([...begun, ...ended])
   }

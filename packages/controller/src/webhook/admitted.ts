@@ -6,7 +6,7 @@ import { type ConfigItem, type ConfigKind, type ConfigLists, withItems } from '@
 
 /** Other webhooks have mostly answered by then; an object that they refused is forgotten. */
 export const REMEMBERED_MS = 2_000
-const MOST = 1_000
+const MAX_REMEMBERED = 1_000
 
 interface Allowed {
   readonly kind: ConfigKind
@@ -26,7 +26,7 @@ export class Admitted {
     this.#allowed.delete(key)
     this.#allowed.set(key, { kind, name, item, replaces, until: now + REMEMBERED_MS })
     const [oldest] = this.#allowed.keys()
-    if (this.#allowed.size > MOST && oldest !== undefined) this.#allowed.delete(oldest)
+    if (this.#allowed.size > MAX_REMEMBERED && oldest !== undefined) this.#allowed.delete(oldest)
   }
 
   /** The lists with the accepted objects. Objects that the lists already have, or have in a newer version, are forgotten. */

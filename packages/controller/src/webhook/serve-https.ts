@@ -41,8 +41,8 @@ type Response = ServerResponse | Http2ServerResponse
 /** An object and its former version, 3 MiB each at most (etcd accepts less), and some text around them. */
 const LONGEST_BODY = 7 * 1_048_576
 /** The limit for all open requests together. */
-const MOST_BYTES = 64 * 1_048_576
-const MOST_CONNECTIONS = 512
+const MAX_BYTES = 64 * 1_048_576
+const MAX_CONNECTIONS = 512
 const RETRY_MS = 500
 const CLOSE_WITHIN_MS = 2_000
 /** API servers leave a connection idle for 90 s. They must close it first, or one of their requests could meet our close. */
@@ -76,7 +76,7 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
         own += piece.length
         bytes += piece.length
         if (own > LONGEST_BODY) return send(response, { status: 413, body: { error: `more than ${LONGEST_BODY} bytes` } })
-        if (bytes > MOST_BYTES) return send(response, { status: 503, body: { error: 'too many requests' } })
+        if (bytes > MAX_BYTES) return send(response, { status: 503, body: { error: 'too many requests' } })
         pieces.push(piece)
       }
       const body = parsed(Buffer.concat(pieces).toString('utf8'))
@@ -92,7 +92,7 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
   function open({ cert, key }: Served) {
     const secure = { ...options.tls, cert, key, ...TIMES, handshakeTimeout: TIMES.headersTimeout }
     const opened = options.http2 ? createSecureServer({ ...secure, allowHTTP1: true }, handler) : createServer(secure, handler)
-    limitConnections(opened, MOST_CONNECTIONS)
+    limitConnections(opened, MAX_CONNECTIONS)
     opened.on('connection', (socket: Socket) => {
       sockets.add(socket)
       socket.once('close', () => sockets.delete(socket))

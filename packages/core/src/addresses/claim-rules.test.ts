@@ -3,7 +3,7 @@ import { ip } from '../../../inet/src/testing/addresses.ts'
 import { claim, service } from '../allocate/testing/views.ts'
 import type { ClaimEdit, Freeing } from '../effects.ts'
 import type { ClaimView, Holder } from '../facts.ts'
-import { editClaim, MOST_HOLDERS, whyNotFreed } from './claim-rules.ts'
+import { editClaim, MAX_HOLDERS, whyNotFreed } from './claim-rules.ts'
 
 const address = ip('198.51.100.0')
 const SHARING = { key: 'k', backend: '' }
@@ -77,7 +77,7 @@ describe('joining', () => {
   })
 
   test('has a greatest size', () => {
-    const many = Array.from({ length: MOST_HOLDERS }, (_, i) => holder(`h${i}`, [`TCP/${i + 1}`]))
+    const many = Array.from({ length: MAX_HOLDERS }, (_, i) => holder(`h${i}`, [`TCP/${i + 1}`]))
     expect(editClaim(held(...many), join('b', ['UDP/1']))).toHaveProperty('why')
     expect(editClaim(held(...many.slice(1)), join('b', ['UDP/1']))).toHaveProperty('holders')
   })

@@ -28,7 +28,7 @@ import type { ClaimView, Holder, Move, ServiceKey, Sharing } from '../facts.ts'
 import { isSameRecord } from './met-request.ts'
 
 /** A claim is one object, and objects have a greatest size. */
-export const MOST_HOLDERS = 1_000
+export const MAX_HOLDERS = 1_000
 
 export type Edited = ClaimChange | { readonly why: EffectRefusal; readonly message: string }
 
@@ -76,7 +76,7 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
   if (isThere && isSameRecord(mine.met, edit.met) && ending === undefined) return claim
   if (others.length > 0) {
     if (sharing === undefined || !isSame) return no(`${claim.address} is shared by another key, or not at all`)
-    if (mine === undefined && others.length >= MOST_HOLDERS) return no(`${claim.address} has ${others.length} holders`)
+    if (mine === undefined && others.length >= MAX_HOLDERS) return no(`${claim.address} has ${others.length} holders`)
     const taken = new Set(others.flatMap((holder) => holder.ports))
     const clash = ports.find((port) => taken.has(port))
     if (clash !== undefined) return no(`port ${clash} is already in use on ${claim.address}`)

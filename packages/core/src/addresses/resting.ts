@@ -138,7 +138,7 @@ export function whyKept(
 }
 
 /** The limit of one pool. A claim is an object of the cluster, and an IPv6 pool has no end. */
-const MOST_RESTING = 10_000
+const MAX_RESTING = 10_000
 
 export interface RestsToEnd {
   /** In the order in which they were released. */
@@ -151,11 +151,11 @@ export interface RestsToEnd {
  * Rests to end: those that are over, those in no pool with a cool-down, and the first released if a pool has too many. `inDoubt`: a pool
  * may be missing for the moment only, so its addresses rest until their time is over. O(addresses that rest)
  */
-export function restsToEnd(index: RestingIndex, now: number, inDoubt: boolean, most = MOST_RESTING): RestsToEnd {
+export function restsToEnd(index: RestingIndex, now: number, inDoubt: boolean, max = MAX_RESTING): RestsToEnd {
   const isOver = ({ claim, rest }: RestingAddress) => rest.until <= now || (!inDoubt && !index.mayRest(claim.address))
   const { over = [], young = [] } = Object.groupBy(index.resting.all(), (one) => (isOver(one) ? 'over' : 'young'))
   const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((its) =>
-    its.length > most ? its.sort(bySince).slice(0, its.length - most) : [],
+    its.length > max ? its.sort(bySince).slice(0, its.length - max) : [],
   )
   const nextAt = young.reduce((next, { rest }) => Math.min(next, rest.until), Number.POSITIVE_INFINITY)
   return { ended: [...over, ...surplus].sort(bySince), nextAt: young.length > 0 ? nextAt : undefined }

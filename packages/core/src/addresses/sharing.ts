@@ -5,7 +5,7 @@
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Holder, PortText, ServiceKey, ServiceView, Sharing } from '../facts.ts'
 import { compareIps, placeIn } from '../sorted.ts'
-import { isSameSharing, MOST_HOLDERS } from './claim-rules.ts'
+import { isSameSharing, MAX_HOLDERS } from './claim-rules.ts'
 import type { Refusal } from './decision.ts'
 
 /** The terms of a Service in its claim. One that shares with nobody has no ports there: they concern no other Service. */
@@ -84,7 +84,7 @@ export function occupancyOf(
 
 function fits(service: ServiceView, { group, services, ports }: Occupancy): boolean {
   const isOfGroup = group !== undefined && sharingGroup(service) === group
-  return isOfGroup && services.size < MOST_HOLDERS && !service.ports.some((port) => ports.has(port))
+  return isOfGroup && services.size < MAX_HOLDERS && !service.ports.some((port) => ports.has(port))
 }
 
 /** Why a Service cannot hold an address, alone or with others; undefined: it can. */
@@ -119,9 +119,7 @@ export function whyNotShared(
     const owner = ports.get(port)
     if (owner !== undefined && owner !== service.key) return { why: 'PortInUse', ip, port, by: owner }
   }
-  return others.length >= MOST_HOLDERS && !services.has(service.key)
-    ? { why: 'TooManySharers', ip, most: MOST_HOLDERS }
-    : undefined
+  return others.length >= MAX_HOLDERS && !services.has(service.key) ? { why: 'TooManySharers', ip, most: MAX_HOLDERS } : undefined
 }
 
 /** The occupants that must leave before the Service can hold the address. */

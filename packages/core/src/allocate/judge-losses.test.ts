@@ -171,8 +171,8 @@ describe('held back', () => {
 
   test('pools that are restored one by one keep a large release held', () => {
     const all = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
-    const most = losses(many(9), [pool('web', ['198.51.100.3-198.51.100.254'])])
-    expect(judgeLosses(all, most, at(20_000)).hold?.lost.size).toBe(2)
+    const max = losses(many(9), [pool('web', ['198.51.100.3-198.51.100.254'])])
+    expect(judgeLosses(all, max, at(20_000)).hold?.lost.size).toBe(2)
   })
 
   test('an unused token confirms no other edit that takes the same addresses', () => {
@@ -242,11 +242,11 @@ describe('held back', () => {
   })
 
   test('also if only a few of its Services are left, unless all pools were gone and others are there', () => {
-    const [most, four] = [losses(many(20), [pool('web', ['198.51.100.6/32'])]), losses(many(4), [other])]
-    const some = judgeLosses(NOTHING_JUDGED, most, at(0))
+    const [max, four] = [losses(many(20), [pool('web', ['198.51.100.6/32'])]), losses(many(4), [other])]
+    const some = judgeLosses(NOTHING_JUDGED, max, at(0))
     expect(judgeLosses(some, four, at(2_000)).hold?.lost.size).toBe(4)
     const restored = losses(many(20), [pool('web', ['198.51.100.5-198.51.100.254'])])
-    expect(judgeLosses(judgeLosses(some, most, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
+    expect(judgeLosses(judgeLosses(some, max, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
     expect(judgeLosses(some, restored, at(1_999)).hold).toBeUndefined() // It was a step of a small edit.
     expect(judgeLosses(NOTHING_JUDGED, four, at(1)).hold).toBeUndefined()
     const all = judgeLosses(NOTHING_JUDGED, losses(many(4), []), at(0, { noPools: true }))

@@ -185,9 +185,9 @@ export function readUnanswered(text: string): UnansweredWords | undefined {
   return { why, message, remedy: `${remedy.charAt(0).toLowerCase()}${remedy.slice(1)}` }
 }
 
-const MOST_NAMES = 16 // a message is read by people
+const MAX_NAMES = 16 // a message is read by people
 
 export function few(words: readonly string[], between: string): string {
-  const more = words.length - MOST_NAMES
-  return more <= 0 ? words.join(between) : `${words.slice(0, MOST_NAMES).join(between)} and ${more} more`
+  const more = words.length - MAX_NAMES
+  return more <= 0 ? words.join(between) : `${words.slice(0, MAX_NAMES).join(between)} and ${more} more`
 }

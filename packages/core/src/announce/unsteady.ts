@@ -1,7 +1,7 @@
 /** A node that the others lose again and again. The page, `doctor` and the alert ClarionNodeLostRepeatedly use these numbers and words. */
 
 export const LOSSES_WITHIN_MS = 600_000
-const LEAST_LOSSES = 3
+const MIN_LOSSES = 3
 
 /** One speaker has lost the heartbeats of the node this often in the last ten minutes. */
 export interface NodeLosses {
@@ -11,7 +11,7 @@ export interface NodeLosses {
 
 /** Takes the counts of all speakers, and returns the highest one of each node that was lost too often. */
 export function findUnsteadyNodes(reports: readonly (readonly NodeLosses[])[]): readonly NodeLosses[] {
-  const often = reports.flat().filter(({ count }) => count >= LEAST_LOSSES)
+  const often = reports.flat().filter(({ count }) => count >= MIN_LOSSES)
   return [...new Map(often.toSorted((a, b) => a.count - b.count).map((one) => [one.node, one])).values()]
 }
 

@@ -24,7 +24,7 @@ import { firstPlace } from '../sorted.ts'
 import type { Nodes } from './bgp/local-pref.ts'
 import { type ConfigFault, faultAt } from './fault.ts'
 
-const MOST = 5 // warnings of one pool: a pool that lies over the whole network would name each node
+const MAX_WARNINGS = 5 // warnings of one pool: a pool that lies over the whole network would name each node
 
 /** The objects of the API that show them. */
 export interface ClusterNetworks {
@@ -81,7 +81,7 @@ export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetw
       if (warned === block.pool || one.what === undefined) continue
       warned = block.pool
       const faults = listOf(warnings, block.pool)
-      if (faults.length < MOST) faults.push(faultOf(block.pool, one))
+      if (faults.length < MAX_WARNINGS) faults.push(faultOf(block.pool, one))
     }
   }
   return {

@@ -91,7 +91,7 @@ export function faultAt(place: Place, fault: ConfigFaultWord, entry: string, wha
   return { fault, ...place, entry, message: `${place.object}, ${place.field}: ${what}` }
 }
 
-const MOST_NAMED_NODES = 5
+const MAX_NAMED_NODES = 5
 
 /** The message of a fault without its object, for a list that shows the object beside it. */
 export const faultWithoutObject = ({ object, message }: ConfigFault): string => message.replace(`${object}, `, '')
@@ -100,8 +100,8 @@ export const faultWithoutObject = ({ object, message }: ConfigFault): string => 
 export function nameNodes(fault: ConfigFault): ConfigFault {
   const { nodes, message } = fault
   if (nodes === undefined) return fault
-  const more = nodes.length > MOST_NAMED_NODES ? ` and ${nodes.length - MOST_NAMED_NODES} more` : ''
-  const where = nodes.length === 0 ? 'no node' : `only ${nodes.slice(0, MOST_NAMED_NODES).join(', ')}${more}`
+  const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : ''
+  const where = nodes.length === 0 ? 'no node' : `only ${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more}`
   return { ...fault, message: `${message} (this affects ${where})` }
 }
 

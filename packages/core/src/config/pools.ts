@@ -147,7 +147,7 @@ function readPoolAnnotations(
 }
 
 const TAG_SLUG = /^[\w-]{1,100}$/
-const MOST_SPARES = 100
+const MAX_SPARES = 100
 
 const asksForSpares = (annotations: Readonly<Record<string, string>>): boolean =>
   !/^\s*0+\s*$/.test(annotations[NETBOX_SPARE] ?? '0')
@@ -168,8 +168,8 @@ function readNetBoxRule(
     )
   }
   if (!TAG_SLUG.test(tag)) return refuse(NETBOX_TAG, tag, 'the slug of a tag, such as clarion-prod')
-  if (!/^\d+$/.test(spares) || Number(spares) > MOST_SPARES)
-    return refuse(NETBOX_SPARE, spares, `a number of spare addresses from 0 to ${MOST_SPARES}`)
+  if (!/^\d+$/.test(spares) || Number(spares) > MAX_SPARES)
+    return refuse(NETBOX_SPARE, spares, `a number of spare addresses from 0 to ${MAX_SPARES}`)
   return { tag, spares: Number(spares) }
 }
 

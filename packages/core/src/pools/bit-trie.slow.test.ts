@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { BitTrie, type Born, MOST_BITS } from './bit-trie.ts'
+import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
 
 /** The plain twin: a set, and a scan from zero. */
 class Twin {
@@ -94,12 +94,12 @@ describe('BitTrie', () => {
   test('a size of none has nothing missing', () => expect(new BitTrie(0).lowestMissing()).toBeUndefined())
 
   test('numbers far up to 2^50 come and go, and do not touch the low ones', () => {
-    const half = 2 ** (MOST_BITS / 2)
+    const half = 2 ** (MAX_BITS / 2)
     const value = fc.tuple(fc.nat(half - 1), fc.nat(half - 40_001)).map(([high, low]) => high * half + low)
     const far = fc.array(value, { maxLength: 50 })
     fc.assert(
       fc.property(fc.nat(2000), far, (low, values) => {
-        const trie = new BitTrie(2 ** MOST_BITS)
+        const trie = new BitTrie(2 ** MAX_BITS)
         for (const value of values) trie.add(value + 40_000)
         for (let i = 0; i < low; i++) trie.add(i)
         expect(trie.lowestMissing()).toBe(low)
@@ -113,7 +113,7 @@ describe('BitTrie', () => {
 
   test('half of 2^50 as a run is a few nodes, and breaks open again', () => {
     const before = heap()
-    const trie = new BitTrie(2 ** MOST_BITS)
+    const trie = new BitTrie(2 ** MAX_BITS)
     trie.addRun(0, 2 ** 49 + 7)
     expect(trie.lowestMissing()).toBe(2 ** 49 + 8)
     expect(heap() - before).toBeLessThan(50_000)

@@ -5,7 +5,7 @@
  */
 
 /** Ten levels of five bits: offsets stay exact as numbers. */
-export const MOST_BITS = 50
+export const MAX_BITS = 50
 
 /** Integers of a group of 32 (number `leaf`) that are never missing, as a mask; one that is born full belongs past the size. */
 export type Born = (leaf: number) => number

@@ -7,7 +7,7 @@ import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { firstPlace } from '../sorted.ts'
 import { type Span, spanOfCidr, spansMeet } from '../span.ts'
-import { BitTrie, type Born, MOST_BITS } from './bit-trie.ts'
+import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
 
 /** One CIDR of a pool. Offsets count from its first address; past 2^50 they are rounded and only ever counted. */
 export interface Block {
@@ -69,13 +69,13 @@ export class FreeAddresses {
 }
 
 function reachOf(cidr: Cidr): number {
-  return BITS[cidr.family] - cidr.length > MOST_BITS ? REACH : Number(cidrSize(cidr))
+  return BITS[cidr.family] - cidr.length > MAX_BITS ? REACH : Number(cidrSize(cidr))
 }
 
 // Reserved addresses of a CIDR are not chosen automatically, in use or not.
 
 /** No more than this is ever in use of a larger block, so the lowest free one is among these. */
-const REACH = 2 ** MOST_BITS
+const REACH = 2 ** MAX_BITS
 
 /** First and last, counted from the CIDR's first address. */
 export interface FreeRange {
@@ -127,7 +127,7 @@ export function onlyUsedByCluster(blocks: readonly Block[]): readonly Block[] {
  * behind it would be out of reach.
  */
 export function splitCidr(cidr: Cidr, reserved: Reserved, view: Pick<PoolView, 'usedByCluster'>): readonly Cidr[] {
-  if (BITS[cidr.family] - cidr.length <= MOST_BITS) return [cidr]
+  if (BITS[cidr.family] - cidr.length <= MAX_BITS) return [cidr]
   const whole = spanOfCidr(cidr)
   const pieces: Cidr[] = []
   let at = whole.first

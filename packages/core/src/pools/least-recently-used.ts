@@ -5,7 +5,7 @@
  */
 import { type Block, type FreeAddresses, isInRuns, type Spot } from './free-addresses.ts'
 
-export const MOST_REMEMBERED = 65_536
+export const MAX_REMEMBERED = 65_536
 
 interface Link extends Spot {
   before: Link | undefined
@@ -15,15 +15,15 @@ interface Link extends Spot {
 export class LeastRecentlyUsed {
   /** Addresses that were never given, as far as is remembered. */
   readonly #fresh: FreeAddresses
-  readonly #most: number
+  readonly #max: number
   /** Free again: links of a list, for a Map walks past all that was deleted at its beginning. */
   readonly #back = new Map<string, Link>()
   #first: Link | undefined
   #last: Link | undefined
 
-  constructor(fresh: FreeAddresses, most = MOST_REMEMBERED) {
+  constructor(fresh: FreeAddresses, max = MAX_REMEMBERED) {
     this.#fresh = fresh
-    this.#most = most
+    this.#max = max
   }
 
   /** The first given back first. */
@@ -49,7 +49,7 @@ export class LeastRecentlyUsed {
     else this.#last.after = link
     this.#last = link
     this.#back.set(nameOf(block, offset), link)
-    if (this.#back.size <= this.#most || this.#first === undefined) return
+    if (this.#back.size <= this.#max || this.#first === undefined) return
     this.#fresh.give(this.#first.block, this.#first.offset)
     this.#forget(this.#first)
   }

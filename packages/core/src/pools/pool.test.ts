@@ -26,9 +26,9 @@ function only(view: PoolView): { readonly pools: Pools; readonly lowest: (family
 }
 
 /** Takes the lowest again and again. */
-function fill(pools: Pools, name: string, family: Family, most: number): Ip[] {
+function fill(pools: Pools, name: string, family: Family, max: number): Ip[] {
   const given: Ip[] = []
-  for (let next = pools.get(name)?.lowestFree(family); next !== undefined && given.length < most; ) {
+  for (let next = pools.get(name)?.lowestFree(family); next !== undefined && given.length < max; ) {
     take(pools, next)
     given.push(next)
     next = pools.get(name)?.lowestFree(family)

@@ -177,15 +177,15 @@ function ending(byte: bigint, { first, last }: Span): bigint {
 
 // The numbers in a pool's status. MetalLB adds to a number already at its end and goes negative; these stay at the end: 2^63-1 is
 // all that the status field's int64 holds.
-const MOST = 2n ** 63n - 1n
+const MAX_COUNT = 2n ** 63n - 1n
 
 /** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out. */
 function sizeOf(pool: Pool, family: Family): bigint {
   return pool.blocks(family).reduce((n, { cidr }) => n + countable(spanOfCidr(cidr), pool.view), 0n)
 }
 
-function upToMost(size: bigint): bigint {
-  return size < MOST ? size : MOST
+function capCount(size: bigint): bigint {
+  return size < MAX_COUNT ? size : MAX_COUNT
 }
 
 export type PoolCounters = Omit<WritePoolStatus, 'do'>
@@ -203,6 +203,6 @@ export function poolCounters(pool: Pool): PoolCounters {
 /** Reserved addresses are not available to every Service, nor are those that rest strictly. */
 function available(pool: Pool, family: Family): bigint {
   const taken = pool.inUse(family) + (pool.view.rest?.strict === true ? pool.resting(family) : 0)
-  const left = upToMost(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)
+  const left = capCount(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)
   return left > 0n ? left : 0n
 }

@@ -250,8 +250,8 @@ function union(a: ReadonlySet<string>, b: ReadonlySet<string>): ReadonlySet<stri
 // The status of an AddressQuota: the namespaces in use, the fullest first.
 
 /** More nobody reads. */
-const MOST_ROWS = 100
-const MOST_INT32 = 2n ** 31n - 1n // an int32
+const MAX_ROWS = 100
+const MAX_INT32 = 2n ** 31n - 1n // an int32
 
 /** `remark` is the message of a quota that is ready. */
 export function quotaStatus(quota: Quota, usedOf: ReadonlyMap<string, Used>, remark = ''): WriteQuotaStatus {
@@ -263,13 +263,13 @@ export function quotaStatus(quota: Quota, usedOf: ReadonlyMap<string, Used>, rem
     name,
     uid: object.uid,
     generation: object.generation,
-    used: used.slice(0, MOST_ROWS),
+    used: used.slice(0, MAX_ROWS),
     conditions: [readyCondition(quota, remark), exceededCondition(quota, used)],
   }
 }
 
 function int32(n: bigint): number {
-  return Number(n < MOST_INT32 ? n : MOST_INT32)
+  return Number(n < MAX_INT32 ? n : MAX_INT32)
 }
 
 function readyCondition({ faults }: Quota, remark: string): NamedCondition {

@@ -201,7 +201,7 @@ export function noReservations(): Reserved {
 }
 
 /** More than these nobody reads. */
-const MOST_CLASHES = 16
+const MAX_CLASHES = 16
 
 export class Reserved {
   readonly #byName: ReadonlyMap<string, Reservation>
@@ -311,7 +311,7 @@ export class Reserved {
     const clashes = this.#clashes.get(reservation) ?? []
     const common = spansMeet(span, there)
     const winner = there.reservation
-    if (common !== undefined && clashes.length < MOST_CLASHES)
+    if (common !== undefined && clashes.length < MAX_CLASHES)
       clashes.push({ span: common, winner, isOlder: byAge(winner, reservation) <= 0 })
     this.#clashes.set(reservation, clashes)
   }

@@ -73,7 +73,7 @@ export class RouteTable {
 function mergeOffers(peer: string, all: readonly Offer[]): PeerRoute {
   const offers = all.filter(({ peers }) => peers.includes(peer))
   const highest = (read: (offer: Offer) => number | undefined) =>
-    offers.reduce((most, offer) => Math.max(most, read(offer) ?? 0), 0)
+    offers.reduce((max, offer) => Math.max(max, read(offer) ?? 0), 0)
   return {
     peer,
     communities: [...new Set(offers.flatMap(({ advertisement }) => advertisement.communities))].sort(byText),

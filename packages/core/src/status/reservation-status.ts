@@ -31,7 +31,7 @@ export interface ReservationFacts {
 }
 
 /** More nobody reads. */
-const MOST_ROWS = 100
+const MAX_ROWS = 100
 
 export function reservationStatus(reservation: Reservation, facts: ReservationFacts): WriteReservationStatus {
   const { name, object, chosen } = reservation
@@ -61,7 +61,7 @@ function rowsOf(reservation: Reservation, facts: ReservationFacts): readonly Res
   for (const { ip, by } of facts.held) {
     rows.set(ip, { address: ip, state: facts.isForHolder(by) ? 'Bound' : 'HeldByOther', holder: by })
   }
-  return [...rows.values()].slice(0, MOST_ROWS)
+  return [...rows.values()].slice(0, MAX_ROWS)
 }
 
 /** The row of an entry as if it had no holder: holders stand in rows of their own. */

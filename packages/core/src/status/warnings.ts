@@ -25,7 +25,7 @@ export interface StoredObjects {
 }
 
 /** Names in one warning. */
-const MOST_NAMED = 3
+const MAX_NAMED = 3
 
 export function reservationWarnings(incoming: ReservationView, around: StoredObjects): readonly string[] {
   const { restraints, pools } = restrainedBy(around, incoming)
@@ -111,6 +111,6 @@ function dated(object: ReservationView, now: number): ReservationView {
 }
 
 function named(entries: readonly string[]): string {
-  const more = entries.length > MOST_NAMED ? [`and ${entries.length - MOST_NAMED} more`] : []
-  return [...entries.slice(0, MOST_NAMED), ...more].join(', ')
+  const more = entries.length > MAX_NAMED ? [`and ${entries.length - MAX_NAMED} more`] : []
+  return [...entries.slice(0, MAX_NAMED), ...more].join(', ')
 }

@@ -5,7 +5,7 @@ import { nameSome } from '../cluster/speaker-answers.ts'
 import { OUTSIDE_SUBNETS, ROUTED_ON_LINK, whyUnusable } from '../connect/find-cause.ts'
 import { judgeTrial } from '../connect/judge-trial.ts'
 import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
-import { type Evidence, MOST_TRIED, type Sample } from '../evidence/evidence.ts'
+import { type Evidence, MAX_TRIED, type Sample } from '../evidence/evidence.ts'
 import { type Finding, type Level, note, skipped } from './finding.ts'
 
 export function checkConnections({ sample }: Evidence): readonly Finding[] {
@@ -17,7 +17,7 @@ export function checkConnections({ sample }: Evidence): readonly Finding[] {
     const state = describeState(attempt)
     return { level: levelOf(attempt), name, is: 'service', state, message, remedy, line: `${name}: ${message}`, likeness }
   })
-  const rest = `doctor tries at most ${MOST_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
+  const rest = `doctor tries at most ${MAX_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
   return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(rest)])]
 }
 

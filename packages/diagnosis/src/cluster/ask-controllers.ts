@@ -5,7 +5,7 @@ import type { ClusterConnection } from './connection.ts'
 import { DEFAULT_HEALTH_PORT } from './settings.ts'
 
 const WITHIN_MS = 3_000
-const MOST_ASKED = 5
+const MAX_ASKED = 5
 
 export interface ControllerState {
   readonly pod: string
@@ -28,7 +28,7 @@ export async function askControllers({
   installation,
 }: ClusterConnection): Promise<readonly ControllerState[]> {
   if (client === undefined) return []
-  const pods = (installation?.programs ?? []).filter(({ role }) => role === 'controller').slice(0, MOST_ASKED)
+  const pods = (installation?.programs ?? []).filter(({ role }) => role === 'controller').slice(0, MAX_ASKED)
   return Promise.all(
     pods.map(async ({ pod, node, stoppedBy, flags }) => {
       const port = Number(flags.get('health-probe-port')) || DEFAULT_HEALTH_PORT

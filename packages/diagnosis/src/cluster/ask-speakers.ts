@@ -31,7 +31,7 @@ export interface SpeakerAccess {
 }
 
 const WITHIN_MS = 5_000
-const MOST_ASKED = 100
+const MAX_ASKED = 100
 
 export interface ForwardOptions {
   readonly client: Pick<ApiClient, 'dialling'>
@@ -61,7 +61,7 @@ export function reachPorts(speakers: SpeakerAccess['speakers'], withinMs = WITHI
   const ask: AskSpeakers = async (path) => {
     const asked = speakers()
       .toSorted((a, b) => (a.from < b.from ? -1 : 1))
-      .slice(0, MOST_ASKED)
+      .slice(0, MAX_ASKED)
     return await mapInBatches(asked, async ({ from, open }): Promise<SpeakerReply> => {
       const answer = await readJsonAnswer(open, path, withinMs)
       return { from, answer: answer.ok ? answer : { failure: answer.message } }

@@ -3,7 +3,7 @@ import type { ServiceView } from '@clarion/core'
 import * as z from 'zod'
 import { type ListObjects, pathOfSlices } from './service-objects.ts'
 
-const MOST_EVENTS_READ = 500
+const MAX_EVENTS_READ = 500
 
 const endpoint = z.object({
   addresses: z.array(z.string()),
@@ -55,7 +55,7 @@ export async function readServiceEvents(
   list: ListObjects,
 ): Promise<readonly ServiceEvent[] | undefined> {
   const fieldSelector = `involvedObject.kind=Service,involvedObject.name=${name}`
-  const query = new URLSearchParams({ fieldSelector, limit: `${MOST_EVENTS_READ}` })
+  const query = new URLSearchParams({ fieldSelector, limit: `${MAX_EVENTS_READ}` })
   return (await list(`/api/v1/namespaces/${namespace}/events?${query}`, event))
     ?.map(({ metadata, type, reason, message, lastTimestamp, series }) => ({
       at: Date.parse(series?.lastObservedTime ?? lastTimestamp ?? metadata.creationTimestamp),

@@ -8,8 +8,8 @@ import { type ApiClient, readObjects } from '@clarion/kube'
 import * as z from 'zod'
 
 const LIST_WITHIN_MS = 5_000
-const MOST_PODS = 20
-const MOST_WORKLOADS = 200
+const MAX_PODS = 20
+const MAX_WORKLOADS = 200
 const RANGES_ANNOTATION = 'service.beta.kubernetes.io/load-balancer-source-ranges'
 const WORKLOAD_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet']
 
@@ -103,7 +103,7 @@ export async function listPodLabels(
 ): Promise<readonly Labels[] | undefined> {
   const labelSelector = writeSelector(selector)
   if (labelSelector === '') return undefined
-  const query = new URLSearchParams({ labelSelector, limit: `${MOST_PODS}` })
+  const query = new URLSearchParams({ labelSelector, limit: `${MAX_PODS}` })
   return (await list(`/api/v1/namespaces/${namespace}/pods?${query}`, pod))?.map(({ metadata }) => metadata.labels)
 }
 
@@ -117,9 +117,7 @@ export type Workloads = ReadonlyMap<string, Workload | undefined>
 
 export async function readWorkloads(views: readonly ServiceView[], client: ApiClient | undefined): Promise<Workloads> {
   const list = client && openLists(client)
-  const reading = views
-    .slice(0, MOST_WORKLOADS)
-    .map(async (view) => [view.key, list && (await findWorkload(view, list))] as const)
+  const reading = views.slice(0, MAX_WORKLOADS).map(async (view) => [view.key, list && (await findWorkload(view, list))] as const)
   return new Map(await Promise.all(reading))
 }
 

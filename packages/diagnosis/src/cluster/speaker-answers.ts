@@ -184,11 +184,11 @@ export function readStates(replies: readonly SpeakerReply[]): SpeakerStates {
   return { states, silent }
 }
 
-const MOST_NAMED = 5
+const MAX_NAMED = 5
 
 export function nameSome(names: readonly string[]): string {
-  const more = names.length - MOST_NAMED
-  return `${names.slice(0, MOST_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+  const more = names.length - MAX_NAMED
+  return `${names.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
 export interface SilentSpeaker {

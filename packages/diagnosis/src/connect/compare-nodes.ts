@@ -7,7 +7,7 @@ import { findEntrances } from '../prediction/entrances.ts'
 import { readSwitch, type Site, sendsHeartbeats } from '../prediction/site.ts'
 import { isAccepted, lacksReply, type NodeComparison, type Share } from './trial.ts'
 
-const MOST_COMPARED = 3
+const MAX_COMPARED = 3
 const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
 /** Tries the nodes that get the traffic, and those that would get it next. `tryNodePort` gives undefined for a node without an address. */
@@ -19,7 +19,7 @@ export async function compareNodes(
   const [entrance] = findEntrances(site, view)
   if (entrance === undefined) return undefined
   const { used, usedWithout, eligible, protocol } = entrance
-  const nodes = [...new Set([...used, ...usedWithout(used[0] ?? ''), ...eligible])].slice(0, MOST_COMPARED)
+  const nodes = [...new Set([...used, ...usedWithout(used[0] ?? ''), ...eligible])].slice(0, MAX_COMPARED)
   const shares = await Promise.all(nodes.map(tryNodePort))
   const listNodes = (fits: (share: Share) => boolean) => nodes.filter((_, i) => shares[i] !== undefined && fits(shares[i]))
   const failing = listNodes((share) => !isAccepted(share))

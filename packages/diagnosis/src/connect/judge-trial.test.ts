@@ -6,7 +6,7 @@ import type { DialResult } from '../cluster/dial.ts'
 import type { Evidence } from '../evidence/evidence.ts'
 import { judgeInstallation } from '../verdict.ts'
 import { judgeTrial } from './judge-trial.ts'
-import { countNeededDials, MOST_DIALS } from './shares.ts'
+import { countNeededDials, MAX_DIALS } from './shares.ts'
 import type { Failure, Share, Trial } from './trial.ts'
 
 const ip = (text: string) => parseIp(text) as Ip
@@ -174,6 +174,6 @@ test.each([[[1, 1]], [[1, 1, 1]], [[5, 1]], [Array(11).fill(2)]])(
   (pods) => {
     const dials = countNeededDials(pods)
     const missedOnce = 1 - Math.min(...pods) / pods.reduce((sum, count) => sum + count)
-    expect([missedOnce ** dials < 0.05, missedOnce ** (dials - 1) < 0.05, dials <= MOST_DIALS]).toEqual([true, false, true])
+    expect([missedOnce ** dials < 0.05, missedOnce ** (dials - 1) < 0.05, dials <= MAX_DIALS]).toEqual([true, false, true])
   },
 )

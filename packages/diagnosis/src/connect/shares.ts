@@ -6,8 +6,8 @@ import type { Share } from './trial.ts'
 import { isAccepted } from './trial.ts'
 
 /** They are enough for eleven nodes with equally many pods. */
-export const MOST_DIALS = 32
-const MOST_MISSED = 1 / 20
+export const MAX_DIALS = 32
+const MAX_MISSED = 1 / 20
 /** A burst would overflow the backlog of a small server. */
 const BETWEEN_DIALS_MS = 50
 /** If half of the pods are broken, so many failures in a row happen less than once in a hundred runs. */
@@ -17,7 +17,7 @@ const FAILURES_OF_A_LIMIT = 7
 export function countNeededDials(pods: readonly number[]): number {
   if (pods.length < 2) return 1
   const leastShare = Math.min(...pods) / pods.reduce((sum, count) => sum + count)
-  return Math.floor(Math.log(MOST_MISSED) / Math.log(1 - leastShare)) + 1
+  return Math.floor(Math.log(MAX_MISSED) / Math.log(1 - leastShare)) + 1
 }
 
 /** Begins the work on each item a moment after that on the one before. */
@@ -34,7 +34,7 @@ export async function dialOften(
   before: readonly Exchanged[] = [],
 ): Promise<Share> {
   const repeat = (length: number) => stagger(Array.from({ length }), once)
-  const all = [...before, ...(await repeat(Math.min(times, MOST_DIALS) - before.length))]
+  const all = [...before, ...(await repeat(Math.min(times, MAX_DIALS) - before.length))]
   if (countCutOff(all) > 0) all.push(...(await repeat(FAILURES_OF_A_LIMIT - countCutOff(all))))
   const reply = REPLIES.find((worst) => all.some((one) => one.reply === worst))
   const dnsCode = [...new Set(all.flatMap((one) => one.dnsCode ?? []))].join(', ')

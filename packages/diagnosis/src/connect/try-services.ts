@@ -18,7 +18,7 @@ import { type Depth, type OnProgress, SAMPLE_SIZE, sweepServices } from './sweep
 import { type Failure, isAccepted, isErratic, isTried, type Share, type Trial, type Untried } from './trial.ts'
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
 
-export const MOST_PORTS = 16
+export const MAX_PORTS = 16
 export const PORTS_UNREAD = 'its ports could not be read from the API server'
 /** If only one port is tried, it is the one whose reply proves the most. */
 const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
@@ -106,7 +106,7 @@ export async function tryServices(
     const needed = view.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
     const dials = spec.hasAffinity || depth !== 'each node' ? 1 : needed
     const chosen =
-      depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MOST_PORTS)
+      depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MAX_PORTS)
     const tried = await tryPorts((port) => network.exchange(address, port.port, port), chosen, dials)
     // UDP may go unanswered on purpose, so a failure of TCP says more.
     const failed = tried.filter((one) => !isAccepted(one))
@@ -159,14 +159,14 @@ function listUnproven(
   results: readonly Share[],
   neededDials: number,
 ): readonly string[] {
-  const most = Math.max(...results.map(({ tried }) => tried))
+  const max = Math.max(...results.map(({ tried }) => tried))
   const untested = ports.filter((port) => !chooseRequest(port)).map(({ port, protocol }) => `${port}/${protocol}`)
   const why = hasAffinity
     ? 'its session affinity sends this machine to one pod'
-    : `${countOf(most, 'connection is', 'connections are')} too few for its pods`
+    : `${countOf(max, 'connection is', 'connections are')} too few for its pods`
   return [
     ...(results.some(({ reply }) => reply === 'acknowledged') ? ['Ports of unknown protocols got no data.'] : []),
     ...(untested.length > 0 ? [`Port ${nameSome(untested)} of ${key} was not tested.`] : []),
-    ...(neededDials > most ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),
+    ...(neededDials > max ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),
   ]
 }

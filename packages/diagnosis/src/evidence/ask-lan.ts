@@ -8,7 +8,7 @@ import { isUnread, type Reading } from '../cluster/reading.ts'
 
 const LISTEN_MS = 1_000
 const ASK_TIMES = 2
-const MOST_ARP_ROUNDS = 4
+const MAX_ARP_ROUNDS = 4
 /** One would not do, because a node answers for its own address. */
 const CONTROLS_OF_A_PROXY = 2
 const NEARBY_ADDRESSES = 255
@@ -92,7 +92,7 @@ export async function askArp(
     return { failure: 'no interface of this machine has a carrier, may announce, and has another IPv4 address to ask from' }
   const answers = links.flatMap((link) => listAsked(link).map((address) => ({ address, link: link.name, macs: new Set<Mac>() })))
   let open = answers.map(({ address }) => address)
-  for (let round = 0; round < MOST_ARP_ROUNDS && open.length > 0; round++) {
+  for (let round = 0; round < MAX_ARP_ROUNDS && open.length > 0; round++) {
     const asked = await ask(links, {
       frames: (link) => listAsked(link).flatMap((ip) => (open.includes(ip) ? encodeRequest(link, ip, BROADCAST_MAC) : [])),
       onFrame(bytes, { name }) {

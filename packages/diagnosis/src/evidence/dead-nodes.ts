@@ -5,7 +5,7 @@ import { dialNode } from '../cluster/dial.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { type ClusterSurvey, listLost } from './survey.ts'
 
-const MOST_DIALLED = 50
+const MAX_DIALLED = 50
 
 /** Takes the nodes whose speakers are lost. Returns those that show no sign of life, and that Kubernetes still takes for ready. */
 export async function findLifeless(
@@ -16,7 +16,7 @@ export async function findLifeless(
   const unnoticed = [...speakers.values()]
     .filter(({ node }) => lost.includes(node) && !nodes.get(node)?.notReady)
     .filter(({ state, stoppedBy }) => state === 'ready' && stoppedBy === undefined) // Only a living kubelet reports anything else.
-  const dialling = unnoticed.slice(0, MOST_DIALLED).map(async (pod) => {
+  const dialling = unnoticed.slice(0, MAX_DIALLED).map(async (pod) => {
     const result = await dial(pod)
     return result === 'accepted' || result === 'refused' ? [] : pod.node
   })

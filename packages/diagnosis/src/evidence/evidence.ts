@@ -161,7 +161,7 @@ export async function probeWebhook(connection: ClusterConnection): Promise<Probe
   return { answer: await client.request({ method: 'POST', path, body }) }
 }
 
-export const MOST_TRIED = 500
+export const MAX_TRIED = 500
 
 export interface Sample {
   readonly trials: readonly (Trial | Untried)[]
@@ -197,6 +197,6 @@ export async function probeServices(
   const sample = inTurn.slice(0, SAMPLE_SIZE).map(({ key }) => key)
   // A comparison of nodes reaches pods that work, so it is made only once.
   const knowledge = { states, owners: speakers.owners, sample, port, site: isLast ? site : undefined, onProgress }
-  const trials = await memory.tryDue(inTurn.slice(0, MOST_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
-  return { trials, others: inTurn.slice(MOST_TRIED).map(({ key }) => key) }
+  const trials = await memory.tryDue(inTurn.slice(0, MAX_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
+  return { trials, others: inTurn.slice(MAX_TRIED).map(({ key }) => key) }
 }

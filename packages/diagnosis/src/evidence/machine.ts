@@ -17,10 +17,10 @@ import { askByRoute, type RoutedAnswers } from './ask-by-route.ts'
 import { type ArpAnswer, announcingLinks, askArp } from './ask-lan.ts'
 import { type ClusterSurvey, hasOtherAnnouncer, listUnannounced } from './survey.ts'
 
-const MOST_ASKED = 16 // addresses of a family, if none is named
-const MOST_BY_ROUTE = 64
-const MOST_NODES_TRIED = 5
-const MOST_GOSSIP_PORTS = 50
+const MAX_ASKED = 16 // addresses of a family, if none is named
+const MAX_BY_ROUTE = 64
+const MAX_NODES_TRIED = 5
+const MAX_GOSSIP_PORTS = 50
 const GOSSIP_WITHIN_MS = 2_000
 
 /** The text of a file; undefined if it cannot be read. */
@@ -90,10 +90,10 @@ export async function probeMachine(
     Promise.all(
       facts.speakers
         .values()
-        .take(isElsewhere ? 0 : MOST_GOSSIP_PORTS)
+        .take(isElsewhere ? 0 : MAX_GOSSIP_PORTS)
         .map(probeGossipPort),
     ),
-    askByRoute(addresses.slice(0, MOST_BY_ROUTE)),
+    askByRoute(addresses.slice(0, MAX_BY_ROUTE)),
     links ? askArp(near, links.counting, known) : { failure: 'its interfaces cannot be listed' },
   ])
   const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
@@ -107,7 +107,7 @@ export async function probeMachine(
     usesBgp: routed.size > 0,
   }
   const kernel = { read: readText, packetFault: packetSocketFault(), netlinkFault: netlinkFault() }
-  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MOST_BY_ROUTE }
+  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MAX_BY_ROUTE }
 }
 
 /** The links on which this machine's own speaker answers for an address. It does not hear its own machine there. */
@@ -126,7 +126,7 @@ export async function probeGossipPort(pod: SpeakerPodView): Promise<GossipPort> 
 /** A LAN at home often has the same subnet as the nodes. */
 async function doubtOtherLan(arp: Machine['arp'], { speakers }: ClusterFacts): Promise<Machine['arp']> {
   if (isUnread(arp) || arp.every(({ macs }) => macs.size === 1)) return arp
-  const reached = await Promise.all(speakers.values().take(MOST_NODES_TRIED).map(reachNode))
+  const reached = await Promise.all(speakers.values().take(MAX_NODES_TRIED).map(reachNode))
   return reached.includes(true)
     ? arp
     : { failure: 'this machine reaches no node, so it may be on another LAN with the same subnet' }
@@ -138,7 +138,7 @@ const isIpv4 = (ip: Ip): boolean => familyOf(ip) === 'ipv4'
 function chooseAddresses(survey: ClusterSurvey): readonly Ip[] {
   const silent = new Set(survey.allocation.isBlind ? [] : listUnannounced(survey))
   const all = [...survey.services.announced, ...survey.services.unanswered].flatMap((view) => (silent.has(view) ? [] : view.ips))
-  return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MOST_ASKED))
+  return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MAX_ASKED))
 }
 
 /** Lists the addresses for which the node may have to answer, also those that another node has now. */

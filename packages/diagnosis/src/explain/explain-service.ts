@@ -138,21 +138,21 @@ function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, rests: 
   if (its !== undefined) return `The Service ${key} cannot be read: ${its}.`
   const meant = likelyService(key, [...facts.services.keys()]) || '.'
   const kept = rests.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
-  const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MOST_NAMELESS)
+  const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MAX_NAMELESS)
   const perhaps = nameless.length === 0 ? '' : ` It may be among the objects that cannot be read: ${nameless.join('; ')}.`
   return `There is no Service ${key} of type LoadBalancer in ${name}${meant}${kept.join('')}${perhaps}`
 }
 
 const NAMES_OBJECT = /(^|: )[A-Z]\w+ \S+: /
-const MOST_NAMELESS = 5
+const MAX_NAMELESS = 5
 
 /** People often leave out the namespace, or give it with -n as for kubectl. */
 function likelyService(key: ServiceKey, known: readonly ServiceKey[]): string {
-  const elsewhere = known.filter((one) => one.endsWith(key.slice(key.indexOf('/')))).slice(0, MOST_MEANT)
+  const elsewhere = known.filter((one) => one.endsWith(key.slice(key.indexOf('/')))).slice(0, MAX_MEANT)
   return elsewhere.length === 0 ? didYouMean(key, known) : `: did you mean ${elsewhere.join(' or ')}?`
 }
 
-const MOST_MEANT = 3
+const MAX_MEANT = 3
 
 function restOf({ address, pool, rest }: ClaimView, key: ServiceKey): Explanation['rests'] {
   return rest?.for === key ? [{ address, pool, until: timeText(rest.until) }] : []

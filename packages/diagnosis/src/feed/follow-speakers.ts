@@ -8,7 +8,7 @@
 import { type Clock, systemClock } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { HANDOVER_MS } from '../cluster/weigh-testimonies.ts'
-import { FollowedSpeaker, type Following, LEAST_SKEW_MS } from './followed-speaker.ts'
+import { FollowedSpeaker, type Following, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
 import type { SpeakersReport } from './report.ts'
 import { reportSpeakers } from './report-speakers.ts'
@@ -16,7 +16,7 @@ import { reportSpeakers } from './report-speakers.ts'
 const READY_WITHIN_MS = 3_000
 const COMPARE_PODS_MS = 500
 const BETWEEN_STARTS_MS = 5
-const LEAST_PAUSE_MS = 1_000
+const MIN_PAUSE_MS = 1_000
 /** Retries and polls send the API server 25 requests a second at most. */
 const PAUSE_PER_SPEAKER_MS = 40
 
@@ -47,7 +47,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const following: Following = {
     clock,
     wallNow,
-    pauseMs: () => Math.max(LEAST_PAUSE_MS, followed.size * PAUSE_PER_SPEAKER_MS),
+    pauseMs: () => Math.max(MIN_PAUSE_MS, followed.size * PAUSE_PER_SPEAKER_MS),
     onMove: moves.add,
     onChange() {
       changedAt = wallNow()
@@ -56,7 +56,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
     },
     onPing(since) {
       // A ping soon after a change may confirm a report that the change has put in doubt.
-      if (since < changedAt + HANDOVER_MS + LEAST_SKEW_MS) onChange()
+      if (since < changedAt + HANDOVER_MS + MIN_SKEW_MS) onChange()
     },
   }
 

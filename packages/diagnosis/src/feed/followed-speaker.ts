@@ -12,7 +12,7 @@ const SILENT_AFTER_MS = 10_000
 /** The pause after a refusal doubles up to this: an API server that has just started refuses everybody for a moment. */
 const LONGEST_PAUSE_MS = 60_000
 /** A smaller difference between the speaker's clock and ours may be the delay of the line, so it is not corrected. */
-export const LEAST_SKEW_MS = 1_000
+export const MIN_SKEW_MS = 1_000
 /** If all lines seem late for so long, one of the two clocks has jumped. */
 const SKEW_LASTS_MS = 30_000
 
@@ -119,12 +119,12 @@ export class FollowedSpeaker {
     let skewMs: number | undefined
     let confirmedAt = clock.now()
     const toOurTime = (time: string): string =>
-      skewMs === undefined || Math.abs(skewMs) < LEAST_SKEW_MS ? time : new Date(Date.parse(time) + skewMs).toISOString()
+      skewMs === undefined || Math.abs(skewMs) < MIN_SKEW_MS ? time : new Date(Date.parse(time) + skewMs).toISOString()
     return (line) => {
       // The line with the least delay shows the skew best.
       const seenMs = wallNow() - Date.parse(line.at)
       skewMs = skewMs === undefined || clock.now() - confirmedAt > SKEW_LASTS_MS ? seenMs : Math.min(skewMs, seenMs)
-      if (seenMs - skewMs < LEAST_SKEW_MS) confirmedAt = clock.now()
+      if (seenMs - skewMs < MIN_SKEW_MS) confirmedAt = clock.now()
       if (line.speaker !== undefined) {
         const lost = line.speaker.lost.map(({ node, since }) => ({ node, since: toOurTime(since) }))
         speaker = { ...line.speaker, lost, movesSince: line.speaker.movesSince && toOurTime(line.speaker.movesSince) }

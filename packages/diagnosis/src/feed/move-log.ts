@@ -2,8 +2,8 @@
 import type { AddressMove } from '@clarion/core'
 import type { Move } from './report.ts'
 
-const MOST_ADDRESSES = 20_000
-const MOST_MOVES = 200
+const MAX_ADDRESSES = 20_000
+const MAX_MOVES = 200
 const SAME_MOVE_MS = 2_000
 /** One node takes addresses from many for these reasons. For the others, one node gives addresses to many. */
 const CAUSED_BY_TAKER: ReadonlySet<string> = new Set(['BetterCandidate', 'MemberJoined', 'Started', 'LinksBack'])
@@ -17,8 +17,8 @@ export class MoveLog {
   add = (key: string, move: AddressMove): void => {
     this.#byKey.set(key, { ...move, at: this.#byKey.get(key)?.at ?? move.at })
     this.#grouped = undefined
-    if (this.#byKey.size <= MOST_ADDRESSES) return
-    const oldest = [...this.#byKey].sort(([, a], [, b]) => byTime(a, b)).slice(0, MOST_ADDRESSES / 4)
+    if (this.#byKey.size <= MAX_ADDRESSES) return
+    const oldest = [...this.#byKey].sort(([, a], [, b]) => byTime(a, b)).slice(0, MAX_ADDRESSES / 4)
     for (const [old] of oldest) this.#byKey.delete(old)
     this.#noteDropped(oldest.at(-1)?.[1].at)
   }
@@ -34,8 +34,8 @@ export class MoveLog {
   /** The newest comes first. */
   list(): readonly Move[] {
     this.#grouped ??= groupMoves([...this.#byKey.values()].sort(byTime)).reverse()
-    this.#noteDropped(this.#grouped[MOST_MOVES]?.at)
-    return this.#grouped.slice(0, MOST_MOVES)
+    this.#noteDropped(this.#grouped[MAX_MOVES]?.at)
+    return this.#grouped.slice(0, MAX_MOVES)
   }
 
   #noteDropped(at = ''): void {

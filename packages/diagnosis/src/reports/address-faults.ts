@@ -88,7 +88,7 @@ export function findIdleExternalIps(
   return found
 }
 
-const MOST_SHARED = 5
+const MAX_SHARED = 5
 
 export interface Unshared {
   readonly message: string
@@ -111,7 +111,7 @@ export function findUnshared(
     return decision !== undefined && 'refusal' in decision && ['PoolsExhausted', 'PoolExhausted'].includes(decision.refusal.why)
   }
   for (const views of Map.groupBy(sharers, ({ sharingKey }) => sharingKey).values()) {
-    const held = [...new Set(views.flatMap(listIps))].slice(0, MOST_SHARED)
+    const held = [...new Set(views.flatMap(listIps))].slice(0, MAX_SHARED)
     for (const view of views.filter(findsNone))
       found.set(
         view.key,

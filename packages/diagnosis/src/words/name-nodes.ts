@@ -1,9 +1,9 @@
 import { countOf } from '@clarion/ui'
 
-export const MOST_NAMED = 3
+export const MAX_NAMED = 3
 
 /** "n1", "n1 and n2", "n1, n2 and n3", "4 nodes". */
 export function nameNodes(nodes: readonly string[]): string {
-  if (nodes.length > MOST_NAMED) return countOf(nodes.length, 'node')
+  if (nodes.length > MAX_NAMED) return countOf(nodes.length, 'node')
   return nodes.join(', ').replace(/, (?!.*, )/, ' and ')
 }

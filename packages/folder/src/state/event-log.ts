@@ -7,7 +7,7 @@ import type { Hash } from '../manifests/admit.ts'
 import { ownFile, STATE } from './state-files.ts'
 import type { StateStore } from './state-store.ts'
 
-const MOST_EVENTS = 1000
+const MAX_EVENTS = 1000
 
 export interface EventLogOptions {
   readonly root: string
@@ -59,7 +59,7 @@ export class EventLog {
     this.#paths.delete(path)
     this.#paths.add(path)
     for (const oldest of this.#paths) {
-      if (this.#paths.size <= MOST_EVENTS) break
+      if (this.#paths.size <= MAX_EVENTS) break
       this.#paths.delete(oldest)
       await store.edit(oldest, () => ({ remove: true }))
     }

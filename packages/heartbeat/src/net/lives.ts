@@ -25,8 +25,8 @@ const COUNTS: Judgement = {}
 
 /** Frames overtake each other by a few at most: those to the group and those to one member take different paths through a switch. */
 const WINDOW = 32
-const MOST_LIVES = 1_024
-const MOST_CHALLENGES = 256
+const MAX_LIVES = 1_024
+const MAX_CHALLENGES = 256
 /** A challenge is repeated after this time, because it may be lost. */
 const ASK_AGAIN_MS = 40
 /** A life that sends only old frames for so long may be a VM that returned to a snapshot, so it is challenged again. */
@@ -75,15 +75,15 @@ export class Lives {
     const challenge = { nonce: known?.nonce ?? this.#nonce(), askedAt: now }
     this.#challenges.delete(key) // to the end: the first is the one with the oldest request
     const [oldest] = this.#challenges.keys()
-    if (this.#challenges.size >= MOST_CHALLENGES && oldest !== undefined) this.#challenges.delete(oldest)
+    if (this.#challenges.size >= MAX_CHALLENGES && oldest !== undefined) this.#challenges.delete(oldest)
     this.#challenges.set(key, challenge)
     return challenge.nonce
   }
 
   #hasRoom(now: number): boolean {
-    if (this.#lives.size < MOST_LIVES) return true
+    if (this.#lives.size < MAX_LIVES) return true
     for (const [key, { heardAt }] of this.#lives) if (now - heardAt > SILENT_MS) this.#lives.delete(key)
-    return this.#lives.size < MOST_LIVES
+    return this.#lives.size < MAX_LIVES
   }
 }
 

@@ -5,7 +5,7 @@ import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurr
 /** A link that loses nine of ten frames gets so many answers in a row once in a thousand tries. */
 const STEADY_ANSWERS = 3
 /** After so many probes without an answer the next ones are not urgent. */
-const MOST_URGENT = 3
+const MAX_URGENT = 3
 
 interface GatewayLink {
   readonly index: number
@@ -47,7 +47,7 @@ export class Gateway {
   probe(everyMs: number, now: number): number {
     const { probes } = this.#common
     const slowMs = PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs)
-    const dueAt = (): number => this.#probedAt + (this.#unanswered < MOST_URGENT ? everyMs : slowMs)
+    const dueAt = (): number => this.#probedAt + (this.#unanswered < MAX_URGENT ? everyMs : slowMs)
     if (now >= dueAt() && this.#send(now)) {
       if (this.#unanswered++ > 0) this.#answersInRow = 0
       this.unansweredSince = Math.min(this.unansweredSince, now)

@@ -7,7 +7,7 @@ import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { ByGossip, Common, GossipMembers } from './common.ts'
 
 /** With so many heard nodes, the replaced ones are forgotten. */
-const MOST_HEARD = 1_000
+const MAX_HEARD = 1_000
 
 interface GossipRuleOptions extends Pick<Common, 'table' | 'electsByHeartbeat'> {
   readonly self: NodeId
@@ -46,7 +46,7 @@ export class GossipRule {
   /** Returns whether it is news that the node sends heartbeats. A dead candidate must stay known, or this rule would give it addresses. */
   noteSender(node: NodeId): boolean {
     if (this.members.sendsHeartbeats !== undefined || this.#heard.has(node)) return false
-    if (this.#heard.size >= MOST_HEARD) {
+    if (this.#heard.size >= MAX_HEARD) {
       const used = this.#options.listUsedNodes()
       for (const heard of this.#heard) if (!used.has(heard)) this.#heard.delete(heard)
     }

@@ -7,13 +7,13 @@
 import { BOND_GAP_INTERVALS, INTERVAL_STEP_MS, LONGEST_BOND_INTERVAL_MS } from './timing.ts'
 
 /** A speaker reads at most this many heartbeats in a second, because reading them costs most. */
-const MOST_HEARD = 750
+const MAX_HEARD = 750
 /** Links without clients get the rest of the budget, and at least this many. */
-const LEAST_LEFT = 150
+const MIN_LEFT = 150
 /** Sending on one more link and waking up for it costs as much as reading this many members. */
 const MEMBERS_PER_LINK = 3
 /** Links without members share the heartbeats of this many: a node may have a hundred devices that lead nowhere. */
-const MOST_LONELY_LINKS = 8
+const MAX_LONELY_LINKS = 8
 
 export interface LinkLoad {
   readonly members: number
@@ -36,7 +36,7 @@ export interface SlowLink extends Pick<Interval, 'ms' | 'why'> {
 }
 
 /** Returns the interval at which this many members send no more than `perSecond` heartbeats together. */
-export function paced(intervalMs: number, members: number, perSecond = MOST_HEARD): number {
+export function paced(intervalMs: number, members: number, perSecond = MAX_HEARD): number {
   return Math.max(intervalMs, INTERVAL_STEP_MS * Math.ceil((members * 1_000) / perSecond / INTERVAL_STEP_MS))
 }
 
@@ -49,7 +49,7 @@ export function chooseIntervals(profileMs: number, links: readonly LinkLoad[]): 
     )
   const firstLoad = Math.max(0, loadOf(true) - MEMBERS_PER_LINK)
   const firstMs = paced(profileMs, firstLoad)
-  const left = Math.max(LEAST_LEFT, MOST_HEARD - (firstLoad * 1_000) / firstMs)
+  const left = Math.max(MIN_LEFT, MAX_HEARD - (firstLoad * 1_000) / firstMs)
   const othersMs = paced(firstMs, loadOf(false) - MEMBERS_PER_LINK, left)
   const lonely = links.filter(({ members, hasCarrier }) => members === 0 && hasCarrier).length
   return ({ members, hasClients, gapMs }) => {
@@ -57,6 +57,6 @@ export function chooseIntervals(profileMs: number, links: readonly LinkLoad[]): 
     const bondMs = Math.min(LONGEST_BOND_INTERVAL_MS, Math.ceil(gapMs / BOND_GAP_INTERVALS))
     const ms = Math.max(budgetMs, bondMs)
     const why = ms === profileMs ? 'Profile' : ms === bondMs ? 'BondDelay' : 'ManyMembers'
-    return { ms, why, sendsEveryMs: members === 0 ? ms * Math.max(1, Math.ceil(lonely / MOST_LONELY_LINKS)) : ms }
+    return { ms, why, sendsEveryMs: members === 0 ? ms * Math.max(1, Math.ceil(lonely / MAX_LONELY_LINKS)) : ms }
   }
 }

@@ -13,7 +13,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { Common } from './common.ts'
-import { aliveAt, hasGrace, isOverdue, kernelSilentAt, LEAST_UNANSWERED, type LinkMember } from './member.ts'
+import { aliveAt, hasGrace, isOverdue, kernelSilentAt, type LinkMember, MIN_UNANSWERED } from './member.ts'
 import type { Members } from './members.ts'
 import {
   AWAIT_KERNEL_REPORT_INTERVALS,
@@ -26,7 +26,7 @@ import type { OwnLink } from './verdict.ts'
 
 /** This many members probe a silent one. Their heartbeats vouch for it, so the others need not ask. */
 const PROBERS = 3
-const MOST_UNANSWERED = 5
+const MAX_UNANSWERED = 5
 /** Kernels that are silent together share this many probes, which leaves room for those of the gateway. */
 const SHARED_PROBES = 8
 
@@ -88,8 +88,8 @@ export class Kernels {
     this.wakeAt = Number.POSITIVE_INFINITY
     if (!this.#common.needsProbes('verdict')) return isNews // The verdicts then come at the end of the grace.
     const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
-    const most = Math.min(MOST_UNANSWERED, Math.max(LEAST_UNANSWERED, share))
-    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, most, now)
+    const max = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, share))
+    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, max, now)
     return isNews
   }
 
@@ -132,11 +132,11 @@ export class Kernels {
     return isOurTurn ? 0 : AWAIT_KERNEL_REPORT_INTERVALS * unhurried(intervalMs) * (1 + before / this.#link.members.size)
   }
 
-  #probeIfDue(member: LinkMember, mostUnanswered: number, now: number): void {
+  #probeIfDue(member: LinkMember, maxUnanswered: number, now: number): void {
     const { probes, emit } = this.#common
     const { index: link } = this.#link
     const { kernel, mac } = member
-    const dueAt = (): number => (kernel.unanswered < mostUnanswered ? this.#probeAt(member, now) : Number.POSITIVE_INFINITY)
+    const dueAt = (): number => (kernel.unanswered < maxUnanswered ? this.#probeAt(member, now) : Number.POSITIVE_INFINITY)
     if (kernel.address !== undefined && now >= dueAt() && probes.take('kernel', link, now)) {
       kernel.probedAt = now
       kernel.unanswered++
@@ -154,7 +154,7 @@ const againMs = (member: LinkMember): number =>
 /** The last of the needed probes gets its time for an answer too. */
 function goneAt(member: LinkMember): number {
   const { kernel } = member
-  if (kernel.unanswered < LEAST_UNANSWERED) return Number.POSITIVE_INFINITY
-  const unansweredAt = kernel.probedAt + (kernel.unanswered === LEAST_UNANSWERED ? againMs(member) : 0)
+  if (kernel.unanswered < MIN_UNANSWERED) return Number.POSITIVE_INFINITY
+  const unansweredAt = kernel.probedAt + (kernel.unanswered === MIN_UNANSWERED ? againMs(member) : 0)
   return Math.max(unansweredAt, kernelSilentAt(member))
 }

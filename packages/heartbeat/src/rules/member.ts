@@ -25,7 +25,7 @@ import {
 export const REPORTED = 32
 
 /** Probes are counted, not only timed: a pause of this speaker, or a full budget, says nothing about the other node. */
-export const LEAST_UNANSWERED = 2
+export const MIN_UNANSWERED = 2
 
 /** The probes of a member's kernel (kernels.ts). */
 export interface Kernel {
@@ -132,7 +132,7 @@ export const hasDeadKernel = (member: LinkMember): boolean =>
 
 /** Its kernel has answered since its last heartbeat, and for as long as it got probes. */
 export const hasLivingKernel = (member: LinkMember): boolean =>
-  member.kernel.answeredAt > aliveAt(member) && member.kernel.unanswered < LEAST_UNANSWERED
+  member.kernel.answeredAt > aliveAt(member) && member.kernel.unanswered < MIN_UNANSWERED
 
 export const kernelSilentAt = ({ kernel, intervalMs }: LinkMember): number =>
   kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs)

@@ -42,9 +42,9 @@ import {
 import { judgeMember, type OwnLink } from './verdict.ts'
 
 /** Only authentic speakers are members: the limit is never reached, unless the key is lost. */
-const MOST = 1_000
+const MAX_MEMBERS = 1_000
 /** Requests in a quarter of an interval: each is answered to all, and when many members are late at once, more traffic makes them later. */
-const MOST_ASKED = 3
+const MAX_ASKED = 3
 
 export interface MemberChange {
   readonly member: LinkMember
@@ -111,7 +111,7 @@ export class Members {
     at: number,
   ): { readonly member: LinkMember; readonly change: MemberChange | undefined } | undefined {
     const known = this.#find(beat.node, beat.linkIndex)
-    if (known === undefined && this.#members.size >= MOST) return undefined
+    if (known === undefined && this.#members.size >= MAX_MEMBERS) return undefined
     const member = known ?? this.#add(newMember(beat, from))
     if (beat.kind !== 'beat') return { member, change: undefined }
     if (beat.node !== this.#self.node) this.#noteOtherNode(member, beat, at)
@@ -132,7 +132,7 @@ export class Members {
   relayed(beat: Heartbeat, report: MemberReport, at: number): LinkMember | undefined {
     const { node, linkIndex } = report
     const known = this.#find(node, linkIndex)
-    if (known === undefined && this.#members.size >= MOST) return undefined
+    if (known === undefined && this.#members.size >= MAX_MEMBERS) return undefined
     const said = { ...beat, node, linkIndex, reports: [] }
     const member = known ?? this.#add(newMember(said, '' as Mac))
     if (member.verdict !== 'Heard') member.beat = said
@@ -274,7 +274,7 @@ export class Members {
   #mayAsk(due: readonly LinkMember[], now: number): readonly LinkMember[] {
     if (due.length === 0) return due
     const recently = this.#members.values().reduce((count, member) => count + (isAskDue(member, now) ? 0 : 1), 0)
-    const room = Math.max(0, MOST_ASKED - recently)
+    const room = Math.max(0, MAX_ASKED - recently)
     if (due.length > room) this.#asksFrom = now + REQUEST_NEXT_AFTER_MS
     return due.toSorted((a, b) => a.askedAt - b.askedAt).slice(0, room)
   }

@@ -1,6 +1,6 @@
 import type { Ip } from '@clarion/inet'
 
-const MOST = 1_000
+const MAX_REQUESTED = 1_000
 
 /** Addresses that clients have requested lately: from this node, or from a holder whose heartbeats name them. */
 export class Requested {
@@ -13,7 +13,7 @@ export class Requested {
     this.#latest = address
     this.#addresses.delete(address)
     this.#addresses.add(address)
-    if (this.#addresses.size > MOST) for (const oldest of this.#addresses.keys().take(1)) this.#addresses.delete(oldest)
+    if (this.#addresses.size > MAX_REQUESTED) for (const oldest of this.#addresses.keys().take(1)) this.#addresses.delete(oldest)
   }
 
   has = (address: Ip): boolean => this.#addresses.has(address)

@@ -8,7 +8,7 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, NodeId } from '../wire/heartbeat.ts'
-import { MOST_ABSENT } from '../wire/parts.ts'
+import { MAX_ABSENT } from '../wire/parts.ts'
 import { aliveAt, type LinkMember } from './member.ts'
 import { REPEATED_WITHIN_MS, STAND_IN_MS, UNDECLARED_STAND_IN_MS } from './timing.ts'
 
@@ -18,9 +18,9 @@ export type StandInEnd =
   | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
   | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
 
-const MOST_REQUESTS = 3
+const MAX_REQUESTS = 3
 /** The MACs of clients come from outside. */
-const MOST_REMEMBERED = 10_000
+const MAX_REMEMBERED = 10_000
 
 /** The card of an absent node on one link. */
 interface Card {
@@ -62,7 +62,7 @@ export class StandIns {
     const { node, boot, beat, verdict, kernel } = member
     const isAbsent = verdict === 'Heard' ? beat.restart !== undefined : verdict === 'InGrace' && kernel.address !== undefined
     const known = this.#absences.get(node)
-    if (!isAbsent || known === undefined) return isAbsent && this.#absences.size < MOST_ABSENT
+    if (!isAbsent || known === undefined) return isAbsent && this.#absences.size < MAX_ABSENT
     return known.end === undefined && known.boot === boot && (known.cards.get(link)?.member ?? member) === member
   }
 
@@ -89,9 +89,9 @@ export class StandIns {
     const { requests } = absence
     const key = `${link} ${address} ${client}`
     const times = [...(requests.get(key) ?? []).filter((at) => now - at < REPEATED_WITHIN_MS), now]
-    if (times.length >= MOST_REQUESTS) this.#end(absence, 'StandInIgnored')
+    if (times.length >= MAX_REQUESTS) this.#end(absence, 'StandInIgnored')
     else requests.set(key, times)
-    if (requests.size > MOST_REMEMBERED) for (const oldest of requests.keys().take(1)) requests.delete(oldest)
+    if (requests.size > MAX_REMEMBERED) for (const oldest of requests.keys().take(1)) requests.delete(oldest)
   }
 
   /** Clients may send to this MAC. */

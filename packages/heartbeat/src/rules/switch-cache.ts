@@ -28,7 +28,7 @@ export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 /** A single answer may be that of the node itself, to a request that our kernel has sent at the same moment. */
 const DECOYS_FOR_PROOF = 3
 /** A filter may log each request from 0.0.0.0, and a switch floods each decoy, so the tests end where nothing suggests a cache. */
-const MOST_TESTS = { decoy: 3, anonymous: 5 } as const
+const MAX_TESTS = { decoy: 3, anonymous: 5 } as const
 /** A virtual machine may move to another leaf, so a greeting counts only until two further ones are missing. */
 const GREETING_LASTS_PAUSES = 2.5
 
@@ -119,7 +119,7 @@ export class SwitchCache {
     const living = this.#listOthers().filter((member) => !isOverdue(member, now))
     const suspects = living.filter((member) => (cached === undefined ? !this.#hasGreeted(member, now) : member === cached))
     const isSuspicious = suspects.length > 0 && (cached !== undefined || this.#link.facts.hasGateway === true)
-    const hasReason = this.#sent[test] < MOST_TESTS[test] || (test === 'decoy' && isSuspicious)
+    const hasReason = this.#sent[test] < MAX_TESTS[test] || (test === 'decoy' && isSuspicious)
     if (this.#passesAnonymous || !hasReason) return
     // Each speaker begins with another member, so that no port has to answer many.
     const targets = (suspects.length > 0 ? suspects : living).toSorted((a, b) => (a.node < b.node ? -1 : 1))

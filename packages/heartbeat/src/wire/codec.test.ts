@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { codecSuite, type Vector } from '../../../../test/codec-suite.ts'
 import { plainDecodeHeartbeat } from '../testing/dataview-heartbeat.ts'
-import { type Authentication, decodeHeartbeat, encodeHeartbeat, type Hmac, MOST_BYTES } from './codec.ts'
+import { type Authentication, decodeHeartbeat, encodeHeartbeat, type Hmac, MAX_BYTES } from './codec.ts'
 import type { Heartbeat, Hold, IgnoredAnnouncement } from './heartbeat.ts'
 
 const hmac: Hmac = (key, bytes) => createHmac('sha256', key).update(bytes).digest()
@@ -240,7 +240,7 @@ test('any heartbeat comes back, in the DataView twin’s reading too, and fits',
   fc.assert(
     fc.property(anyHeartbeat, (heartbeat) => {
       const bytes = encodeHeartbeat(heartbeat, both)
-      expect(bytes.length + 14).toBeLessThanOrEqual(MOST_BYTES)
+      expect(bytes.length + 14).toBeLessThanOrEqual(MAX_BYTES)
       const read = decodeHeartbeat(bytes, CLUSTER, both)
       expect(read).toEqual(plainDecodeHeartbeat(bytes))
       const holds = isDrop(read) ? [] : read.holds
@@ -252,7 +252,7 @@ test('ignored announcements always find room, and a heartbeat that has none is a
   fc.assert(
     fc.property(anyHeartbeat, fc.array(anyIgnored, { minLength: 1, maxLength: 4 }), (heartbeat, ignored) => {
       const bytes = encodeHeartbeat({ ...heartbeat, ignored }, both)
-      expect(bytes.length + 14).toBeLessThanOrEqual(MOST_BYTES)
+      expect(bytes.length + 14).toBeLessThanOrEqual(MAX_BYTES)
       expect(decodeHeartbeat(bytes, CLUSTER, both)).toMatchObject({ ignored, reports: heartbeat.reports })
       expect(encodeHeartbeat({ ...heartbeat, ignored: [] }, both)).toEqual(encodeHeartbeat(heartbeat, both))
     }),
@@ -276,7 +276,7 @@ test('requested addresses', () =>
       const requested = some.map(({ address }) => address)
       const parts = { ignored: some.slice(0, 4), left: some.slice(0, 4), requested }
       const bytes = encodeHeartbeat({ ...heartbeat, ...parts }, both)
-      expect(bytes.length + 14).toBeLessThanOrEqual(MOST_BYTES)
+      expect(bytes.length + 14).toBeLessThanOrEqual(MAX_BYTES)
       expect(decodeHeartbeat(bytes, CLUSTER, both)).toMatchObject({ requested, reports: heartbeat.reports })
     }),
   ))

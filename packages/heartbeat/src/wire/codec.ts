@@ -21,10 +21,10 @@ import { decodeParts, encodeParts } from './parts.ts'
 export const ETHERTYPE_HEARTBEAT = 0x88b5
 /** A group address that is locally administered: it has the letters C, L and A. */
 export const HEARTBEAT_GROUP = '03:43:4c:41:00:01' as Mac
-export const MOST_REPORTS = 32
-const MOST_HOLDS = 40
+export const MAX_REPORTS = 32
+const MAX_HOLDS = 40
 /** The limit of a frame, with its Ethernet header. */
-export const MOST_BYTES = 1_200
+export const MAX_BYTES = 1_200
 
 const VERSION = 1
 const HEADER = 68
@@ -34,7 +34,7 @@ export const NODE_OFFSET = 16
 const CODE = 16
 const NO_NONCE = '0000000000000000'
 /** An old key, a new one, and the one after it. */
-const MOST_CODES = 3
+const MAX_CODES = 3
 
 const KINDS: readonly HeartbeatKind[] = ['beat', 'ask', 'echo', 'list']
 const READY = 1
@@ -48,13 +48,13 @@ const SICK = 64
 const ARRIVES = 0x8000
 const HEARD = 0x4000
 const SUSPECT = 0x2000
-const MOST_AGE = 0x1fff
+const MAX_AGE = 0x1fff
 
 const IS_IPV6 = 0x8000_0000
 const SAME_PREFIX = 0x4000_0000
 const DECLINED = 0x2000_0000
 const STOPPED = 0x1000_0000
-const MOST_TERM = 0x0fff_ffff
+const MAX_TERM = 0x0fff_ffff
 
 /** HMAC-SHA-256 (RFC 2104): 32 bytes. */
 export type Hmac<Key = Uint8Array> = (key: Key, bytes: Uint8Array) => Uint8Array
@@ -69,12 +69,12 @@ export interface Authentication<Key = Uint8Array> {
 export function encodeHeartbeat<Key>(
   heartbeat: Heartbeat,
   { keys, hmac }: Authentication<Key>,
-  b: Uint8Array = new Uint8Array(MOST_BYTES - ETHERNET_HEADER),
+  b: Uint8Array = new Uint8Array(MAX_BYTES - ETHERNET_HEADER),
 ): Uint8Array {
-  const signing = keys.slice(0, MOST_CODES)
+  const signing = keys.slice(0, MAX_CODES)
   const parts = encodeParts(heartbeat)
-  const most = MOST_BYTES - ETHERNET_HEADER - signing.length * CODE - parts.length
-  const reports = heartbeat.reports.slice(0, MOST_REPORTS)
+  const max = MAX_BYTES - ETHERNET_HEADER - signing.length * CODE - parts.length
+  const reports = heartbeat.reports.slice(0, MAX_REPORTS)
   b[0] = VERSION
   b[1] = KINDS.indexOf(heartbeat.kind)
   b[2] =
@@ -106,12 +106,12 @@ export function encodeHeartbeat<Key>(
   }
   let before: Uint8Array | undefined
   let holds = 0
-  for (const hold of heartbeat.holds.slice(0, MOST_HOLDS)) {
+  for (const hold of heartbeat.holds.slice(0, MAX_HOLDS)) {
     const address = ipBytes(hold.address)
     const isSame = address.length === 16 && before !== undefined && startsWith(address, before.subarray(0, 8))
     const written = isSame ? address.subarray(8) : address
-    if (at + 4 + written.length > most) break
-    putU32(b, at, holdFlags(hold, address.length === 16, isSame) + Math.min(hold.term, MOST_TERM))
+    if (at + 4 + written.length > max) break
+    putU32(b, at, holdFlags(hold, address.length === 16, isSame) + Math.min(hold.term, MAX_TERM))
     b.set(written, at + 4)
     at += 4 + written.length
     if (address.length === 16) before = address
@@ -139,7 +139,7 @@ export function decodeHeartbeat<Key>(
   if (u8(b, 0) !== VERSION) return drop('heartbeat-other-version')
   const length = u16(b, 4)
   const codes = u8(b, 3)
-  if (length < HEADER || codes > MOST_CODES) return drop('heartbeat-malformed')
+  if (length < HEADER || codes > MAX_CODES) return drop('heartbeat-malformed')
   if (b.length < length + codes * CODE) return drop('heartbeat-truncated')
   if (idAt(b, 8) !== cluster) return drop('heartbeat-foreign-cluster')
   const signed = b.subarray(0, length)
@@ -179,7 +179,7 @@ function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
 }
 
 function putReport(b: Uint8Array, at: number, { node, linkIndex, ageMs, arrives, heard, suspect }: MemberReport): void {
-  const age = Math.min(Math.max(0, Math.round(ageMs)), MOST_AGE)
+  const age = Math.min(Math.max(0, Math.round(ageMs)), MAX_AGE)
   putId(b, at, node)
   putU32(b, at + 8, linkIndex)
   putU16(b, at + 12, (arrives ? ARRIVES : 0) | (heard ? HEARD : 0) | (suspect ? SUSPECT : 0) | age)
@@ -197,7 +197,7 @@ function reportAt(b: Uint8Array, at: number): MemberReport {
   return {
     node: idAt(b, at),
     linkIndex: u32(b, at + 8),
-    ageMs: state & MOST_AGE,
+    ageMs: state & MAX_AGE,
     arrives: (state & ARRIVES) !== 0,
     heard: (state & HEARD) !== 0,
     suspect: (state & SUSPECT) !== 0,
@@ -228,7 +228,7 @@ function holdsAt(
     else if (isIpv6) ipv6 = new Uint8Array(b.subarray(at + 4, end))
     const address = isIpv6 ? ipv6 && ipFromBytes(ipv6) : ipv4At(b, at + 4)
     if (address === undefined) return undefined
-    holds.push({ address, term: word & MOST_TERM, declined: (word & DECLINED) !== 0, stopped: (word & STOPPED) !== 0 })
+    holds.push({ address, term: word & MAX_TERM, declined: (word & DECLINED) !== 0, stopped: (word & STOPPED) !== 0 })
     at = end
   }
   return { holds, end: at }

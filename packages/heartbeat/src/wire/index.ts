@@ -1,3 +1,3 @@
 export * from './codec.ts'
 export * from './heartbeat.ts'
-export { MOST_IN_PART, MOST_REQUESTED } from './parts.ts'
+export { MAX_IN_PART, MAX_REQUESTED } from './parts.ts'

@@ -24,15 +24,15 @@ const HEALTH = 7
 const NODE_ID = 8
 const STAND_IN = NODE_ID + 5
 const IS_IPV6 = 0x80
-const MOST_TIMES = 0x7f
+const MAX_TIMES = 0x7f
 /** The limit for each kind in one heartbeat: the longest frame has room for no more. */
-export const MOST_IN_PART = 4
+export const MAX_IN_PART = 4
 
 /** The same for requested addresses. */
-export const MOST_REQUESTED = 8
+export const MAX_REQUESTED = 8
 
 /** The same for nodes that the sender stands in for. */
-export const MOST_ABSENT = 8
+export const MAX_ABSENT = 8
 
 type Draft = { -readonly [K in keyof Heartbeat]: Heartbeat[K] }
 
@@ -54,16 +54,16 @@ export function encodeParts({ ignored, left, requested, restart, address, passes
 }
 
 function addressesOf(all: readonly Ip[]): readonly number[] {
-  return all.slice(0, MOST_REQUESTED).flatMap((address) => {
+  return all.slice(0, MAX_REQUESTED).flatMap((address) => {
     const bytes = ipBytes(address)
     return [bytes.length, ...bytes]
   })
 }
 
 function machinesOf(all: readonly IgnoredAnnouncement[]): readonly number[] {
-  return all.slice(0, MOST_IN_PART).flatMap(({ address, mac, times }) => {
+  return all.slice(0, MAX_IN_PART).flatMap(({ address, mac, times }) => {
     const bytes = ipBytes(address)
-    return [(bytes.length === 16 ? IS_IPV6 : 0) | Math.min(times, MOST_TIMES), ...macBytes(mac), ...bytes]
+    return [(bytes.length === 16 ? IS_IPV6 : 0) | Math.min(times, MAX_TIMES), ...macBytes(mac), ...bytes]
   })
 }
 
@@ -76,7 +76,7 @@ function standInsOf(holds: readonly Hold[]): readonly number[] {
     entry[byteOfHold(i)] = u8(entry, byteOfHold(i)) | bitOfHold(i)
     entries.set(standsInFor, entry)
   }
-  return [...entries.values()].slice(0, MOST_ABSENT).flatMap((entry) => [...entry])
+  return [...entries.values()].slice(0, MAX_ABSENT).flatMap((entry) => [...entry])
 }
 
 const byteOfHold = (i: number): number => NODE_ID + (i >> 3)
@@ -140,7 +140,7 @@ function machinesIn(b: Uint8Array): readonly IgnoredAnnouncement[] | undefined {
     const to = from + ((u8(b, at) & IS_IPV6) === 0 ? 4 : 16)
     const address: Ip | undefined = to > b.length ? undefined : ipFromBytes(b.subarray(from, to))
     if (address === undefined) return undefined
-    machines.push({ address, mac: macAt(b, at + 1), times: u8(b, at) & MOST_TIMES })
+    machines.push({ address, mac: macAt(b, at + 1), times: u8(b, at) & MAX_TIMES })
     at = to
   }
   return machines

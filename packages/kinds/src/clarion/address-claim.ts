@@ -190,11 +190,11 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
   }
 }
 
-const MOST_SHOWN = 4
+const MAX_SHOWN = 4
 
 function holdersText(holders: readonly { readonly namespace: string; readonly name: string }[]): string {
-  const shown = holders.slice(0, MOST_SHOWN).map(({ namespace, name }) => `${namespace}/${name}`)
-  return `${shown.join(', ')}${holders.length > MOST_SHOWN ? ` and ${holders.length - MOST_SHOWN} more` : ''}`
+  const shown = holders.slice(0, MAX_SHOWN).map(({ namespace, name }) => `${namespace}/${name}`)
+  return `${shown.join(', ')}${holders.length > MAX_SHOWN ? ` and ${holders.length - MAX_SHOWN} more` : ''}`
 }
 
 /** A column of `kubectl get` prints one value. In the list, an earlier release that changes the holders removes the text with them. */

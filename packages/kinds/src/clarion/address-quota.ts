@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { clusterMeta, condition, dnsLabel, identityOf, int32, labelSelector, listMap, validations } from '../fields.ts'
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' }
-const MOST_ENTRIES = 256
+const MAX_ENTRIES = 256
 
 const limit = int32({ min: 0 })
 
@@ -16,18 +16,18 @@ export const addressQuotaSchema = z
         scope: z
           .enum(['EachNamespace', 'Together'])
           .describe('EachNamespace: the limit applies to each namespace. Together: it applies to all of them together.'),
-        namespaces: z.array(dnsLabel).min(1).max(MOST_ENTRIES).meta(atomic).describe('Names of namespaces.').optional(),
+        namespaces: z.array(dnsLabel).min(1).max(MAX_ENTRIES).meta(atomic).describe('Names of namespaces.').optional(),
         namespaceSelectors: z
           .array(labelSelector)
           .min(1)
-          .max(MOST_ENTRIES)
+          .max(MAX_ENTRIES)
           .meta(atomic)
           .describe('Labels of namespaces. One selector must match; an empty one matches all.')
           .optional(),
         pools: z
           .array(z.string().max(253))
           .min(1)
-          .max(MOST_ENTRIES)
+          .max(MAX_ENTRIES)
           .meta(atomic)
           .describe('IPAddressPools whose addresses count. Absent: all.')
           .optional(),

@@ -17,9 +17,9 @@ import { NETBOX_REPORT, readNetBoxReport } from './netbox-report.ts'
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' }
 const LONGEST_RANGE = 95 // two IPv6 addresses of 45 characters, a dash, spaces
-export const MOST_RESERVED_ADDRESSES = 256
-const MOST_ENTRIES = 64
-const MOST_CHOSEN = 16
+export const MAX_RESERVED_ADDRESSES = 256
+const MAX_ENTRIES = 64
+const MAX_CHOSEN = 16
 
 /** The controller checks the rest: a reversed range, for example, is not noticed here. */
 const addressEntry = z
@@ -36,7 +36,7 @@ const service = { namespace: dnsLabel.describe('Its namespace.'), name: dnsLabel
 
 const allowEntry = z
   .object({
-    namespaces: z.array(dnsLabel).min(1).max(MOST_ENTRIES).meta(atomic).describe('Names of namespaces.').optional(),
+    namespaces: z.array(dnsLabel).min(1).max(MAX_ENTRIES).meta(atomic).describe('Names of namespaces.').optional(),
     namespaceSelector: labelSelector.describe('Labels of namespaces. An empty selector matches all.').optional(),
     serviceSelector: labelSelector.describe('Labels of Services. Needs namespaces or a namespaceSelector.').optional(),
   })
@@ -50,8 +50,8 @@ const allowEntry = z
 const fromPool = z
   .object({
     pool: z.string().min(1).max(253).describe('An IPAddressPool.'),
-    ipv4: int32({ min: 0, max: MOST_CHOSEN }).describe('How many IPv4 addresses.').optional(),
-    ipv6: int32({ min: 0, max: MOST_CHOSEN }).describe('How many IPv6 addresses.').optional(),
+    ipv4: int32({ min: 0, max: MAX_CHOSEN }).describe('How many IPv4 addresses.').optional(),
+    ipv6: int32({ min: 0, max: MAX_CHOSEN }).describe('How many IPv6 addresses.').optional(),
   })
   .meta(
     validations(
@@ -100,27 +100,27 @@ export const addressReservationSchema = z
         addresses: z
           .array(addressEntry)
           .min(1)
-          .max(MOST_RESERVED_ADDRESSES)
+          .max(MAX_RESERVED_ADDRESSES)
           .meta(atomic)
           .describe('Addresses, ranges and CIDRs of both families.')
           .optional(),
         fromPool: fromPool.describe('Instead of addresses: how many to choose from a pool, once.').optional(),
         allow: z
           .array(allowEntry)
-          .max(MOST_ENTRIES)
+          .max(MAX_ENTRIES)
           .meta(atomic)
           .describe('Services that may request the addresses. One entry must match, with everything it says.')
           .optional(),
         autoBind: z
           .array(z.object(service))
-          .max(MOST_ENTRIES)
+          .max(MAX_ENTRIES)
           .meta(atomic)
           .describe('Services that get an address of the reservation without a request.')
           .optional(),
         // This is no entry of autoBind without a name, because earlier releases could not read such a reservation after a rollback.
         autoBindNamespaces: z
           .array(dnsLabel)
-          .max(MOST_ENTRIES)
+          .max(MAX_ENTRIES)
           .meta(atomic)
           .describe('Namespaces whose Services get an address of the reservation without a request.')
           .optional(),
@@ -155,7 +155,7 @@ export function choiceBackup({ name, spec }: Pick<ReservationView, 'name' | 'spe
   return JSON.stringify({ reservation: name, fromPool: spec.fromPool, chosen })
 }
 
-const choice = z.object({ chosen: z.array(z.string()).max(2 * MOST_CHOSEN) })
+const choice = z.object({ chosen: z.array(z.string()).max(2 * MAX_CHOSEN) })
 
 /** A copy of the object with another name or another fromPool chooses anew. */
 function restoredChoice({ metadata: { name, annotations }, spec }: AddressReservationObject): readonly string[] {

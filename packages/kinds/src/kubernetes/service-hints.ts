@@ -21,7 +21,7 @@ const OF_OTHERS = new Map<string, RequestName>([
 /** Their other annotations have no equivalent on a Service, such as kube-vip.io/egress. Those that the programs write themselves are no requests. */
 const OTHER_PREFIX = /^(kube-vip\.io|purelb\.io|lbipam\.cilium\.io|[a-z-]+\.openelb\.kubesphere\.io)\//
 const WRITTEN_BY_OTHERS = /\/(vipHost|hwaddr|requestedIP|active-endpoint.*|pool-type|allocated-.*|announcing-.*)$/
-const MOST_HINTS = 10
+const MAX_HINTS = 10
 
 /** A template writes an empty value as text: Go, JSON and Python do. */
 const EMPTY_AS_TEXT = /^(nil|null|none)$/i
@@ -65,5 +65,5 @@ export function serviceHints(
     if (own === undefined && OTHER_PREFIX.test(name) && !WRITTEN_BY_OTHERS.test(name))
       hints.push(`annotation ${name} has no effect: it is for another load balancer`)
   }
-  return hints.slice(0, MOST_HINTS)
+  return hints.slice(0, MAX_HINTS)
 }

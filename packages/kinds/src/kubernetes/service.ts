@@ -21,7 +21,7 @@ import { printable } from '@clarion/program/printable'
 import * as z from 'zod'
 import { dnsLabel, namespacedMeta, stringMap } from '../fields.ts'
 import { isPlainObject, type Plain, type PlainObject, seconds } from '../plain.ts'
-import { MOST_NAMED, unknownAnnotations } from '../unknown-names.ts'
+import { MAX_NAMED, unknownAnnotations } from '../unknown-names.ts'
 import type { V1Service, Written } from './core-types.ts'
 import { type RequestName, readMoveOnTermination, serviceHints } from './service-hints.ts'
 
@@ -87,7 +87,7 @@ const quoted = (text: string): string => `"${printable(JSON.stringify(text).slic
 const keyOf = (text: string): string => (text.length > LONGEST_KEY ? `sha256:${hash('sha256', text)}` : text)
 
 /** A Gateway has at most so many addresses. Further ones are ignored, because each costs the controller work. */
-const MOST_EXTERNAL_IPS = 16
+const MAX_EXTERNAL_IPS = 16
 
 /** A Service as the rules see it, with Kubernetes' defaults. */
 export function viewService(service: ServiceObject): ServiceView {
@@ -96,7 +96,7 @@ export function viewService(service: ServiceObject): ServiceView {
   const unknown = unknownAnnotations(metadata)
   const writer = statusWriter(metadata.managedFields)
   const clusterIps = clusterIpsOf(service)
-  const externalIps = (spec.externalIPs ?? []).slice(0, MOST_EXTERNAL_IPS).flatMap((text) => parseIp(text) ?? [])
+  const externalIps = (spec.externalIPs ?? []).slice(0, MAX_EXTERNAL_IPS).flatMap((text) => parseIp(text) ?? [])
   const request = viewRequest(service)
   const { annotations } = metadata
   const hints = serviceHints({ ...spec, annotations }, (name) => hasRequest(name, annotations, spec.loadBalancerIP))
@@ -126,7 +126,7 @@ export function viewService(service: ServiceObject): ServiceView {
     ...(unknown.length > 0 ? { unknownAnnotations: unknown } : {}),
     ...(hints.length > 0 ? { hints } : {}),
     ...(metadata.deletionTimestamp && metadata.finalizers?.length
-      ? { awaitedFinalizers: metadata.finalizers.slice(0, MOST_NAMED) }
+      ? { awaitedFinalizers: metadata.finalizers.slice(0, MAX_NAMED) }
       : {}),
     ...(writer === undefined ? {} : { statusWriter: writer }),
   }
@@ -208,7 +208,7 @@ export function viewRequest(service: ServiceObject): AddressRequest {
     }
   }
   if (fromAnnotation !== '') {
-    const ips = parseAll(fromAnnotation.split(',', MOST_NAMED).map((part) => part.trim()))
+    const ips = parseAll(fromAnnotation.split(',', MAX_NAMED).map((part) => part.trim()))
     return ips === undefined
       ? { ips: [], pool, reservation, fault: `invalid metallb.io/loadBalancerIPs: ${quoted(fromAnnotation)}` }
       : { ips, pool, reservation, fault: undefined }
@@ -233,7 +233,7 @@ export function locateRequestFault(fault: string): 'both' | 'spec' | 'annotation
 /** The first deprecated keys of a Service, in the order written. */
 export function deprecatedKeys(annotations: Readonly<Record<string, string>>): readonly string[] {
   const keys = Object.keys(annotations).filter((key) => key.startsWith(DEPRECATED_PREFIX))
-  return compact(keys.slice(0, MOST_NAMED).map((key) => printable(key, LONGEST_QUOTE)))
+  return compact(keys.slice(0, MAX_NAMED).map((key) => printable(key, LONGEST_QUOTE)))
 }
 
 /** The new prefix counts whenever its key is present, even with an empty value. */

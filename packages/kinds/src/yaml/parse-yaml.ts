@@ -24,7 +24,7 @@ export interface YamlProblem {
 
 export type ParsedYaml = { readonly objects: readonly ParsedObject[] } | { readonly problems: readonly YamlProblem[] }
 
-const MOST_PROBLEMS = 10
+const MAX_PROBLEMS = 10
 const MARKS = /^\uFEFF/gm // byte-order marks: of the file, and of files that were joined
 const JSON_IN_A_ROW = /(\}\s*\n)(?=\{)/g // as jq prints it, and as kubectl reads it: without a separator
 
@@ -56,7 +56,7 @@ function parseDocuments(source: string): ParsedYaml {
       if (error !== undefined) problems.push({ line: lineAt(error.pos[0]), message: unquoted(error.message) })
       else if (contents !== null) objects.push(objectsOf(contents, lineAt, (item) => itemsByOffset.get(item.range?.[0])))
     }
-    if (problems.length === MOST_PROBLEMS) break
+    if (problems.length === MAX_PROBLEMS) break
   }
   return problems.length > 0 ? { problems } : { objects: objects.flat() }
 }
@@ -122,7 +122,7 @@ function objectOf(node: Node, lineAt: (offset: number) => number, anchors: Map<s
   return { line: lineAt(node.range?.[0] ?? 0), value: result.plain, ...(misread.length > 0 && { misread }) }
 }
 
-const MOST_FROM_ALIASES = 2_000 // nodes that an object may gain by repeated anchors
+const MAX_FROM_ALIASES = 2_000 // nodes that an object may gain by repeated anchors
 
 /** The value, or why the node is no JSON value and where. */
 type PlainResult =
@@ -148,7 +148,7 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
     }
     if (!isScalar(node) && !isMap(node) && !isSeq(node)) throw new Refused('neither text, number, list nor map', node)
     if (depth > DEEPEST) throw new Refused(TOO_DEEP, node)
-    if (repeated && ++fromAliases > MOST_FROM_ALIASES) throw new Refused('aliases that multiply without end', node)
+    if (repeated && ++fromAliases > MAX_FROM_ALIASES) throw new Refused('aliases that multiply without end', node)
     if (!repeated && node.anchor !== undefined) anchors.set(node.anchor, node)
     if (isSeq(node)) return node.items.map((item) => read(item, depth + 1, repeated))
     if (isScalar(node)) {

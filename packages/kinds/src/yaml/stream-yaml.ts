@@ -16,8 +16,8 @@ export const TOO_DEEP = `nested more than ${DEEPEST} levels deep`
 /** Up to this depth the other objects of the text are still read. The parser calls itself for each level. */
 const DEEPEST_PARSED = 256
 /** Keys, values, punctuation and spaces are tokens. This is enough for about 50,000 lines. */
-const MOST_TOKENS = 500_000
-const MOST_OBJECTS = 100_000
+const MAX_TOKENS = 500_000
+const MAX_OBJECTS = 100_000
 
 // The check for repeated keys is quadratic in the size of a map, so the caller does it.
 const OPTIONS = { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const
@@ -53,8 +53,8 @@ export function* streamYaml(source: string, lines: LineCounter): Generator<YamlP
 
 function exceededLimit(depth: number, tokens: number, objects: number): string | undefined {
   if (depth > DEEPEST_PARSED) return TOO_DEEP
-  if (tokens > MOST_TOKENS) return `an object is too large: the limit is ${MOST_TOKENS} YAML tokens`
-  return objects > MOST_OBJECTS ? `too many objects: the limit is ${MOST_OBJECTS} in one file` : undefined
+  if (tokens > MAX_TOKENS) return `an object is too large: the limit is ${MAX_TOKENS} YAML tokens`
+  return objects > MAX_OBJECTS ? `too many objects: the limit is ${MAX_OBJECTS} in one file` : undefined
 }
 
 type MapToken = CST.BlockMap | CST.FlowCollection

@@ -112,7 +112,7 @@ function objectsOf<K extends ConfigKind>(list: ReadonlyMap<string, ConfigItem<K>
 }
 
 const PAGE = '500'
-const MOST_PAGES = 20 // 10,000 objects: no cluster has as many of a kind
+const MAX_PAGES = 20 // 10,000 objects: no cluster has as many of a kind
 
 export interface ListOptions {
   readonly client: Pick<ApiClient, 'request'>
@@ -156,7 +156,7 @@ async function listKind<K extends ConfigKind>(kind: K, { client, namespace, with
 async function listAll(client: Pick<ApiClient, 'request'>, path: string, within: number): Promise<unknown[] | ApiFailure> {
   const all: unknown[] = []
   let next: Readonly<Record<string, string>> = {}
-  for (let page = 0; page < MOST_PAGES; page++) {
+  for (let page = 0; page < MAX_PAGES; page++) {
     const query = withQuery(path, { limit: PAGE, ...next })
     const answer = await client.request({ method: 'GET', path: query, within: () => within })
     if (!answer.ok) return answer.status === 404 ? [] : answer

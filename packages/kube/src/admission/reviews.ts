@@ -61,10 +61,10 @@ export function readAdmissionReview(body: unknown): AdmissionRequest | { readonl
 
 /** API servers cut longer ones, and drop all after 4096 characters. */
 const LONGEST_WARNING = 256
-const MOST_WARNINGS = 16
+const MAX_WARNINGS = 16
 
 export function admissionAnswer(uid: string, { refused, warnings }: AdmissionVerdict): PlainObject {
-  const shown = warnings.length > MOST_WARNINGS ? MOST_WARNINGS - 1 : warnings.length
+  const shown = warnings.length > MAX_WARNINGS ? MAX_WARNINGS - 1 : warnings.length
   const lines = warnings
     .slice(0, shown)
     .map((line) => (line.length > LONGEST_WARNING ? `${line.slice(0, LONGEST_WARNING - 1)}…` : line))

@@ -235,8 +235,8 @@ const PATCHES = {
 }
 
 function withinOf({ method, within }: ApiRequest): number | undefined {
-  const most = method === 'GET' ? Number.POSITIVE_INFINITY : WRITE_WITHIN
-  const ms = Math.min(most, within?.() ?? most)
+  const max = method === 'GET' ? Number.POSITIVE_INFINITY : WRITE_WITHIN
+  const ms = Math.min(max, within?.() ?? max)
   return ms === Number.POSITIVE_INFINITY ? undefined : Math.max(1, Math.round(ms)) // 0 would mean the server's own limit
 }
 

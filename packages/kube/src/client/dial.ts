@@ -21,7 +21,7 @@ const STAGGER_MS = [250, 250, 250, 250, 1_000]
 const REFUSALS: ReadonlySet<string | undefined> = new Set(['ECONNREFUSED', 'EHOSTUNREACH'])
 /** Node gives each address of a name but the last this time. A distant server needs more, so each further try doubles it. */
 const FIRST_ADDRESS_WITHIN_MS = 250
-const MOST_REFUSALS = 8
+const MAX_REFUSALS = 8
 
 export interface Dialled {
   readonly socket: TLSSocket
@@ -56,7 +56,7 @@ export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): 
     const onError = (error: Error): void => {
       if (!open.delete(tcp)) return
       tcp.destroy()
-      if (REFUSALS.has(codeOf(error)) && ++refusals < MOST_REFUSALS) begin()
+      if (REFUSALS.has(codeOf(error)) && ++refusals < MAX_REFUSALS) begin()
       else if (open.size === 0) end(noAnswer('Unreachable', connectionFault(error)))
     }
     const tcp = connectTcp({ host, port, lookup: sharedLookup, autoSelectFamilyAttemptTimeout, noDelay: true }, () => {

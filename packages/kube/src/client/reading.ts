@@ -13,7 +13,7 @@ export type AnswerEnd = { readonly ok: true } | ApiFailure
 const BROKE_OFF = noAnswer('Unreachable', 'the answer broke off')
 
 /** Four times a list of 5,000 Nodes in one piece. */
-const MOST_UNPACKED_BYTES = 256 * 2 ** 20
+const MAX_UNPACKED_BYTES = 256 * 2 ** 20
 
 type Text = { readonly ok: true; readonly text: string } | ApiFailure
 
@@ -27,7 +27,7 @@ export async function readText(answer: Body, encoding?: string): Promise<Text> {
   return encoding === 'gzip' ? unpackText(bytes) : { ok: true, text: bytes.toString() }
 }
 
-export function unpackText(packed: Buffer, maxOutputLength = MOST_UNPACKED_BYTES): Text {
+export function unpackText(packed: Buffer, maxOutputLength = MAX_UNPACKED_BYTES): Text {
   try {
     // The last four bytes state the size (RFC 1952 §2.3.1). One block of that size leaves no holes in the heap.
     const stated = packed.readUInt32LE(packed.length - 4)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type Answered, afterAnswer, FIRST_WINDOW, MOST, Slots, type Window } from './window.ts'
+import { type Answered, afterAnswer, FIRST_WINDOW, MAX_IN_FLIGHT, Slots, type Window } from './window.ts'
 
 const well = (window: Window): Window => afterAnswer(window, { underWay: window.size, pushedBack: false })
 const refused = (window: Window): Window => afterAnswer(window, { underWay: window.size, pushedBack: true })
@@ -9,11 +9,11 @@ const times = (count: number, step: (window: Window) => Window, from: Window): W
 
 describe('the window', () => {
   test('is as wide as allowed if the server accepts it', () => {
-    expect(times(1_000, well, FIRST_WINDOW).size).toBe(MOST)
+    expect(times(1_000, well, FIRST_WINDOW).size).toBe(MAX_IN_FLIGHT)
   })
 
   test('a refusal by the server halves it, but two always remain', () => {
-    expect(refused(FIRST_WINDOW).size).toBe(MOST / 2)
+    expect(refused(FIRST_WINDOW).size).toBe(MAX_IN_FLIGHT / 2)
     expect(times(10, refused, FIRST_WINDOW).size).toBe(2)
   })
 
@@ -38,7 +38,7 @@ describe('the window', () => {
     fc.assert(
       fc.property(fc.array(answer, { maxLength: 400 }), (answers) => {
         const { size } = answers.reduce(afterAnswer, FIRST_WINDOW)
-        expect(Number.isInteger(size) && size >= 2 && size <= MOST).toBe(true)
+        expect(Number.isInteger(size) && size >= 2 && size <= MAX_IN_FLIGHT).toBe(true)
       }),
     )
   })

@@ -18,16 +18,16 @@ export interface Answered {
 }
 
 const FEWEST = 2
-export const MOST = 24
+export const MAX_IN_FLIGHT = 24
 /** Fewer than the conditions that are written at a time, so that events do not take half of a busy server from them. */
 const FEW = 3
 
-export const FIRST_WINDOW: Window = { size: MOST, heard: 0 }
+export const FIRST_WINDOW: Window = { size: MAX_IN_FLIGHT, heard: 0 }
 
 export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: Answered): Window {
   if (pushedBack) return { size: Math.max(FEWEST, size >> 1), heard: 0 }
   if (underWay < size) return { size, heard } // there was room left: the answer does not show that more would work
-  return heard + 1 < size ? { size, heard: heard + 1 } : { size: Math.min(MOST, size + 1), heard: 0 }
+  return heard + 1 < size ? { size, heard: heard + 1 } : { size: Math.min(MAX_IN_FLIGHT, size + 1), heard: 0 }
 }
 
 /**

@@ -11,11 +11,11 @@ export type Listed =
 export async function readObjects(client: Pick<ApiClient, 'request'>, path: string, fieldSelector = ''): Promise<Listed> {
   const [collection, ownQuery] = path.split('?')
   const query = new URLSearchParams(ownQuery)
-  const most = Number(query.get('limit') ?? Infinity)
+  const max = Number(query.get('limit') ?? Infinity)
   if (fieldSelector !== '') query.set('fieldSelector', fieldSelector)
   const objects: PlainObject[] = []
-  while (objects.length < most) {
-    query.set('limit', String(Math.min(PAGE_SIZE, most - objects.length)))
+  while (objects.length < max) {
+    query.set('limit', String(Math.min(PAGE_SIZE, max - objects.length)))
     const answer = await client.request({ method: 'GET', path: `${collection}?${query}` })
     if (!answer.ok) return { failure: answer.message, status: answer.status }
     const items = at(answer.body, 'items')

@@ -2,7 +2,7 @@ import { isRefusal, type Refusals, refuse, type WantedWrite } from '@clarion/clu
 import type { EffectRefusal, Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
 import { type Spacing, waitAfter } from '../client/backoff.ts'
-import { MOST, Slots } from '../client/window.ts'
+import { MAX_IN_FLIGHT, Slots } from '../client/window.ts'
 
 const AGAIN: Spacing = { first: 1_000, longest: 10_000 } // ms: reports catch up as soon as the watches do
 const PAUSE_AFTER_FAILURE_MS = 1_000
@@ -33,7 +33,7 @@ export class Latest {
   readonly #random: () => number
   readonly #refusals: Refusals
   readonly #entries = new Map<string, Entry>()
-  readonly #slots = new Slots(() => MOST)
+  readonly #slots = new Slots(() => MAX_IN_FLIGHT)
   #closed = false
 
   constructor(clock: Clock, random: () => number, refusals: Refusals) {

@@ -7,7 +7,7 @@ import { createBeacons, DEFAULT_BUDGET } from '../rules/beacons.ts'
 import { requestFrom } from '../rules/question.ts'
 import { createRefresh, type Refresh } from '../rules/refresh.ts'
 import { RouterPrefixes } from '../rules/router-prefixes.ts'
-import { findRouter, MOST_ROUTER_ENTRIES, PROBE_MS } from '../rules/router-requests.ts'
+import { findRouter, MAX_ROUTER_ENTRIES, PROBE_MS } from '../rules/router-requests.ts'
 import { isReady, type ResponderView } from './link-socket.ts'
 import { DUMMY_IP } from './neighbour.ts'
 import type { QuestionOptions, Questions } from './questions.ts'
@@ -19,7 +19,7 @@ const NOT_DUE = Number.POSITIVE_INFINITY
 
 export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'port'> {
   readonly budget?: BeaconBudget
-  readonly mostRouterEntries?: RouterFacts['mostEntries']
+  readonly maxRouterEntries?: RouterFacts['maxEntries']
   /** Each address is announced once more within this time. undefined: only after events. */
   readonly refreshMs?: number | undefined
   /** False: another node may serve on the link that this one has not heard. Only the first frame of an announcement goes out then. */
@@ -42,7 +42,7 @@ export class Announcements {
   #wakeAt = NOT_DUE
 
   constructor(options: AnnouncementOptions, view: ResponderView, questions: Questions) {
-    const { budget = DEFAULT_BUDGET, refreshMs, port, isPlain, mostRouterEntries = () => MOST_ROUTER_ENTRIES } = options
+    const { budget = DEFAULT_BUDGET, refreshMs, port, isPlain, maxRouterEntries = () => MAX_ROUTER_ENTRIES } = options
     this.#options = options
     this.#view = view
     this.#questions = questions
@@ -50,7 +50,7 @@ export class Announcements {
       const link = view.sockets.get(name)?.ipv4.link
       return link && findRouter(link, address)
     }
-    this.beacons = createBeacons(budget, port, { routerOf, isPlain, mostEntries: mostRouterEntries })
+    this.beacons = createBeacons(budget, port, { routerOf, isPlain, maxEntries: maxRouterEntries })
     const perSecond = (budget.other * REFRESH_SHARE) / REFRESH_FRAMES
     this.#refresh = refreshMs === undefined ? undefined : createRefresh(view.table, { periodMs: refreshMs, perSecond })
   }

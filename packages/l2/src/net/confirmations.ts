@@ -16,7 +16,7 @@ const PAUSES_MS = [60, 60, 120]
 const TRUST_MS = [2_100, 3_100, 2_600]
 const DOUBT_MS = 10_000
 /** Answers come from outside. Beyond this many checks they count unconfirmed, and beyond this many machines the oldest is forgotten. */
-const MOST_AT_ONCE = 500
+const MAX_AT_ONCE = 500
 
 export interface HeardAnswer {
   readonly link: string
@@ -65,7 +65,7 @@ export class Confirmations {
   }
 
   #beginCheck(key: string, answer: HeardAnswer): Check | undefined {
-    if (this.#checks.size >= MOST_AT_ONCE) return undefined
+    if (this.#checks.size >= MAX_AT_ONCE) return undefined
     const check: Check = { answer, held: new Map(), probedAllAt: LONG_AGO, probedAloneAt: LONG_AGO }
     this.#checks.set(key, check)
     this.#clock.after(CACHE_ANSWERS_WITHIN_MS, () => this.#probe(key, check, PAUSES_MS))
@@ -94,7 +94,7 @@ export class Confirmations {
   #judge(answer: HeardAnswer, is: 'trusted' | 'doubted', forMs: number): void {
     this.#standings.delete(machineOf(answer))
     this.#standings.set(machineOf(answer), { is, until: this.#clock.now() + forMs })
-    if (this.#standings.size > MOST_AT_ONCE) for (const oldest of this.#standings.keys().take(1)) this.#standings.delete(oldest)
+    if (this.#standings.size > MAX_AT_ONCE) for (const oldest of this.#standings.keys().take(1)) this.#standings.delete(oldest)
   }
 }
 

@@ -27,7 +27,7 @@ export type ResponderDrop =
   | 'ndp-answer-not-sent'
 
 /** Further requests are answered without a delay. */
-const MOST_DELAYED = 1_000
+const MAX_DELAYED = 1_000
 
 export interface ReceiverOptions extends QuestionOptions {
   /** Reads frames that may show another answering node: before each answer, because a late one must not contradict it. */
@@ -68,7 +68,7 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverParts): 
   const replyWhenDue = (socket: LinkSocket, address: Ip, reply: (on: LinkSocket) => void): void => {
     const isOurs = table.has(address)
     if (isOurs) options.beforeAnswer?.()
-    const ms = isOurs && delayed < MOST_DELAYED ? (options.delayAnswer?.(address, socket.link.name) ?? 0) : 0
+    const ms = isOurs && delayed < MAX_DELAYED ? (options.delayAnswer?.(address, socket.link.name) ?? 0) : 0
     if (ms === 0) {
       reply(socket)
       return

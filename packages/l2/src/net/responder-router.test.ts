@@ -192,7 +192,7 @@ test('a takeover of 2,000 addresses creates 512 entries, for the first ones, and
 })
 
 test('an IPv6 address beyond the bound gets no router solicitation either', async () => {
-  const { responder, clock, forms } = behindRouter({ mostRouterEntries: () => 0 })
+  const { responder, clock, forms } = behindRouter({ maxRouterEntries: () => 0 })
   responder.announce(IPV6, 'all')
   await clock.pass(10_000)
   expect(forms()).toBe('request request request request request')

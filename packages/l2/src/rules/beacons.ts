@@ -41,7 +41,7 @@ export interface PortBudget {
 export interface RouterFacts {
   routerOf(link: string, address: Ip): Ip | undefined
   /** The router gets a request from this address only if it has fewer entries because of this node. */
-  mostEntries(link: string, address: Ip): number
+  maxEntries(link: string, address: Ip): number
   /** No leaf with a cache lies between the nodes of the link. */
   readonly isPlain?: ((link: string) => boolean) | undefined
 }
@@ -49,7 +49,7 @@ export interface RouterFacts {
 const AT_ONCE = Number.NEGATIVE_INFINITY
 const NEVER = Number.POSITIVE_INFINITY
 const UNLIMITED_PORT: PortBudget = { roomAt: () => AT_ONCE, count() {} }
-const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, mostEntries: () => 0 }
+const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, maxEntries: () => 0 }
 /** The first frames of more addresses exceed the limit of a port anyway, even if half of them are of IPv6. */
 const FEW_ADDRESSES = 24
 
@@ -340,7 +340,7 @@ class LinkBeacons {
     if (router === undefined) return undefined
     const requests = this.requests.get(router) ?? new RouterRequests(router)
     this.requests.set(router, requests)
-    const hasRoom = requests.begin(address, this.#routers.mostEntries(this.#link, address), now)
+    const hasRoom = requests.begin(address, this.#routers.maxEntries(this.#link, address), now)
     return hasRoom || familyOf(address) === 'ipv4' ? router : undefined
   }
 

@@ -8,7 +8,7 @@ import type { IgnoredRequest } from './beacons.ts'
 import { ownAddress } from './question.ts'
 
 /** Links and their addresses come and go. */
-const MOST_REMEMBERED = 1_000
+const MAX_REMEMBERED = 1_000
 
 export class RouterPrefixes {
   readonly #linkOf: (name: string) => Link | undefined
@@ -25,7 +25,7 @@ export class RouterPrefixes {
   listUnproven(link: string, router: Ip, ignored: readonly IgnoredRequest[]): ReadonlySet<Ip> {
     const requests = ignored.filter((one) => one.link === link && one.router === router)
     const sources = new Set(requests.flatMap((one) => this.#findUnproven(one) ?? []))
-    if (this.#asked.size > MOST_REMEMBERED) this.#asked.clear()
+    if (this.#asked.size > MAX_REMEMBERED) this.#asked.clear()
     for (const source of sources) this.#asked.set(keyOf(link, router, source), false)
     return sources
   }

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { aLink } from '../../../link/src/testing/links.ts'
-import { findRouter, MOST_ROUTER_ENTRIES, RouterRequests, shareRouterEntries } from './router-requests.ts'
+import { findRouter, MAX_ROUTER_ENTRIES, RouterRequests, shareRouterEntries } from './router-requests.ts'
 
 const inSubnet = (text: string, prefixLength: number) => ({ ip: ip(text), prefixLength })
 
@@ -33,7 +33,7 @@ test('all speakers together stay within the bound for unused addresses', () =>
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 2_000 }), fc.integer({ min: 1, max: 600 }), (addresses, speakers) => {
       const entries = Math.min(addresses, speakers * shareRouterEntries({ addresses, speakers }, false))
-      expect(entries).toBeLessThanOrEqual(MOST_ROUTER_ENTRIES)
+      expect(entries).toBeLessThanOrEqual(MAX_ROUTER_ENTRIES)
     }),
   ))
 

@@ -28,20 +28,20 @@ const ENTRY_LASTS_MS = 60_000
 /** A router that has answered some requests this recently is probably limiting the others. */
 const LIMITING_FOR_MS = 1_000
 /** An address is reported when the router has answered this many probes, and no request in between. */
-const MOST_IGNORED = 5
+const MAX_IGNORED = 5
 
 /** Each request may create an entry in the router, and Linux has room for 1,024. All speakers together use half of that. */
-export const MOST_ROUTER_ENTRIES = 512
+export const MAX_ROUTER_ENTRIES = 512
 /** A speaker may exceed its share by this many addresses that clients have asked for. The router probably has their entries already. */
-const MOST_REQUESTED_ENTRIES = 256
+const MAX_REQUESTED_ENTRIES = 256
 
 /** Returns the number of addresses for which one speaker may send requests to a router within a minute. */
 export function shareRouterEntries(
   cluster: { readonly addresses: number; readonly speakers: number },
   isRequested: boolean,
 ): number {
-  const sharing = cluster.addresses > MOST_ROUTER_ENTRIES ? cluster.speakers : 1
-  return Math.floor(MOST_ROUTER_ENTRIES / sharing) + (isRequested ? MOST_REQUESTED_ENTRIES : 0)
+  const sharing = cluster.addresses > MAX_ROUTER_ENTRIES ? cluster.speakers : 1
+  return Math.floor(MAX_ROUTER_ENTRIES / sharing) + (isRequested ? MAX_REQUESTED_ENTRIES : 0)
 }
 
 /** Returns a gateway whose subnet has the address, since other routers would log the request. A link-local one is in every subnet of its link. */
@@ -78,10 +78,10 @@ export class RouterRequests {
     this.router = router
   }
 
-  /** Returns false, and sends nothing, if the router would have more than `mostEntries` because of us. */
-  begin(address: Ip, mostEntries: number, now: number): boolean {
+  /** Returns false, and sends nothing, if the router would have more than `maxEntries` because of us. */
+  begin(address: Ip, maxEntries: number, now: number): boolean {
     this.#forgetEntries(now)
-    if (!this.#entries.delete(address) && this.#entries.size >= mostEntries) return false
+    if (!this.#entries.delete(address) && this.#entries.size >= maxEntries) return false
     this.#entries.set(address, now + ENTRY_LASTS_MS)
     this.#repeatsUntil = now + REPEAT_FOR_MS
     this.#open.set(address, { isSent: false, ignored: 0, ...this.#open.get(address), repeatsUntil: this.#repeatsUntil })
@@ -153,7 +153,7 @@ export class RouterRequests {
 
   /** The router answers this node, but not the requests from these addresses. */
   listIgnored(): readonly Ip[] {
-    return [...this.#open].flatMap(([address, { ignored }]) => (ignored >= MOST_IGNORED ? address : []))
+    return [...this.#open].flatMap(([address, { ignored }]) => (ignored >= MAX_IGNORED ? address : []))
   }
 
   isIdle(now: number): boolean {

@@ -13,8 +13,8 @@ import { duration, micros, thousands } from './table.ts'
 
 export const RATE = 500
 /** Milliseconds: the slowest takeover and the slowest return that the story accepts. */
-const MOST_TAKEOVER = 30_000
-const MOST_RETURN = 40_000
+const MAX_TAKEOVER = 30_000
+const MAX_RETURN = 40_000
 const ASKED = 300
 
 export interface Given {
@@ -96,8 +96,8 @@ export const anOwnerIsElected = (stage: DemoStage, story: Story, ring: Ring, { w
       const ownerOf = async (ip: string) => {
         const [first] = electionOrder(stage, ip)
         const isFirst = (claim: Claim) => claim.ip === ip && claim.mac === first?.mac
-        await ring.watch.waitFor(isFirst, `${first?.name} to answer for ${ip}`, MOST_TAKEOVER)
-        return machineOf(stage, await settledOwner(ring.watch, ip, stage.now(), MOST_TAKEOVER, 500))
+        await ring.watch.waitFor(isFirst, `${first?.name} to answer for ${ip}`, MAX_TAKEOVER)
+        return machineOf(stage, await settledOwner(ring.watch, ip, stage.now(), MAX_TAKEOVER, 500))
       }
       const [owner, other] = await Promise.all([ownerOf(web), ownerOf(voice)])
       const { because } = await announced(voiceOf(ring, owner), web, 0)
@@ -179,14 +179,14 @@ export const theCableIsPulled = (
       say(`The cable of ${owner.name} is out.`)
       const since = (node: LanMachine) => marks.get(node.name) ?? 0
       const noticing = others.map(async (node) => {
-        const ms = (await missed(voiceOf(ring, node), owner.name, since(node), MOST_TAKEOVER)) - pulled
+        const ms = (await missed(voiceOf(ring, node), owner.name, since(node), MAX_TAKEOVER)) - pulled
         say(`${node.name} misses ${owner.name} after ${duration(ms)}.`)
         return { node: node.name, ms }
       })
       const taken = ring.watch.waitFor(
         ({ ip, mac, at }) => ip === web && at > pulled && mac !== owner.mac,
         `somebody else to answer for ${web}`,
-        MOST_TAKEOVER,
+        MAX_TAKEOVER,
       )
       const [frame, ...noticed] = await Promise.all([taken, ...noticing])
       const successor = machineOf(stage, frame.mac)
@@ -194,7 +194,7 @@ export const theCableIsPulled = (
       say(
         `${successor.name} takes over (${because}): its first ARP frame is on the wire ${duration(frame.at - pulled)} after the pull.`,
       )
-      await Promise.all([meter, meter6].map((one) => one?.answeredBy(successor.name, MOST_TAKEOVER)))
+      await Promise.all([meter, meter6].map((one) => one?.answeredBy(successor.name, MAX_TAKEOVER)))
       await sleep(1_000)
       const [result, result6] = await Promise.all([meter.stop(), meter6?.stop()])
       say(`${lossIn(result)}.`)
@@ -236,11 +236,11 @@ export const theCableIsBack = (
       const plugged = stage.now()
       stage.plugCable(owner)
       const returned = ({ ip, mac, at }: Claim) => ip === web && at > plugged && mac === owner.mac
-      const frame = await ring.watch.waitFor(returned, `${owner.name} to answer again`, MOST_RETURN)
+      const frame = await ring.watch.waitFor(returned, `${owner.name} to answer again`, MAX_RETURN)
       say(
         `${owner.name} answers for ${web} again after ${duration(frame.at - plugged)}. Failback waits ${RETURN_AFTER} s here (by default 90 s).`,
       )
-      const last = machineOf(stage, await settledOwner(ring.watch, web, frame.at, MOST_RETURN))
+      const last = machineOf(stage, await settledOwner(ring.watch, web, frame.at, MAX_RETURN))
       const result = await meter.stop()
       if (last !== owner) throw new Error(`${last.name} kept ${web}, though every election names ${owner.name}`)
       const both = oneAtATime(

@@ -14,8 +14,8 @@ export interface DemoArguments {
 /** Arguments, or a text to print with its exit code. */
 export type ParsedArguments = DemoArguments | { readonly print: string; readonly code: 0 | 2 }
 
-const LEAST_NODES = 2
-const MOST_NODES = 9
+const MIN_NODES = 2
+const MAX_NODES = 9
 const DEFAULT_NODES = 3
 
 const help = (command: string) => `${command} [--nodes N] [--keep] [--json] [--simulated | --bgp | --ui]
@@ -23,7 +23,7 @@ const help = (command: string) => `${command} [--nodes N] [--keep] [--json] [--s
 A LAN of network namespaces on this machine: a Service gets an address, one of
 the nodes answers for it, its cable is pulled, another node takes over.
 
-  --nodes N   how many nodes, ${LEAST_NODES} to ${MOST_NODES} (default ${DEFAULT_NODES})
+  --nodes N   how many nodes, ${MIN_NODES} to ${MAX_NODES} (default ${DEFAULT_NODES})
   --keep      leave the LAN up at the end, and say how to enter the client
   --json      one JSON object per act, and a closing one
   --simulated the same rules in one process, without a network; this is the
@@ -52,8 +52,8 @@ export function demoArguments(argv: readonly string[], command = 'npm run demo -
     const { values } = parseArgs({ args: [...argv], options })
     if (values.help) return { print: help(command), code: 0 }
     const nodes = Number(values.nodes)
-    if (!Number.isInteger(nodes) || nodes < LEAST_NODES || nodes > MOST_NODES) {
-      return refuse(`--nodes must be a whole number from ${LEAST_NODES} to ${MOST_NODES}, not ${JSON.stringify(values.nodes)}.`)
+    if (!Number.isInteger(nodes) || nodes < MIN_NODES || nodes > MAX_NODES) {
+      return refuse(`--nodes must be a whole number from ${MIN_NODES} to ${MAX_NODES}, not ${JSON.stringify(values.nodes)}.`)
     }
     if (values.bgp && values.simulated) return refuse('--bgp runs a real router, and cannot be simulated.')
     const { keep, json, simulated, bgp, ui, port } = values

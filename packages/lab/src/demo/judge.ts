@@ -3,7 +3,7 @@ import { type ArpRecord, conflicts, SILENCE_MS } from '../judges/history.ts'
 import type { StageWatch } from './stage.ts'
 
 /** How long two machines may answer for a moving address. Longer is a fault. */
-const MOST_CONFLICT_MS = 2_000
+const MAX_CONFLICT_MS = 2_000
 
 /** The longest time with two answering machines; 0 if there was always one. */
 export const longestConflict = (records: readonly ArpRecord[], ip: string): number =>
@@ -12,7 +12,7 @@ export const longestConflict = (records: readonly ArpRecord[], ip: string): numb
 /** Throws if two answered for too long. */
 export function oneAtATime(records: readonly ArpRecord[], ip: string): number {
   const ms = longestConflict(records, ip)
-  if (ms > MOST_CONFLICT_MS) throw new Error(`two nodes answered for ${ip} at the same time for ${Math.round(ms)} ms`)
+  if (ms > MAX_CONFLICT_MS) throw new Error(`two nodes answered for ${ip} at the same time for ${Math.round(ms)} ms`)
   return ms
 }
 

@@ -34,7 +34,7 @@ export function openArpPort(name: string, onClaim: (claim: ArpRecord) => void): 
   if (ip === undefined) throw new Error(`${name} has no IPv4 address`)
   const socket = openPacketSocket(link, {
     etherType: ARP_ETHERTYPE,
-    mostAgeMs: 60_000, // late reading does no harm here: the kernel's timestamp counts
+    maxAgeMs: 60_000, // late reading does no harm here: the kernel's timestamp counts
     onFrame({ bytes, ageMicros }) {
       const at = epoch() - ageMicros / 1_000
       const claim = claimIn(bytes)

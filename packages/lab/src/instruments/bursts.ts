@@ -11,13 +11,13 @@ const EXPERIMENTAL = 0x88b6 // IEEE 802: the second local experimental EtherType
 const BYTES = 1_500
 const FRAME_MS = ((BYTES + 14) * 8) / 10_000
 const EVERY = 50 // ms
-const MOST_MS = 100
+const MAX_MS = 100
 
 const [name = 'eth0', ...machines] = process.argv.slice(2)
 const link = linkNamed(name)
 const socket = openPacketSocket(link, {
   etherType: EXPERIMENTAL,
-  mostAgeMs: 1_000,
+  maxAgeMs: 1_000,
   onFrame() {},
   onDrop() {},
   onClosed(why) {
@@ -32,7 +32,7 @@ function delay(machine: string): void {
   setInterval(() => {
     const now = performance.now()
     emptyAt = Math.max(emptyAt, now)
-    for (const wanted = now + Math.random() * MOST_MS; emptyAt + FRAME_MS < wanted; emptyAt += FRAME_MS) socket.send(frame)
+    for (const wanted = now + Math.random() * MAX_MS; emptyAt + FRAME_MS < wanted; emptyAt += FRAME_MS) socket.send(frame)
   }, EVERY)
 }
 

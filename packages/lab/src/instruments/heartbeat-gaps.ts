@@ -33,7 +33,7 @@ function silentUntil(speaker: string, at: number): void {
 
 const socket = openPacketSocket(link, {
   etherType: HEARTBEATS,
-  mostAgeMs: 60_000, // the kernel's timestamp counts
+  maxAgeMs: 60_000, // the kernel's timestamp counts
   onFrame({ bytes, ageMicros }) {
     const at = epoch() - ageMicros / 1_000
     const frame = Buffer.from(bytes)

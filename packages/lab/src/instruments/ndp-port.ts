@@ -22,7 +22,7 @@ export function openNdpPort(name: string, onAnswer: (ip: string, at: number) => 
   const asked = new Map<Ip, string>()
   const socket = openPacketSocket(link, {
     etherType: ETHERTYPE_IPV6,
-    mostAgeMs: 60_000,
+    maxAgeMs: 60_000,
     onFrame({ bytes, ageMicros }) {
       const at = epoch() - ageMicros / 1_000
       const frame = decodeNdpFrame(bytes)

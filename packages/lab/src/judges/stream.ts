@@ -13,10 +13,10 @@ const UDP_RATE = 1_000
 const TCP_RATE = 100
 const ECHO = 7
 const ASK_EVERY = 20 // ms
-const MOST_BOTH = 200 // ms
-const MOST_SILENCE = 500 // ms; clients send ARP requests again after a second
+const MAX_BOTH = 200 // ms
+const MAX_SILENCE = 500 // ms; clients send ARP requests again after a second
 const SETTLED = 1_500 // ms, before and after
-const MOST_SILENCE_AFTER = 10_000 // ms
+const MAX_SILENCE_AFTER = 10_000 // ms
 
 export interface Cost {
   readonly udp: Metered
@@ -78,7 +78,7 @@ export async function openStream({ lan, lifetime, address, unread }: StreamOptio
       const ms = await act()
       await sleep(SETTLED)
       const until = epoch()
-      await watch.waitFor(({ at }) => at > until, 'a claim after the run', MOST_SILENCE_AFTER) // so all before it were read
+      await watch.waitFor(({ at }) => at > until, 'a claim after the run', MAX_SILENCE_AFTER) // so all before it were read
       const [udp, tcp] = await Promise.all([meter.stop(), connections.stop()])
       assert.ok(udp.sent > UDP_RATE && tcp.opened > TCP_RATE, 'something has to be sent')
       const lost = udp.lost - udp.unread - (await unread()) + before
@@ -103,21 +103,21 @@ function sentence(what: string, { udp, lost, tcp, history, ms }: Cost): string {
 }
 
 /** Connections that may be open at the moment of a move: the next node does not know them, and they are reset. */
-const MOST_RESET = 20
+const MAX_RESET = 20
 
 /** No datagram lost, no connection failed; if the address has moved, except for those that were open just then. */
 export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false): void {
   const { ECONNRESET: reset = 0, ...others } = failed
   assert.deepEqual([lost, others], [0, {}], 'datagrams, connections')
-  assert.ok(reset <= (moved ? MOST_RESET : 0), `${reset} connections reset`)
+  assert.ok(reset <= (moved ? MAX_RESET : 0), `${reset} connections reset`)
 }
 
 /** Nothing lost, and only one node answered ARP for the address, all the time. */
 export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
   const { both, silence } = cost.history
-  assert.ok(both <= MOST_BOTH, `two nodes answered for ${both} ms`)
-  assert.ok(silence <= MOST_SILENCE, `nobody answered for ${silence} ms`)
+  assert.ok(both <= MAX_BOTH, `two nodes answered for ${both} ms`)
+  assert.ok(silence <= MAX_SILENCE, `nobody answered for ${silence} ms`)
 }
 
 /** The same, and no other node announced the address. */

@@ -14,12 +14,12 @@ import { percentile } from './measure.ts'
 /** Datagrams a second. */
 export const RATE = 1_000
 const ASK_EVERY = 20 // ms
-const MOST_TAKEOVER = 60_000 // ms
-const MOST_SETTLING = 90_000 // ms
+const MAX_TAKEOVER = 60_000 // ms
+const MAX_SETTLING = 90_000 // ms
 const PAUSE = 100 // ms
-const MOST_SILENCE = 250 // ms of one that answers
+const MAX_SILENCE = 250 // ms of one that answers
 const HEARD = 300 // ms until clients have learnt from the announcement
-const MOST_PAUSE = 10 // ms; if a meter was late for longer, the time of the fault is unknown
+const MAX_PAUSE = 10 // ms; if a meter was late for longer, the time of the fault is unknown
 /** Longer than any interval between signs of life that matters here, so that faults come at any moment of it. */
 const ANY_MOMENT = 1_000 // ms
 
@@ -107,7 +107,7 @@ export async function* takeovers(
     const begun = epoch()
     const { at, end } = await fault(contender, owner)
     const isTaken = (c: Claim) => c.ip === address && c.at > begun && c.kind !== 'question' && c.mac !== owner.mac
-    const frame = await watch.waitFor(isTaken, 'another node to answer', MOST_TAKEOVER).catch(() => undefined)
+    const frame = await watch.waitFor(isTaken, 'another node to answer', MAX_TAKEOVER).catch(() => undefined)
     await sleep(HEARD)
     const { outage, unread } = await meter.lap() // kernels keep datagrams for a neighbour that is away, and deliver them after the end
     await end()
@@ -132,7 +132,7 @@ export function timeOfFault(
 ): number | string {
   const zero = at ?? outage?.from
   if (zero === undefined || zero < begun) return 'no datagram was lost, or one before the fault'
-  if (at === undefined && outage !== undefined && outage.pause > MOST_PAUSE) return `the meter was late by ${outage.pause} ms`
+  if (at === undefined && outage !== undefined && outage.pause > MAX_PAUSE) return `the meter was late by ${outage.pause} ms`
   return unread > 0 ? `the meter has not read ${unread} datagrams` : zero
 }
 
@@ -177,16 +177,16 @@ export async function ownerAlone(
   { lan, address }: Pick<Contender, 'lan' | 'address'>,
   ms: number,
 ): Promise<Host> {
-  const deadline = epoch() + MOST_SETTLING
+  const deadline = epoch() + MAX_SETTLING
   for (let from = epoch(); epoch() < deadline; await sleep(PAUSE)) {
     const until = epoch()
     if (until < from + ms) continue
     const { owners, silence } = historyOf(watch.records(), address, until - ms, until)
     const [first, ...others] = new Set(owners.map(({ mac }) => mac))
-    if (first !== undefined && others.length === 0 && silence < MOST_SILENCE)
+    if (first !== undefined && others.length === 0 && silence < MAX_SILENCE)
       return lan.nodes.find(({ mac }) => mac === first) ?? fail(`a stranger answers: ${first}`)
   }
-  return fail(`not within ${MOST_SETTLING / 1_000} s: one node alone to answer for ${address}`)
+  return fail(`not within ${MAX_SETTLING / 1_000} s: one node alone to answer for ${address}`)
 }
 
 function fail(why: string): never {

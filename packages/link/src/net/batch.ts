@@ -37,10 +37,10 @@ export interface MessageHandlers {
   onRead?(messages: number): void
 }
 
-/** Starts reading; messages of up to `mostBytes` come one by one, in order. The returned function closes, also in the middle of a batch. */
-export function readMessages(socket: NativeSocket, mostBytes: number, handlers: MessageHandlers): () => void {
+/** Starts reading; messages of up to `maxBytes` come one by one, in order. The returned function closes, also in the middle of a batch. */
+export function readMessages(socket: NativeSocket, maxBytes: number, handlers: MessageHandlers): () => void {
   let open = true
-  const { memory, firstSlot } = socket.read(mostBytes, (count, unmatched, errno) => {
+  const { memory, firstSlot } = socket.read(maxBytes, (count, unmatched, errno) => {
     for (let i = 0; i < count && open; i++) handlers.onMessage(messageAt(i))
     if (unmatched > 0 && open) handlers.onUnmatched(unmatched)
     if (errno !== undefined && open) handlers.onError(errno)

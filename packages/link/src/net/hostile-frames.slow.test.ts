@@ -41,20 +41,20 @@ test('a million malformed and foreign Ethernet frames: each is counted or passed
   const random = noise(20_261_123)
   const buffer = new Uint8Array(LONGEST)
   const mine = Uint8Array.from(link.mac.split(':'), (hex) => Number.parseInt(hex, 16))
-  const most = (share: number) => random() % share !== 0
+  const max = (share: number) => random() % share !== 0
   const attack = (frames: number) => {
     for (let i = 0; i < frames; i++) {
       for (let at = 0; at < 60; at += 4) buffer.set([random(), random() >>> 8, random() >>> 16, random() >>> 24], at)
       buffer.set([ETHERTYPE_ARP >>> 8, ETHERTYPE_ARP & 255], 12)
-      if (!most(8)) buffer.set(mine, 6)
-      if (!most(8)) buffer.set(mine, 0)
+      if (!max(8)) buffer.set(mine, 6)
+      if (!max(8)) buffer.set(mine, 0)
       buffer[0] = (buffer[0] ?? 0) & 0xfe // to one: frames to a group without membership are not received
       socket.arrive({
-        bytes: buffer.subarray(0, most(20) ? 60 : 14 + (random() % (LONGEST - 14))),
-        truncated: !most(11),
-        linkIndex: most(10) ? link.index : random() % 5,
+        bytes: buffer.subarray(0, max(20) ? 60 : 14 + (random() % (LONGEST - 14))),
+        truncated: !max(11),
+        linkIndex: max(10) ? link.index : random() % 5,
         packetType: [PACKET_HOST, PACKET_HOST, PACKET_HOST, PACKET_OTHERHOST, PACKET_OUTGOING][random() % 5] ?? PACKET_HOST,
-        vlan: most(6) ? undefined : random() % 4_096,
+        vlan: max(6) ? undefined : random() % 4_096,
       })
       now += random() % 3_750
       socket.receive()

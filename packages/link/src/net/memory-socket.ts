@@ -4,7 +4,7 @@ import { type FrameMatch, frameMatches } from '../rules/frame-match.ts'
 import type { Link } from '../rules/link.ts'
 import type { GroupFilter } from '../wire/bpf.ts'
 import { ETHERTYPE_IPV6 } from '../wire/ethernet.ts'
-import { longestFrame, MOST_AGE_MS, MOST_REPEATED_AGE_MS, type PacketSocket, type PacketSocketOptions } from './packet-socket.ts'
+import { longestFrame, MAX_AGE_MS, MAX_REPEATED_AGE_MS, type PacketSocket, type PacketSocketOptions } from './packet-socket.ts'
 
 /** The side of the port. */
 export interface MemorySocket extends PacketSocket {
@@ -37,9 +37,9 @@ const keyOf = ({ linkIndex, packetType, vlan, truncated, bytes }: FrameFacts): s
 
 /** Checks frames as the real socket does. */
 export function memorySocket(link: Link, options: PacketSocketOptions, port: MemorySocketPort): MemorySocket {
-  const terms = { linkIndex: link.index, mac: macBytes(link.mac), mostAgeMicros: (options.mostAgeMs ?? MOST_AGE_MS) * 1000 }
-  const limitAge = (mostAgeMs: number) => {
-    terms.mostAgeMicros = mostAgeMs * 1000
+  const terms = { linkIndex: link.index, mac: macBytes(link.mac), maxAgeMicros: (options.maxAgeMs ?? MAX_AGE_MS) * 1000 }
+  const limitAge = (maxAgeMs: number) => {
+    terms.maxAgeMicros = maxAgeMs * 1000
   }
   const groups = new Set<Mac>([BROADCAST_MAC, ALL_IPV6_NODES])
   let filter: GroupFilter | undefined
@@ -61,7 +61,7 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
   let isAnswered = true
   const answerAtOnce = (frame: FrameFacts): boolean => {
     const known = answers.size === 0 ? undefined : answers.get(keyOf(frame))
-    return known !== undefined && frame.ageMicros <= MOST_REPEATED_AGE_MS * 1000 && port.isDecided() && port.transmit(known)
+    return known !== undefined && frame.ageMicros <= MAX_REPEATED_AGE_MS * 1000 && port.isDecided() && port.transmit(known)
   }
   const take = (frame: FrameFacts) => {
     const bytes = frame.bytes.subarray(0, longestFrame(link))

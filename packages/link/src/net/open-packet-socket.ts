@@ -23,8 +23,8 @@ import { Memberships } from './memberships.ts'
 import { loadNative, type NativeSocket } from './native.ts'
 import {
   longestFrame,
-  MOST_AGE_MS,
-  MOST_REPEATED_AGE_MS,
+  MAX_AGE_MS,
+  MAX_REPEATED_AGE_MS,
   type OpenPacketSocket,
   type PacketSocket,
   type PacketSocketOptions,
@@ -48,9 +48,9 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
   const { etherType } = options
   const native = bound(link, etherType, RECEIVE_BUFFER)
   const matched = new KernelMatch(native, etherType, () => bound(link, etherType, 0))
-  const terms = { linkIndex: link.index, mac: macBytes(link.mac), mostAgeMicros: (options.mostAgeMs ?? MOST_AGE_MS) * 1000 }
-  const limitAge = (mostAgeMs: number) => {
-    terms.mostAgeMicros = mostAgeMs * 1000
+  const terms = { linkIndex: link.index, mac: macBytes(link.mac), maxAgeMicros: (options.maxAgeMs ?? MAX_AGE_MS) * 1000 }
+  const limitAge = (maxAgeMs: number) => {
+    terms.maxAgeMicros = maxAgeMs * 1000
   }
   let stopLooking: (() => void) | undefined
   let open = true
@@ -121,7 +121,7 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
     answer(encode) {
       if (!open || present === undefined) return false
       try {
-        return present.answered || native.answer(present.number, encode(), MOST_REPEATED_AGE_MS * 1000)
+        return present.answered || native.answer(present.number, encode(), MAX_REPEATED_AGE_MS * 1000)
       } catch {
         return false
       }

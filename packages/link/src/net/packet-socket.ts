@@ -18,10 +18,10 @@ export interface ReceivedFrame {
  * Older frames are dropped. Linux sends three requests for a neighbour, a second apart, and accepts an answer to any of them: a speaker
  * that had no CPU is still in time for the first. Gossip moves its addresses after five seconds at the earliest.
  */
-export const MOST_AGE_MS = 3_000
+export const MAX_AGE_MS = 3_000
 
 /** The program decides about older frames, even if an equal one got an answer: it may drop them. */
-export const MOST_REPEATED_AGE_MS = 100
+export const MAX_REPEATED_AGE_MS = 100
 
 /** Bytes that are read of a frame, with its Ethernet header: some more than the MTU, for a tag, and for an MTU that grows. */
 export const longestFrame = (link: Link): number => Math.min(link.mtu + 64, 65_536)
@@ -38,7 +38,7 @@ export interface PacketSocketOptions {
   /** The kernel has joined a group, or refused it. The socket tries a refused group again every few seconds. */
   readonly onJoined?: ((group: Mac, fault: LinkFault | undefined) => void) | undefined
   /** The first limit of age; default: MOST_AGE_MS. */
-  readonly mostAgeMs?: number | undefined
+  readonly maxAgeMs?: number | undefined
   /** Its frames may change answers: while one waits, no socket of this thread answers before onFrame. */
   readonly decides?: boolean
   /** While many frames come, they wait for up to so long, or for `receive`. undefined: each is passed on at once. */
@@ -70,7 +70,7 @@ export interface PacketSocket {
   /** Passes on the waiting frames now: for an answer that must not be older than the last frame. From inside onFrame it does nothing. */
   receive(): void
   /** From now on frames older than this are dropped. */
-  limitAge(mostAgeMs: number): void
+  limitAge(maxAgeMs: number): void
   /**
    * Frames that the kernel dropped because of a full queue since the last call (PACKET_STATISTICS). Those that did not match, and never woke
    * the program, are reported to onDrop before it returns.

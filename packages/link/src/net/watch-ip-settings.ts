@@ -1,7 +1,7 @@
 import { type Family, type Ip, isDrop } from '@clarion/inet'
 import { backgroundClock, type Clock } from '@clarion/program/clock'
 import { sameIpSettings } from '../rules/diff-links.ts'
-import { type IpSettings, MOST_ADDRESSES } from '../rules/link.ts'
+import { type IpSettings, MAX_ADDRESSES } from '../rules/link.ts'
 import type { AddressMessage, DefaultRoute, GatewayMessage, LinkAddress } from '../wire/address-message.ts'
 import {
   decodeNetlink,
@@ -98,7 +98,7 @@ export function watchIpSettings(
     if (message.kind === 'address') {
       const { linkIndex, ...address } = message.address
       const { addresses } = ofLink(listing, linkIndex)
-      if (addresses.length < MOST_ADDRESSES) addresses.push(address)
+      if (addresses.length < MAX_ADDRESSES) addresses.push(address)
     } else if (message.kind === 'route') {
       for (const gateway of message.gateways) addGateway(listing, gateway)
       if (message.subnet !== undefined) addRoute(listing, message.subnet)
@@ -135,15 +135,15 @@ export function watchIpSettings(
 function addGateway(listing: Listing, { linkIndex, isGeneral, ...route }: GatewayMessage): void {
   const settings = ofLink(listing, linkIndex)
   const { gateways, defaultRoutes = [] } = settings
-  if (gateways.length < MOST_ADDRESSES && !gateways.includes(route.ip)) gateways.push(route.ip)
-  if (isGeneral && defaultRoutes.length < MOST_ADDRESSES) settings.defaultRoutes = [...defaultRoutes, route]
+  if (gateways.length < MAX_ADDRESSES && !gateways.includes(route.ip)) gateways.push(route.ip)
+  if (isGeneral && defaultRoutes.length < MAX_ADDRESSES) settings.defaultRoutes = [...defaultRoutes, route]
 }
 
 /** The kernel lists the routes to one subnet in the order in which it prefers them. */
 function addRoute(listing: Listing, { linkIndex, ...subnet }: AddressMessage): void {
   const [settings, name] = [ofLink(listing, linkIndex), `${subnet.ip}/${subnet.prefixLength}`]
   const { routed = [] } = settings
-  if (listing.subnets.has(name) || routed.length >= MOST_ADDRESSES) return
+  if (listing.subnets.has(name) || routed.length >= MAX_ADDRESSES) return
   listing.subnets.add(name)
   settings.routed = [...routed, subnet]
 }

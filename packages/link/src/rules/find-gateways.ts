@@ -17,6 +17,6 @@ export function findGateways(links: readonly Link[], family: Family, vrf: string
   const routes = links
     .flatMap(({ name, defaultRoutes = [] }) => defaultRoutes.map((route) => ({ ...route, link: name })))
     .filter(({ ip, table }) => table === wantedTable && familyOf(ip) === family)
-  const lowest = routes.reduce((least, { metric }) => Math.min(least, metric), Number.POSITIVE_INFINITY)
+  const lowest = routes.reduce((min, { metric }) => Math.min(min, metric), Number.POSITIVE_INFINITY)
   return routes.filter(({ metric }) => metric === lowest).map(({ ip, link }) => ({ ip, link }))
 }

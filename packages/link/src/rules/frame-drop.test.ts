@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { mac } from '../../../inet/src/testing/addresses.ts'
 import { type FrameDrop, type FrameFacts, frameDrop, PACKET_HOST, PACKET_OTHERHOST, PACKET_OUTGOING } from './frame-drop.ts'
 
-const terms = { linkIndex: 2, mac: macBytes(mac('02:00:00:00:00:11')), mostAgeMicros: 200_000 }
+const terms = { linkIndex: 2, mac: macBytes(mac('02:00:00:00:00:11')), maxAgeMicros: 200_000 }
 const toAll = fromHex('ffffffffffff 020000000022 0806')
 const toUs = fromHex('020000000011 020000000022 0806')
 const toOther = fromHex('020000000033 020000000022 0806')

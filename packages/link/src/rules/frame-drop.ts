@@ -26,7 +26,7 @@ export interface FrameFacts {
 export interface FrameTerms {
   readonly linkIndex: number
   readonly mac: Uint8Array
-  readonly mostAgeMicros: number
+  readonly maxAgeMicros: number
 }
 
 /** The first reason to drop a frame, or undefined. */
@@ -35,7 +35,7 @@ export function frameDrop(frame: FrameFacts, terms: FrameTerms): FrameDrop | und
   if (frame.packetType === PACKET_OUTGOING || equalBytes(frame.bytes.subarray(6, 12), terms.mac)) return 'frame-sent-by-us'
   if (isTagged(frame, terms.mac)) return 'frame-vlan-tagged'
   if (frame.truncated) return 'frame-truncated'
-  return frame.ageMicros > terms.mostAgeMicros ? 'frame-too-old' : undefined
+  return frame.ageMicros > terms.maxAgeMicros ? 'frame-too-old' : undefined
 }
 
 /**

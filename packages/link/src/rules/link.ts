@@ -14,7 +14,7 @@ export interface IpSettings {
 }
 
 /** More are not listed: kube-proxy gives kube-ipvs0 one for each address of a Service. */
-export const MOST_ADDRESSES = 64
+export const MAX_ADDRESSES = 64
 
 /** One network interface of this node, from netlink. */
 export interface Link extends IpSettings {

@@ -1,7 +1,7 @@
 import { toHex } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { MOST_RANGES, wordRangesOf } from './word-ranges.ts'
+import { MAX_RANGES, wordRangesOf } from './word-ranges.ts'
 
 const key = (word: number, width: 4 | 16) => {
   const bytes = new Uint8Array(width).fill(7)
@@ -23,7 +23,7 @@ test('few addresses have ranges of their own, neighbours share one', () => {
 test('many addresses leave out the widest gaps', () => {
   const words = Array.from({ length: 100 }, (_, i) => 10 * i + (i > 50 ? 5_000 : 0))
   const ranges = rangesOf(words)
-  expect(ranges).toHaveLength(MOST_RANGES)
+  expect(ranges).toHaveLength(MAX_RANGES)
   expect(ranges.some(([from, to]) => from <= 3_000 && 3_000 <= to)).toBe(false)
 })
 
@@ -37,7 +37,7 @@ test('each word is in a range, and ranges ascend', () => {
       const ends = ranges.flat()
       expect(ends).toEqual(ends.toSorted((a, b) => a - b))
       for (const end of ends) expect(words.map((word) => toHex(key(word, 4)))).toContain(toHex(key(end, 4)))
-      expect(ranges.length).toBeLessThanOrEqual(MOST_RANGES)
+      expect(ranges.length).toBeLessThanOrEqual(MAX_RANGES)
     }),
   )
 })

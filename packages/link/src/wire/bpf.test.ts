@@ -2,7 +2,7 @@ import { fromHex, toHex } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { NETLINK_VECTORS } from '../testing/netlink-vectors.ts'
-import { defaultRoutesFilter, frameFilter, groupFilter, MOST_WORDS } from './bpf.ts'
+import { defaultRoutesFilter, frameFilter, groupFilter, MAX_WORDS } from './bpf.ts'
 
 /** A slow machine for the used instructions (Documentation/networking/filter.rst): returns how many bytes of a frame pass. */
 function passes(program: Uint8Array, frame: Uint8Array): number {
@@ -112,7 +112,7 @@ test('accepts frames to a group if they have one of up to 250 words', () => {
     view.setUint32(30, word)
     return new Uint8Array(view.buffer)
   }
-  const words = Array.from({ length: MOST_WORDS }, (_, i) => 0xffff_ff00 + i)
+  const words = Array.from({ length: MAX_WORDS }, (_, i) => 0xffff_ff00 + i)
   for (const some of [[], words.slice(0, 1), words]) {
     const filter = groupFilter(0x88b5, { offset: 30, words: some })
     for (const word of some) expect(passes(filter, frame(3, word))).toBe(60)

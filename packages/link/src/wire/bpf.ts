@@ -76,11 +76,11 @@ export interface GroupFilter {
 }
 
 /** A jump reaches no further than 255 instructions. */
-export const MOST_WORDS = 250
+export const MAX_WORDS = 250
 
 /** Frames of one EtherType that are for this link alone, or for a group with one of the words. */
 export const groupFilter = (etherType: number, { offset, words }: GroupFilter): Uint8Array => {
-  const some = words.slice(0, MOST_WORDS)
+  const some = words.slice(0, MAX_WORDS)
   return program([
     [LOAD_HALF, 0, 0, 12],
     [JUMP_IF_EQUAL, 0, some.length + 3, etherType],
@@ -111,7 +111,7 @@ export const defaultRoutesFilter = (): Uint8Array =>
 const SKF_NET_OFF = 0xfff0_0000
 
 /** The packets with a TTL of at least `least`, or of at least their sender's entry in `bySource`. IP_MINTTL has no effect on UDP. */
-export function ttlFilter(family: Family, least: number, bySource: ReadonlyMap<Ip, number> = new Map()): Uint8Array {
+export function ttlFilter(family: Family, min: number, bySource: ReadonlyMap<Ip, number> = new Map()): Uint8Array {
   const [ttlAt, sourceAt, words] = family === 'ipv4' ? [8, 12, [0]] : [7, 8, [0, 1, 2, 3]]
   const requireTtl = (ttl: number): readonly Instruction[] => [
     [LOAD_BYTE, 0, 0, SKF_NET_OFF + ttlAt],
@@ -126,7 +126,7 @@ export function ttlFilter(family: Family, least: number, bySource: ReadonlyMap<I
     ]),
     ...then,
   ]
-  return program([...[...bySource].flatMap(([source, ttl]) => ifFrom(source, requireTtl(ttl))), ...requireTtl(least)])
+  return program([...[...bySource].flatMap(([source, ttl]) => ifFrom(source, requireTtl(ttl))), ...requireTtl(min)])
 }
 
 function program(instructions: readonly Instruction[]): Uint8Array {

@@ -81,7 +81,7 @@ test.each([
   { who: 'with a key', keys: [KEY], rounds: 200_000, oneStreamIn: 8, least: 7 },
 ])(
   'a million malformed and foreign packets and streams, $who: each is counted, no memory is kept, and gossip continues',
-  async ({ keys, rounds, oneStreamIn, least }) => {
+  async ({ keys, rounds, oneStreamIn, least: min }) => {
     const collect = globalThis.gc
     if (collect === undefined) throw new Error('run with --expose-gc')
     const { cluster, counts, packet, stream, sealing } = await besieged(keys)
@@ -112,7 +112,7 @@ test.each([
 
     expect(tally.dropped + tally.taken).toBe(rounds)
     expect(counts.get('gossip-internal-error')).toBeUndefined()
-    expect(counts.size).toBeGreaterThan(least)
+    expect(counts.size).toBeGreaterThan(min)
     expect(counts.size).toBeLessThan(60) // reasons of ours, no text of the input
     for (const word of counts.keys()) expect(word).toMatch(/^(?:gossip(?:-[a-z]+)+|[A-Z][A-Za-z]+)$/)
 

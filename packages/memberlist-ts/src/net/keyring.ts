@@ -22,9 +22,9 @@ const KEEP_FOR_ADDRESS_MS = 86_400_000
 const ALIAS_IN_USE_MS = 60_000
 const FORGET_EVERY_MS = 10_000
 /** Aliases do not count. */
-const MOST_KEYS = 8
+const MAX_KEYS = 8
 /** Only members with a key are accepted; a replayed packet may come from any address, though. */
-const MOST_ADDRESSES = 10_000
+const MAX_ADDRESSES = 10_000
 
 interface Key {
   readonly bytes: Uint8Array
@@ -69,7 +69,7 @@ export class Keyring {
       key.replacedAt = undefined
       key.isAlias = key !== added[0]
     }
-    this.#keys = [...new Set([...added, ...this.#keys])].slice(0, MOST_KEYS * added.length)
+    this.#keys = [...new Set([...added, ...this.#keys])].slice(0, MAX_KEYS * added.length)
   }
 
   /** The newest key cannot be removed. */
@@ -85,7 +85,7 @@ export class Keyring {
     this.#uses.delete(address) // the one with the last message is at the end
     this.#uses.set(address, { key, heardAt: key.heardAt, offerAt })
     const [oldest] = this.#uses.keys()
-    if (this.#uses.size > MOST_ADDRESSES && oldest !== undefined) this.#uses.delete(oldest)
+    if (this.#uses.size > MAX_ADDRESSES && oldest !== undefined) this.#uses.delete(oldest)
   }
 
   /** An unheard address gets a copy with each key, and with each alias that is in use. */

@@ -4,9 +4,9 @@ import { socketStream } from './socket-stream.ts'
 import type { SocketAddress, Transport, TransportFactory } from './transport.ts'
 
 const RECEIVE_BUFFER = 2 * 1024 * 1024 // PROTOCOL.md#transport
-const LEAST_RECEIVE_BUFFER = 64 * 1024
+const MIN_RECEIVE_BUFFER = 64 * 1024
 const PORT_ATTEMPTS = 10 // for a port that is free for both
-const MOST_SOCKETS = 512 // including those that linger after their answer
+const MAX_SOCKETS = 512 // including those that linger after their answer
 
 /** UDP and TCP on one address and port, by Node's sockets. */
 export const udpTcpTransport: TransportFactory = (bind) => openTransport(bind, undefined)
@@ -92,7 +92,7 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
 function listenTcp({ address, port }: SocketAddress): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer()
-    server.maxConnections = MOST_SOCKETS
+    server.maxConnections = MAX_SOCKETS
     server.once('error', reject)
     server.listen({ host: address, port, exclusive: true }, () => {
       server.off('error', reject)
@@ -120,7 +120,7 @@ function bindUdp({ address, port }: SocketAddress, openUdp: OpenUdp | undefined)
 
 /** As large as the kernel allows, halving on refusal. */
 function growReceiveBuffer(udp: UdpSocket): void {
-  for (let size = RECEIVE_BUFFER; size >= LEAST_RECEIVE_BUFFER; size /= 2) {
+  for (let size = RECEIVE_BUFFER; size >= MIN_RECEIVE_BUFFER; size /= 2) {
     try {
       udp.setRecvBufferSize(size)
       return

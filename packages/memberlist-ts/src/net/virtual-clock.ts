@@ -17,7 +17,7 @@ interface Alarm {
 }
 
 /** More timers at one moment show an endless loop, which would hang the test. */
-const MOST_AT_ONCE = 200_000
+const MAX_AT_ONCE = 200_000
 
 /** Time that passes only by calls: thirty seconds of a cluster take milliseconds, and are always the same. */
 export function virtualClock(start = 0): VirtualClock {
@@ -31,7 +31,7 @@ export function virtualClock(start = 0): VirtualClock {
     if (next === undefined || next.at > until) return false
     alarms.shift()
     ranAtOnce = next.at > now ? 1 : ranAtOnce + 1
-    if (ranAtOnce > MOST_AT_ONCE) throw new Error(`time stands still at ${now} ms: timers start each other without end`)
+    if (ranAtOnce > MAX_AT_ONCE) throw new Error(`time stands still at ${now} ms: timers start each other without end`)
     now = Math.max(now, next.at)
     next.run()
     return true

@@ -1,7 +1,7 @@
 import type { Ack, Alive, Dead, IndirectPing, Nack, PacketMessage, Ping, Suspect, User } from '../wire/message.ts'
 import { reportRefusal, type Swim } from './swim.ts'
 
-const MOST_PROBES = 16 // real packets have one; each needs an answer
+const MAX_PROBES = 16 // real packets have one; each needs an answer
 
 export interface Handoff {
   readonly probes: readonly (Ping | IndirectPing | Ack | Nack)[]
@@ -25,6 +25,6 @@ export function sortPacket(swim: Swim, messages: readonly PacketMessage[]): Hand
   const depth = swim.config.handoffQueueDepth
   const over = Math.max(0, alive.length - depth) + Math.max(0, rest.length - depth)
   if (over > 0) reportRefusal(swim, 'HandoffFull', '', over)
-  if (probes.length > MOST_PROBES) reportRefusal(swim, 'TooManyProbesInPacket', '', probes.length - MOST_PROBES)
-  return { probes: probes.slice(0, MOST_PROBES), alive: alive.slice(0, depth), rest: rest.slice(0, depth) }
+  if (probes.length > MAX_PROBES) reportRefusal(swim, 'TooManyProbesInPacket', '', probes.length - MAX_PROBES)
+  return { probes: probes.slice(0, MAX_PROBES), alive: alive.slice(0, depth), rest: rest.slice(0, depth) }
 }

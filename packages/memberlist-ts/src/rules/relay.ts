@@ -4,7 +4,7 @@ import { replyTo, sourceOf } from './answer.ts'
 import { sendWithGossip } from './send.ts'
 import { effectivePort, nextSeqNo, type Relay, reportRefusal, type Swim } from './swim.ts'
 
-const MOST_RELAYS = 1024 // each lives for one ProbeTimeout
+const MAX_RELAYS = 1024 // each lives for one ProbeTimeout
 
 /** Probes the target for another node. An address that is no member's is not probed. */
 export function onIndirectPing(swim: Swim, asked: IndirectPing, from: Endpoint, now: number): void {
@@ -16,7 +16,7 @@ export function onIndirectPing(swim: Swim, asked: IndirectPing, from: Endpoint, 
     sayNo(swim, relay)
     return
   }
-  if (swim.relays.size >= MOST_RELAYS) {
+  if (swim.relays.size >= MAX_RELAYS) {
     reportRefusal(swim, 'RelaysFull', asked.Node)
     return
   }

@@ -29,15 +29,15 @@ export function areCompatible(nodes: readonly Versioned[]): boolean {
 }
 
 function speaksCommon(nodes: readonly Versioned[], at: 0 | 3): boolean {
-  let least = 0
-  let most = 255
+  let min = 0
+  let max = 255
   for (const { alive, vsn } of nodes) {
     if (!alive) continue
-    least = Math.max(least, vsn[at] ?? 0)
-    most = Math.min(most, vsn[at + 1] ?? 0)
+    min = Math.max(min, vsn[at] ?? 0)
+    max = Math.min(max, vsn[at + 1] ?? 0)
   }
   return nodes.every(({ vsn }) => {
     const current = vsn.length === 6 ? (vsn[at + 2] ?? 0) : 0
-    return least <= current && current <= most
+    return min <= current && current <= max
   })
 }

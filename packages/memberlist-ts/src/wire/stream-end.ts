@@ -24,8 +24,8 @@ export type StreamEnd =
  */
 export function findStreamEnd(b: Uint8Array, start: number, resume?: StreamPlace): StreamEnd {
   const found = look(b, start, resume)
-  const least = 'end' in found ? found.end : 'more' in found ? found.atLeast : 0
-  return least - start > MAX_STREAM_PLAIN ? { drop: 'gossip-stream-too-long' } : found
+  const min = 'end' in found ? found.end : 'more' in found ? found.atLeast : 0
+  return min - start > MAX_STREAM_PLAIN ? { drop: 'gossip-stream-too-long' } : found
 }
 
 function look(b: Uint8Array, start: number, resume: StreamPlace | undefined): StreamEnd {

@@ -27,7 +27,7 @@ const RETRY_MS = 500
 
 /** Limits of every server: idle clients cannot keep it busy. */
 export const LIMITS = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 } as const
-const MOST_CONNECTIONS = 64
+const MAX_CONNECTIONS = 64
 
 export function listenOn(
   server: PlainServer | SecureServer,
@@ -36,7 +36,7 @@ export function listenOn(
   clock: Clock,
   onFault: (why: string) => void,
 ): HttpEndpoint {
-  limitConnections(server, MOST_CONNECTIONS)
+  limitConnections(server, MAX_CONNECTIONS)
   let cancelRetry = () => {}
   const listening = new Promise<number>((resolve) => {
     server.on('listening', () => {

@@ -6,7 +6,7 @@ import type { Fields, Log, Severity } from './log.ts'
 const OVER_MS = 150_000
 const LOOK_MS = 30_000
 /** Above this number a line is printed each time; the log has a limit of its own. */
-const MOST = 1_000
+const MAX_FAULTS = 1_000
 
 interface Fault {
   readonly msg: string
@@ -46,7 +46,7 @@ export function lastingLog(log: Log, clock: Clock): Log {
         return
       }
       if (faults.size === 0) clock.after(LOOK_MS, look)
-      if (faults.size < MOST) faults.set(key, { msg, fields, since: now, last: now, times: 1 })
+      if (faults.size < MAX_FAULTS) faults.set(key, { msg, fields, since: now, last: now, times: 1 })
       log[severity](msg, fields)
     }
   return { debug: log.debug, info: say('info'), warn: say('warn'), error: say('error') }

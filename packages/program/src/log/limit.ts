@@ -1,5 +1,5 @@
 /** The number of different keys; above it, all new ones share one bucket. */
-const MOST_KEYS = 1_000
+const MAX_KEYS = 1_000
 
 interface Bucket {
   tokens: number
@@ -14,10 +14,10 @@ interface Bucket {
 export function createLimit(burst: number, perSecond: number): (key: string, now: number) => number | undefined {
   const buckets = new Map<string, Bucket>()
   const bucketOf = (key: string, now: number): Bucket => {
-    const known = buckets.get(key) ?? (buckets.size >= MOST_KEYS ? buckets.get('') : undefined)
+    const known = buckets.get(key) ?? (buckets.size >= MAX_KEYS ? buckets.get('') : undefined)
     if (known !== undefined) return known
     const made = { tokens: burst, at: now, suppressed: 0 }
-    buckets.set(buckets.size >= MOST_KEYS ? '' : key, made)
+    buckets.set(buckets.size >= MAX_KEYS ? '' : key, made)
     return made
   }
   return (key, now) => {

@@ -13,8 +13,8 @@ const ALLOWED_MS = 60_000
 const REFUSED_MS = 10_000
 /** While no review is possible: metrics are most useful when the API server is away. */
 const KEPT_MS = 600_000
-const MOST_ALLOWED = 64
-const MOST_REFUSED = 256
+const MAX_ALLOWED = 64
+const MAX_REFUSED = 256
 const AT_ONCE = 8
 const LONGEST_TOKEN = 8_192
 
@@ -41,10 +41,10 @@ export function createGate({ review, digest, clock }: GateOptions): (authorizati
     const answer = await review(token)
     const known = { review: answer, at: clock.now() }
     if (answer === 'NotReviewed') return young(allowed.get(key), KEPT_MS) ? 'Allowed' : answer
-    if (answer === 'Allowed') put(allowed, key, known, MOST_ALLOWED)
+    if (answer === 'Allowed') put(allowed, key, known, MAX_ALLOWED)
     else {
       allowed.delete(key)
-      put(refused, key, known, MOST_REFUSED)
+      put(refused, key, known, MAX_REFUSED)
     }
     return answer
   }
@@ -66,10 +66,10 @@ export function createGate({ review, digest, clock }: GateOptions): (authorizati
 }
 
 /** The oldest makes room. */
-function put(shelf: Map<string, Known>, key: string, known: Known, most: number): void {
+function put(shelf: Map<string, Known>, key: string, known: Known, max: number): void {
   shelf.delete(key)
   for (const oldest of shelf.keys()) {
-    if (shelf.size < most) break
+    if (shelf.size < max) break
     shelf.delete(oldest)
   }
   shelf.set(key, known)

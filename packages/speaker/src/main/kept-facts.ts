@@ -16,9 +16,9 @@ import { type KeptBgp, keptBgpSchema } from './bgp/kept-bgp.ts'
 const VERSION = 1
 const FILE = 'facts.json'
 /** Twice as much fits into the folder: the last file and the next. */
-const MOST_CHARACTERS = 50e6
+const MAX_CHARACTERS = 50e6
 const PIECE_CHARACTERS = 64_000
-const MOST_AGE_MS = 24 * 3_600_000
+const MAX_AGE_MS = 24 * 3_600_000
 
 export interface KeptFacts {
   readonly entries: readonly TableEntry[]
@@ -76,7 +76,7 @@ export async function writeFacts(folder: string, node: string, facts: KeptFacts,
     await file.writeFile(firstLine(sum('')))
     for (const piece of inPieces(facts)) {
       characters += piece.length
-      if (characters > MOST_CHARACTERS) throw new Error(`more than ${MOST_CHARACTERS / 1e6} MB`)
+      if (characters > MAX_CHARACTERS) throw new Error(`more than ${MAX_CHARACTERS / 1e6} MB`)
       hash.update(piece)
       await file.writeFile(piece)
     }
@@ -116,7 +116,7 @@ export async function readFacts(
   if (first.data.version !== VERSION) return { refused: 'FactsOfOtherVersion' }
   if (first.data.sha256 !== sum(rest)) return { refused: 'FactsDamaged' }
   if (first.data.node !== node) return { refused: 'FactsOfOtherNode' }
-  if (Math.abs(now - first.data.savedAt) > MOST_AGE_MS) return { refused: 'FactsTooOld' }
+  if (Math.abs(now - first.data.savedAt) > MAX_AGE_MS) return { refused: 'FactsTooOld' }
   const facts = body.safeParse(fromJson(rest))
   if (!facts.success) return { refused: 'FactsDamaged' }
   const { entries, clusterUid, peers, hasMetalLB, bgp } = facts.data

@@ -18,9 +18,9 @@ import type { PeerStatus } from '../bgp-protocol.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import type { Observed, Owned } from './l2/observed.ts'
 
-const MOST_ADDRESSES = 2_000
-const MOST_NODES = 1_000
-const MOST_LINKS = 200
+const MAX_ADDRESSES = 2_000
+const MAX_NODES = 1_000
+const MAX_LINKS = 200
 
 export interface StateOptions {
   readonly node: string
@@ -65,22 +65,22 @@ export function createState({
         kind: 'SpeakerState',
         started,
         missing: missing(),
-        members: gossip ? some(observed.members() ?? [], MOST_NODES) : null,
+        members: gossip ? some(observed.members() ?? [], MAX_NODES) : null,
         ...(heardNodes !== undefined && {
-          heartbeatsFrom: some(heardNodes, MOST_NODES),
-          unheard: some(observed.unheard(), MOST_NODES),
+          heartbeatsFrom: some(heardNodes, MAX_NODES),
+          unheard: some(observed.unheard(), MAX_NODES),
           losses: observed.losses(),
-          slowInterfaces: observed.slowInterfaces().slice(0, MOST_LINKS),
+          slowInterfaces: observed.slowInterfaces().slice(0, MAX_LINKS),
         }),
         health: observed.health(),
-        onFormerKey: observed.onFormerKey().slice(0, MOST_NODES),
-        ...(sessions !== undefined && { sessions: some(sessions(), MOST_LINKS) }),
-        routerNotAnswering: some(observed.ignoredRequests(), MOST_ADDRESSES, ({ link, ...request }) => ({
+        onFormerKey: observed.onFormerKey().slice(0, MAX_NODES),
+        ...(sessions !== undefined && { sessions: some(sessions(), MAX_LINKS) }),
+        routerNotAnswering: some(observed.ignoredRequests(), MAX_ADDRESSES, ({ link, ...request }) => ({
           ...request,
           interface: link,
         })),
         links: describeLinks(observed),
-        addresses: some(mine, MOST_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
+        addresses: some(mine, MAX_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
       }
     },
     service(key) {
@@ -101,7 +101,7 @@ export function createState({
         advertisements: decision.advertisements.map(({ name }) => name),
         candidates: some(
           explain(decision, alive, owners[0] && (owners[0].owner ?? null)),
-          MOST_NODES,
+          MAX_NODES,
           (one): CandidateState => ({ node: one.node, rank: rankOf.get(one.node) ?? null, standing: one.standing }),
         ),
         addresses: owners.map((owned) => {
@@ -129,7 +129,7 @@ export function describeLinks(observed: Observed): Some<LinkState> {
     const { name, carrier, mac } = link
     return { name, carrier, refused: null, mac, ...(!carrier && isNeeded(link) && { isNeeded: true }) }
   })
-  return some([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MOST_LINKS)
+  return some([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MAX_LINKS)
 }
 
 /** The worker reports the answering links a moment after the owner. Until then they are the links on which this node holds the address. */
@@ -166,9 +166,9 @@ function findInSubnet(address: Ip, links: readonly Link[]): boolean | undefined 
 
 export const stamp = (ms: number): string => new Date(ms).toISOString()
 
-function some<T>(all: readonly T[], most: number): Some<T>
-function some<T, U>(all: readonly T[], most: number, make: (one: T) => U): Some<U>
-function some<T, U>(all: readonly T[], most: number, make?: (one: T) => U): Some<T | U> {
-  const first = all.slice(0, most)
+function some<T>(all: readonly T[], max: number): Some<T>
+function some<T, U>(all: readonly T[], max: number, make: (one: T) => U): Some<U>
+function some<T, U>(all: readonly T[], max: number, make?: (one: T) => U): Some<T | U> {
+  const first = all.slice(0, max)
   return { items: make === undefined ? first : first.map(make), more: all.length - first.length }
 }

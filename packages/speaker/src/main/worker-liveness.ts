@@ -2,10 +2,10 @@
 import type { Clock, Log } from '@clarion/program'
 
 /** The worker reports its counters every second, also without an API server. */
-const MOST_SILENT_MS = 60_000
+const MAX_SILENT_MS = 60_000
 const CHECK_EVERY_MS = 5_000
 /** A later check shows that this thread did not run either. A restart would not help a paused or starved node, so that time does not count. */
-const MOST_LATE_MS = 1_000
+const MAX_LATE_MS = 1_000
 
 export interface WorkerLiveness {
   /** Any message of the worker shows that it runs. */
@@ -21,10 +21,10 @@ export function watchWorkerLiveness(clock: Clock, log: Log): WorkerLiveness {
   let checkedAt = clock.now()
 
   const check = (): void => {
-    const isOnTime = clock.now() - checkedAt <= CHECK_EVERY_MS + MOST_LATE_MS
+    const isOnTime = clock.now() - checkedAt <= CHECK_EVERY_MS + MAX_LATE_MS
     if (!wasHeard && isOnTime) {
       silentMs += CHECK_EVERY_MS
-      if (silentMs === MOST_SILENT_MS)
+      if (silentMs === MAX_SILENT_MS)
         log.error('fast worker hangs: the liveness probe fails', { reason: 'WorkerSilent', silentMs })
     }
     wasHeard = false
@@ -38,7 +38,7 @@ export function watchWorkerLiveness(clock: Clock, log: Log): WorkerLiveness {
       wasHeard = true
       silentMs = 0
     },
-    faults: () => (silentMs >= MOST_SILENT_MS ? ['WorkerSilent'] : []),
+    faults: () => (silentMs >= MAX_SILENT_MS ? ['WorkerSilent'] : []),
     stop: () => cancel(),
   }
 }

@@ -3,7 +3,7 @@ import type { View } from '../view.ts'
 import { followView } from './follow-view.ts'
 import { Page } from './page.tsx'
 
-const MOST_FLYING = 50
+const MAX_FLYING = 50
 
 let newest: View | undefined
 
@@ -12,7 +12,7 @@ followView((view) => {
   newest = view
   const mayAnimate = 'startViewTransition' in document && !matchMedia('(prefers-reduced-motion: reduce)').matches
   // Flying addresses would be drawn above an open dialog.
-  if (!mayAnimate || moved === 0 || moved > MOST_FLYING || document.querySelector('dialog[open]') !== null) return draw()
+  if (!mayAnimate || moved === 0 || moved > MAX_FLYING || document.querySelector('dialog[open]') !== null) return draw()
   document.startViewTransition(draw).ready.catch(() => {}) // A transition that the browser skips still draws.
 })
 

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, formatCount, reveal } from '../format.ts'
-import { type AddressRow, MOST_CARDS, type NodeCard } from '../view.ts'
+import { type AddressRow, MAX_CARDS, type NodeCard } from '../view.ts'
 import { linkTo } from './navigation.ts'
 import { More, Names, Sessions, Text } from './parts.tsx'
 
@@ -12,7 +12,7 @@ const STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowUp: -1, Ar
 
 export function Nodes({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   if (nodes.length === 0) return <p class="soft">No node with a speaker is known.</p>
-  if (nodes.length > MOST_CARDS) return <Tiles nodes={nodes} />
+  if (nodes.length > MAX_CARDS) return <Tiles nodes={nodes} />
   return (
     <div class="cards">
       {nodes.map((node) => (
@@ -65,7 +65,7 @@ const Address = ({ address, services }: AddressRow): VNode => (
 function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   const [focused, setFocused] = useState('')
   const stop = nodes.find(({ name }) => name === focused) ?? nodes[0]
-  const most = Math.max(1, ...nodes.map(({ count }) => count))
+  const max = Math.max(1, ...nodes.map(({ count }) => count))
   const tile = ({ name, isLost, trouble, isCordoned, count }: NodeCard) => {
     const states = [...(isLost ? ['lost'] : [countOf(count, 'address', 'addresses'), trouble]), isCordoned && 'cordoned']
     const label = reveal(`${name}: ${states.filter(Boolean).join(', ')}`)
@@ -74,7 +74,7 @@ function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
         key={name}
         href={linkTo('node', name)}
         class={isLost || trouble ? 'lost' : isCordoned ? 'cordoned' : undefined}
-        style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / most) ** 3)}%` }}
+        style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / max) ** 3)}%` }}
         title={label}
         aria-label={label}
         tabIndex={name === stop?.name ? 0 : -1}

@@ -11,8 +11,8 @@ import { redact, redactText } from './redact.ts'
 const WITHIN = 15_000 // ms for each request
 const LOG_BYTES = 2 * 2 ** 20
 const LARGEST_FILE = 8 * 2 ** 20 // bytes; of a longer answer only the beginning
-const MOST_PODS = 20
-const MOST_OBJECTS = 2_000
+const MAX_PODS = 20
+const MAX_OBJECTS = 2_000
 
 /** Secrets and ConfigMaps are never read. */
 const OF_CLUSTER: readonly Kind[] = ['Node', 'AddressClaim', 'AddressReservation', 'AddressQuota']
@@ -47,7 +47,7 @@ export async function collect(
     files.set(file, text.length > LARGEST_FILE ? `${text.slice(0, LARGEST_FILE)}\n[cut]\n` : text)
   }
   const keepList = async (path: string, isOurs = (_: PlainObject) => true, name = path.split('/').at(-1), fields = '') => {
-    const listed = await readObjects({ request }, `${path}?limit=${MOST_OBJECTS}`, fields)
+    const listed = await readObjects({ request }, `${path}?limit=${MAX_OBJECTS}`, fields)
     if ('failure' in listed) {
       missing.push(`${name}.json: ${listed.failure}`)
       return []
@@ -55,7 +55,7 @@ export async function collect(
     const items = listed.objects.filter(isOurs)
     const others = listed.objects.length - items.length
     if (others > 0) leftOut.push(`${name}.json: ${countOf(others, 'object')} of other programs`)
-    if (listed.isCut) leftOut.push(`${name}.json: all objects after the first ${MOST_OBJECTS}`)
+    if (listed.isCut) leftOut.push(`${name}.json: all objects after the first ${MAX_OBJECTS}`)
     keep(`${name}.json`, { items })
     return items
   }
@@ -104,13 +104,13 @@ export async function collect(
   const uids = new Set(services.map((one) => at(one, 'metadata', 'uid')))
   const isAboutService = (event: PlainObject) => uids.has(at(event, 'involvedObject', 'uid'))
   const ranked = pods.toSorted((a, b) => rankPod(a) - rankPod(b))
-  if (ranked.length > MOST_PODS) leftOut.push(`the logs and states of ${ranked.slice(MOST_PODS).map(nameOf).join(', ')}`)
+  if (ranked.length > MAX_PODS) leftOut.push(`the logs and states of ${ranked.slice(MAX_PODS).map(nameOf).join(', ')}`)
   await Promise.all([
     ...OF_CLUSTER.map((kind) => keepList(pathOf(kind))),
     ...[...OF_NAMESPACE, ...REPORTS].map((kind) => keepList(pathOf(kind, namespace))),
     keepList(`/api/v1/${inside}/events`, isAboutClarion, 'namespace-events'),
     keepList('/api/v1/events', isAboutService, 'service-events', 'involvedObject.kind=Service'),
-    ...ranked.slice(0, MOST_PODS).flatMap(keepOutput),
+    ...ranked.slice(0, MAX_PODS).flatMap(keepOutput),
   ])
   if (pods.length === 0) missing.push(`logs: no pod of Clarion was found in the namespace ${namespace}`)
   return { files, missing: missing.map(redactText).sort(), leftOut: leftOut.sort() }

@@ -7,10 +7,10 @@ import { wrapWords } from '../../output/wrap.ts'
 
 /** Without `-o wide`, the other checks are left out if they are ok or skipped. */
 const MAIN_CHECKS: readonly string[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
-const MOST_HARMLESS_LINES = 12
+const MAX_HARMLESS_LINES = 12
 /** With the verdict they fill a screen of 24 lines. */
-const MOST_LINES = 19
-const MOST_UNPROVEN = 3
+const MAX_LINES = 19
+const MAX_UNPROVEN = 3
 const INDENT = 23
 const NARROWEST_TEXT = 30
 
@@ -25,9 +25,9 @@ function shorten(findings: readonly FindingLine[], countLines: (finding: Finding
   const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((one) => one.check === main && isHarmless(one)))
   const shown = new Set(findings.filter(isFault))
   let lines = shown.values().reduce((sum, one) => sum + countLines(one), 0)
-  for (const one of [...notes, ...harmless.slice(0, MOST_HARMLESS_LINES)]) {
+  for (const one of [...notes, ...harmless.slice(0, MAX_HARMLESS_LINES)]) {
     lines += countLines(one)
-    if (lines <= MOST_LINES) shown.add(one)
+    if (lines <= MAX_LINES) shown.add(one)
   }
   return findings.filter((one) => shown.has(one))
 }
@@ -64,7 +64,7 @@ export function renderFindings(examination: Examination, isWide: boolean, paint:
 function sumUp({ verdict, announced, connections }: Examination, isWide: boolean): string {
   const { checks, services } = verdict.untested
   const { unproven = [] } = verdict
-  const limits = isWide ? unproven : unproven.slice(0, MOST_UNPROVEN)
+  const limits = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
   const failed = connections.filter((one) => one.verdict.outcome === 'Fails').map(({ service }) => service)
   return [
     verdict.message,

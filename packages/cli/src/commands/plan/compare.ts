@@ -37,7 +37,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     return { ...about, faults: [...messagesOf(read.faults), ...faults], ...unknown }
   }
   const scene = { before: before ?? after, after, lbClass, now }
-  const then = predict(scene, options.mostOrders)
+  const then = predict(scene, options.maxOrders)
   // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
   const said = then.hold === undefined || lacksPools ? null : holdSentence(then.hold)

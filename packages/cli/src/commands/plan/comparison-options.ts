@@ -15,5 +15,5 @@ export interface ComparisonOptions extends ElectorOptions {
   /** Milliseconds since the epoch; the default is the present. */
   readonly now?: number | undefined
   /** Limits the other orders of the edits that are tried. They only add warnings. */
-  readonly mostOrders?: number | undefined
+  readonly maxOrders?: number | undefined
 }

@@ -13,7 +13,7 @@ import { type NodeFailureOptions, planNodeFailure } from './node-failure.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 /** Linear work takes ten times as long for ten times the Services, and quadratic work a hundred times. */
-const MOST_GROWTH = 30
+const MAX_GROWTH = 30
 
 /** Each Service has a pod on every node, and marking is on. */
 async function openCluster(count: number): Promise<ClusterConnection> {
@@ -86,6 +86,6 @@ async function measure(count: number): Promise<Readonly<Record<'plan' | 'page', 
 test('with marking, the plan and the page’s check of lost pods take linear time in one namespace', async () => {
   const [few, many] = [await measure(1_000), await measure(10_000)]
   console.log(`CPU ms for 1,000 and 10,000 Services: plan ${few.plan} and ${many.plan}, page ${few.page} and ${many.page}`)
-  expect(many.plan).toBeLessThan(MOST_GROWTH * few.plan)
-  expect(many.page).toBeLessThan(MOST_GROWTH * few.page)
+  expect(many.plan).toBeLessThan(MAX_GROWTH * few.plan)
+  expect(many.page).toBeLessThan(MAX_GROWTH * few.page)
 }, 600_000)

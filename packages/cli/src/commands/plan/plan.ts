@@ -41,7 +41,7 @@ import { overlay, takenOver } from './overlay.ts'
 import type { PlanReport } from './report.ts'
 import { refusesFamilies, type WrittenFamilies, writtenFamilies } from './written-families.ts'
 
-export interface PlanOptions extends CommonOptions, Pick<ComparisonOptions, 'now' | 'mostOrders'> {
+export interface PlanOptions extends CommonOptions, Pick<ComparisonOptions, 'now' | 'maxOrders'> {
   readonly filename?: readonly string[]
   readonly prune: boolean
   readonly offline: boolean
@@ -158,11 +158,11 @@ function comparisonOf(
   options: PlanOptions,
   { name, unread, installation }: Pick<ClusterConnection, 'name' | 'unread' | 'installation'>,
 ): ComparisonOptions {
-  const { namespace, filename, lbClass, ignoreExcludeLB, now, mostOrders } = options
+  const { namespace, filename, lbClass, ignoreExcludeLB, now, maxOrders } = options
   const isBgpOff =
     installation?.programs.some(({ flags, env }) => (flags.get('bgp') ?? env.get('CLARION_BGP')) === 'false') === true
   const folder = filename?.join(', ') ?? null
-  return { cluster: name, unread, namespace, folder, lbClass, ignoreExcludeLB, isBgpOff, now, mostOrders }
+  return { cluster: name, unread, namespace, folder, lbClass, ignoreExcludeLB, isBgpOff, now, maxOrders }
 }
 
 /** A folder that is the cluster accepts more than an API server. */

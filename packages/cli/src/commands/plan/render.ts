@@ -2,8 +2,8 @@ import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 import type { Migration, PlanReport, ReportedDifference, ServiceChange, Step } from './report.ts'
 
-const MOST_REASONS = 20
-const MOST_NAMES = 5
+const MAX_REASONS = 20
+const MAX_NAMES = 5
 
 export function renderPlan(report: PlanReport, paint: Paint): string {
   const { migration } = report
@@ -87,9 +87,9 @@ function renderChanges(changes: readonly ServiceChange[], paint: Paint): string 
     table(['SERVICE', 'CHANGE', 'FROM', 'TO', 'ANNOUNCED BY', 'WHY'], rows),
     '\n',
     ...reasons
-      .slice(0, MOST_REASONS)
+      .slice(0, MAX_REASONS)
       .map(({ why, message, remedy }) => `${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`),
-    ...(reasons.length > MOST_REASONS ? [`${reasons.length - MOST_REASONS} more reasons: see -o json\n`] : []),
+    ...(reasons.length > MAX_REASONS ? [`${reasons.length - MAX_REASONS} more reasons: see -o json\n`] : []),
   ].join('')
 }
 
@@ -108,7 +108,7 @@ function orderNote({ dependsOnOrder }: PlanReport): string {
 
 /** Joins the first names, and counts the others. */
 export function someOf(names: readonly string[]): string {
-  return `${names.slice(0, MOST_NAMES).join(', ')}${names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : ''}`
+  return `${names.slice(0, MAX_NAMES).join(', ')}${names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : ''}`
 }
 
 const handed = ({ change, node }: ServiceChange): string => (change === 'Handed' ? `from ${node.from}` : '-')

@@ -20,7 +20,7 @@ export interface PageServer {
   close(): void
 }
 
-const MOST_CONNECTIONS = 64
+const MAX_CONNECTIONS = 64
 /** Another name for this address would be DNS rebinding. An SSH tunnel may have any port. */
 const OWN_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
 
@@ -52,7 +52,7 @@ export async function servePage(port: number, site: Site): Promise<PageServer> {
   const server = createServer((request, response) => {
     admit(request, response.setHeaders(HEADERS)).catch((error: unknown) => refuse(response, 500, String(error)))
   })
-  server.maxConnections = MOST_CONNECTIONS
+  server.maxConnections = MAX_CONNECTIONS
   await once(server.listen(port, '127.0.0.1'), 'listening').catch((error: NodeJS.ErrnoException) => {
     const why = error.code === 'EADDRINUSE' ? 'another program uses it' : error.message
     throw new CommandRefused(`The page cannot be served on port ${port}: ${why}. Without --port a free one is chosen.`)

@@ -4,14 +4,14 @@ import type { Clock } from '@clarion/program'
 import { PING_EVERY_MS, type View } from '@clarion/ui'
 
 const GATHER_MS = 100
-const LEAST_PAUSE_MS = 400
+const MIN_PAUSE_MS = 400
 /** A cluster that changes all the time takes at most a third of a core. */
 const PAUSE_PER_WORK = 2
 /** Moves stop being fresh without any change of the cluster. */
 const REFRESH_EVERY_MS = 60_000
 /** A browser opens six connections to one server, and searches and details need some of them. */
-const MOST_PAGES = 4
-const MOST_UNSENT_BYTES = 1024 * 1024
+const MAX_PAGES = 4
+const MAX_UNSENT_BYTES = 1024 * 1024
 
 export interface ViewStream {
   follow(page: Writable): void
@@ -37,7 +37,7 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
     const begun = clock.now()
     const isOutdated = begun - pauseEndsAt > 2 * REFRESH_EVERY_MS // No page was open for a while.
     view = build(isOutdated ? undefined : view)
-    pauseEndsAt = clock.now() + Math.max(LEAST_PAUSE_MS, PAUSE_PER_WORK * (clock.now() - begun))
+    pauseEndsAt = clock.now() + Math.max(MIN_PAUSE_MS, PAUSE_PER_WORK * (clock.now() - begun))
     const fields = new Map(Object.entries(view).map(([name, value]) => [name, JSON.stringify(value)]))
     for (const [page, known] of pages) {
       const changed = Object.entries(view).filter(([name]) => known.get(name) !== fields.get(name))
@@ -63,7 +63,7 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
     follow(page) {
       pages.set(page, new Map())
       page.on('close', () => pages.delete(page))
-      for (const old of [...pages.keys()].slice(0, -MOST_PAGES)) dismiss(old, 'replaced')
+      for (const old of [...pages.keys()].slice(0, -MAX_PAGES)) dismiss(old, 'replaced')
       cancelPing ??= clock.after(PING_EVERY_MS, ping)
       refresh()
     },
@@ -77,6 +77,6 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
 
 /** A page that does not read loses its connection. It connects again when it wakes up, and gets the whole view. */
 function sendEvent(page: Writable, event: string, data: object = {}): void {
-  if (page.writableLength > MOST_UNSENT_BYTES) page.destroy()
+  if (page.writableLength > MAX_UNSENT_BYTES) page.destroy()
   else page.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)
 }

@@ -71,10 +71,10 @@ export function nextStep({ authorities, canSign, leaf }: CertificatesView, situa
 
 /** Authorities that stay trusted beside a new one: the valid ones, up to a limit. */
 export function stillTrusted<A extends Validity>(authorities: readonly A[], now: number): readonly A[] {
-  return authorities.filter((one) => now < one.notAfter).slice(0, MOST_OLD)
+  return authorities.filter((one) => now < one.notAfter).slice(0, MAX_OLD)
 }
 
-const MOST_OLD = 3
+const MAX_OLD = 3
 
 const step = (what: 'make-all' | 'make-authority' | 'make-leaf', why: Why): CertificateStep => ({ do: what, why })
 

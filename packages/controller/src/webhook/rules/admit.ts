@@ -159,9 +159,9 @@ function textsOf(faults: Verdict['faults']): readonly string[] {
   return faults.map(({ message }) => message)
 }
 
-const MOST_FAULTS = 32
+const MAX_FAULTS = 32
 
 function listed(faults: readonly string[]): string {
-  const more = faults.length > MOST_FAULTS ? [`and ${faults.length - MOST_FAULTS} more`] : []
-  return [...faults.slice(0, MOST_FAULTS), ...more].join('\n')
+  const more = faults.length > MAX_FAULTS ? [`and ${faults.length - MAX_FAULTS} more`] : []
+  return [...faults.slice(0, MAX_FAULTS), ...more].join('\n')
 }

@@ -30,7 +30,7 @@ export const asksToTakeOver = ({ annotations }: ConfigObject<unknown>): boolean 
 export interface AnnotationReader {
   flag(name: string): boolean
   family(name: string): Family | undefined
-  integer(name: string, least: number, most: number): number | undefined
+  integer(name: string, min: number, max: number): number | undefined
   /** Returns the value of a field that has the same meaning as the annotation, and wins against it. */
   overrideBy(name: string, field: string, value: number): number
   /** An invalid annotation is ignored, and adds a warning to this list when it is read. */
@@ -62,11 +62,11 @@ export function readAnnotations(kind: string, { name: objectName, annotations = 
       if (name in annotations && annotations[name] !== String(value)) ignore(name, `${field} is ${value}`)
       return value
     },
-    integer(name, least, most) {
+    integer(name, min, max) {
       const written = annotations[name]
       if (written === undefined) return undefined
       const value = /^\d+$/.test(written) ? Number(written) : Number.NaN
-      return value >= least && value <= most ? value : ignore(name, `expected a whole number from ${least} to ${most}`)
+      return value >= min && value <= max ? value : ignore(name, `expected a whole number from ${min} to ${max}`)
     },
   }
 }

@@ -25,10 +25,10 @@ export function readBfdProfiles(objects: readonly ConfigObject<BFDProfileSpec>[]
 
 /** The API server enforces the ranges; a folder of manifests may not. */
 function outOfRange({ name, spec }: ConfigObject<BFDProfileSpec>): readonly ConfigFault[] {
-  return RANGES.flatMap(([field, least, most, unit]) => {
+  return RANGES.flatMap(([field, min, max, unit]) => {
     const value = spec[field]
-    if (value === undefined || (value >= least && value <= most)) return []
-    const range = `from ${least} to ${most}${unit === '' ? '' : ` ${unit}`}`
+    if (value === undefined || (value >= min && value <= max)) return []
+    const range = `from ${min} to ${max}${unit === '' ? '' : ` ${unit}`}`
     const place = { object: `BFDProfile/${name}`, field: `spec.${field}` }
     return [faultAt(place, 'BFDValueOutOfRange', String(value), `invalid ${field} value ${value}, must be ${range}`)]
   })

@@ -51,9 +51,9 @@ export function readBgpAdvertisements(
 }
 
 /** A lowered route exceeds both limits (bgp, rules/path.ts). */
-const MOST_PREPENDS = 10
+const MAX_PREPENDS = 10
 const HIGHEST_MED = 4_000_000_000
-const MOST_MBPS = 100_000
+const MAX_MBPS = 100_000
 
 function readOne(object: AdvertisementObject, pools: PoolIndex, { entries, peers, aliases }: BgpContext): Read {
   const { name, spec } = object
@@ -75,11 +75,11 @@ function readOne(object: AdvertisementObject, pools: PoolIndex, { entries, peers
     nodeSelectors: byNode.selectors,
     serviceSelectors: byService.selectors,
     ...(spec.asPathPrepend === undefined
-      ? { prepend: annotations.integer(PREPEND, 0, MOST_PREPENDS) }
+      ? { prepend: annotations.integer(PREPEND, 0, MAX_PREPENDS) }
       : { prepend: annotations.overrideBy(PREPEND, 'spec.asPathPrepend', spec.asPathPrepend), isPrependInSpec: true }),
     med: annotations.integer(MED, 0, HIGHEST_MED),
     hostRoutes: annotations.flag(HOST_ROUTES),
-    mbpsPerEndpoint: annotations.integer(BANDWIDTH, 1, MOST_MBPS),
+    mbpsPerEndpoint: annotations.integer(BANDWIDTH, 1, MAX_MBPS),
   }
   const aggregation = aggregationFaults(spec, at, covered.pools, entries)
   return {

@@ -43,7 +43,7 @@ interface Read {
 }
 
 /** The field has 12 bits (RFC 4724 §3). */
-const MOST_RESTART_SECONDS = 4_095
+const MAX_RESTART_SECONDS = 4_095
 
 function readPeer(object: PeerObject): Read {
   const { name, spec } = object
@@ -81,7 +81,7 @@ function readPeer(object: PeerObject): Read {
     passwordSecret: spec.passwordSecret?.name || undefined,
     bfdProfile: spec.bfdProfile || undefined,
     gracefulRestart: spec.enableGracefulRestart === true,
-    restartSeconds: annotations.integer(RESTART_SECONDS, 1, MOST_RESTART_SECONDS),
+    restartSeconds: annotations.integer(RESTART_SECONDS, 1, MAX_RESTART_SECONDS),
     ebgpMultiHop: spec.ebgpMultiHop === true,
     bothFamilies: spec.dualStackAddressFamily,
     takeOver: annotations.flag(TAKE_OVER),
@@ -155,7 +155,7 @@ function exclusions(spec: BGPPeerSpec, at: (field: string) => Place): readonly C
 
 /** Timers of a BGP session. RFC 4271 §4.2: a hold time is zero or at least three seconds. */
 const SECOND = 1_000 // ms
-const LEAST_HOLD = 3 * SECOND
+const MIN_HOLD = 3 * SECOND
 const LONGEST_CONNECT = 65_535 * SECOND
 
 /** If only one is given, it decides the other: a keepalive is a third of the hold time. */
@@ -172,7 +172,7 @@ function readTimers(spec: BGPPeerSpec, at: (field: string) => Place): { timers: 
   }
   const hold = read('holdTime', (ms) => {
     const whole = Math.trunc(ms / SECOND) * SECOND
-    return ms === 0 || whole >= LEAST_HOLD ? undefined : 'must be 0 or at least 3s'
+    return ms === 0 || whole >= MIN_HOLD ? undefined : 'must be 0 or at least 3s'
   })
   const keepalive = read('keepaliveTime', (ms) => (ms < 0 ? 'must not be negative' : undefined))
   const connect = read('connectTime', (ms) =>

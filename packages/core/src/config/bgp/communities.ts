@@ -50,9 +50,9 @@ export function parseCommunity(text: string): { readonly community: string } | {
   return sections(text, numbers, UINT32, 'large:')
 }
 
-function sections(text: string, parts: readonly string[], most: number, prefix: string) {
+function sections(text: string, parts: readonly string[], max: number, prefix: string) {
   const numbers = parts.map((part) => (/^\d+$/.test(part) ? Number(part) : Number.NaN))
-  const wrong = numbers.findIndex((number) => !(number <= most))
+  const wrong = numbers.findIndex((number) => !(number <= max))
   if (wrong < 0) return { community: `${prefix}${numbers.join(':')}` }
-  return { why: `invalid community value: invalid section ${quote(parts[wrong] ?? '')} of ${quote(text)}, from 0 to ${most}` }
+  return { why: `invalid community value: invalid section ${quote(parts[wrong] ?? '')} of ${quote(text)}, from 0 to ${max}` }
 }

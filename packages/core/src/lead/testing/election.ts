@@ -134,7 +134,7 @@ export function hold(course: Course): readonly Reign[] {
     })
   }
   while (happenings.length > 0) {
-    const first = happenings.reduce((least, other) => (other.at < least.at ? other : least))
+    const first = happenings.reduce((min, other) => (other.at < min.at ? other : min))
     happenings.splice(happenings.indexOf(first), 1)
     if (first.at > lasts) break
     now = Math.max(now, first.at)

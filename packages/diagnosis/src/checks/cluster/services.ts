@@ -21,7 +21,7 @@ import { type Finding, note, ok, problem, skipped, warning } from '../finding.ts
 import { HAND_OVER, listFrozenRoutes, NO_SESSION } from './frr-k8s.ts'
 
 /** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
-const MOST_ELECTIONS = 100
+const MAX_ELECTIONS = 100
 /** A Service in a folder without a creationTimestamp gets one in 1970. */
 const EARLIEST_CREATION = Date.UTC(2000)
 const UNREPORTED = {
@@ -49,7 +49,7 @@ export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const frozenRoutes = listFrozenRoutes(evidence)
   const isFrozen = (ip: Ip) => frozenRoutes.some((route) => cidrContains(route, ip))
   return listUnannounced(evidence).map((view, i) => {
-    const reason = describeUnannounced(whyUnanswered(view, i < MOST_ELECTIONS, evidence), view, around)
+    const reason = describeUnannounced(whyUnanswered(view, i < MAX_ELECTIONS, evidence), view, around)
     // An IP that came from a pool is not another load balancer's: its pool was deleted, as by a prune during a migration.
     if (awaitsFirstPool(evidence.connection.facts) && !isFromPool(view))
       return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }

@@ -127,8 +127,8 @@ export function findFormerKeys({ states, connection }: Evidence): readonly Findi
 export function findOutsiders(pairs: readonly (readonly [string, string])[]): readonly string[] {
   const distinct = new Map(pairs.map((pair) => [pair.toSorted().join(), pair]))
   const counts = Map.groupBy([...distinct.values()].flat(), (node) => node)
-  const most = Math.max(...Array.from(counts.values(), ({ length }) => length))
-  return [...counts].flatMap(([node, { length }]) => (length === most ? node : [])).sort()
+  const max = Math.max(...Array.from(counts.values(), ({ length }) => length))
+  return [...counts].flatMap(([node, { length }]) => (length === max ? node : [])).sort()
 }
 
 /** An operator keeps speakers off a node on purpose, so a pod is missing only where the DaemonSet wants one, or if none runs at all. */

@@ -7,14 +7,14 @@ import { type Finding, ok, problem } from '../finding.ts'
 
 const MIB = 2 ** 20
 /** Below one core, the main thread alone can use up the quota, and the kernel then stops the fast worker too. */
-const LEAST_CORES = 1
+const MIN_CORES = 1
 /** The formula of docs/production.md#size-the-pods begins 16Mi higher, which leaves room for full caches. */
-const LEAST_MIB = 128
+const MIN_MIB = 128
 const MIB_PER_SERVICE = 192 / 10_000
 const MIB_PER_NODE = 16 / 1_000
 /** Each Service has its own order of all nodes. */
 const MIB_PER_PAIR = 16 / 100_000
-const MOST_ON_LAN = 250
+const MAX_ON_LAN = 250
 const ROUNDED_TO_MIB = 16
 
 type Hearing = Pick<SpeakerState, 'node' | 'heartbeatsFrom'>
@@ -23,7 +23,7 @@ type Hearing = Pick<SpeakerState, 'node' | 'heartbeatsFrom'>
 export function estimateMemoryMib({ services, nodes: { size: nodeCount } }: Pick<ClusterFacts, 'services' | 'nodes'>): number {
   const balancers = [...services.values()].filter(({ isLoadBalancer }) => isLoadBalancer).length
   const furtherMib = balancers * MIB_PER_SERVICE + nodeCount * (MIB_PER_NODE + balancers * MIB_PER_PAIR)
-  return LEAST_MIB + ROUNDED_TO_MIB * Math.round(furtherMib / ROUNDED_TO_MIB)
+  return MIN_MIB + ROUNDED_TO_MIB * Math.round(furtherMib / ROUNDED_TO_MIB)
 }
 
 export function limitFindings(
@@ -34,7 +34,7 @@ export function limitFindings(
   if (pods.length === 0) return []
   const neededMib = estimateMemoryMib({ services, nodes })
   const problems = [
-    ...findLimitsBelow(LEAST_CORES, pods, (pod) => pod.cpuLimitCores).map(({ limit, nodes }) =>
+    ...findLimitsBelow(MIN_CORES, pods, (pod) => pod.cpuLimitCores).map(({ limit, nodes }) =>
       problem(
         `the speaker’s CPU limit on ${nodes} is ${Math.round(1_000 * limit)}m: a throttled speaker answers late, and failover takes longer`,
         'remove the CPU limit from speaker.resources, the DaemonSet or the LimitRange, and keep the request',
@@ -48,18 +48,18 @@ export function limitFindings(
     ),
     ...findCrowdedLan(states),
   ]
-  const reminder = pods.length > MOST_ON_LAN ? `; at most ${MOST_ON_LAN} of the ${pods.length} speakers may share a LAN` : ''
+  const reminder = pods.length > MAX_ON_LAN ? `; at most ${MAX_ON_LAN} of the ${pods.length} speakers may share a LAN` : ''
   return problems.length > 0 ? problems : [ok(`no speaker has a CPU or memory limit that is too low${reminder}`)]
 }
 
 /** The pods cannot tell, because they may be spread over many LANs. */
 function findCrowdedLan(states: readonly Hearing[]): readonly Finding[] {
   const countHeard = ({ heartbeatsFrom: heard }: Hearing): number => (heard === undefined ? 0 : heard.items.length + heard.more)
-  const crowded = states.find((state) => countHeard(state) >= MOST_ON_LAN)
+  const crowded = states.find((state) => countHeard(state) >= MAX_ON_LAN)
   if (crowded === undefined) return []
   return [
     problem(
-      `${crowded.node} hears ${countHeard(crowded)} other speakers: with more than ${MOST_ON_LAN} on a LAN, failover is slow and a crashed speaker’s IPs move`,
+      `${crowded.node} hears ${countHeard(crowded)} other speakers: with more than ${MAX_ON_LAN} on a LAN, failover is slow and a crashed speaker’s IPs move`,
       'choose fewer nodes with speaker.nodeSelector',
     ),
   ]
@@ -67,12 +67,12 @@ function findCrowdedLan(states: readonly Hearing[]): readonly Finding[] {
 
 /** Names each limit once, because the pods of a DaemonSet share theirs. */
 function findLimitsBelow(
-  least: number,
+  min: number,
   pods: readonly SpeakerPodView[],
   limitOf: (pod: SpeakerPodView) => number | undefined,
 ): readonly { readonly limit: number; readonly nodes: string }[] {
   return [...Map.groupBy(pods, limitOf)].flatMap(([limit, limited]) => {
-    if (limit === undefined || limit >= least) return []
+    if (limit === undefined || limit >= min) return []
     return { limit, nodes: nameSome(limited.map(({ node }) => node)) }
   })
 }

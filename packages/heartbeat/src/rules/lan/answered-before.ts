@@ -3,7 +3,7 @@ import type { Ip } from '@clarion/inet'
 import { CORRECT_WITHIN_MS, LONG_AGO } from '../timing.ts'
 
 /** The limit of remembered addresses without an entry in the table. */
-const MOST_GONE = 10_000
+const MAX_GONE = 10_000
 
 export class AnsweredBefore {
   readonly #services = new Map<Ip, string>()
@@ -28,7 +28,7 @@ export class AnsweredBefore {
   gone(address: Ip): void {
     this.#gone.add(address)
     const [oldest] = this.#gone
-    if (this.#gone.size <= MOST_GONE || oldest === undefined) return
+    if (this.#gone.size <= MAX_GONE || oldest === undefined) return
     this.#gone.delete(oldest)
     this.#services.delete(oldest)
     this.#answered.delete(oldest)

@@ -4,7 +4,7 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, LeftAddress } from '../../wire/heartbeat.ts'
-import { MOST_IN_PART } from '../../wire/parts.ts'
+import { MAX_IN_PART } from '../../wire/parts.ts'
 import { LEFT_LASTS_MS, SILENT_AFTER_INTERVALS } from '../timing.ts'
 import { InTurn } from './in-turn.ts'
 import type { Scope } from './probes.ts'
@@ -28,7 +28,7 @@ export class LeftAddresses {
   /** Only addresses of the `table` are kept, which bounds their number. */
   hear(link: number, { left, holdCount, intervalMs }: Heartbeat, table: Pick<ReadonlySet<Ip>, 'has'>, now: number): void {
     for (const { address, mac } of left ?? []) {
-      const until = now + LEFT_LASTS_MS + (SILENT_AFTER_INTERVALS + holdCount / MOST_IN_PART) * intervalMs
+      const until = now + LEFT_LASTS_MS + (SILENT_AFTER_INTERVALS + holdCount / MAX_IN_PART) * intervalMs
       if (table.has(address)) this.#heard.set(address, (this.#heard.get(address) ?? new Map()).set(link, { mac, until }))
     }
   }
@@ -45,7 +45,7 @@ export class LeftAddresses {
     }
     const turn = this.#turns.get(link) ?? new InTurn(() => scopes.flatMap((scope) => [...this.#silences.in(scope).keys()]))
     this.#turns.set(link, turn)
-    const left = turn.next(MOST_IN_PART).flatMap((address): LeftAddress[] => {
+    const left = turn.next(MAX_IN_PART).flatMap((address): LeftAddress[] => {
       const silence = this.#silences.in(link).get(address) ?? this.#silences.in('all').get(address)
       return silence === undefined || silence.why === 'BeingChecked' ? [] : [{ address, mac: silence.mac }]
     })

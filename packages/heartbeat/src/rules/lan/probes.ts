@@ -37,8 +37,8 @@ type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
-const MOST_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
-const MOST_BEFORE_LATE_ANNOUNCEMENT = 13
+const MAX_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
+const MAX_BEFORE_LATE_ANNOUNCEMENT = 13
 /** The frames of more addresses exceed the limit anyway. */
 const FEW = 15
 
@@ -98,14 +98,14 @@ export class Probes {
     this.#count({ scope: link, kind: 'announcement', at: now })
   }
 
-  roomAt(kind: keyof typeof MOST_IN_WINDOW | 'follow-up', scope: Scope): number {
+  roomAt(kind: keyof typeof MAX_IN_WINDOW | 'follow-up', scope: Scope): number {
     if (kind === 'follow-up') return this.#followUpAt(scope)
     const isForVerdict = kind === 'kernel' || kind === 'gateway'
     const frames = isForVerdict ? this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent') : this.#sent
-    const at = findRoom(frames, scope, MOST_IN_WINDOW[kind])
+    const at = findRoom(frames, scope, MAX_IN_WINDOW[kind])
     if (isForVerdict || kind === 'routine' || kind === 'test') return at
     const lateAt = this.#lastSentAt('announcement', scope) + LATE_ANNOUNCEMENT_MS
-    return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MOST_BEFORE_LATE_ANNOUNCEMENT)))
+    return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MAX_BEFORE_LATE_ANNOUNCEMENT)))
   }
 
   /** Returns the probes to send now. They count as sent. */
@@ -175,9 +175,9 @@ export class Probes {
 }
 
 /** Returns the time from which each link of the scope has fewer than `most` of the frames in its last second. */
-function findRoom(frames: readonly Sent[], scope: Scope, most: number): number {
+function findRoom(frames: readonly Sent[], scope: Scope, max: number): number {
   const scopes = scope === 'all' ? new Set(frames.map((sent) => sent.scope)) : [scope]
   const fullSince = (one: Scope): number =>
-    frames.filter((sent) => sent.scope === one || sent.scope === 'all').at(-most)?.at ?? LONG_AGO
+    frames.filter((sent) => sent.scope === one || sent.scope === 'all').at(-max)?.at ?? LONG_AGO
   return Math.max(LONG_AGO, ...Array.from(scopes, fullSince)) + PROBE_WINDOW_MS
 }

@@ -3,8 +3,8 @@ import type { Ip, Mac } from '@clarion/inet'
 import { PROXY_CONCLUSION_LASTS_MS } from '../timing.ts'
 
 /** A machine that answers for more Services answers for every address. */
-const MOST_OF_HOST = 2
-const MOST_MACHINES = 1_000
+const MAX_OF_HOST = 2
+const MAX_MACHINES = 1_000
 
 interface Machine {
   /** The first Services that it answers for, each with an address. */
@@ -19,13 +19,13 @@ export class Proxies {
 
   has(mac: Mac, now: number): boolean {
     const machine = this.#find(mac, now)
-    return machine !== undefined && !machine.announces && machine.services.size > MOST_OF_HOST
+    return machine !== undefined && !machine.announces && machine.services.size > MAX_OF_HOST
   }
 
   /** Returns the addresses that show the machine to be a proxy, if this answer is the one that does. */
   noteAnswer(mac: Mac, service: string, address: Ip, now: number): readonly Ip[] | undefined {
     const { services } = this.#renew(mac, now)
-    if (services.size > MOST_OF_HOST) return undefined
+    if (services.size > MAX_OF_HOST) return undefined
     services.set(service, address)
     return this.has(mac, now) ? [...services.values()] : undefined
   }
@@ -50,7 +50,7 @@ export class Proxies {
     machine.until = now + PROXY_CONCLUSION_LASTS_MS
     this.#machines.delete(mac)
     this.#machines.set(mac, machine)
-    if (this.#machines.size > MOST_MACHINES) for (const oldest of this.#machines.keys().take(1)) this.#machines.delete(oldest)
+    if (this.#machines.size > MAX_MACHINES) for (const oldest of this.#machines.keys().take(1)) this.#machines.delete(oldest)
     return machine
   }
 }

@@ -28,7 +28,7 @@ import type { LanParts } from './parts.ts'
 import { PROBES_AT_ONCE, type Probe } from './probes.ts'
 import type { Silence } from './silences.ts'
 
-const MOST_BETTER = 3
+const MAX_BETTER = 3
 const SILENT_PER_SAMPLE = 2
 /** A sample may take this many times as long as planned, when kernels and the gateway use most of the link's budget. */
 const SAMPLE_SLOWDOWN = 3
@@ -185,7 +185,7 @@ export class RivalPolicy {
     const { election, ids } = this.#parts
     const mayBeRival = (node: string): boolean =>
       this.#isUnheardMember(node) && (now < this.#hasRivalsUntil || !election.wasHeardOn(this.#link, ids.idOf(node)))
-    return Math.min(MOST_BETTER, election.betterCandidates(address).map(ids.nameOf).filter(mayBeRival).length)
+    return Math.min(MAX_BETTER, election.betterCandidates(address).map(ids.nameOf).filter(mayBeRival).length)
   }
 
   /** Returns how long this node answers beside the rival. */

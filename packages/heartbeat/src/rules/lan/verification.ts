@@ -5,18 +5,18 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
-import { MOST_IN_PART } from '../../wire/parts.ts'
+import { MAX_IN_PART } from '../../wire/parts.ts'
 import { VERIFY_AFTER_MS, VERIFY_AGAIN_MS } from '../timing.ts'
 import type { ProbeAnswers } from './facts.ts'
 import type { LanParts } from './parts.ts'
 import type { Probe } from './probes.ts'
 
 /** After this many failed checks the holder reports the announcement as ignored. */
-const MOST_CHECKS = 3
+const MAX_CHECKS = 3
 /** One tick looks at this many takeovers. Other speakers check most of them. */
 const AT_ONCE = 500
 /** At most this many reports wait for a heartbeat. */
-const MOST_UNSAID = 200
+const MAX_UNSAID = 200
 
 interface Takeover {
   readonly holder: NodeId
@@ -88,8 +88,7 @@ export class TakeoverCheck {
       const other = all.find(({ node }) => node !== holder)
       const [checks, ignored] = [takeover.checks + 1, takeover.ignored + (other === undefined ? 0 : 1)]
       const isClear = all.length > 0 && other === undefined
-      if (!isClear && checks < MOST_CHECKS)
-        this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
+      if (!isClear && checks < MAX_CHECKS) this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
       const isLeft = left.machineOf(address, this.#link, now) !== undefined
       if (other !== undefined && !isLeft) this.#report({ address, mac: other.mac, times: ignored }, holder)
     }
@@ -97,7 +96,7 @@ export class TakeoverCheck {
 
   /** The next heartbeat to all has the results. */
   addTo(heartbeat: Heartbeat): Heartbeat {
-    const ignored = this.#unsaid.splice(0, MOST_IN_PART)
+    const ignored = this.#unsaid.splice(0, MAX_IN_PART)
     return ignored.length === 0 ? heartbeat : { ...heartbeat, ignored }
   }
 
@@ -108,11 +107,11 @@ export class TakeoverCheck {
     const isAnswered = election.holdsOn(address).includes(link) && silences.of(address, link).length === 0
     if (!isAnswered || answerers.identify(address, mac, link, now).kind === 'Own') return
     repeats.correct(address, link, 'all')
-    if (times >= MOST_CHECKS) emit({ do: 'report-ignored', address, holder: node, mac, link, times })
+    if (times >= MAX_CHECKS) emit({ do: 'report-ignored', address, holder: node, mac, link, times })
   }
 
   #report(ignored: IgnoredAnnouncement, holder: string): void {
-    if (this.#unsaid.length < MOST_UNSAID) this.#unsaid.push(ignored)
+    if (this.#unsaid.length < MAX_UNSAID) this.#unsaid.push(ignored)
     this.#parts.emit({ do: 'report-ignored', ...ignored, holder, link: this.#link })
   }
 }

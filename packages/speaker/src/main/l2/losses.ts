@@ -2,7 +2,7 @@
 import { LOSSES_WITHIN_MS, type NodeLosses } from '@clarion/core'
 
 /** Names come from outside, and a flapping cable is lost every second. */
-const MOST_KEPT = 1_000
+const MAX_KEPT = 1_000
 
 interface Loss {
   readonly node: string
@@ -19,7 +19,7 @@ export class Losses {
   }
 
   note(node: string, link: string): void {
-    this.#losses = [...this.#losses.slice(1 - MOST_KEPT), { node, link, at: this.#now() }]
+    this.#losses = [...this.#losses.slice(1 - MAX_KEPT), { node, link, at: this.#now() }]
   }
 
   /** A node that stalls is lost on each of its links, so the link with the most losses counts. */

@@ -43,7 +43,7 @@ export interface Observed {
 export type Conflict = NonNullable<Extract<FromWorker, { type: 'conflict' }>['machine']>
 
 /** The number of remembered addresses without an owner: enough for one accident. */
-const MOST_LOST = 200
+const MAX_LOST = 200
 
 export function createObserved(wallNow: () => number): Observed {
   const owners = new Map<Ip, Owned>()
@@ -71,7 +71,7 @@ export function createObserved(wallNow: () => number): Observed {
     there.set(address, { ...change, since: wallNow() })
     gone.delete(address)
     const [oldest] = lost.keys()
-    if (lost.size > MOST_LOST && oldest !== undefined) lost.delete(oldest)
+    if (lost.size > MAX_LOST && oldest !== undefined) lost.delete(oldest)
   }
 
   return {

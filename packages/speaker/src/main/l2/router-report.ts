@@ -10,7 +10,7 @@ import { recordEvent } from '../announcer.ts'
 import type { AnnouncementDecision } from './decider.ts'
 
 const REASON = 'routerNotAnswering'
-const MOST_LOGGED_IPS = 16
+const MAX_LOGGED_IPS = 16
 
 interface RouterReportOptions {
   readonly node: string
@@ -27,7 +27,7 @@ export function createRouterReport(options: RouterReportOptions): (ignored: read
 
   const logByRouter = (requests: readonly IgnoredRequest[]): void => {
     for (const those of Map.groupBy(requests, ({ link, router }) => `${link} ${router}`).values()) {
-      const ips = those.slice(0, MOST_LOGGED_IPS).map(({ address }) => address)
+      const ips = those.slice(0, MAX_LOGGED_IPS).map(({ address }) => address)
       const fields = { reason: REASON, router: those[0]?.router, interface: those[0]?.link, ips, count: those.length }
       log.warn('router does not answer requests from external IPs', { ...fields, remedy: ROUTER_REMEDY })
     }

@@ -24,7 +24,7 @@ import type { Observed } from './observed.ts'
 /** A reason is reported when two checks in a row find it: a planned move is over by then. */
 const LOOK_MS = 2_500
 /** Above this number, Services without an answer get no reason; `clarion explain` has it. */
-const MOST = 1_000
+const MAX_UNANSWERED = 1_000
 
 const REMOVE_FROM_LINK =
   'remove the address from that interface if a former load balancer has left it there, and otherwise take it out of the pool'
@@ -131,7 +131,7 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
       if (reason === undefined) continue
       const text = unansweredText(reason)
       now.set(service, text)
-      if (now.size === MOST) break
+      if (now.size === MAX_UNANSWERED) break
       if (text === said.get(service)) continue
       if (text !== seen.get(service)) {
         touch()

@@ -104,10 +104,10 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
 
 /** Lines about links at once, then one a minute: the devices of some pod networks look like links of the LAN. */
 const LINK_LINES = 10
-const MOST_NAMES = 16
+const MAX_NAMES = 16
 
 function few(names: readonly string[]): readonly string[] {
-  return names.length <= MOST_NAMES ? names : [...names.slice(0, MOST_NAMES), `and ${names.length - MOST_NAMES} more`]
+  return names.length <= MAX_NAMES ? names : [...names.slice(0, MAX_NAMES), `and ${names.length - MAX_NAMES} more`]
 }
 
 const UNHEARD_REMEDY =

@@ -2,8 +2,8 @@
 import type { Ip } from '@clarion/inet'
 import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
 
-export const MOST_MOVES = 5_000
-const MOST_LOST = 1_000
+export const MAX_MOVES = 5_000
+const MAX_LOST = 1_000
 /** An address that was without an owner for longer has not moved: it is announced anew. */
 const LONGEST_VACANCY_MS = 30_000
 /** The best candidate has 3 s to take a new address from a quicker node, and may hear of it a little earlier. Such a correction is no move. */
@@ -83,7 +83,7 @@ export class History {
     if (!isLost) this.#lost.delete(node)
     else if (node !== this.#node && !this.#lost.has(node)) this.#lost.set(node, this.#wallNow())
     const [oldest = ''] = this.#lost.keys()
-    if (this.#lost.size > MOST_LOST) this.#lost.delete(oldest)
+    if (this.#lost.size > MAX_LOST) this.#lost.delete(oldest)
   }
 
   #addMoves(changes: readonly OwnerChange[]): readonly KeptMove[] {
@@ -91,7 +91,7 @@ export class History {
     for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
     const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
     for (const move of moves) this.#moves.push(move)
-    this.#since = this.#moves.splice(0, this.#moves.length - MOST_MOVES).at(-1)?.at ?? this.#since
+    this.#since = this.#moves.splice(0, this.#moves.length - MAX_MOVES).at(-1)?.at ?? this.#since
     return moves
   }
 

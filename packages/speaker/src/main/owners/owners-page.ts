@@ -8,11 +8,11 @@ import type { Ip } from '@clarion/inet'
 import type { Clock, PageAnswer } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
 import { describeAddress, describeLinks, type StateOptions, stamp } from '../state.ts'
-import { History, type KeptMove, MOST_MOVES } from './history.ts'
+import { History, type KeptMove, MAX_MOVES } from './history.ts'
 
 /** The port's other connections stay free for the kubelet's probes. */
-export const MOST_CLIENTS = 16
-const MOST_IN_LINE = 250
+export const MAX_CLIENTS = 16
+const MAX_IN_LINE = 250
 const GATHER_MS = 50
 /** A new speaker may need so long to meet all members. */
 const MEETING_MS = 10_000
@@ -59,8 +59,8 @@ export class OwnersPage {
   }
 
   open = (query: URLSearchParams): PageAnswer => {
-    if (this.#clients.size >= MOST_CLIENTS)
-      return { status: 503, body: { error: `${MOST_CLIENTS} clients follow this speaker already` } }
+    if (this.#clients.size >= MAX_CLIENTS)
+      return { status: 503, body: { error: `${MAX_CLIENTS} clients follow this speaker already` } }
     const { node, observed } = this.#options
     const wantsAll = query.has('all')
     const wantsNode = (name: string | undefined): boolean => wantsAll || name === node
@@ -144,11 +144,11 @@ function noteNews(client: Client, message: FromWorker, moves: readonly KeptMove[
   if (message.type === 'answering') for (const address of message.addresses.keys()) addresses.add(address)
   for (const { address, owner, before } of message.type === 'owners' ? message.changes : [])
     if (wantsNode(owner) || wantsNode(before)) addresses.add(address)
-  for (const move of moves) if (wantsNode(move.to) && client.moves.size < MOST_MOVES) client.moves.add(move)
+  for (const move of moves) if (wantsNode(move.to) && client.moves.size < MAX_MOVES) client.moves.add(move)
 }
 
 function takeSome<T>(waiting: Set<T>): readonly T[] {
-  const taken = [...waiting.values().take(MOST_IN_LINE)]
+  const taken = [...waiting.values().take(MAX_IN_LINE)]
   for (const item of taken) waiting.delete(item)
   return taken
 }

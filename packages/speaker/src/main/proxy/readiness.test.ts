@@ -4,7 +4,7 @@ import { virtualClock } from 'memberlist-ts'
 import { node } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { quietLog, servedService } from '../testing/sample-facts.ts'
-import { MOST_WAITING, ProxyReadiness } from './readiness.ts'
+import { MAX_WAITING, ProxyReadiness } from './readiness.ts'
 
 /** Node n1, whose proxy passes its checks from `readyAtMs` on. */
 function stage(uptimeMs: number, readyAtMs: number) {
@@ -73,7 +73,7 @@ test('waits are limited in number, and end with their endpoints', async () => {
   const { proxy, serve, endsOfWaits } = stage(Infinity, Infinity)
   const names = Array.from({ length: 100 }, (_, i) => `s${i}`)
   proxy.update(names.map((name) => serve(name, 'n1')))
-  expect(proxy.waitsFor().size).toBe(MOST_WAITING)
+  expect(proxy.waitsFor().size).toBe(MAX_WAITING)
   proxy.update(names.map((name) => serve(name)))
   expect([proxy.waitsFor().size, await endsOfWaits()]).toEqual([0, []])
 })

@@ -41,18 +41,18 @@ type Listener = (services: readonly ServiceKey[] | undefined) => void
 
 interface Patience {
   readonly everyMs: number
-  readonly atMostMs: number
+  readonly timeoutMs: number
 }
 
 /** The kernel keeps the proxy's rules, so a node that has been up for longer has them, even while its proxy restarts. */
 export const JUST_BOOTED_MS = 300_000
-const AFTER_BOOT: Patience = { everyMs: 250, atMostMs: 30_000 }
+const AFTER_BOOT: Patience = { everyMs: 250, timeoutMs: 30_000 }
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). */
-const FOR_ENDPOINT: Patience = { everyMs: 100, atMostMs: 2_000 }
+const FOR_ENDPOINT: Patience = { everyMs: 100, timeoutMs: 2_000 }
 /** Cilium's operator sets its taint when the kubelet has reported the boot, which can be after the speaker's first facts. */
 const TAINT_COMES_WITHIN_MS = 30_000
 /** Further Services are announced without a wait. */
-export const MOST_WAITING = 32
+export const MAX_WAITING = 32
 
 export class ProxyReadiness {
   readonly #options: ProxyReadinessOptions
@@ -106,7 +106,7 @@ export class ProxyReadiness {
         this.#cancelWait.delete(key)
       } else if (!this.#servedHere.has(key)) {
         this.#servedHere.add(key)
-        if (changed !== undefined && this.#cancelWait.size < MOST_WAITING) this.#waitForEndpoint(key, port, checks)
+        if (changed !== undefined && this.#cancelWait.size < MAX_WAITING) this.#waitForEndpoint(key, port, checks)
       }
     }
   }
@@ -184,7 +184,7 @@ function pollUntil(
     cancel()
     onEnd(hasPassed)
   }
-  const cancelDeadline = clock.after(patience.atMostMs, () => end(false))
+  const cancelDeadline = clock.after(patience.timeoutMs, () => end(false))
   const poll = async () => {
     const hasPassed = await check()
     if (isOver) return

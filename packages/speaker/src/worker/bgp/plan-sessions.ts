@@ -11,7 +11,7 @@ export interface SessionPlan {
   readonly undialled: readonly Undialled[]
 }
 
-const MOST_GATEWAYS = 8
+const MAX_GATEWAYS = 8
 
 export function planSessions(peers: readonly ResolvedPeer[], links: readonly Link[]): SessionPlan {
   const sessions: SessionConfig[] = []
@@ -25,7 +25,7 @@ export function planSessions(peers: readonly ResolvedPeer[], links: readonly Lin
     const gateways = findGateways(links, at.gateway, vrf)
     const free = (gateways ?? []).filter((gateway) => !peers.some((other) => hasSession(other, peer, gateway)))
     const distinct = [...new Map(free.map((gateway) => [nameGateway(gateway), gateway]))].sort(([a], [b]) => (a < b ? -1 : 1))
-    for (const [gateway, { ip, link }] of distinct.slice(0, MOST_GATEWAYS))
+    for (const [gateway, { ip, link }] of distinct.slice(0, MAX_GATEWAYS))
       sessions.push({ ...peer, gateway, at: isLinkLocal(ip) ? { address: ip, zone: link } : { address: ip } })
     const reason = whyUndialled(gateways, distinct.length)
     if (reason !== undefined) undialled.push({ name, reason })
@@ -46,5 +46,5 @@ function whyUndialled(gateways: readonly Gateway[] | undefined, free: number): U
   if (gateways === undefined) return 'InterfaceMissing'
   if (gateways.length === 0) return 'NoGateway'
   if (free === 0) return 'GatewayHasPeer'
-  return free > MOST_GATEWAYS ? 'TooManyGateways' : undefined
+  return free > MAX_GATEWAYS ? 'TooManyGateways' : undefined
 }

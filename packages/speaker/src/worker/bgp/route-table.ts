@@ -5,7 +5,7 @@ import type { AttributeSet, RouteDelta } from '../../bgp-protocol.ts'
 /** A set as it is wanted, lowered once, and lowered twice. */
 type Variants = readonly AttributeSet[]
 
-const MOST_SHARED_SETS = 1_000
+const MAX_SHARED_SETS = 1_000
 
 export class RouteTable {
   /** All routes are lowered this many times: once on an unhealthy node, and once more before it leaves. */
@@ -35,7 +35,7 @@ export class RouteTable {
     const known = this.#shared.get(key)
     if (known !== undefined) return known
     const variants = [normal, lower(normal), lower(lower(normal))]
-    if (this.#shared.size >= MOST_SHARED_SETS) this.#shared.clear()
+    if (this.#shared.size >= MAX_SHARED_SETS) this.#shared.clear()
     this.#shared.set(key, variants)
     return variants
   }

@@ -24,10 +24,10 @@ const EXCHANGE_MS = 1_000
 const CONTACT_MS = 4_000
 const CONFLICT_MS = 10_000
 const CONFLICT_FORGOTTEN_MS = 60_000
-const MOST_CONFLICTS = 100
+const MAX_CONFLICTS = 100
 /** Members that know the new gossip key use it within a minute after its arrival. */
 const FORMER_KEY_MS = 120_000
-const MOST_KEYS = 8
+const MAX_KEYS = 8
 /** Links come and go with pods, so the members learn of new metadata once in this time at most. */
 const META_EVERY_MS = 5_000
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::']
@@ -252,7 +252,7 @@ function rotateKeys(list: () => Memberlist | undefined, { clock, report }: Gossi
   }
   return {
     add(...key) {
-      waiting = [...waiting, key].slice(-MOST_KEYS)
+      waiting = [...waiting, key].slice(-MAX_KEYS)
       addWaiting()
       cancelReport()
       cancelReport = clock.after(FORMER_KEY_MS, reportFormerKeys)
@@ -319,7 +319,7 @@ function patient(list: Memberlist, clock: Clock): Memberlist {
     const now = clock.now()
     const before = claims.get(claim)
     const since = before === undefined || now - before.last > CONFLICT_FORGOTTEN_MS ? now : before.since
-    if (claims.size >= MOST_CONFLICTS) claims.clear() // names from outside are remembered
+    if (claims.size >= MAX_CONFLICTS) claims.clear() // names from outside are remembered
     claims.set(claim, { since, last: now })
     return now - since >= CONFLICT_MS
   }

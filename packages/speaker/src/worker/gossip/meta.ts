@@ -15,7 +15,7 @@ const KNOWS_TERMINATING = 4
 const HEADER = 2
 const CARD = MAC_LENGTH + 4
 const BITS = 2
-const MOST_CARDS = 8 * BITS
+const MAX_CARDS = 8 * BITS
 export const NO_SUBNET = 0
 
 export interface SpeakerMeta {
@@ -65,7 +65,7 @@ export function decodeMeta(b: Uint8Array): SpeakerMeta {
 /** Links with an address come first: the others may be devices of pods, which come and go. */
 export function cardsOf(links: readonly Link[]): readonly Card[] {
   const cards = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
-  return cards.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MOST_CARDS)
+  return cards.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MAX_CARDS)
 }
 
 export function subnetOf({ addresses }: Link): number {

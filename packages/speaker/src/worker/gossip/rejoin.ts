@@ -7,7 +7,7 @@ import { isOtherKey, type Memberlist } from 'memberlist-ts'
 
 const EVERY_MS = 5_000
 /** Addresses tried at once; the others wait for the next time. */
-const MOST_AT_ONCE = 32
+const MAX_AT_ONCE = 32
 /** After the first answer of a member, the longest wait for one that counts this speaker as alive. */
 const REFUTED_MS = 150
 /** An unreachable host is tried again after this: a kernel needs a moment for its routes and neighbours after a cut. */
@@ -100,9 +100,9 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
   const incarnation = () => self()?.incarnation
 
   const pick = (addresses: readonly string[]): readonly string[] => {
-    if (addresses.length <= MOST_AT_ONCE) return addresses
+    if (addresses.length <= MAX_AT_ONCE) return addresses
     const start = Math.floor(random() * addresses.length)
-    return Array.from({ length: MOST_AT_ONCE }, (_, i) => addresses[(start + i) % addresses.length] ?? '')
+    return Array.from({ length: MAX_AT_ONCE }, (_, i) => addresses[(start + i) % addresses.length] ?? '')
   }
 
   const joinMissing = async () => {

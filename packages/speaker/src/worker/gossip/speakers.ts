@@ -8,7 +8,7 @@ import { createPodMembers, type PodMembers } from './pod-members.ts'
 /** A speaker answers for a second after its leave. */
 const LEAVING_MS = 1_500
 /** MACs and names come from outside. */
-const MOST_REMEMBERED = 10_000
+const MAX_REMEMBERED = 10_000
 
 /** The speakers that should be members. */
 export interface ListedPeers {
@@ -105,5 +105,5 @@ export class Speakers {
 
 function remember<K, V>(known: Map<K, V>, key: K, value: V): void {
   known.set(key, value)
-  if (known.size > MOST_REMEMBERED) for (const oldest of known.keys().take(1)) known.delete(oldest)
+  if (known.size > MAX_REMEMBERED) for (const oldest of known.keys().take(1)) known.delete(oldest)
 }

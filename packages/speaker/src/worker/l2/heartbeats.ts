@@ -1,7 +1,7 @@
 /** The heartbeats of this node on its links, and whether other frames arrive there. */
 
 import { createHash, type KeyObject } from 'node:crypto'
-import { HEARTBEAT_GROUP, type Heartbeat, type HeartbeatEffect, MOST_REQUESTED, type SwitchTest } from '@clarion/heartbeat'
+import { HEARTBEAT_GROUP, type Heartbeat, type HeartbeatEffect, MAX_REQUESTED, type SwitchTest } from '@clarion/heartbeat'
 import { type HeartbeatPort, heartbeatKey, type OpenHeartbeatPort } from '@clarion/heartbeat/net'
 import type { Ip, Mac } from '@clarion/inet'
 import { createLinkProbe, type LinkProbe } from '@clarion/l2'
@@ -11,11 +11,11 @@ import type { Clock } from '@clarion/program'
 import type { FromWorker, HeartbeatOptions } from '../../protocol.ts'
 import { BOTH_IDS_MS } from './timing.ts'
 
-const MOST_KEYS = 3
-const MOST_CLUSTERS = 3
+const MAX_KEYS = 3
+const MAX_CLUSTERS = 3
 /** With so few addresses all move at once, in any order. */
 const FEW = 50
-const MOST_WAITING = 1_000
+const MAX_WAITING = 1_000
 
 export type SendingEffect = Extract<
   HeartbeatEffect,
@@ -144,7 +144,7 @@ export class Heartbeats {
   /** A client has requested the address on the link, and got it. */
   answered(address: Ip, link: number): void {
     const requested = this.#links.get(link)?.requested
-    if (requested !== undefined && requested.size < MOST_WAITING) requested.add(address)
+    if (requested !== undefined && requested.size < MAX_WAITING) requested.add(address)
   }
 
   /** The longest delay of the rules' timer since the last call. */
@@ -202,16 +202,16 @@ export class Heartbeats {
 
 /** A slice of a string would compare slowly. */
 const idOf = (cluster = ''): string => createHash('sha256').update(cluster).digest().toString('hex', 0, 8)
-const uniqueIds = (ids: readonly string[]): readonly string[] => [...new Set(ids)].slice(0, MOST_CLUSTERS)
+const uniqueIds = (ids: readonly string[]): readonly string[] => [...new Set(ids)].slice(0, MAX_CLUSTERS)
 
 /** Each key once. */
 function latest(keys: readonly KeyObject[]): readonly KeyObject[] {
-  return keys.filter((key, i) => !keys.slice(i + 1).some((later) => later.equals(key))).slice(-MOST_KEYS)
+  return keys.filter((key, i) => !keys.slice(i + 1).some((later) => later.equals(key))).slice(-MAX_KEYS)
 }
 
 function requestedIn({ kind, holdCount }: Heartbeat, { requested }: OnLink): Heartbeat['requested'] {
   if (kind !== 'beat' || requested.size === 0) return undefined
-  const next = [...requested.keys().take(MOST_REQUESTED)]
+  const next = [...requested.keys().take(MAX_REQUESTED)]
   for (const address of next) requested.delete(address)
   return holdCount > FEW ? next : undefined
 }

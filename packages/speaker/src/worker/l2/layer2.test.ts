@@ -473,7 +473,7 @@ test('an address that a client has asked for may exceed the share of the router�
   fast.handle({ type: 'table', deltas: others.map((one) => ({ do: 'set', entry: one })) })
   wire.onAnswered(VIP, 'eth0', client)
   wire.onAnswered(OTHER, 'eth0', speaker)
-  expect([VIP, OTHER].map((address) => wire.mostRouterEntries('eth0', address))).toEqual([512, 256])
+  expect([VIP, OTHER].map((address) => wire.maxRouterEntries('eth0', address))).toEqual([512, 256])
 })
 
 test('speakers share the router’s entries from the first piece of a large table, until it shrinks', async () => {
@@ -482,7 +482,7 @@ test('speakers share the router’s entries from the first piece of a large tabl
   member('update', 'b', 'alive', 'a', 'b')
   const shares = [600, 2].map((finalSize) => {
     fast.handle({ type: 'table', deltas: [], finalSize })
-    return wire.mostRouterEntries('eth0', VIP)
+    return wire.maxRouterEntries('eth0', VIP)
   })
   expect(shares).toEqual([256, 512])
 })

@@ -259,7 +259,7 @@ export class Layer2 implements Announcer<Layer2Message> {
       mayRepeat: (link) => this.#heartbeats === undefined || this.#election.rules.mayRepeat(indexOf(link), clock.now()),
       isPlain: (link) => rulesOn(link)?.switchCache.kindAt(clock.now()) === 'Plain',
       answersDummy: (link, router) => this.#heartbeats?.answersDummy(indexOf(link), router) === true,
-      mostRouterEntries: (link, address) => {
+      maxRouterEntries: (link, address) => {
         const cluster = { addresses: Math.max(this.#election.table.size, this.#finalTableSize), speakers: this.#speakers.count }
         return shareRouterEntries(cluster, rulesOn(link)?.requested.has(address) === true)
       },

@@ -25,7 +25,7 @@ import {
 } from './timing.ts'
 
 /** Names of lost members come from outside. */
-const MOST_LOST = 1_000
+const MAX_LOST = 1_000
 
 type Phase = 'waiting' | 'joining' | 'serving' | 'leaving' | 'closed'
 
@@ -208,7 +208,7 @@ export class Lifecycle {
       const change = event.type === 'leave' && state !== 'left' ? 'lost' : event.type
       if (change === 'leave') speakers.noteLeave(name)
       if (change === 'lost') this.#lost.add(name)
-      if (this.#lost.size > MOST_LOST) for (const oldest of this.#lost.values().take(1)) this.#lost.delete(oldest)
+      if (this.#lost.size > MAX_LOST) for (const oldest of this.#lost.values().take(1)) this.#lost.delete(oldest)
       if (change === 'join' && this.#lost.delete(name)) this.#noteMissed()
       this.#applyMembers({ because: BECAUSE[change], member: name })
       report({ type: 'member', change, name, members: this.#memberNames() })

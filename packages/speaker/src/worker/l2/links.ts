@@ -5,11 +5,11 @@ import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import { canAsk, findGatewayToAsk, findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
 
 /** Names come from advertisements. With more of them, all links count as selected. */
-const MOST_SELECTED = 1_000
+const MAX_SELECTED = 1_000
 /** A bridge on a VLAN on a bond is three links deep. */
-const MOST_DEPTH = 4
+const MAX_DEPTH = 4
 /** Addresses come and go. */
-const MOST_ROUTES = 20_000
+const MAX_ROUTES = 20_000
 
 export interface HostLinks {
   /** The links that may announce. */
@@ -80,7 +80,7 @@ export class Links {
     const [size, selectedAll] = [this.#named.size, this.#selectsAll]
     for (const delta of deltas) {
       const interfaces = delta.do === 'set' ? delta.entry.interfaces : []
-      if (interfaces === 'all' || this.#named.size > MOST_SELECTED) this.#selectsAll = true
+      if (interfaces === 'all' || this.#named.size > MAX_SELECTED) this.#selectsAll = true
       else for (const name of interfaces) this.#named.add(name)
     }
     return this.#named.size > size || this.#selectsAll !== selectedAll
@@ -140,7 +140,7 @@ export class Links {
   /** The link by which this node reaches a neighbour with the address. Each decision about an address asks, so the answers are kept. */
   routeTo = (address: Ip): number | undefined => {
     if (this.announcing.length < 2) return undefined
-    if (this.#routes.size > MOST_ROUTES) this.#routes.clear()
+    if (this.#routes.size > MAX_ROUTES) this.#routes.clear()
     if (!this.#routes.has(address)) this.#routes.set(address, findRoute(this.announcing, address))
     return this.#routes.get(address)
   }
@@ -156,11 +156,11 @@ export class Links {
   }
 
   /** Returns the time for which a bond below the link may drop its frames. */
-  #gapOf({ index, parent, kind, bondDelayMs }: Link, depth = MOST_DEPTH): number {
+  #gapOf({ index, parent, kind, bondDelayMs }: Link, depth = MAX_DEPTH): number {
     if (bondDelayMs !== undefined || depth === 0) return bondDelayMs ?? 0
     const isBelow = (link: Link): boolean => link.master === index || (link.index === parent && kind !== 'veth')
     const below = [...this.host.counting, ...this.host.ignored].filter(isBelow)
-    return below.reduce((most, link) => Math.max(most, this.#gapOf(link, depth - 1)), 0)
+    return below.reduce((max, link) => Math.max(max, this.#gapOf(link, depth - 1)), 0)
   }
 
   /** The selected links, the way, and the links to routers. A node without the first two sends on all links, so that the others still know it. */

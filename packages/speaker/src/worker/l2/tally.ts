@@ -3,7 +3,7 @@ import type { Ip } from '@clarion/inet'
 import type { Counters } from '../../protocol.ts'
 
 /** Reasons come from our own code, so this limit is never reached; it protects against a reason that is made of input by mistake. */
-const MOST_WORDS = 200
+const MAX_WORDS = 200
 
 export interface Tally {
   drop(word: string, count: number): void
@@ -23,7 +23,7 @@ export function createTally(): Tally {
   let counted = NOTHING()
   return {
     drop(word, count) {
-      const known = drops.size < MOST_WORDS || drops.has(word) ? word : 'other'
+      const known = drops.size < MAX_WORDS || drops.has(word) ? word : 'other'
       add(drops, known, count)
       add(counted.drops, known, count)
     },

@@ -6,8 +6,8 @@ import { code, link, plain, soft, tabulate } from './cells.ts'
 
 export const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
 const LARGEST_GRID = 256
-const MOST_STRETCHES = 6
-const MOST_RANGES = 3
+const MAX_STRETCHES = 6
+const MAX_RANGES = 3
 
 export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, true)
 export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, false)
@@ -20,8 +20,8 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean)
     const teams = listTeams(pool)
     const about = [
       own
-        .map(({ written }, i) => (i < MOST_RANGES ? written : '…'))
-        .slice(0, MOST_RANGES + 1)
+        .map(({ written }, i) => (i < MAX_RANGES ? written : '…'))
+        .slice(0, MAX_RANGES + 1)
         .join(', '),
       ...(teams.length > 0 ? [`for ${teams.join(', ')}`] : []),
       ...(pool.autoAssign ? [] : ['only on request']),
@@ -44,7 +44,7 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean)
         addresses: [...addressesOfStretch(stretch, pool)],
         note: [...stretch.services, describeRow(toAddressRow({ pool, stretch }))].filter((part) => part !== '').join(', '),
       })),
-      stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), MOST_STRETCHES),
+      stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), MAX_STRETCHES),
     }
   })
 }
@@ -61,13 +61,8 @@ function joinUsed(stretches: readonly Stretch[]): readonly Stretch[] {
   return joined
 }
 
-export function tabulateStretches(
-  title: string,
-  pool: PoolView | undefined,
-  stretches: readonly Stretch[],
-  most?: number,
-): Table {
-  return tabulate(title, stretches, (stretch) => describeStretch({ pool, stretch }), most)
+export function tabulateStretches(title: string, pool: PoolView | undefined, stretches: readonly Stretch[], max?: number): Table {
+  return tabulate(title, stretches, (stretch) => describeStretch({ pool, stretch }), max)
 }
 
 /** The addresses of a used stretch are a link to its holders. */

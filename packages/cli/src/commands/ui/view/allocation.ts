@@ -23,7 +23,7 @@ export interface Allocation extends Assignments {
 }
 
 const ONLY_ANNOUNCING: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
-const MOST_RESTRAINTS = 20
+const MAX_RESTRAINTS = 20
 
 export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
 
@@ -92,6 +92,6 @@ function tabulateBadFirst(title: string, rows: Table['rows']): Table {
     title,
     rows.toSorted((a, b) => isBad(b) - isBad(a)),
     (row) => row,
-    MOST_RESTRAINTS,
+    MAX_RESTRAINTS,
   )
 }

@@ -7,7 +7,7 @@ import { bad, compare, link, plain, soft, tabulate } from './cells.ts'
 import type { Survey } from './survey.ts'
 import { findNodeStates, listFindings } from './troubles.ts'
 
-const MOST_EVENTS = 8
+const MAX_EVENTS = 8
 const LONGEST_EVENT = 600
 
 /** A folder has neither. */
@@ -17,7 +17,7 @@ export async function tabulateBackends(view: ServiceView | undefined, survey: Su
   const list = openLists(client)
   const [pods, events] = await Promise.all([readServicePods(view, list), readServiceEvents(view, list)])
   const ofEvents = events
-    ?.slice(0, MOST_EVENTS)
+    ?.slice(0, MAX_EVENTS)
     .map(({ at, isWarning, reason, message }) => [
       (isWarning ? bad : plain)(reason),
       soft(`${age(at, Date.now())} ago`),

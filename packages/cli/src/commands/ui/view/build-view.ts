@@ -4,7 +4,7 @@ import {
   describeCause,
   hasOtherAnnouncer,
   isFaulty,
-  MOST_NAMED,
+  MAX_NAMED,
   type Move,
   type NodeReport,
   nameNodes,
@@ -15,7 +15,7 @@ import {
   type AddressRow,
   countOf,
   formatCount,
-  MOST_CARDS,
+  MAX_CARDS,
   type Need,
   type NodeCard,
   type PeerRow,
@@ -39,10 +39,10 @@ import {
   type Trouble,
 } from './troubles.ts'
 
-const MOST_HEADLINES = 3
-const MOST_NEEDS_OF_A_KIND = 5
-const MOST_MOVES = 12
-const MOST_ADDRESSES_ON_CARD = 12
+const MAX_HEADLINES = 3
+const MAX_NEEDS_OF_A_KIND = 5
+const MAX_MOVES = 12
+const MAX_ADDRESSES_ON_CARD = 12
 const CARDS_IN_ROW = 3
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
@@ -51,7 +51,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
   const { connection, allocation, speakers } = survey
   const found = listFindings(survey)
   const [warnings, doubts] = [listWarnings(survey, found), findDoubts(survey)]
-  const moves = speakers.moves.slice(0, MOST_MOVES)
+  const moves = speakers.moves.slice(0, MAX_MOVES)
   const verdict = judgeCluster(survey, listHeadlines(survey, found), warnings, doubts)
   const untested = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
@@ -61,7 +61,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
     verdict: { ...verdict, more: verdict.more + untested },
     needs: [...listProblems(found), warnings, doubts].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
-    movesSince: (speakers.moves.length > MOST_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
+    movesSince: (speakers.moves.length > MAX_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
     nodes: listNodes(survey, findNodeStates(found), now),
     routed: { ...tabulateRouted(survey), rest: { state: 'announced by BGP' } },
@@ -88,7 +88,7 @@ function judgeCluster(
   if (isUnjudged) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
   const sum = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
   const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
-  if (headlines.length > 0) return { level: 'bad', title: `${headlines.slice(0, MOST_HEADLINES).join('. ')}.`, more: `${sum}.` }
+  if (headlines.length > 0) return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${sum}.` }
   const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads.has(key))
   if (!isInspected) return { level: 'unknown', title: sum, more: `Some checks have not run yet.${idle}` }
   if (warnings.length > 0) return { level: 'unknown', title: sum, more: `Something may need attention.${idle}` }
@@ -111,12 +111,12 @@ function sumUpServices(announced: number, all: number, isLive: boolean): string 
 /** A flood of one kind must not push the other kinds off the page. */
 function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
   const needs = groupTroubles(troubles)
-  if (needs.length <= MOST_NEEDS_OF_A_KIND) return needs
-  const rest = needs.slice(MOST_NEEDS_OF_A_KIND - 1)
-  const names = rest.flatMap((need) => need.names).slice(0, MOST_NAMED)
+  if (needs.length <= MAX_NEEDS_OF_A_KIND) return needs
+  const rest = needs.slice(MAX_NEEDS_OF_A_KIND - 1)
+  const names = rest.flatMap((need) => need.names).slice(0, MAX_NAMED)
   const others = rest.reduce((sum, need) => sum + need.names.length + need.others, 0) - names.length
   const words = { why: `there are ${formatCount(rest.length)} further reasons`, helps: 'open a name, or run clarion doctor' }
-  return [...needs.slice(0, MOST_NEEDS_OF_A_KIND - 1), { names, others, state: '', since: null, ...words }]
+  return [...needs.slice(0, MAX_NEEDS_OF_A_KIND - 1), { names, others, state: '', since: null, ...words }]
 }
 
 function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string, string>, now: number): readonly NodeCard[] {
@@ -126,7 +126,7 @@ function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string,
   const names = [...new Set([...reports.keys(), ...owned.keys()])].filter((name) => name !== null)
   const fresh = speakers.moves.filter((move) => isFresh(move, now))
   // More rows of cards get fewer addresses each, so that all nodes stay on the first screen.
-  const mostAddresses = MOST_ADDRESSES_ON_CARD / Math.ceil(names.length / CARDS_IN_ROW)
+  const maxAddresses = MAX_ADDRESSES_ON_CARD / Math.ceil(names.length / CARDS_IN_ROW)
   return names.sort(compare).map((name) => {
     const report = reports.get(name)
     const sessions = peered.get(name)
@@ -140,7 +140,7 @@ function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string,
       trouble: states.get(name) ?? null,
       sessions: sessions === undefined ? null : countSessions(sessions),
       count: byAddress.size,
-      rows: names.length > MOST_CARDS ? [] : listAddresses(name, byAddress, fresh).slice(0, mostAddresses),
+      rows: names.length > MAX_CARDS ? [] : listAddresses(name, byAddress, fresh).slice(0, maxAddresses),
     }
   })
 }
@@ -148,7 +148,7 @@ function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string,
 function describeLinks({ links, standIns }: NodeReport): string {
   if (standIns.length > 0) return `speaker restarts; proxy ARP by ${nameNodes(standIns)}`
   const used = links.filter(({ carrier }) => carrier).map(({ name }) => name)
-  return used.length > MOST_NAMED ? countOf(used.length, 'interface') : used.join(', ')
+  return used.length > MAX_NAMED ? countOf(used.length, 'interface') : used.join(', ')
 }
 
 /** The addresses that came from another node stand first. */
@@ -171,7 +171,7 @@ const tabulateRouted = ({ speakers }: Survey): Table =>
     'Announced only by BGP',
     speakers.owners.filter(({ from }) => from === 'bgp'),
     (owner) => [code(owner.address), link('service', owner.service), soft(describeCause(owner))],
-    MOST_ADDRESSES_ON_CARD,
+    MAX_ADDRESSES_ON_CARD,
   )
 
 const countSessions = (sessions: readonly PeerSession[]): SessionCount => ({

@@ -8,8 +8,8 @@ export const code = (text: string): Cell => ({ text, look: 'code' })
 export const soft = (text: string): Cell => ({ text, look: 'soft' })
 export const bad = (text: string): Cell => ({ text, look: 'bad' })
 
-export function tabulate<T>(title: string, items: readonly T[], toRow: (item: T) => readonly Cell[], most = items.length): Table {
-  return { title, rows: items.slice(0, most).map(toRow), more: Math.max(0, items.length - most) }
+export function tabulate<T>(title: string, items: readonly T[], toRow: (item: T) => readonly Cell[], max = items.length): Table {
+  return { title, rows: items.slice(0, max).map(toRow), more: Math.max(0, items.length - max) }
 }
 
 /** A page behind the last one becomes the last one, because rows may vanish while it is open. */

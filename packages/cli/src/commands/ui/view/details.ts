@@ -40,7 +40,7 @@ interface Description {
 }
 
 /** Open details are fetched again with each change, so only the owners and a few others are asked. */
-const MOST_ASKED = 4
+const MAX_ASKED = 4
 /** A slow speaker must not keep the details empty. Its ServiceL2Status speaks for it. */
 const ANSWER_WITHIN_MS = 2_000
 
@@ -96,7 +96,7 @@ async function describeService(key: string, survey: Survey): Promise<Description
     .speakers()
     .filter(({ from }) => !unheard.has(from))
     .sort((a, b) => Number(owners.has(b.from)) - Number(owners.has(a.from)))
-    .slice(0, MOST_ASKED)
+    .slice(0, MAX_ASKED)
   const at = new Date().toISOString()
   const known = joinEvidence(survey, survey.inspection)
   const view = connection.facts.services.get(key)

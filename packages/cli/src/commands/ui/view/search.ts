@@ -6,7 +6,7 @@ import { code, link, plain, soft, tabulate } from './cells.ts'
 import { describeIps, hasPort, listServices } from './services.ts'
 import type { Survey } from './survey.ts'
 
-const MOST_HITS = 50
+const MAX_HITS = 50
 
 /** Finds the text in names and addresses, and as a port or a state. Enter opens the first hit, so 192.0.2.1 comes before 192.0.2.10. */
 export function findSubjects(text: string, survey: Survey): Table {
@@ -55,5 +55,5 @@ export function findSubjects(text: string, survey: Survey): Table {
     )
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
   const ranked = rows.map((row) => ({ row, rank: rank(row) })).sort((a, b) => b.rank - a.rank)
-  return { ...tabulate(title, ranked, ({ row }) => row, MOST_HITS), ...(services.size > 0 && { rest }) }
+  return { ...tabulate(title, ranked, ({ row }) => row, MAX_HITS), ...(services.size > 0 && { rest }) }
 }

@@ -16,7 +16,7 @@ export interface ListedService {
   readonly owner: Cell
 }
 
-const MOST_PORTS = 6
+const MAX_PORTS = 6
 const AFTER_IPV4 = 2n ** 32n
 
 export function listServices({ allocation, speakers, services, inspection }: Survey): readonly ListedService[] {
@@ -127,6 +127,6 @@ export const describeIps = ({ ips }: ServiceView): Cell => (ips.length === 0 ? b
 
 /** kubectl writes a port as `80/TCP`. */
 export function describePorts({ ports }: ServiceView): string {
-  const some = ports.slice(0, MOST_PORTS).map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
-  return `${some.sort(compare).join(', ')}${ports.length > MOST_PORTS ? ` and ${ports.length - MOST_PORTS} more` : ''}`
+  const some = ports.slice(0, MAX_PORTS).map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
+  return `${some.sort(compare).join(', ')}${ports.length > MAX_PORTS ? ` and ${ports.length - MAX_PORTS} more` : ''}`
 }

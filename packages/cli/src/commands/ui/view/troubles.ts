@@ -9,7 +9,7 @@ import {
   hasOtherAnnouncer,
   isProblem,
   joinEvidence,
-  MOST_NAMED,
+  MAX_NAMED,
   runChecks,
   URGENCIES,
 } from '@clarion/diagnosis'
@@ -134,8 +134,8 @@ export function groupTroubles(troubles: readonly Trouble[]): readonly Need[] {
   const groups = Map.groupBy(troubles, ({ state, message, remedy }) => `${state} ${message} ${remedy}`)
   return [...groups.values()].flatMap((alike) =>
     alike.slice(0, 1).map(({ state, message, remedy, command }) => ({
-      names: alike.slice(0, MOST_NAMED).map(({ name }) => name),
-      others: Math.max(0, alike.length - MOST_NAMED),
+      names: alike.slice(0, MAX_NAMED).map(({ name }) => name),
+      others: Math.max(0, alike.length - MAX_NAMED),
       state,
       since: alike.flatMap(({ since }) => since ?? []).sort()[0] ?? null,
       why: message.length > LONGEST_REASON ? `${message.slice(0, LONGEST_REASON)}…` : message,

@@ -42,10 +42,10 @@ export interface Operation {
 export const POD = '/spec/template/spec'
 export const MAIN = `${POD}/containers/0`
 export const KEPT = 'the kustomization keeps your setting'
-const MOST_SHOWN = 300
+const MAX_SHOWN = 300
 
 /** Shows a value from the cluster on one line. */
-export const show = (value: unknown): string => printable(JSON.stringify(value), MOST_SHOWN)
+export const show = (value: unknown): string => printable(JSON.stringify(value), MAX_SHOWN)
 
 /** The reader copies these, so they are not shortened. */
 export const showValues = (values: HelmValues): string =>

@@ -16,7 +16,7 @@ export interface HelmRelease {
   readonly ofParent: ReadonlySet<string>
 }
 
-const MOST_BYTES = 64 * 2 ** 20
+const MAX_BYTES = 64 * 2 ** 20
 
 const values = z.custom<PlainObject>(isPlainObject).nullish()
 const chartMetadata = z.object({
@@ -35,7 +35,7 @@ const record = z.object({
 export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelease | undefined {
   try {
     const packed = Buffer.from(atob(textAt(secret, 'data', 'release') ?? ''), 'base64')
-    const text = gunzipSync(packed, { maxOutputLength: MOST_BYTES }).toString()
+    const text = gunzipSync(packed, { maxOutputLength: MAX_BYTES }).toString()
     return viewRecord(record.parse(JSON.parse(text)), workload)
   } catch {
     return undefined
