@@ -82,7 +82,7 @@ export {
   toAddressRow,
   toCount,
 } from './reports/address-words.ts'
-export { decisionReason, lossReason, reasonOf, type Surroundings } from './reports/decision-part.ts'
+export { decisionReason, lossReason, type ReasonContext, reasonOf } from './reports/decision-part.ts'
 export {
   type AnnouncementPart,
   type BgpPart,

@@ -63,7 +63,7 @@ const LOOK_AGAIN = 10_000 // ms: changes that no watch reported are seen then
 const LOOK_SHARE = 50 // a look takes at most a fiftieth of the time
 const AT_ONCE = 64 // files open at the same time
 
-export interface OpenFolderParts {
+export interface OpenFolderDeps {
   readonly root: string
   readonly writer: string
   readonly reading: ManifestFilter
@@ -86,7 +86,7 @@ async function runFolder({
   newUid,
   wallNow,
   log,
-}: OpenFolderParts): Promise<Cluster> {
+}: OpenFolderDeps): Promise<Cluster> {
   const counts = (path: string) => countsFor(path, writer)
   const folder = new FolderFacts(root, reading)
   const changes = new Changes(clock)

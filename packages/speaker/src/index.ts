@@ -6,4 +6,4 @@
 export { gossipKey } from './main/gossip-key.ts'
 export { type SpeakerMetrics, speakerMetrics } from './main/metrics.ts'
 export { type Speaker, startSpeaker } from './start-speaker.ts'
-export { type FastWorker, type Ground, startFastWorker } from './worker/fast-worker.ts'
+export { type FastWorker, startFastWorker, type WorkerDeps } from './worker/fast-worker.ts'

@@ -47,15 +47,15 @@ interface OnWire {
 }
 
 export class RestartJudge {
-  readonly #parts: Parts
+  readonly #deps: Parts
 
   constructor(parts: Parts) {
-    this.#parts = parts
+    this.#deps = parts
   }
 
   /** Returns the milliseconds from the end of the last fault until the cluster was first right. */
   async assertRestartChangesNothing(living: readonly Host[], faultEndedAt: number): Promise<number> {
-    const { rig } = this.#parts
+    const { rig } = this.#deps
     const before = await this.#awaitCalm(living, ({ at }) => at - faultEndedAt >= GOAL_MS)
     await Promise.all(unitsOn(rig, living).map(({ program }) => program.stop(STOP_WITHIN_MS)))
     await deleteReports(rig.stage)
@@ -88,7 +88,7 @@ export class RestartJudge {
   }
 
   async #look(living: readonly Host[]): Promise<Look> {
-    const { rig, site, judge, router } = this.#parts
+    const { rig, site, judge, router } = this.#deps
     const began = epoch() // On a busy machine this process reads the LAN's records late.
     const all = await readReports(rig, living)
     const [answers, addresses] = [judge.answers(began), judge.addresses()]

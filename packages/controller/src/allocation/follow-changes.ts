@@ -1,9 +1,9 @@
 /** Notes each change of the cluster in the allocator's index, and marks the Services that it concerns. It decides nothing. */
 import type { Change } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
-import type { Loop, Parts } from './parts.ts'
+import type { Loop, LoopDeps } from './deps.ts'
 
-interface AllocatorParts extends Loop, Parts {
+interface AllocatorDeps extends Loop, LoopDeps {
   /** Marks them after the guard has judged what they all would lose. */
   readonly markJudged: (keys: Iterable<ServiceKey>) => void
 }
@@ -11,9 +11,9 @@ interface AllocatorParts extends Loop, Parts {
 /** These can cause or end a loss, as pools and namespaces can. */
 const JUDGED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
 
-export function followChanges(parts: AllocatorParts): (changes: readonly Change[]) => void {
-  const { cluster, index, guard, losses, foreign, reserving, completion, retries } = parts
-  const { report, leads, mark, markAll, markJudged } = parts
+export function followChanges(deps: AllocatorDeps): (changes: readonly Change[]) => void {
+  const { cluster, index, guard, losses, foreign, reserving, completion, retries } = deps
+  const { report, leads, mark, markAll, markJudged } = deps
   const { facts } = cluster
 
   const note = (change: Change): void => {

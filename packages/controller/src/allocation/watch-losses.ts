@@ -42,7 +42,7 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     ...options,
     services: facts.services,
     nodes: facts.nodes,
-    circumstances: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
+    lossContext: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
     onJudged({ hold, delayed }, before) {
       cancelWait?.()
       const until = Math.min(...delayed.values().map((one) => one.until))

@@ -16,7 +16,7 @@ import {
   sentence,
 } from '@clarion/core'
 import { type Clock, type Log, standingFaults } from '@clarion/program'
-import type { AllocatorReport } from '../allocation/parts.ts'
+import type { AllocatorReport } from '../allocation/deps.ts'
 import type { LeaderView } from '../leader/leader.ts'
 import type { ControllerMetrics } from '../metrics.ts'
 import { HoldWarnings } from './hold-warnings.ts'

@@ -15,26 +15,26 @@ export type Forewarner = (kind: WarnedKind, request: AdmissionRequest) => Admiss
 export function createForewarner(known: () => Known, wallNow: () => number): Forewarner {
   return (kind, request) => {
     const { config, reservations, namespaces, claims, allocator } = known()
-    const around: StoredObjects = { pools: config.pools, reservations, namespaces, claims, now: wallNow() }
-    return { warnings: kind === 'AddressQuota' ? ofQuota(request, around) : ofReservation(request, around, allocator) }
+    const context: StoredObjects = { pools: config.pools, reservations, namespaces, claims, now: wallNow() }
+    return { warnings: kind === 'AddressQuota' ? ofQuota(request, context) : ofReservation(request, context, allocator) }
   }
 }
 
 function ofReservation(
   { object, oldObject }: AdmissionRequest,
-  around: StoredObjects,
+  context: StoredObjects,
   allocator: AllocatorState | undefined,
 ): readonly string[] {
   const read = readReservationObject(object ?? oldObject)
   if ('invalid' in read) return [read.invalid]
-  if (object === undefined) return releaseWarnings(read, around)
-  const losses = allocator === undefined ? [] : warnOfReservationChange(read, around.pools, allocator)
-  return [...losses.map((sentence) => `AddressReservation/${read.name}: ${sentence}`), ...reservationWarnings(read, around)]
+  if (object === undefined) return releaseWarnings(read, context)
+  const losses = allocator === undefined ? [] : warnOfReservationChange(read, context.pools, allocator)
+  return [...losses.map((sentence) => `AddressReservation/${read.name}: ${sentence}`), ...reservationWarnings(read, context)]
 }
 
 /** A deleted quota only allows more, and needs no warning. */
-function ofQuota({ object }: AdmissionRequest, around: StoredObjects): readonly string[] {
+function ofQuota({ object }: AdmissionRequest, context: StoredObjects): readonly string[] {
   if (object === undefined) return []
   const read = readQuotaObject(object)
-  return 'invalid' in read ? [read.invalid] : quotaWarnings(read, around)
+  return 'invalid' in read ? [read.invalid] : quotaWarnings(read, context)
 }

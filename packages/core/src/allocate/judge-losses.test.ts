@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { PoolView, ServiceView } from '../facts.ts'
-import { type Circumstances, holdSentence, type JudgedLosses, judgeLosses, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
+import { holdSentence, type JudgedLosses, judgeLosses, type LossContext, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
 import { findLosses, type Losses } from './losses.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
@@ -28,7 +28,7 @@ function losses(services: readonly ServiceView[], pools: readonly PoolView[], cl
 
 const lossOf = (view: ServiceView) => ({ view, ips: view.ips, claims: [], because: 'so' })
 
-const at = (now: number, more: Partial<Circumstances> = {}): Circumstances => ({
+const at = (now: number, more: Partial<LossContext> = {}): LossContext => ({
   noPools: false,
   confirmed: undefined,
   now,
@@ -88,7 +88,7 @@ describe('a configuration that takes addresses', () => {
 
 describe('held back', () => {
   /** The first `lost` of `count` assigned Services lose their addresses. */
-  const held = (lost: number, count: number, before: JudgedLosses = NOTHING_JUDGED, more: Partial<Circumstances> = {}) =>
+  const held = (lost: number, count: number, before: JudgedLosses = NOTHING_JUDGED, more: Partial<LossContext> = {}) =>
     judgeLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).hold
 
   test.each([

@@ -57,7 +57,7 @@ export const NOTHING_JUDGED: JudgedLosses = { hold: undefined, allowed: new Map(
 export function judgeLosses(
   before: JudgedLosses,
   { assigned, lost: all, ranges }: Losses,
-  { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: Circumstances,
+  { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: LossContext,
 ): JudgedLosses {
   const recent = new Map([...before.allowed].filter(([, at]) => now - at < TOGETHER_MS))
   const leaving = new Set(all.map(textOf).filter((text) => before.confirmed.has(text)))
@@ -108,7 +108,7 @@ function findDelays(
   return new Map(open)
 }
 
-export interface Circumstances {
+export interface LossContext {
   readonly noPools: boolean
   /** The program has just started, so a release may have been held for long. */
   readonly isStart?: boolean | undefined

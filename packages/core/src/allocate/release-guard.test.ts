@@ -41,7 +41,7 @@ function startGuard(
     nodes: new Map([['n1', { networks: nodeIps.flatMap((text) => parseCidr(text) ?? []) }]]),
     index,
     lbClass: undefined,
-    circumstances: () => ({ ...state, hash: (text) => createHash('sha256').update(text).digest('hex') }),
+    lossContext: () => ({ ...state, hash: (text) => createHash('sha256').update(text).digest('hex') }),
     wallNow: () => state.now,
     onJudged: () => state.judgements++,
   })

@@ -1,13 +1,13 @@
 /** Every plan passes this guard. It finds the losses (losses.ts), has them judged (judge-losses.ts), and withholds what must wait. */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
-import { type Circumstances, isAllowed, type JudgedLosses, judgeLosses, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
+import { isAllowed, type JudgedLosses, judgeLosses, type LossContext, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
 import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
 import type { Intent } from './plan.ts'
 
 interface GuardOptions extends LossFacts {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
-  readonly circumstances: () => Omit<Circumstances, 'noPools' | 'isStart'>
+  readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart'>
   /** Milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly onJudged?: (now: JudgedLosses, before: JudgedLosses) => void
@@ -33,12 +33,12 @@ export class ReleaseGuard {
 
   /** Must be called at the start, after each edit of an operator, and when a delay ends. O(Services) */
   judgeLosses(): void {
-    const { services, index, circumstances, wallNow, onJudged } = this.#options
+    const { services, index, lossContext, wallNow, onJudged } = this.#options
     if (index.pools === undefined) return
     const before = this.#judged
     const isStart = before === NOTHING_JUDGED
     const losses = findLosses(services.values(), this.#options, wallNow())
-    this.#judged = judgeLosses(before, losses, { ...circumstances(), noPools: index.pools.size === 0, isStart })
+    this.#judged = judgeLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart })
     onJudged?.(this.#judged, before)
   }
 
@@ -60,7 +60,7 @@ export class ReleaseGuard {
   #whyKept(view: ServiceView): Withheld | undefined {
     const loss = this.findLoss(view)
     if (loss === undefined) return undefined
-    const isJudged = whyKept(this.#judged, loss) !== undefined || isAllowed(this.#judged, loss, this.#options.circumstances().now)
+    const isJudged = whyKept(this.#judged, loss) !== undefined || isAllowed(this.#judged, loss, this.#options.lossContext().now)
     if (!isJudged && loss.claims.length > 0) this.judgeLosses()
     return whyKept(this.#judged, loss)
   }

@@ -21,7 +21,7 @@ const web = service({ name: 'web' })
 const blog = service({ name: 'blog' })
 const mail = service({ name: 'mail', namespace: 'office' })
 
-const around = (stored: readonly ReservationView[], more: Partial<StoredObjects> = {}): StoredObjects => ({
+const context = (stored: readonly ReservationView[], more: Partial<StoredObjects> = {}): StoredObjects => ({
   pools: POOLS,
   reservations: new Map(stored.map((one) => [one.name, one])),
   namespaces: new Map(['shop', 'office'].map((name) => [name, new Map()])),
@@ -31,7 +31,7 @@ const around = (stored: readonly ReservationView[], more: Partial<StoredObjects>
 })
 const older = reservation('older', { addresses: ['192.0.2.4', '192.0.2.6-192.0.2.7'] }, { created: 1 })
 const said = (spec: Partial<AddressReservationSpec>, stored: readonly ReservationView[] = [older], created = 2) =>
-  reservationWarnings(reservation('vip', spec, { created }), around(stored))
+  reservationWarnings(reservation('vip', spec, { created }), context(stored))
 
 describe('a reservation', () => {
   test('a reservation that is in force as written causes no warning', () => {
@@ -78,7 +78,7 @@ describe('a reservation', () => {
 describe('a reservation that goes', () => {
   const gone = reservation('vip', { addresses: ['192.0.2.4/31', '192.0.2.8'] }, { created: 2 })
   const counted = (...claims: Parameters<typeof claim>[]) =>
-    releaseWarnings(gone, around([older, gone], { claims: claims.map((one) => claim(...one)) }))
+    releaseWarnings(gone, context([older, gone], { claims: claims.map((one) => claim(...one)) }))
 
   test('causes a warning with the number of its holders, without their names', () => {
     expect(counted(['192.0.2.8', web])).toEqual([
@@ -94,18 +94,18 @@ describe('a reservation that goes', () => {
   })
 
   test('causes no warning before its holders are known', () => {
-    expect(releaseWarnings(gone, around([gone], { claims: undefined }))).toEqual([expect.stringMatching(/not known yet/)])
+    expect(releaseWarnings(gone, context([gone], { claims: undefined }))).toEqual([expect.stringMatching(/not known yet/)])
   })
 })
 
 test('an exceeded quota causes a warning with the namespaces, and a reached one causes none', () => {
   const claims = [claim('192.0.2.1', web), claim('192.0.2.2', blog), claim('198.51.100.9', web)]
-  const limit = (ipv4: number) => quotaWarnings(quota('team', { namespaces: ['shop'], ipv4 }), around([], { claims }))
+  const limit = (ipv4: number) => quotaWarnings(quota('team', { namespaces: ['shop'], ipv4 }), context([], { claims }))
   expect(limit(1)).toEqual([
     'AddressQuota/team: shop: more addresses in use than allowed; Services keep theirs, and no more are assigned',
   ])
   expect(limit(2)).toEqual([])
-  const early = quotaWarnings(quota('team', { namespaces: ['shop'], ipv4: 1 }), around([], { claims: undefined }))
+  const early = quotaWarnings(quota('team', { namespaces: ['shop'], ipv4: 1 }), context([], { claims: undefined }))
   expect(early).toEqual(['AddressQuota/team: how many addresses are in use is not known yet'])
 })
 
@@ -133,7 +133,7 @@ test('the warnings equal the later conditions', () => {
       )
       const claims = held.map(([address, by]) => claim(address, by))
       const team = quota('team', spec)
-      const facts = around(objects, { claims })
+      const facts = context(objects, { claims })
       const index = rebuildAddressIndex({
         services: new Map(),
         claims: new Map(claims.map((one) => [one.address, one])),

@@ -27,16 +27,16 @@ export interface StoredObjects {
 /** Names in one warning. */
 const MAX_NAMED = 3
 
-export function reservationWarnings(incoming: ReservationView, around: StoredObjects): readonly string[] {
-  const { restraints, pools } = restrainedBy(around, incoming)
+export function reservationWarnings(incoming: ReservationView, context: StoredObjects): readonly string[] {
+  const { restraints, pools } = restrainedBy(context, incoming)
   const reservation = restraints.reserved.get(incoming.name)
   if (reservation === undefined) return []
   const { entries, fromPool, faults } = reservation
   const isInPool = (span: Span) => [...pools.all()].some((pool) => pool.meets(span))
   const outside = entries.filter(({ span }) => !isInPool(span)).map(({ written }) => written)
-  const uses = [...(around.claims ?? [])].flatMap(({ address: ip, holders }) => holders.map(({ service: by }) => ({ ip, by })))
+  const uses = [...(context.claims ?? [])].flatMap(({ address: ip, holders }) => holders.map(({ service: by }) => ({ ip, by })))
   const said = [
-    ...(isExpired(reservation, around.now) ? ['it has expired already: no Service gets its addresses'] : []),
+    ...(isExpired(reservation, context.now) ? ['it has expired already: no Service gets its addresses'] : []),
     ...(outside.length === 0 ? [] : [`${named(outside)}: in no IPAddressPool yet`]),
     ...(fromPool === undefined || pools.get(fromPool.pool) !== undefined ? [] : [`there is no pool ${fromPool.pool} yet`]),
     ...restraints.reserved.clashesOf(reservation).map(clashText),
@@ -61,11 +61,11 @@ export function exclusionWarnings(
 }
 
 /** A deleted reservation: a Service that holds an address of it keeps it, and is only counted. */
-export function releaseWarnings(gone: ReservationView, around: StoredObjects): readonly string[] {
+export function releaseWarnings(gone: ReservationView, context: StoredObjects): readonly string[] {
   const { name } = gone
-  if (around.claims === undefined) return [`AddressReservation/${name}: whether Services hold addresses of it is not known yet`]
-  const { reserved } = restrainedBy(around, gone).restraints
-  const held = [...around.claims].filter(({ address, holders }) => reserved.of(address)?.name === name && holders.length > 0)
+  if (context.claims === undefined) return [`AddressReservation/${name}: whether Services hold addresses of it is not known yet`]
+  const { reserved } = restrainedBy(context, gone).restraints
+  const held = [...context.claims].filter(({ address, holders }) => reserved.of(address)?.name === name && holders.length > 0)
   const services = new Set(held.flatMap(({ holders }) => holders.map(({ service }) => service))).size
   if (services === 0) return []
   const addresses = held.length === 1 ? '1 address of it is' : `${held.length} addresses of it are`
@@ -75,8 +75,8 @@ export function releaseWarnings(gone: ReservationView, around: StoredObjects): r
   ]
 }
 
-export function quotaWarnings(incoming: QuotaView, around: StoredObjects): readonly string[] {
-  const { restraints } = restrainedBy(around)
+export function quotaWarnings(incoming: QuotaView, context: StoredObjects): readonly string[] {
+  const { restraints } = restrainedBy(context)
   restraints.useQuotas([incoming])
   const [quota] = restraints.quotas
   if (quota === undefined) return []
@@ -84,7 +84,7 @@ export function quotaWarnings(incoming: QuotaView, around: StoredObjects): reado
   const exceeded = quotaStatus(quota, restraints.counts.usedOf(quota)).conditions.find(({ type }) => type === 'Exceeded')
   return [
     ...quota.faults.map(({ message }) => message),
-    ...said(around.claims === undefined ? 'how many addresses are in use is not known yet' : undefined),
+    ...said(context.claims === undefined ? 'how many addresses are in use is not known yet' : undefined),
     ...said(exceeded?.status === 'True' ? exceeded.message : undefined),
   ]
 }

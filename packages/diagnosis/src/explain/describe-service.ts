@@ -6,7 +6,7 @@ import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { findWorkload, openLists } from '../cluster/service-objects.ts'
 import { findUnserved } from '../reports/address-faults.ts'
 import type { Explanation, ReadyPods, Reason } from '../reports/explanation.ts'
-import { type Circumstances, describeUnannounced } from '../reports/unannounced.ts'
+import { describeUnannounced, type UnannouncedContext } from '../reports/unannounced.ts'
 
 type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'unserved' | 'pool' | 'ports' | 'readyPods'>
 
@@ -55,7 +55,7 @@ export async function nameCulprit<Part extends { readonly no: Reason | null }>(
   part: Part,
   view: ServiceView,
   connection: ClusterConnection,
-  config: Circumstances['config'],
+  config: UnannouncedContext['config'],
 ): Promise<Part> {
   const { client } = connection
   const workload = client && part.no?.why === 'NoEndpoints' ? await findWorkload(view, openLists(client)) : undefined

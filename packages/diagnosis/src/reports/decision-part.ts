@@ -13,7 +13,7 @@ import { areForeign, type Nodes, remedyForRequest, STOP_OTHER } from './foreign-
 import { poolRemedy, remedyFor } from './remedies.ts'
 
 /** A remedy depends on them too. */
-export interface Surroundings {
+export interface ReasonContext {
   /** Clarion's. */
   readonly namespace: string
   readonly nodes: Nodes
@@ -21,7 +21,7 @@ export interface Surroundings {
 }
 
 /** `index`: after all decisions. */
-export function decisionPart(decision: Decision, view: ServiceView, index: AddressIndex, around: Surroundings): DecisionPart {
+export function decisionPart(decision: Decision, view: ServiceView, index: AddressIndex, context: ReasonContext): DecisionPart {
   const isKept = decision.decision === 'Kept' || decision.decision === 'NotOurs'
   const held = 'ips' in decision ? decision : undefined
   return {
@@ -29,9 +29,9 @@ export function decisionPart(decision: Decision, view: ServiceView, index: Addre
     addresses: held?.ips ?? [],
     pool: held?.pool ?? null,
     how: 'how' in decision ? decision.how : null,
-    no: decisionReason(decision, around),
-    lost: lossReason(decision, around),
-    additional: 'additional' in decision && decision.additional !== undefined ? reasonOf(decision.additional, around) : null,
+    no: decisionReason(decision, context),
+    lost: lossReason(decision, context),
+    additional: 'additional' in decision && decision.additional !== undefined ? reasonOf(decision.additional, context) : null,
     pools: (isKept ? [] : explainPools(view, index, Date.now())).map((answer) => ({
       pool: answer.pool,
       says: answer.says,
@@ -41,7 +41,7 @@ export function decisionPart(decision: Decision, view: ServiceView, index: Addre
   }
 }
 
-export function reasonOf(no: Refusal, { namespace, pools = [] }: Surroundings): Reason {
+export function reasonOf(no: Refusal, { namespace, pools = [] }: ReasonContext): Reason {
   const isUntried = no.why === 'PoolsExhausted' && no.untried
   const onRequest = isUntried && pools.find(({ spec }) => !spec.autoAssign && spec.serviceAllocation === undefined)
   const request = onRequest ? `request pool ${onRequest.name} with the annotation metallb.io/address-pool, or ` : ''
@@ -71,17 +71,17 @@ export function describeRefusal(no: Refusal, pools: ConfigObjects['pools'] = [])
 }
 
 /** Why it cannot keep the addresses of its status; null if it can. */
-export function lossReason(decision: Decision, around: Surroundings): Reason | null {
+export function lossReason(decision: Decision, context: ReasonContext): Reason | null {
   if (!('lost' in decision) || decision.lost === undefined) return null
-  const reason = reasonOf(decision.lost, around)
-  return areForeign(decision.lost, around.nodes) ? { ...reason, remedy: STOP_OTHER } : reason
+  const reason = reasonOf(decision.lost, context)
+  return areForeign(decision.lost, context.nodes) ? { ...reason, remedy: STOP_OTHER } : reason
 }
 
 /** Why it does not get its request, or is not Clarion's. */
-export function decisionReason(decision: Decision, around: Surroundings): Reason | null {
+export function decisionReason(decision: Decision, context: ReasonContext): Reason | null {
   if ('refusal' in decision) {
-    const reason = reasonOf(decision.refusal, around)
-    return { ...reason, remedy: remedyForRequest(decision.refusal, around.nodes) ?? reason.remedy }
+    const reason = reasonOf(decision.refusal, context)
+    return { ...reason, remedy: remedyForRequest(decision.refusal, context.nodes) ?? reason.remedy }
   }
   if (decision.decision !== 'NotOurs' && decision.decision !== 'Cleared') return null
   return { why: decision.why, ...NOT_OURS[decision.why] }

@@ -7,7 +7,7 @@ import { nameSome } from '../cluster/speaker-answers.ts'
 import type { Reason } from './explanation.ts'
 import { nodeOf, STOP_OTHER } from './foreign-addresses.ts'
 
-export interface Circumstances {
+export interface UnannouncedContext {
   readonly connection: Pick<ClusterConnection, 'facts' | 'namespace'>
   readonly config: Configuration | undefined
   readonly workload?: Workload | undefined
@@ -15,12 +15,12 @@ export interface Circumstances {
 
 type Words = Partial<Omit<Reason, 'why'>>
 
-export function describeUnannounced(reason: Reason, view: ServiceView, around: Circumstances): Reason {
-  if (reason.why === 'NoMatchingAdvertisement') return { ...reason, ...describeUnadvertised(view, around) }
-  if (reason.why === 'IPNotAllowed') return { ...reason, ...describeForeign(view, around) }
-  if (reason.why === 'NoEndpoints' && around.workload) return { ...reason, ...describeWorkload(view, around.workload) }
-  if (reason.why === 'NoSpeaker' && view.onlyLocalEndpoints) return { ...reason, ...describeSpeakerless(view, around) }
-  if (reason.why === 'NoLocalEndpoints') return { ...reason, ...describeNodeless(view, around) }
+export function describeUnannounced(reason: Reason, view: ServiceView, context: UnannouncedContext): Reason {
+  if (reason.why === 'NoMatchingAdvertisement') return { ...reason, ...describeUnadvertised(view, context) }
+  if (reason.why === 'IPNotAllowed') return { ...reason, ...describeForeign(view, context) }
+  if (reason.why === 'NoEndpoints' && context.workload) return { ...reason, ...describeWorkload(view, context.workload) }
+  if (reason.why === 'NoSpeaker' && view.onlyLocalEndpoints) return { ...reason, ...describeSpeakerless(view, context) }
+  if (reason.why === 'NoLocalEndpoints') return { ...reason, ...describeNodeless(view, context) }
   return reason
 }
 
@@ -30,7 +30,7 @@ export const lacksSpeaker = (name: string, { speakers, nodes }: ClusterFacts): b
 
 export const RUN_SPEAKER = 'run a speaker there: add the node’s taints to speaker.tolerations, and check speaker.nodeSelector'
 
-function describeSpeakerless({ key }: ServiceView, { connection: { facts } }: Circumstances): Words {
+function describeSpeakerless({ key }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const nodes = [...new Set(facts.endpoints.get(key)?.flatMap(({ servingNodes }) => servingNodes))]
   if (nodes.length === 0 || !nodes.every((node) => lacksSpeaker(node, facts))) return {}
   const message = `externalTrafficPolicy is Local, and its pods are only on ${nameSome(nodes)}, where no speaker runs`
@@ -38,7 +38,7 @@ function describeSpeakerless({ key }: ServiceView, { connection: { facts } }: Ci
 }
 
 /** The endpoints of the API servers, and many that a person has written, name no node. No further pod would help them. */
-function describeNodeless({ key }: ServiceView, { connection: { facts } }: Circumstances): Words {
+function describeNodeless({ key }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const slices = facts.endpoints.get(key) ?? []
   if (slices.length === 0 || slices.some(({ servingNodes }) => servingNodes.length > 0)) return {}
   return {
@@ -47,7 +47,7 @@ function describeNodeless({ key }: ServiceView, { connection: { facts } }: Circu
   }
 }
 
-function describeUnadvertised(view: ServiceView, { connection, config }: Circumstances): Words {
+function describeUnadvertised(view: ServiceView, { connection, config }: UnannouncedContext): Words {
   const pool = config && poolOfAll(view, config.pools)?.name
   if (config === undefined || pool === undefined || config.l2Advertisements.some(({ pools }) => pools.has(pool))) return {}
   // Without the permission to list BGPPeers, the BGPAdvertisements are not judged, so neither kind can be blamed.
@@ -66,7 +66,7 @@ function describeUnadvertised(view: ServiceView, { connection, config }: Circums
 }
 
 /** The usual remedy would add the IP of a node to a pool. */
-function describeForeign({ ips }: ServiceView, { connection: { facts } }: Circumstances): Words {
+function describeForeign({ ips }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const ip = ips.find((one) => nodeOf(one, facts.nodes) !== undefined)
   return ip === undefined ? {} : { message: `${ip} is the IP of node ${nodeOf(ip, facts.nodes)?.name}`, remedy: STOP_OTHER }
 }

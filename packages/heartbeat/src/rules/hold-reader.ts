@@ -21,7 +21,7 @@ interface ReadingLink extends Pick<LinkView, 'index' | 'holds' | 'heardOf'> {
   touch(address: Ip): void
 }
 
-interface ReaderParts {
+interface ReaderDeps {
   readonly common: Common
   readonly holders: Holders
   readonly waits: Waits
@@ -31,31 +31,31 @@ interface ReaderParts {
 
 export class HoldReader {
   readonly #link: ReadingLink
-  readonly #parts: ReaderParts
+  readonly #deps: ReaderDeps
 
-  constructor(link: ReadingLink, parts: ReaderParts) {
+  constructor(link: ReadingLink, deps: ReaderDeps) {
     this.#link = link
-    this.#parts = parts
+    this.#deps = deps
   }
 
   readBeat(member: LinkMember, beat: Heartbeat, at: number, now: number): void {
     const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
-    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#parts.waits.noteNew(address, at)
+    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#deps.waits.noteNew(address, at)
     for (const { address } of stopped.length > 0 && this.#mayHideSuccessor(beat) ? stopped : [])
-      if (this.#parts.common.table.has(address)) this.#parts.waits.noteHandOver(address, beat, at)
+      if (this.#deps.common.table.has(address)) this.#deps.waits.noteHandOver(address, beat, at)
     this.#learn(member, changed)
     for (const { address, standsInFor } of stopped)
-      if (this.#link.holds.has(address) && standsInFor !== this.#parts.common.self.node) this.#announceAsWinner(address, now)
+      if (this.#link.holds.has(address) && standsInFor !== this.#deps.common.self.node) this.#announceAsWinner(address, now)
     for (const hold of beat.holds)
       if (hold.stopped && hold.standsInFor === undefined)
-        this.#parts.standIns.hearClaim(this.#link.index, hold.address, member.mac)
+        this.#deps.standIns.hearClaim(this.#link.index, hold.address, member.mac)
   }
 
   /** The successor of a leaving member may send no heartbeats. Another member may have given way to a node that only it has heard so far. */
   #mayHideSuccessor({ leaving, reports }: Heartbeat): boolean {
     const isStranger = ({ node, arrives }: MemberReport): boolean =>
-      arrives && node !== this.#parts.common.self.node && this.#link.heardOf(node).length === 0
+      arrives && node !== this.#deps.common.self.node && this.#link.heardOf(node).length === 0
     return leaving || reports.some(isStranger)
   }
 
@@ -70,9 +70,9 @@ export class HoldReader {
   #isNewHold(address: Ip, { holds }: LinkMember): boolean {
     const hold = holds.get(address)
     const wasHeld =
-      this.#link.holds.has(address) || this.#parts.holders.has(address) || this.#parts.waits.formerHolderOf(address) !== undefined
+      this.#link.holds.has(address) || this.#deps.holders.has(address) || this.#deps.waits.formerHolderOf(address) !== undefined
     if (hold === undefined || wasHeld) return false
-    return this.#parts.holders.terms.isFirst(address, hold.term) || !this.#parts.common.failbacks.candidateSince.has(address)
+    return this.#deps.holders.terms.isFirst(address, hold.term) || !this.#deps.common.failbacks.candidateSince.has(address)
   }
 
   /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
@@ -82,14 +82,14 @@ export class HoldReader {
       const absent = this.#link.members.relayed(beat, about, at)
       if (absent !== undefined) this.#learn(absent, absent.holds.takePiece(beat))
     } else if (beat.holds.length > 0) this.#learn(member, member.holds.takePiece(beat))
-    else this.#parts.outbox.queueList(member.mac)
+    else this.#deps.outbox.queueList(member.mac)
   }
 
   #learn(member: LinkMember, changed: Iterable<Ip>): void {
     for (const address of changed) {
-      this.#parts.holders.update(member, address)
+      this.#deps.holders.update(member, address)
       this.#link.touch(address)
-      this.#parts.common.touched(address)
+      this.#deps.common.touched(address)
     }
   }
 }

@@ -12,7 +12,7 @@ import type { LinkRules } from './link-rules.ts'
 import { isHeard, type LinkMember } from './member.ts'
 import { GOSSIP_MEETS_WITHIN_MS } from './timing.ts'
 
-export interface Surroundings {
+export interface IsolationContext {
   readonly self: NodeId
   readonly gossip: GossipMembers
   readonly links: ReadonlyMap<number, LinkRules>
@@ -21,17 +21,17 @@ export interface Surroundings {
 }
 
 /** Whether this node is isolated. */
-export function isIsolated(around: Surroundings, now: number): boolean {
-  const { gossip, way } = around
+export function isIsolated(context: IsolationContext, now: number): boolean {
+  const { gossip, way } = context
   if (way?.hasCarrier === false) return true
   const isCutOff = way === undefined ? gossip.isCutOff?.() === true : way.reception.isIsland(now)
-  if (isCutOff) return listStaying(around, now).length > 0
+  if (isCutOff) return listStaying(context, now).length > 0
   if (gossip.isAlone?.() !== true) return false
-  return listStaying(around, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
+  return listStaying(context, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
 }
 
 /** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */
-export function hasWayBeside({ gossip, way }: Surroundings, node: NodeId): boolean {
+export function hasWayBeside({ gossip, way }: IsolationContext, node: NodeId): boolean {
   return (way !== undefined && way.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
 }
 
@@ -39,7 +39,7 @@ export function hasWayBeside({ gossip, way }: Surroundings, node: NodeId): boole
  * Returns the members of other nodes that are heard on any link, except for those that leave. A leaving speaker ends its gossip before its
  * heartbeats, so it is no evidence that the fault is here.
  */
-export function listStaying({ self, links }: Surroundings, now: number): readonly LinkMember[] {
+export function listStaying({ self, links }: IsolationContext, now: number): readonly LinkMember[] {
   const members = [...links.values()].flatMap((link) => [...link.members.all()])
   return members.filter((member) => member.node !== self && !member.beat.leaving && isHeard(member, now))
 }

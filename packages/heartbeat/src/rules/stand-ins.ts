@@ -40,7 +40,7 @@ interface Absence {
   end: StandInEnd | undefined
 }
 
-export interface StandInParts {
+export interface StandInDeps {
   /** The link of the gossip address, and the node's members there. */
   readonly wayTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
   /** Gossip works here, and has lost the node without its leave. */
@@ -50,11 +50,11 @@ export interface StandInParts {
 }
 
 export class StandIns {
-  readonly #parts: StandInParts
+  readonly #deps: StandInDeps
   readonly #absences = new Map<NodeId, Absence>()
 
-  constructor(parts: StandInParts) {
-    this.#parts = parts
+  constructor(deps: StandInDeps) {
+    this.#deps = deps
   }
 
   /** A speaker is absent if it has declared a restart, or if it is silent while its kernel answers. */
@@ -99,18 +99,18 @@ export class StandIns {
     const { card } = this.#find(link, address) ?? {}
     if (card === undefined || card.member.mac === mac) return
     card.claimed.add(address)
-    this.#parts.onEnd(link, [address])
+    this.#deps.onEnd(link, [address])
   }
 
   // Time
 
   tick(now: number): void {
     for (const [node, absence] of this.#absences) {
-      const way = this.#parts.wayTo(node)
+      const way = this.#deps.wayTo(node)
       if (way !== undefined) for (const member of way.members) watchCard(absence, way.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
       const isGone = ({ member }: Card): boolean =>
-        member.verdict === 'Lost' && (member.kernel.state === 'gone' || (member.beat.leaving && this.#parts.lacksIp(node)))
+        member.verdict === 'Lost' && (member.kernel.state === 'gone' || (member.beat.leaving && this.#deps.lacksIp(node)))
       if (absence.cards.values().some(isGone)) this.#end(absence, 'HolderLost')
     }
   }
@@ -144,7 +144,7 @@ export class StandIns {
   #end(absence: Absence, why: StandInEnd): void {
     if (absence.end !== undefined) return
     absence.end = why
-    for (const [link, { addresses }] of absence.cards) this.#parts.onEnd(link, addresses)
+    for (const [link, { addresses }] of absence.cards) this.#deps.onEnd(link, addresses)
   }
 }
 

@@ -43,7 +43,7 @@ export interface ApiLog {
   readonly error?: string
 }
 
-interface Surroundings {
+interface WriterDeps {
   readonly facts: ApiFacts
   readonly clock: Clock
   readonly random: () => number
@@ -60,7 +60,7 @@ interface Writes {
   close(): void
 }
 
-export function openWrites(options: WriterOptions, { facts, clock, random, wallNow, log }: Surroundings): Writes {
+export function openWrites(options: WriterOptions, { facts, clock, random, wallNow, log }: WriterDeps): Writes {
   const { client, writer, namespace, podName, mayWrite = () => undefined, writeWithin, backsUpServices = true } = options
   const owner = new Owner(client, namespace, podName)
   const hash = (text: string) => createHash('sha256').update(text).digest('hex')

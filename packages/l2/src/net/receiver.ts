@@ -42,7 +42,7 @@ export interface ReceiverOptions extends QuestionOptions {
   readonly onStandInRequest?: (address: Ip, link: string, from: Mac) => boolean
 }
 
-interface ReceiverParts extends ResponderView {
+interface ReceiverDeps extends ResponderView {
   readonly questions: Questions
   readonly announcements: Announcements
 }
@@ -52,7 +52,7 @@ export interface Receiver {
   readonly receiveNdp: (socket: LinkSocket, bytes: Uint8Array) => void
 }
 
-export function createReceiver(options: ReceiverOptions, state: ReceiverParts): Receiver {
+export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): Receiver {
   const { onDrop, onAnswered, onForeign } = options
   const { table, standInOf, questions, announcements } = state
   let delayed = 0

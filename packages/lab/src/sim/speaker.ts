@@ -11,12 +11,12 @@ import { DEFAULT_EXCLUDE } from '@clarion/link/rules'
 import { type Log, VERSION } from '@clarion/program'
 import {
   type FastWorker,
-  type Ground,
   type Speaker,
   type SpeakerMetrics,
   speakerMetrics,
   startFastWorker,
   startSpeaker as startOnHost,
+  type WorkerDeps,
 } from '@clarion/speaker'
 import type { Transport, TransportFactory } from 'memberlist-ts'
 import { memoryUdp } from '../../../bfd/src/testing/memory-udp.ts'
@@ -81,7 +81,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
 
   const metrics = options.metrics ?? emptyMetricsOf(node)
   log.info('starting', { op: 'startup', version: VERSION, node })
-  const ground: Omit<Ground, 'report'> = {
+  const deps: Omit<WorkerDeps, 'report'> = {
     clock,
     random,
     openPacketSocket: host.openPacketSocket,
@@ -105,7 +105,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     wallNow: clock.now,
     exclude: DEFAULT_EXCLUDE,
     startWorker(workerOptions, report) {
-      worker = startFastWorker(workerOptions, { ...ground, report })
+      worker = startFastWorker(workerOptions, { ...deps, report })
       return worker.handle
     },
   })

@@ -5,12 +5,12 @@ import type { Link } from '@clarion/link/rules'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { ETH0 } from '../main/testing/sample-facts.ts'
-import { type Ground, startFastWorker } from './fast-worker.ts'
+import { startFastWorker, type WorkerDeps } from './fast-worker.ts'
 
 const VIP = '192.0.2.40' as Ip
 
 /** The fast worker of node a with one link, without gossip. */
-function stage(openPacketSocket: OpenPacketSocket, report: Ground['report'], intervalMs?: number) {
+function stage(openPacketSocket: OpenPacketSocket, report: WorkerDeps['report'], intervalMs?: number) {
   const clock = virtualClock()
   let onLinks = (_links: ReadonlyMap<number, Link>) => {}
   const worker = startFastWorker(

@@ -12,14 +12,14 @@ import { createLimit } from '@clarion/program'
 import type { FromBgpWorker, ToBgpWorker } from '../bgp-protocol.ts'
 import type { FromWorker, ToWorker, WorkerOptions } from '../protocol.ts'
 import { LazyBgp, type LoadBgp } from './bgp/lazy-bgp.ts'
-import { Layer2, type Layer2Ground } from './l2/layer2.ts'
+import { Layer2, type Layer2Deps } from './l2/layer2.ts'
 
 /** Faults and log lines of one kind: the limit for a flood from outside. */
 const REPORTS_AT_ONCE = 100
 const REPORTS_PER_SECOND = 20
 
 /** The sockets, clock and links of the fast worker. */
-export interface Ground extends Layer2Ground {
+export interface WorkerDeps extends Layer2Deps {
   readonly watchLinks: WatchLinks
   readonly loadBgp: LoadBgp
   readonly report: (message: FromWorker | FromBgpWorker) => void
@@ -38,21 +38,21 @@ export interface FastWorker {
   close(): void
 }
 
-export function startFastWorker(options: WorkerOptions, ground: Ground): FastWorker {
-  const { clock, random, signal } = ground
+export function startFastWorker(options: WorkerOptions, deps: WorkerDeps): FastWorker {
+  const { clock, random, signal } = deps
   const limit = createLimit(REPORTS_AT_ONCE, REPORTS_PER_SECOND)
-  const report: Ground['report'] = (message) => {
+  const report: WorkerDeps['report'] = (message) => {
     if (message.type === 'health') bgp.setLowered(message.health?.effect === 'RanksLast')
     const kind = message.type === 'fault' ? message.fault : message.type === 'log' ? message.msg : undefined
-    if (kind === undefined || limit(kind, clock.now()) !== undefined) ground.report(message)
+    if (kind === undefined || limit(kind, clock.now()) !== undefined) deps.report(message)
   }
   const onLocalAddress = (local: Ip): void => layer2.selectLinkToRouter(local)
-  const bgp = new LazyBgp(ground.loadBgp, { node: options.node, clock, random, report, onLocalAddress })
-  const layer2 = new Layer2(options, { ...ground, report })
+  const bgp = new LazyBgp(deps.loadBgp, { node: options.node, clock, random, report, onLocalAddress })
+  const layer2 = new Layer2(options, { ...deps, report })
   const announcers = [layer2, bgp]
   let leaving: Promise<void> | undefined
 
-  ground.watchLinks({
+  deps.watchLinks({
     clock,
     signal,
     onChange(links) {

@@ -8,11 +8,11 @@ import { writeMove } from '@clarion/kube/backup'
 import { CommandRefused } from '@clarion/program'
 import { type MovePlan, planMoves } from './plan-moves.ts'
 import { type Backup, type Prospect, rehearseRestore } from './prospects.ts'
-import { indexFacts, type Surroundings } from './restored-facts.ts'
+import { indexFacts, type RestoreContext } from './restored-facts.ts'
 import { findSideEffects } from './side-effects.ts'
 import { type Interruption, planWithdrawal } from './withdraw-moves.ts'
 
-export interface MovingCluster extends Surroundings {
+export interface MovingCluster extends RestoreContext {
   readonly client: Pick<ApiClient, 'request'>
   /** The cluster at the start of the command. */
   readonly facts: ClusterFacts

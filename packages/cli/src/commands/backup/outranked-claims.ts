@@ -12,14 +12,14 @@ import {
 } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
 import { isSavedClaim, type Saved, withOverrides } from '@clarion/kube/backup'
-import { factsAfter, indexFacts, type Surroundings, standInFor } from './restored-facts.ts'
+import { factsAfter, indexFacts, type RestoreContext, standInFor } from './restored-facts.ts'
 
 /** For each saved address: the Services that may not have it back, and why. */
 export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
 
 /** A Service keeps its address when that is reserved for others. So its claim overrides the reservations that the backup shows on it. */
-export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, around: Surroundings): readonly Saved[] {
-  const ofNodes = findMeantNodeIps(saved, facts, around)
+export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, context: RestoreContext): readonly Saved[] {
+  const ofNodes = findMeantNodeIps(saved, facts, context)
   const known = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
   const names = new Map(known.map((one) => [one, findPresentNames(one.object, facts.reservations)]))
   return saved.map((one) => {
@@ -34,7 +34,7 @@ export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, arou
  * Returns the saved addresses of nodes that some Service will have in any case, so that a refusal would protect nothing. Either a Service
  * has the address now, or the backup leaves no other one free in its pool.
  */
-function findMeantNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: Surroundings): ReadonlySet<Ip> {
+function findMeantNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): ReadonlySet<Ip> {
   const claims = new Map(saved.filter(isSavedClaim).map(({ claim }) => [claim.address, claim]))
   const present = new Set(facts.config.pools.map(({ name }) => name))
   const missing = saved.filter(({ kind, name }) => kind === 'IPAddressPool' && !present.has(name))
@@ -57,7 +57,7 @@ function findPresentNames(saved: ReservationView, present: ClusterFacts['reserva
 }
 
 /** `facts` have the restored pools and reservations. Services that use an address are left aside here, because they may move. */
-export function findOutranked(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: Surroundings): Outranked {
+export function findOutranked(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): Outranked {
   const claims = saved.filter(isSavedClaim)
   const index = indexFacts({ ...factsAfter(facts, claims, now), services: new Map() }, lbClass)
   return new Map(

@@ -7,7 +7,7 @@ import type { ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, type ClaimView, isSameSet, type Move, type ServiceKey, withMove } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { type Backup, type Outlook, type Prospect, rehearseRestore } from './prospects.ts'
-import { factsAfter, indexFacts, type Surroundings } from './restored-facts.ts'
+import { factsAfter, indexFacts, type RestoreContext } from './restored-facts.ts'
 import { findSideEffects, type SideEffect } from './side-effects.ts'
 
 export interface ServiceMove {
@@ -31,14 +31,14 @@ export interface MovePlan {
 /** The Services that go back, with their former addresses. */
 type Returning = ReadonlyMap<ServiceKey, readonly Ip[]>
 
-export function planMoves(backup: Backup, facts: ClusterFacts, around: Surroundings): MovePlan {
-  const baseline = rehearseRestore(backup, facts, around)
-  const index = indexFacts(facts, around.lbClass)
+export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreContext): MovePlan {
+  const baseline = rehearseRestore(backup, facts, context)
+  const index = indexFacts(facts, context.lbClass)
   const returning = new Map(findCandidates(baseline.prospects, index))
   for (;;) {
-    const orders = orderMoves(backup, returning, index, around.now)
+    const orders = orderMoves(backup, returning, index, context.now)
     const claims = new Map([...facts.claims, ...orders.map((claim) => [claim.address, claim] as const)])
-    const outlook = orders.length === 0 ? baseline : rehearseRestore(backup, { ...factsAfter(facts, [], 0), claims }, around)
+    const outlook = orders.length === 0 ? baseline : rehearseRestore(backup, { ...factsAfter(facts, [], 0), claims }, context)
     const hopeless = findHopeless(outlook, returning)
     for (const key of hopeless) returning.delete(key)
     if (hopeless.length > 0) continue

@@ -25,7 +25,7 @@ import { familyOf, type Ip } from '@clarion/inet'
 import { addressesOf, findEdits, rehearseGroups } from '../../predict/predict.ts'
 import { Rehearsal } from '../../predict/rehearsal.ts'
 import { describeOutranking, type Outranked } from './outranked-claims.ts'
-import { factsAfter, type Surroundings, standInFor } from './restored-facts.ts'
+import { factsAfter, type RestoreContext, standInFor } from './restored-facts.ts'
 
 export interface Prospect {
   readonly service: ServiceKey
@@ -50,7 +50,7 @@ export interface Outlook {
 }
 
 /** One Service of the backup at the end of the rehearsal. */
-interface Rehearsed extends Surroundings {
+interface Rehearsed extends RestoreContext {
   readonly view: ServiceView
   /** Its addresses in the backup. */
   readonly ips: readonly Ip[]
@@ -72,8 +72,8 @@ const REMEDIES: Partial<Record<Refusal['why'], string>> = {
 }
 
 /** `facts` are those after the restore. */
-export function rehearseRestore({ claims: saved, outranked }: Backup, facts: ClusterFacts, around: Surroundings): Outlook {
-  const { lbClass, now } = around
+export function rehearseRestore({ claims: saved, outranked }: Backup, facts: ClusterFacts, context: RestoreContext): Outlook {
+  const { lbClass, now } = context
   const holdings = saved.flatMap((claim) => claim.holders.map(({ service }) => ({ service, claim })))
   const byService = Map.groupBy(holdings, ({ service }) => service)
   const claimsOf = (key: ServiceKey) => byService.get(key)?.map(({ claim }) => claim) ?? []
@@ -89,7 +89,7 @@ export function rehearseRestore({ claims: saved, outranked }: Backup, facts: Clu
       if (facts.services.has(service) !== exists) continue
       const ips = claimsOf(service).map(({ address }) => address)
       const rehearsed = {
-        ...around,
+        ...context,
         outranked,
         view: viewOf(service),
         ips,

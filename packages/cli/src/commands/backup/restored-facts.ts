@@ -16,7 +16,7 @@ import { familyOf } from '@clarion/inet'
 import { type ConfigKind, configObjectsOf, listsOf, NO_LISTS, readConfigItem, readQuotaObject, withItem } from '@clarion/kube'
 import type { Saved } from '@clarion/kube/backup'
 
-export interface Surroundings {
+export interface RestoreContext {
   /** Clarion's namespace. */
   readonly namespace: string
   readonly lbClass: string | undefined

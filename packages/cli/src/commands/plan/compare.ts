@@ -14,7 +14,7 @@ import {
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
-import { decideAll, decisionReason, judgeable, lossReason, reasonOf, type Surroundings } from '@clarion/diagnosis'
+import { decideAll, decisionReason, judgeable, lossReason, type ReasonContext, reasonOf } from '@clarion/diagnosis'
 import { addressesOf, findEdits, type Prediction, predict } from '../../predict/predict.ts'
 import type { Ending, Scene } from '../../predict/rehearsal.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
@@ -43,9 +43,9 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const said = then.hold === undefined || lacksPools ? null : holdSentence(then.hold)
   const isStanding = said !== null && isStandingHold(then, scene)
   const hold = isStanding ? null : said
-  const around = { namespace, nodes: after.nodes }
+  const context = { namespace, nodes: after.nodes }
   const { facts, announcements, widenings, changes: found, ...counts } = compareServices(before, after, then, options)
-  const noPools = reasonOf({ why: 'NoPools' }, around)
+  const noPools = reasonOf({ why: 'NoPools' }, context)
   const caused = found.filter(({ change }) => !isStanding || change !== 'Held')
   const changes = caused.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
   const unchanged = counts.unchanged + found.length - changes.length
@@ -55,7 +55,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...messagesOf(readConfig(judgeable(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
     ...standing,
     ...(isStanding ? [`in the cluster: ${said}`] : []),
-    ...warnOfUnmetRequests(before, after, then, around),
+    ...warnOfUnmetRequests(before, after, then, context),
     ...then.unmatched.map(({ object, message }) => `${object}: ${message}`),
     ...warnOfExclusions(before, facts),
     ...warnOfLostProtocols(announcements, facts, read.config),
@@ -89,7 +89,7 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
   const announcements = compareAnnouncements(before, facts, options)
   const widenings = findWidenings(announcements, [...after.nodes.values()])
   const changes: ServiceChange[] = []
-  const around = { namespace, nodes: after.nodes }
+  const context = { namespace, nodes: after.nodes }
   let unchanged = 0
   for (const [key, view] of after.services) {
     const decision = ending.decisions.get(key)
@@ -98,7 +98,7 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
     if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue // another load balancer's
     const isWished = decision.decision === 'Cleared' || asksToMove(was, view, ending.index)
     const traits = { isNew: was === undefined, isWidened: widenings.has(key), isWished }
-    const change = changeOf(view, decision, announcements.get(key) ?? [undefined, undefined], traits, around)
+    const change = changeOf(view, decision, announcements.get(key) ?? [undefined, undefined], traits, context)
     if (change === undefined) unchanged++
     else changes.push(change)
   }
@@ -120,13 +120,13 @@ function warnOfUnmetRequests(
   before: ClusterFacts | undefined,
   after: ClusterFacts,
   { decisions }: Prediction,
-  around: Surroundings,
+  context: ReasonContext,
 ): readonly string[] {
   return [...(before?.services.values() ?? [])].flatMap(({ key, ips, request }) => {
     const decision = decisions.get(key)
     if (decision?.decision !== 'Refused' || decision.ips.join() !== ips.join()) return []
     if (isDeepStrictEqual(request, after.services.get(key)?.request)) return []
-    const no = decisionReason(decision, around)
+    const no = decisionReason(decision, context)
     return no === null ? [] : `Service ${key} stays as it is, because its new request is refused (${no.why}): ${no.remedy}`
   })
 }
@@ -174,10 +174,10 @@ function changeOf(
   decision: Decision,
   [was, will]: AnnouncedPair,
   { isNew, isWidened, isWished }: Pick<Case, 'isNew' | 'isWidened'> & { readonly isWished: boolean },
-  around: Surroundings,
+  context: ReasonContext,
 ): ServiceChange | undefined {
   const [from, to] = [[...view.ips], [...addressesOf(decision)]]
-  const no = decisionReason(decision, around) ?? lossReason(decision, around)
+  const no = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
   const silenced = to.length > 0 && will !== undefined && will.no !== null && (isNew || was === undefined || was.no === null)
   const change = changeWord({ from, to, no, node, silenced, isNew, isWidened })

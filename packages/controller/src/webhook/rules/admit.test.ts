@@ -34,7 +34,7 @@ const allocatorOf = (views: readonly ServiceView[]) => ({
   lbClass: undefined,
   now: 0,
 })
-const around = (lists: ConfigLists, more: Partial<ClusterState> = {}): ClusterState => ({
+const context = (lists: ConfigLists, more: Partial<ClusterState> = {}): ClusterState => ({
   namespace: HOME,
   lists,
   unreadable: [],
@@ -66,7 +66,7 @@ describe('a pool', () => {
   test('is refused with all its faults, and those that it causes in others', () => {
     const { refused } = admit(
       create(pool('b', 'x', '192.0.2.0/24', '198.51.100.5-198.51.100.1')),
-      around(listsOf(pool('c', '192.0.2.9/32'))),
+      context(listsOf(pool('c', '192.0.2.9/32'))),
     )
     expect(lines(refused?.message).map((line) => line.split(':')[0])).toEqual([
       'IPAddressPool/b, spec.addresses[0]',
@@ -79,7 +79,7 @@ describe('a pool', () => {
       nodes: new Map([['n1', { labels: new Map(), networks: cidrs('192.0.2.7/32') }]]),
       serviceCidrs: new Map([['kubernetes', cidrs('192.0.2.128/26')]]),
     }
-    expect(admit(create(pool('a', '192.0.2.0/24')), around(NO_LISTS, { networks }))).toEqual({
+    expect(admit(create(pool('a', '192.0.2.0/24')), context(NO_LISTS, { networks }))).toEqual({
       refused: undefined,
       warnings: [
         'IPAddressPool/a, spec.addresses: 192.0.2.128/26 is the network of cluster IPs of ServiceCIDR kubernetes',
@@ -89,7 +89,7 @@ describe('a pool', () => {
   })
   test('is not refused for a fault that existed before', () => {
     const there = listsOf(pool('a', '192.0.2.0/24'), pool('b', '192.0.2.0/25'))
-    expect(admit(create(pool('c', '203.0.113.0/24')), around(there))).toEqual({
+    expect(admit(create(pool('c', '203.0.113.0/24')), context(there))).toEqual({
       refused: undefined,
       warnings: [expect.stringContaining('has no effect until')],
     })
@@ -97,18 +97,18 @@ describe('a pool', () => {
   test('with a fault may change only fields that no rule reads', () => {
     const there = listsOf(pool('a', '192.0.2.0/24'), pool('b', '192.0.2.0/25'))
     const labelled = item('IPAddressPool', 'b', { addresses: ['192.0.2.0/25'] }, { x: 'y' }) as ConfigItem<'IPAddressPool'>
-    const same = admit(update(pool('b', '192.0.2.0/25'), pool('b', '192.0.2.0/25')), around(there))
+    const same = admit(update(pool('b', '192.0.2.0/25'), pool('b', '192.0.2.0/25')), context(there))
     expect([same.refused, same.warnings]).toEqual([undefined, [expect.stringMatching(/overlaps/)]])
-    expect(admit(update(pool('b', '192.0.2.0/25'), pool('b', '192.0.2.0/26')), around(there)).refused?.message).toMatch(
+    expect(admit(update(pool('b', '192.0.2.0/25'), pool('b', '192.0.2.0/26')), context(there)).refused?.message).toMatch(
       /overlaps/,
     )
     // a label can matter to selectors, so the object is checked; the fault is in it all the same
-    expect(admit(update(pool('b', '192.0.2.0/25'), labelled), around(there)).refused?.message).toMatch(/overlaps/)
+    expect(admit(update(pool('b', '192.0.2.0/25'), labelled), context(there)).refused?.message).toMatch(/overlaps/)
   })
   test('that does not fit an advertisement causes a warning', () => {
     const routes = item('BGPAdvertisement', 'routes', { aggregationLength: 26 }) as ConfigItem<'BGPAdvertisement'>
     const there = withItem(listsOf(pool('a', '192.0.2.0/24')), 'BGPAdvertisement', 'routes', routes)
-    const { refused, warnings } = admit(update(pool('a', '192.0.2.0/24'), pool('a', '192.0.2.0/28')), around(there))
+    const { refused, warnings } = admit(update(pool('a', '192.0.2.0/24'), pool('a', '192.0.2.0/28')), context(there))
     expect([refused, warnings]).toEqual([
       undefined,
       [expect.stringMatching(/^BGPAdvertisement\/routes.*invalid aggregation length 26/)],
@@ -117,7 +117,7 @@ describe('a pool', () => {
   test('is compared with the readable objects, and the answer names the unreadable ones', () => {
     const { refused, warnings } = admit(
       create(pool('a', '192.0.2.0/24')),
-      around(NO_LISTS, { unreadable: ['IPAddressPool odd'] }),
+      context(NO_LISTS, { unreadable: ['IPAddressPool odd'] }),
     )
     expect([refused, warnings]).toEqual([undefined, ['IPAddressPool odd cannot be read and is ignored']])
   })
@@ -138,7 +138,7 @@ test('the answer is the parser’s: two accepted pools never overlap, unless the
         const isTwin = taken.some(([from, to]) => from === first && to === first + size)
         const free = isTwin || taken.every(([from, to]) => first + size <= from || to <= first)
         const one = pool(`p${i}`, text)
-        const passed = admit(create(one), around(lists)).refused === undefined
+        const passed = admit(create(one), context(lists)).refused === undefined
         expect(passed).toBe(free)
         if (passed) lists = withItem(lists, 'IPAddressPool', `p${i}`, one)
         if (passed) taken.push([first, first + size])
@@ -151,11 +151,11 @@ describe('elsewhere', () => {
   const stray = { ...create(pool('a', '192.0.2.0/24')), namespace: 'default' }
   const sentence = 'resource must be created in metallb-system namespace'
   test('cannot be created', () => {
-    expect(admit(stray, around(NO_LISTS))).toEqual({ refused: { code: 403, message: sentence }, warnings: [] })
+    expect(admit(stray, context(NO_LISTS))).toEqual({ refused: { code: 403, message: sentence }, warnings: [] })
   })
   test('an existing one may change, with a warning, and be deleted', () => {
-    expect(admit({ ...stray, operation: 'UPDATE' }, around(NO_LISTS))).toEqual({ warnings: [`it has no effect: ${sentence}`] })
-    expect(admit({ ...stray, operation: 'DELETE' }, around(NO_LISTS))).toEqual({ warnings: [] })
+    expect(admit({ ...stray, operation: 'UPDATE' }, context(NO_LISTS))).toEqual({ warnings: [`it has no effect: ${sentence}`] })
+    expect(admit({ ...stray, operation: 'DELETE' }, context(NO_LISTS))).toEqual({ warnings: [] })
   })
 })
 
@@ -164,7 +164,7 @@ test('annotations without an effect cause a warning, also if nothing else change
   const annotations = { 'clarion.dev/rest-released': 'soon', 'clarion.dev/order': 'lowest' }
   const annotated = item('IPAddressPool', 'a', { addresses: ['192.0.2.0/24'] }, {}, annotations) as ConfigItem<'IPAddressPool'>
   for (const proposal of [create(annotated), update(plain, annotated)]) {
-    const { refused, warnings } = admit(proposal, around(NO_LISTS))
+    const { refused, warnings } = admit(proposal, context(NO_LISTS))
     expect([refused, warnings]).toEqual([undefined, [expect.stringContaining('"soon" is not a cool-down')]])
   }
 })
@@ -173,7 +173,7 @@ describe('a change of a pool in use', () => {
   const WEB = pool('web', '192.0.2.0/29')
   const holders = ['a', 'b', 'c', 'd', 'e'].map((name, i) => service({ name, ips: [`192.0.2.${i}`] }))
   const warn = (proposal: Proposal<'IPAddressPool'>, others: ConfigItem<'IPAddressPool'>[] = [], views = holders) =>
-    admit(proposal, around(listsOf(WEB, ...others), { allocator: allocatorOf(views) })).warnings.filter((line) =>
+    admit(proposal, context(listsOf(WEB, ...others), { allocator: allocatorOf(views) })).warnings.filter((line) =>
       line.includes(': for '),
     )
 
@@ -203,7 +203,7 @@ describe('a change of a pool in use', () => {
   })
 
   test('is not called harmless before the Services are known', () => {
-    expect(admit(remove(WEB), around(NO_LISTS, { allocator: undefined })).warnings).toEqual([
+    expect(admit(remove(WEB), context(NO_LISTS, { allocator: undefined })).warnings).toEqual([
       expect.stringMatching(/not known yet/),
     ])
   })
@@ -224,8 +224,8 @@ test('a BFDProfile can be deleted when no peer needs it', () => {
     peerAddress: '192.0.2.1',
     bfdProfile: 'fast',
   }) as ConfigItem<'BGPPeer'>
-  expect(admit(going, around(NO_LISTS))).toEqual({ warnings: [] })
-  expect(admit(going, around(withItem(NO_LISTS, 'BGPPeer', 'tor', peer)))).toEqual({
+  expect(admit(going, context(NO_LISTS))).toEqual({ warnings: [] })
+  expect(admit(going, context(withItem(NO_LISTS, 'BGPPeer', 'tor', peer)))).toEqual({
     refused: { code: 403, message: expect.stringMatching(/failed to delete BFDProfile fast, used by BGPPeer tor$/) },
     warnings: [],
   })
@@ -237,7 +237,7 @@ test('a peer may name a later object, and its other fields are checked', () => {
     const one = item('BGPPeer', 'tor', spec) as ConfigItem<'BGPPeer'>
     return admit(
       { kind: 'BGPPeer', operation: 'CREATE', namespace: HOME, name: 'tor', item: one, old: undefined },
-      around(NO_LISTS),
+      context(NO_LISTS),
     )
   }
   const good = { myASN: 1, peerASN: 2, peerAddress: '192.0.2.1' }
@@ -249,7 +249,7 @@ test('a peer may name a later object, and its other fields are checked', () => {
 
 test('faults above the limit are counted', () => {
   const many = Array.from({ length: 40 }, (_, i) => `x${i}`)
-  const { refused } = admit(create(pool('a', ...many)), around(NO_LISTS))
+  const { refused } = admit(create(pool('a', ...many)), context(NO_LISTS))
   expect([lines(refused?.message).length, lines(refused?.message).at(-1)]).toEqual([33, 'and 8 more'])
 })
 
@@ -294,7 +294,7 @@ describe('an edit that leaves a Service without an advertisement', () => {
     const { name } = old.object
     const { refused, warnings } = admit(
       { kind, operation: 'UPDATE', namespace: HOME, name, item: edited, old },
-      around(lists, { allocator: allocatorOf(views) }),
+      context(lists, { allocator: allocatorOf(views) }),
     )
     expect([refused, warnings]).toEqual([undefined, expected.map((sentence) => `${kind}/${name}: ${sentence}`)])
   })
@@ -303,10 +303,10 @@ describe('an edit that leaves a Service without an advertisement', () => {
 describe('while the stored configuration is refused', () => {
   const [lan, copy, other] = [pool('lan', '192.0.2.0/28'), pool('copy', '192.0.2.0/28'), pool('other', '198.51.100.0/28')]
   const warningsOf = (proposal: Proposal, ...stored: ConfigItem<'IPAddressPool'>[]) =>
-    admit(proposal, around(listsOf(...stored))).warnings
+    admit(proposal, context(listsOf(...stored))).warnings
 
   test('a further object is admitted with a warning that names the fault', () => {
-    const { refused, warnings } = admit(create(other), around(listsOf(lan, copy)))
+    const { refused, warnings } = admit(create(other), context(listsOf(lan, copy)))
     expect(refused).toBeUndefined()
     expect(warnings).toEqual([expect.stringMatching(/^IPAddressPool\/other: this change has no effect until .*overlaps/)])
   })

@@ -70,13 +70,13 @@ const VALIDATE: { readonly [K in ConfigKind]: (incoming: ConfigObject<ConfigSpec
   Community: validateCommunity,
 }
 
-export function admit<K extends ConfigKind>(proposal: Proposal<K>, around: ClusterState): AdmissionVerdict {
+export function admit<K extends ConfigKind>(proposal: Proposal<K>, context: ClusterState): AdmissionVerdict {
   const { operation, namespace, item } = proposal
-  if (namespace !== around.namespace) return elsewhere(operation, around.namespace)
-  const unreadable = around.unreadable.map((one) => `${one} cannot be read and is ignored`)
-  const { faults, warnings } = item === undefined ? judgeDeletion(proposal, around) : judgeItem(item, proposal, around)
+  if (namespace !== context.namespace) return elsewhere(operation, context.namespace)
+  const unreadable = context.unreadable.map((one) => `${one} cannot be read and is ignored`)
+  const { faults, warnings } = item === undefined ? judgeDeletion(proposal, context) : judgeItem(item, proposal, context)
   const consequences =
-    faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, around)) : []
+    faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, context)) : []
   return {
     refused: faults.length === 0 ? undefined : { code: 403, message: listed(textsOf(faults)) },
     warnings: [...consequences, ...textsOf(warnings), ...unreadable],
@@ -91,13 +91,13 @@ function elsewhere(operation: Proposal['operation'], namespace: string): Admissi
 
 const NO_FAULTS: Verdict = { faults: [], warnings: [] }
 
-function judgeDeletion({ kind, name }: Proposal, around: ClusterState): Verdict {
-  return kind === 'BFDProfile' ? validateBFDProfileDeletion(name, existingOf(around)) : NO_FAULTS
+function judgeDeletion({ kind, name }: Proposal, context: ClusterState): Verdict {
+  return kind === 'BFDProfile' ? validateBFDProfileDeletion(name, existingOf(context)) : NO_FAULTS
 }
 
 /** Annotations and finalizers of a faulty object may change all the same. */
-function judgeItem<K extends ConfigKind>(item: ConfigItem<K>, { kind, name, old }: Proposal<K>, around: ClusterState): Verdict {
-  const existing = existingOf({ ...around, lists: withItem(around.lists, kind, name, old) })
+function judgeItem<K extends ConfigKind>(item: ConfigItem<K>, { kind, name, old }: Proposal<K>, context: ClusterState): Verdict {
+  const existing = existingOf({ ...context, lists: withItem(context.lists, kind, name, old) })
   const { faults, warnings } = VALIDATE[kind](item.object, existing)
   const same = old !== undefined && JSON.stringify(old.object.spec) === JSON.stringify(item.object.spec)
   return same && sameLabels(old.object.labels, item.object.labels)

@@ -25,20 +25,20 @@ interface Around {
 export class ClaimStore {
   readonly all = new Map<Ip, ClaimView>()
   readonly #strict: Strictness
-  readonly #around: Around
+  readonly #context: Around
   /** The claim from which an edit was decided. */
   readonly #read = new WeakMap<Effect, ClaimView>()
 
-  constructor(strict: Strictness, around: Around) {
+  constructor(strict: Strictness, context: Around) {
     this.#strict = strict
-    this.#around = around
+    this.#context = context
   }
 
   /** Undefined: it is deleted. */
   put(ip: Ip, claim: ClaimView | undefined): void {
     if (claim === undefined) this.all.delete(ip)
     else this.all.set(ip, claim)
-    this.#around.changed(ip, claim)
+    this.#context.changed(ip, claim)
   }
 
   isHeldBy(ip: Ip, uid: string): boolean {
@@ -55,7 +55,7 @@ export class ClaimStore {
   create(effect: ClaimAddress): EffectRefusal | undefined {
     const { address, pool, sharing } = effect
     if (this.all.has(address) && this.#strict.oneClaimEach) return 'AlreadyExists'
-    const version = String(this.#around.nextVersion())
+    const version = String(this.#context.nextVersion())
     const holders = [holderFor(effect)]
     const fresh = { phase: 'Assigned', rest: undefined, uid: `claim-${version}`, resourceVersion: version } as const
     this.put(address, { address, pool, sharing, holders, ...fresh })
@@ -72,7 +72,7 @@ export class ClaimStore {
     if (edited === read && read === now) return undefined
     const { wakes, ...change } = edited
     const phase = wakes === true ? ({ phase: 'Assigned', rest: undefined } as const) : {}
-    this.put(effect.address, { ...now, ...change, ...phase, resourceVersion: String(this.#around.nextVersion()) })
+    this.put(effect.address, { ...now, ...change, ...phase, resourceVersion: String(this.#context.nextVersion()) })
     return undefined
   }
 
@@ -96,7 +96,7 @@ export class ClaimStore {
     if (this.#strict.markVersion && whyNotMarked(claim, effect) !== undefined) return 'Conflict'
     const marked = onlyIfAt && claim.holders.map((holder) => ({ ...holder, releasing: onlyIfAt.resourceVersion }))
     const holders = marked ?? claim.holders
-    this.put(address, { ...claim, holders, phase: 'Releasing', resourceVersion: String(this.#around.nextVersion()) })
+    this.put(address, { ...claim, holders, phase: 'Releasing', resourceVersion: String(this.#context.nextVersion()) })
     return undefined
   }
 
@@ -116,8 +116,8 @@ export class ClaimStore {
     if (whyNotFreed(lax, effect) !== undefined) return 'Conflict'
     if (effect.do === 'delete-claim') this.put(address, undefined)
     else {
-      const rest = { ...effect.rest, since: this.#around.now() }
-      this.put(address, { ...claim, holders: [], phase: 'Resting', rest, resourceVersion: String(this.#around.nextVersion()) })
+      const rest = { ...effect.rest, since: this.#context.now() }
+      this.put(address, { ...claim, holders: [], phase: 'Resting', rest, resourceVersion: String(this.#context.nextVersion()) })
     }
     return undefined
   }

@@ -16,7 +16,7 @@ export class Guarding {
       index,
       lbClass: undefined,
       // No ten seconds pass in a history: delayed releases happen at once (judge-losses.test.ts has the delay).
-      circumstances: () => ({ confirmed: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
+      lossContext: () => ({ confirmed: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
       wallNow: () => 0,
       onJudged: (now, before) => now.hold?.token !== before.hold?.token && changed(),
     })

@@ -30,20 +30,20 @@ interface Read {
 /** By name. One with faults is among them all the same, with the parts that could be read. */
 export function readBgpAdvertisements(
   objects: readonly AdvertisementObject[],
-  surroundings: BgpContext,
+  context: BgpContext,
 ): {
   readonly advertisements: readonly BgpAdvertisementView[]
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
 } {
-  const index = indexPools(surroundings.pools)
-  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index, surroundings))
+  const index = indexPools(context.pools)
+  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index, context))
   const advertisements = read.map(({ view }) => view)
   return {
     advertisements,
     faults: [
       ...read.flatMap(({ faults }) => faults),
-      ...localPrefConflicts(advertisements, surroundings.pools, surroundings.placement),
+      ...localPrefConflicts(advertisements, context.pools, context.placement),
       ...namesTwice(objects, 'BGPAdvertisement', 'AdvertisementNameTwice'),
     ],
     warnings: [...read.flatMap(({ warnings }) => warnings), ...repeats(advertisements)],

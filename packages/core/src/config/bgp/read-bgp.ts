@@ -10,7 +10,7 @@ import { findDoubts } from './doubts.ts'
 import { FaultScope } from './fault-scope.ts'
 import { type Nodes, Placement } from './local-pref.ts'
 
-interface Surroundings {
+interface BgpContext {
   readonly written: readonly ConfigObject<IPAddressPoolSpec>[]
   readonly nodes: Nodes
   /** Only the faults and warnings that count on this node are wanted. While it is unknown, all are. */
@@ -22,7 +22,7 @@ interface Surroundings {
 export function readBgp(
   objects: BgpObjects,
   pools: readonly PoolView[],
-  { written, nodes, node, before }: Surroundings,
+  { written, nodes, node, before }: BgpContext,
 ): { readonly bgp: BgpConfig; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
   const own = [...nodes].filter(([name]) => name === node)
   const placement = new Placement(own.length > 0 ? new Map(own) : nodes)

@@ -44,12 +44,12 @@ const isFromPool = ({ allocatedFromPool, deprecatedAnnotations }: ServiceView): 
   allocatedFromPool !== undefined || deprecatedAnnotations.includes('metallb.universe.tf/ip-allocated-from-pool')
 
 export function findUnannounced(evidence: Evidence): readonly Finding[] {
-  const around = { connection: evidence.connection, config: evidence.allocation.config }
+  const context = { connection: evidence.connection, config: evidence.allocation.config }
   const hasMetalLB = evidence.connection.facts.speakers.values().some(({ isMetalLB, state }) => isMetalLB && state === 'ready')
   const frozenRoutes = listFrozenRoutes(evidence)
   const isFrozen = (ip: Ip) => frozenRoutes.some((route) => cidrContains(route, ip))
   return listUnannounced(evidence).map((view, i) => {
-    const reason = describeUnannounced(whyUnanswered(view, i < MAX_ELECTIONS, evidence), view, around)
+    const reason = describeUnannounced(whyUnanswered(view, i < MAX_ELECTIONS, evidence), view, context)
     // An IP that came from a pool is not another load balancer's: its pool was deleted, as by a prune during a migration.
     if (awaitsFirstPool(evidence.connection.facts) && !isFromPool(view))
       return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }

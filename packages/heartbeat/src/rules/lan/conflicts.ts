@@ -14,8 +14,8 @@ import type { Ip, Mac } from '@clarion/inet'
 import { CHECK_CLAIMED_AFTER_MS, CHECK_CONFLICT_EVERY_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
 import { AnsweredBefore } from './answered-before.ts'
 import type { Answerer } from './answerers.ts'
+import type { LanDeps } from './deps.ts'
 import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
-import type { LanParts } from './parts.ts'
 import type { Probe } from './probes.ts'
 
 const WAITS_MS = {
@@ -37,24 +37,24 @@ interface Conflict extends Machine {
 
 export class ConflictCheck {
   readonly before = new AnsweredBefore()
-  readonly #parts: LanParts
+  readonly #deps: LanDeps
   readonly #conflicts = new Map<Ip, Conflict>()
   /** The speakers that might answer for each address when its probe was sent. One of them may stop before the answers are read. */
   readonly #counted = new WeakMap<Probe, ReadonlyMap<Ip, ReadonlySet<Mac>>>()
 
-  constructor(parts: LanParts) {
-    this.#parts = parts
+  constructor(deps: LanDeps) {
+    this.#deps = deps
   }
 
   /** The pool of the address may have another policy. */
   applyEntry(address: Ip, now: number): void {
-    const isHeldGateway = this.#yieldsToGateway(address) && this.#parts.election.holdsOn(address).length > 0
+    const isHeldGateway = this.#yieldsToGateway(address) && this.#deps.election.holdsOn(address).length > 0
     if (this.#conflicts.has(address) || isHeldGateway) this.#probe('claimed', address, now)
   }
 
   /** This speaker has taken the address. `isLeft`: its last holder left it to another machine. */
   checkTaken(address: Ip, { mayBeNew, isLeft }: { readonly mayBeNew: boolean; readonly isLeft: boolean }, now: number): void {
-    const { silences, knowsSpeakers } = this.#parts
+    const { silences, knowsSpeakers } = this.#deps
     if (silences.in('all').has(address)) return
     const isFirst = mayBeNew && !this.before.has(address, now)
     const mustWait =
@@ -65,7 +65,7 @@ export class ConflictCheck {
 
   /** This speaker does not hold the address any more. */
   forget(address: Ip, now: number): void {
-    this.#parts.probes.cancel(CHECKS, 'all', address)
+    this.#deps.probes.cancel(CHECKS, 'all', address)
     this.#end(address, now)
   }
 
@@ -80,7 +80,7 @@ export class ConflictCheck {
    * because nobody may have announced it yet. A search for rivals must still reach them while this node answers.
    */
   aim({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
-    const { silences, links } = this.#parts
+    const { silences, links } = this.#deps
     const ofHosts = new Map<Ip, Mac | 'all'>()
     for (const address of addresses) {
       const isForHost = scope === 'all' || silences.in('all').has(address)
@@ -93,7 +93,7 @@ export class ConflictCheck {
 
   /** Returns the machine that has answered our last probe, or that of the last holder. */
   #findHost(address: Ip, now: number): Mac | undefined {
-    const { election, left, speakers } = this.#parts
+    const { election, left, speakers } = this.#deps
     const conflict = this.#conflicts.get(address)
     if (conflict !== undefined) return conflict.isMissed ? undefined : conflict.mac
     const reported = election.holdsOn(address).flatMap((link) => left.machineOf(address, link, now) ?? [])
@@ -101,7 +101,7 @@ export class ConflictCheck {
   }
 
   checkClaim(address: Ip, claimant: Answerer, isAnswer: boolean, now: number): void {
-    const { answerers, knowsSpeakers } = this.#parts
+    const { answerers, knowsSpeakers } = this.#deps
     if (!isMachine(claimant)) return
     if (!isAnswer) answerers.proxies.noteAnnouncement(claimant.mac, now)
     if (this.#conflicts.has(address)) this.#defend(address, now)
@@ -109,11 +109,11 @@ export class ConflictCheck {
   }
 
   noteSent(probe: Probe): void {
-    this.#counted.set(probe, new Map(probe.addresses.map((address) => [address, this.#parts.election.mayAnswer(address)])))
+    this.#counted.set(probe, new Map(probe.addresses.map((address) => [address, this.#deps.election.mayAnswer(address)])))
   }
 
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
-    const { election, answerers } = this.#parts
+    const { election, answerers } = this.#deps
     for (const address of probe.addresses) {
       const links = election.holdsOn(address)
       if (links.length === 0) continue
@@ -126,14 +126,14 @@ export class ConflictCheck {
   }
 
   #policyOf = (address: Ip): ConflictPolicy =>
-    this.#parts.table.get(address)?.conflict ?? (this.#parts.links.isGateway(address) ? 'yield' : 'warn')
+    this.#deps.table.get(address)?.conflict ?? (this.#deps.links.isGateway(address) ? 'yield' : 'warn')
 
   /** Such an address is checked before each takeover and for as long as it is held, also beside MetalLB or a router with proxy ARP. */
-  #yieldsToGateway = (address: Ip): boolean => this.#parts.links.isGateway(address) && this.#policyOf(address) === 'yield'
+  #yieldsToGateway = (address: Ip): boolean => this.#deps.links.isGateway(address) && this.#policyOf(address) === 'yield'
 
   /** Returns the time by which the answers are certainly there. */
   #probe(check: Check, address: Ip, now: number): number {
-    const { probes } = this.#parts
+    const { probes } = this.#deps
     const at = now + WAITS_MS[check]
     probes.want(check, 'all', address, at)
     return at + BACKLOG_SLOWDOWN * probes.backlogMs(check, 'all') + SILENCE_SLACK_MS
@@ -145,13 +145,13 @@ export class ConflictCheck {
     const order = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
     const ordered = others.toSorted((a, b) => order(a) - order(b))
     if (this.#yieldsToGateway(address)) return ordered.find((one) => one.node === undefined || one.kind === 'Node')
-    const machines = this.#parts.knowsSpeakers() ? ordered.filter(isMachine) : []
+    const machines = this.#deps.knowsSpeakers() ? ordered.filter(isMachine) : []
     return machines.find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
   }
 
   /** Counts the answer, and returns whether its machine answers for every address. */
   #provesProxy({ mac, link }: Answerer, address: Ip, now: number): boolean {
-    const { table, answerers, emit } = this.#parts
+    const { table, answerers, emit } = this.#deps
     const addresses = answerers.proxies.noteAnswer(mac, table.get(address)?.service ?? '', address, now)
     if (addresses !== undefined) {
       emit({ do: 'report-proxy', mac, link, addresses })
@@ -170,7 +170,7 @@ export class ConflictCheck {
   }
 
   #noteConflict(address: Ip, { mac, link, node }: Answerer, now: number): void {
-    const { silences, answerers, emit } = this.#parts
+    const { silences, answerers, emit } = this.#deps
     const wanted = this.#policyOf(address)
     const policy = wanted === 'yield' && node !== undefined ? 'warn' : wanted // the Service is for the nodes
     const wasSilent = silences.in('all').has(address)
@@ -184,7 +184,7 @@ export class ConflictCheck {
 
   /** The conflict lasts until the next probe for the address. */
   #keepConflict(address: Ip, conflict: Conflict, now: number): void {
-    const { silences } = this.#parts
+    const { silences } = this.#deps
     this.#conflicts.set(address, conflict)
     const until = this.#probe(conflict.isMissed ? 'claimed' : 'conflict', address, now)
     if (conflict.policy === 'yield') silences.renew(address, 'all', { why: 'AddressConflict', mac: conflict.mac, until })
@@ -192,11 +192,11 @@ export class ConflictCheck {
   }
 
   #defend(address: Ip, now: number): void {
-    if (this.#policyOf(address) === 'defend') this.#parts.repeats.defend(address, now)
+    if (this.#policyOf(address) === 'defend') this.#deps.repeats.defend(address, now)
   }
 
   #end(address: Ip, now: number): void {
-    const { silences, answerers, emit } = this.#parts
+    const { silences, answerers, emit } = this.#deps
     silences.end(address, 'all')
     const conflict = this.#conflicts.get(address)
     if (conflict === undefined) return

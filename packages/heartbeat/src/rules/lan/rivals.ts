@@ -22,9 +22,9 @@ import {
   SILENCE_SLACK_MS,
 } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
+import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
 import { InTurn } from './in-turn.ts'
-import type { LanParts } from './parts.ts'
 import { PROBES_AT_ONCE, type Probe } from './probes.ts'
 import type { Silence } from './silences.ts'
 
@@ -48,7 +48,7 @@ const PATIENCE = {
 
 export class RivalPolicy {
   readonly #link: number
-  readonly #parts: LanParts
+  readonly #deps: LanDeps
   /** Since when a rival answers for an address beside this node. */
   readonly #contestedSince = new Map<Ip, number>()
   readonly #held: InTurn<Ip>
@@ -58,10 +58,10 @@ export class RivalPolicy {
   #hasRivalsUntil = LONG_AGO
   #sweptUntil = LONG_AGO
 
-  constructor(link: number, parts: LanParts) {
+  constructor(link: number, deps: LanDeps) {
     this.#link = link
-    this.#parts = parts
-    this.#held = new InTurn(() => parts.election.heldOn(link))
+    this.#deps = deps
+    this.#held = new InTurn(() => deps.election.heldOn(link))
     this.#silent = new InTurn(() => this.#silences.keys())
   }
 
@@ -88,7 +88,7 @@ export class RivalPolicy {
 
   /** A silence is checked at once if gossip has lost its rival, or if the election counts that node again. */
   reviewSilence(address: Ip, now: number): void {
-    const { silences, answerers, speakers } = this.#parts
+    const { silences, answerers, speakers } = this.#deps
     const silence = this.#silences.get(address)
     const isNeedless = silence?.why === 'BeingChecked' && !this.#mayHaveRival(address) && !this.#isSpareCard(address)
     if (isNeedless) silences.end(address, this.#link)
@@ -99,21 +99,21 @@ export class RivalPolicy {
   }
 
   forget(address: Ip): void {
-    this.#parts.probes.cancel(['rival', 'sample'], this.#link, address)
+    this.#deps.probes.cancel(['rival', 'sample'], this.#link, address)
     this.#contestedSince.delete(address)
-    this.#parts.silences.end(address, this.#link)
+    this.#deps.silences.end(address, this.#link)
   }
 
   /** Renews silences, and looks for rivals that have announced nothing: two parts of a LAN may be joined again without a sign. */
   sample(now: number): void {
-    const { probes } = this.#parts
+    const { probes } = this.#deps
     if (probes.backlogMs('sample', this.#link) > 0) return void this.#probeExpiring(now)
     const held = this.#held.next(1).filter((address) => this.#mayHaveRival(address) || this.#isSpareCard(address))
     for (const address of [...this.#silent.next(SILENT_PER_SAMPLE), ...held]) probes.want('sample', this.#link, address, now)
   }
 
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
-    const { answerers, probes } = this.#parts
+    const { answerers, probes } = this.#deps
     if (probe.purpose === 'speakers') {
       answerers.learnSpeakers(this.#link, answers)
       for (const waiting of this.#unidentified.splice(0)) this.#settleProbe(...waiting, now)
@@ -130,7 +130,7 @@ export class RivalPolicy {
 
   /** A speaker whose node is not known by name may be a candidate too. */
   #mayHaveRival(address: Ip): boolean {
-    const { speakers, table, answerers, hasStrangers } = this.#parts
+    const { speakers, table, answerers, hasStrangers } = this.#deps
     const candidates = table.get(address)?.candidates ?? []
     const competes = ([at, node]: readonly [string, string]): boolean =>
       answerers.isUncounted(node, this.#link) && (node === at || candidates.includes(node))
@@ -139,19 +139,19 @@ export class RivalPolicy {
 
   /** Whether a rival may answer for an address that seems vacant. */
   needsCheck(address: Ip): boolean {
-    const { speakers, table, hasStrangers } = this.#parts
+    const { speakers, table, hasStrangers } = this.#deps
     const hasUnheard = table.get(address)?.candidates.some((node) => this.#isUnheardMember(node)) === true
     return hasUnheard || hasStrangers() || (speakers.isAlone && this.#mayHaveRival(address))
   }
 
   #isUnheardMember(node: string): boolean {
-    const { speakers, answerers } = this.#parts
+    const { speakers, answerers } = this.#deps
     return speakers.sendsHeartbeats(node) === true && answerers.isUncounted(node, this.#link)
   }
 
   /** Other links of this node that hold the address and come before this one. Filtered heartbeats hide that they are on the same LAN. */
   #betterLinks(address: Ip): readonly number[] {
-    const { election, links, sendsHeartbeats } = this.#parts
+    const { election, links, sendsHeartbeats } = this.#deps
     const isBetter = (link: number): boolean =>
       (links.rank(link, address) - links.rank(this.#link, address) || link - this.#link) < 0
     return sendsHeartbeats ? election.holdsOn(address).filter(isBetter) : []
@@ -160,7 +160,7 @@ export class RivalPolicy {
   /** A better link may be on the same LAN, unless each hears other members. */
   #isSpareCard(address: Ip): boolean {
     const membersOn = (link: number): readonly string[] =>
-      this.#parts.election.heardOn(link).map(({ node, linkIndex }) => `${node}/${linkIndex}`)
+      this.#deps.election.heardOn(link).map(({ node, linkIndex }) => `${node}/${linkIndex}`)
     return this.#betterLinks(address).some((link) => {
       const here = new Set(membersOn(this.#link))
       return here.size === 0 || membersOn(link).some((member) => here.has(member))
@@ -169,12 +169,12 @@ export class RivalPolicy {
 
   #isRival(address: Ip, other: Answerer): boolean {
     if (other.kind !== 'Own') return other.kind === 'Rival' && this.#onlyWithIpv6(address, other) !== 'we'
-    return this.#betterLinks(address).some((link) => this.#parts.links.at(link)?.mac === other.mac)
+    return this.#betterLinks(address).some((link) => this.#deps.links.at(link)?.mac === other.mac)
   }
 
   /** Names the only one of the two that can serve an IPv6 address. Gossip's metadata has that of the rival's card. */
   #onlyWithIpv6(address: Ip, { node, mac }: Answerer): 'we' | 'rival' | undefined {
-    const { speakers, links } = this.#parts
+    const { speakers, links } = this.#deps
     const card = node === undefined ? undefined : speakers.cardsOf(node).find((one) => one.mac === mac)
     if (familyOf(address) !== 'ipv6' || card === undefined || card.lacksIpv6 === links.lacksIpv6(this.#link)) return undefined
     return card.lacksIpv6 ? 'we' : 'rival'
@@ -182,7 +182,7 @@ export class RivalPolicy {
 
   /** Counts living members that come before this node and may be rivals. One that was heard here a moment ago has more likely failed. */
   #countBetter(address: Ip, now: number): number {
-    const { election, ids } = this.#parts
+    const { election, ids } = this.#deps
     const mayBeRival = (node: string): boolean =>
       this.#isUnheardMember(node) && (now < this.#hasRivalsUntil || !election.wasHeardOn(this.#link, ids.idOf(node)))
     return Math.min(MAX_BETTER, election.betterCandidates(address).map(ids.nameOf).filter(mayBeRival).length)
@@ -190,7 +190,7 @@ export class RivalPolicy {
 
   /** Returns how long this node answers beside the rival. */
   #patienceMs(address: Ip, rival: Answerer): number {
-    const { speakers, election, links, table, ids } = this.#parts
+    const { speakers, election, links, table, ids } = this.#deps
     const { kind, mac, node } = rival
     if (kind === 'Own') return 0
     if (node !== undefined && table.get(address)?.candidates.includes(node) !== true) return Number.POSITIVE_INFINITY
@@ -205,7 +205,7 @@ export class RivalPolicy {
 
   /** The clients are with the rival. Only a cordon, the end of its pods, or a sign that it has no way to the pods, is worth their connections. */
   #mayServeBetter(address: Ip, { node }: Answerer): boolean {
-    const { speakers, election, ids } = this.#parts
+    const { speakers, election, ids } = this.#deps
     if (node === undefined || speakers.isAlone) return false
     return !speakers.isAlive(node) || election.comesLate(address, ids.idOf(node))
   }
@@ -213,15 +213,15 @@ export class RivalPolicy {
   // Probes
 
   get #silences(): ReadonlyMap<Ip, Silence> {
-    return this.#parts.silences.in(this.#link)
+    return this.#deps.silences.in(this.#link)
   }
 
   get #backlogMs(): number {
-    return this.#parts.probes.backlogMs('rival', this.#link)
+    return this.#deps.probes.backlogMs('rival', this.#link)
   }
 
   #probe(address: Ip, now: number): void {
-    this.#parts.probes.want('rival', this.#link, address, now)
+    this.#deps.probes.want('rival', this.#link, address, now)
   }
 
   /** The probes of two absent nodes leave no room for samples, and both holders would answer when a silence expires. */
@@ -230,17 +230,17 @@ export class RivalPolicy {
   }
 
   #check(address: Ip, forMs: number, now: number): void {
-    this.#parts.silences.renew(address, this.#link, { why: 'BeingChecked', until: now + forMs })
+    this.#deps.silences.renew(address, this.#link, { why: 'BeingChecked', until: now + forMs })
     this.#probe(address, now)
   }
 
   #extendChecks(ms: number): void {
     for (const [address, { why, until }] of this.#silences)
-      if (why === 'BeingChecked') this.#parts.silences.renew(address, this.#link, { why, until: until + ms })
+      if (why === 'BeingChecked') this.#deps.silences.renew(address, this.#link, { why, until: until + ms })
   }
 
   #settleProbe({ addresses }: Probe, answers: ProbeAnswers, now: number): void {
-    const { election, answerers } = this.#parts
+    const { election, answerers } = this.#deps
     const missed = new Set<Mac>()
     for (const address of addresses.filter((one) => election.holdsOn(one).includes(this.#link))) {
       const rivals = answerers.identifyAll(address, answers, now).filter((one) => this.#isRival(address, one))
@@ -253,7 +253,7 @@ export class RivalPolicy {
   }
 
   #contest(address: Ip, rivals: readonly Answerer[], now: number): void {
-    const { random, silences, repeats, table } = this.#parts
+    const { random, silences, repeats, table } = this.#deps
     const wasAnswered = !this.#silences.has(address)
     this.#noteRivals(wasAnswered, now)
     const since = this.#contestedSince.get(address) ?? now - (random() * PATIENCE_STEP_MS) / 3
@@ -281,7 +281,7 @@ export class RivalPolicy {
     if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#silences.size * PROBE_SPACING_MS.contested)
     this.#hasRivalsUntil = now + LINK_CONCLUSION_LASTS_MS
     if (!wasAnswered || now < this.#sweptUntil) return
-    for (const address of this.#parts.election.heldOn(this.#link)) if (!this.#silences.has(address)) this.#probe(address, now)
+    for (const address of this.#deps.election.heldOn(this.#link)) if (!this.#silences.has(address)) this.#probe(address, now)
     this.#sweptUntil = now + this.#backlogMs + SILENCE_SLACK_MS
   }
 
@@ -290,11 +290,11 @@ export class RivalPolicy {
     const silence = this.#silences.get(address)
     if (silence === undefined) {
       const hasWon = this.#contestedSince.delete(address) // the last announcement may have been the rival's
-      if (hasWon) this.#parts.repeats.correct(address, this.#link, 'one')
+      if (hasWon) this.#deps.repeats.correct(address, this.#link, 'one')
     } else if (silence.why === 'BeingChecked') this.#probe(address, now)
     else {
       missed.add(silence.mac)
-      this.#check(address, 2 * (1 + this.#countBetter(address, now) + this.#parts.random()) * CHECK_MS, now)
+      this.#check(address, 2 * (1 + this.#countBetter(address, now) + this.#deps.random()) * CHECK_MS, now)
     }
   }
 }

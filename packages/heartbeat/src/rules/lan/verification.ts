@@ -7,8 +7,8 @@ import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
 import { MAX_IN_PART } from '../../wire/parts.ts'
 import { VERIFY_AFTER_MS, VERIFY_AGAIN_MS } from '../timing.ts'
+import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
-import type { LanParts } from './parts.ts'
 import type { Probe } from './probes.ts'
 
 /** After this many failed checks the holder reports the announcement as ignored. */
@@ -27,7 +27,7 @@ interface Takeover {
 
 export class TakeoverCheck {
   readonly #link: number
-  readonly #parts: LanParts
+  readonly #deps: LanDeps
   readonly #self: NodeId
   readonly #holders = new Map<Ip, NodeId>()
   /** These takeovers wait for their time, in its order, and for their answers. */
@@ -35,10 +35,10 @@ export class TakeoverCheck {
   readonly #probed = new Map<Ip, Takeover>()
   readonly #unsaid: IgnoredAnnouncement[] = []
 
-  constructor(link: number, parts: LanParts) {
+  constructor(link: number, deps: LanDeps) {
     this.#link = link
-    this.#parts = parts
-    this.#self = parts.ids.idOf(parts.node)
+    this.#deps = deps
+    this.#self = deps.ids.idOf(deps.node)
   }
 
   /** Clients should send to this node. The first known holder is no takeover. */
@@ -53,7 +53,7 @@ export class TakeoverCheck {
 
   forget(address: Ip): void {
     for (const known of [this.#holders, this.#waiting, this.#probed]) known.delete(address)
-    this.#parts.probes.cancel(['verification'], this.#link, address)
+    this.#deps.probes.cancel(['verification'], this.#link, address)
   }
 
   get wakeAt(): number {
@@ -63,7 +63,7 @@ export class TakeoverCheck {
   /** Each address has one checking speaker: any of those that are heard here, except for its holder. */
   tick(now: number): void {
     if (now < this.wakeAt) return
-    const { election, probes, left } = this.#parts
+    const { election, probes, left } = this.#deps
     const nodes = [...new Set([this.#self, ...election.heardOn(this.#link).map(({ node }) => node)])].sort()
     for (const [address, takeover] of this.#waiting.entries().take(AT_ONCE)) {
       if (takeover.at > now) return
@@ -77,7 +77,7 @@ export class TakeoverCheck {
   }
 
   hearAnswers({ addresses }: Probe, answers: ProbeAnswers, now: number): void {
-    const { election, answerers, left, ids } = this.#parts
+    const { election, answerers, left, ids } = this.#deps
     const heard = new Set(election.heardOn(this.#link).map(({ node }) => node))
     for (const address of addresses) {
       const takeover = this.#probed.get(address)
@@ -102,7 +102,7 @@ export class TakeoverCheck {
 
   /** Another speaker has checked an address of this one. A bond answers with the MACs of its ports, which that speaker does not know. */
   hearResult({ address, mac, times }: IgnoredAnnouncement, now: number): void {
-    const { node, election, silences, answerers, repeats, emit } = this.#parts
+    const { node, election, silences, answerers, repeats, emit } = this.#deps
     const link = this.#link
     const isAnswered = election.holdsOn(address).includes(link) && silences.of(address, link).length === 0
     if (!isAnswered || answerers.identify(address, mac, link, now).kind === 'Own') return
@@ -112,7 +112,7 @@ export class TakeoverCheck {
 
   #report(ignored: IgnoredAnnouncement, holder: string): void {
     if (this.#unsaid.length < MAX_UNSAID) this.#unsaid.push(ignored)
-    this.#parts.emit({ do: 'report-ignored', ...ignored, holder, link: this.#link })
+    this.#deps.emit({ do: 'report-ignored', ...ignored, holder, link: this.#link })
   }
 }
 

@@ -56,9 +56,9 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   const state = { serves: false, links: 0, joined: false, hasPod: false, otherKey: [] as readonly string[] }
 
   const here = new AnnouncedHere(node)
-  const parts = { ...options, facts, decisions: decider.decisions, here, perform }
+  const deps = { ...options, facts, decisions: decider.decisions, here, perform }
   const unanswered = createUnanswered({
-    ...parts,
+    ...deps,
     configLoaded: () => config() !== undefined,
     isLeftToBgp(key, pool) {
       const [service, inForce] = [facts.services.get(key), configWithFormerPool(key) ?? config()]
@@ -66,11 +66,11 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     },
     gossip: !withoutGossip,
   })
-  const statuses = createStatuses({ ...parts, unanswered, nodeReport })
-  const reportConflict = createConflictReport({ ...parts, changed: statuses.review })
-  const reportRouters = createRouterReport(parts)
+  const statuses = createStatuses({ ...deps, unanswered, nodeReport })
+  const reportConflict = createConflictReport({ ...deps, changed: statuses.review })
+  const reportRouters = createRouterReport(deps)
   const reporter = new Reporter({
-    ...parts,
+    ...deps,
     statuses,
     interfaces: observed.interfaces,
     isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,

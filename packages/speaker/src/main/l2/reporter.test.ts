@@ -37,11 +37,11 @@ function reporter(log: Log = quietLog(), reasons = new Map<ServiceKey, string>()
     counted = now
   }
   const facts = clusterFacts({ services: new Map(SERVICES.map((view) => [view.key, view])) })
-  const parts = { node: 'a', clock, log, facts, here: new AnnouncedHere('a'), perform }
+  const deps = { node: 'a', clock, log, facts, here: new AnnouncedHere('a'), perform }
   const unanswered = { text: (service: ServiceKey) => reasons.get(service), onChange() {} }
-  const statuses = createStatuses({ ...parts, observed: links, unanswered, nodeReport: new NodeReport('a', perform) })
+  const statuses = createStatuses({ ...deps, observed: links, unanswered, nodeReport: new NodeReport('a', perform) })
   const subject = new Reporter({
-    ...parts,
+    ...deps,
     statuses,
     metrics: { ...speakerMetrics('0', 'a'), announced, take() {}, announcementIgnored: () => done.push('counted') },
     decisions: () => decisions,

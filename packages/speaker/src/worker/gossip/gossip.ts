@@ -37,7 +37,7 @@ export interface HostAddress extends LinkAddress {
   readonly link: string
 }
 
-export interface GossipGround {
+export interface GossipDeps {
   readonly node: string
   readonly clock: Clock
   readonly options: Pick<MemberlistOptions, 'random' | 'transport' | 'onDrop' | 'log'>
@@ -63,8 +63,8 @@ export interface Gossip {
   contact(): ContactState
 }
 
-export function createGossip({ bindAddress, bindPort, config }: GossipOptions, ground: GossipGround): Gossip {
-  const { node, clock, options, report, onReachable } = ground
+export function createGossip({ bindAddress, bindPort, config }: GossipOptions, deps: GossipDeps): Gossip {
+  const { node, clock, options, report, onReachable } = deps
   const isWildcard = WILDCARDS.includes(bindAddress)
   const former = new Set<string>([bindAddress])
   let list: Memberlist | undefined
@@ -76,7 +76,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, g
   let isReachable = true
   let isMoving = false
   let isStopped = false
-  const keys = rotateKeys(() => list, ground)
+  const keys = rotateKeys(() => list, deps)
   const meta = publishMeta(() => (isStopped ? undefined : list), clock)
 
   const bindingFor = (address: string | undefined) =>
@@ -234,7 +234,7 @@ interface KeyRotation {
 }
 
 /** Adds new keys, and reports the members that keep using a former one, until none does. */
-function rotateKeys(list: () => Memberlist | undefined, { clock, report }: GossipGround): KeyRotation {
+function rotateKeys(list: () => Memberlist | undefined, { clock, report }: GossipDeps): KeyRotation {
   let waiting: Parameters<Gossip['addKey']>[] = []
   let reported: readonly string[] = []
   let cancelReport = (): void => {}

@@ -32,8 +32,8 @@ test.each([
   const speakers = former.map((bindAddress, i) => {
     const node = NODES[i] ?? ''
     const peers = peersOf(pods, [], { node, ownAddresses: [bindAddress] })
-    const ground = { node, clock, options: { random, transport }, report: () => {}, onReachable: () => {} }
-    const gossip = createGossip({ bindAddress, bindPort: 7946, config: lanConfig() }, ground)
+    const deps = { node, clock, options: { random, transport }, report: () => {}, onReachable: () => {} }
+    const gossip = createGossip({ bindAddress, bindPort: 7946, config: lanConfig() }, deps)
     gossip.links([{ name: 'eth0', addresses: [{ ip: ipOf(present[i] ?? 0), prefixLength: 24 }] }])
     let list: Memberlist | undefined
     const rejoin = createRejoin({

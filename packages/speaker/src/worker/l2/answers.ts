@@ -16,7 +16,7 @@ import { BETWEEN_PASSES_MS, BETWEEN_SLICES_MS, SLACK_MS } from './timing.ts'
 
 const SLICE = 100
 
-export interface AnswersParts {
+export interface AnswersDeps {
   readonly node: string
   readonly clock: Clock
   readonly responder: Pick<Responder, 'announce' | 'withdraw' | 'linksOf' | 'standInOf' | 'isOpen' | 'answering'>
@@ -27,15 +27,15 @@ export interface AnswersParts {
 }
 
 export class Answers {
-  readonly #parts: AnswersParts
+  readonly #deps: AnswersDeps
   /** The facts of each link that decisions depend on, as they were last compared. */
   #linkStates: ReadonlyMap<number, string> = new Map()
   #corrections = 0
   #cancelPass = (): void => {}
   #onWithdrawn = (_address: Ip): void => {}
 
-  constructor(parts: AnswersParts) {
-    this.#parts = parts
+  constructor(deps: AnswersDeps) {
+    this.#deps = deps
     this.#passOver([].values())
   }
 
@@ -43,13 +43,13 @@ export class Answers {
   reconcile(address: Ip, cause?: Cause): boolean {
     const answers = this.#decide(address)
     const isChanged = this.#command(address, answers)
-    this.#parts.owners.review(address, answers, cause)
+    this.#deps.owners.review(address, answers, cause)
     return isChanged
   }
 
   /** Compares the addresses of links that have another name or socket, or have rejoined. The election passes on changes of carriers. */
   applyLinks(): void {
-    const { links, lifecycle, responder, election } = this.#parts
+    const { links, lifecycle, responder, election } = this.#deps
     const stateOf = ({ index, name }: Link): string =>
       [name, lifecycle.isRejoining(index), responder.isOpen(name, 'ipv4'), responder.isOpen(name, 'ipv6')].join()
     const before = this.#linkStates
@@ -61,7 +61,7 @@ export class Answers {
 
   /** Resolves when this node has stopped answering for all addresses that another node may take. */
   handedOver(): Promise<void> {
-    const { node, responder, election } = this.#parts
+    const { node, responder, election } = this.#deps
     const hasOthers = (address: Ip): boolean => election.table.get(address)?.candidates.some((name) => name !== node) === true
     const pending = new Set(responder.answering().keys().filter(hasOthers))
     return new Promise((resolve) => {
@@ -83,7 +83,7 @@ export class Answers {
 
   /** The answer on each link that the advertisements of the address select. */
   #decide(address: Ip): readonly LinkAnswer[] {
-    const { links, election, lifecycle, responder } = this.#parts
+    const { links, election, lifecycle, responder } = this.#deps
     const interfaces = election.table.get(address)?.interfaces ?? []
     const held = election.rules.holdsOn(address)
     const selected = links.announcing.filter(({ index }) => links.permits(interfaces, index))
@@ -101,7 +101,7 @@ export class Answers {
   }
 
   #command(address: Ip, answers: readonly LinkAnswer[]): boolean {
-    const { responder } = this.#parts
+    const { responder } = this.#deps
     const wanted: string[] = []
     const standIns = new Map<string, Mac>()
     for (const { link, answer } of answers) {
@@ -121,7 +121,7 @@ export class Answers {
   }
 
   #passOver(addresses: IteratorObject<Ip>): void {
-    const { clock, election } = this.#parts
+    const { clock, election } = this.#deps
     this.applyLinks()
     const slice = [...addresses.take(SLICE)]
     for (const address of slice) if (this.reconcile(address) && !election.lan.silences.isPending(address)) this.#corrections++

@@ -7,7 +7,7 @@ import type { Speakers } from '../gossip/speakers.ts'
 import type { Links } from './links.ts'
 import type { NodeIds } from './node-ids.ts'
 
-interface CandidateTableParts {
+interface CandidateTableDeps {
   readonly node: string
   readonly ids: NodeIds
   readonly links: Pick<Links, 'permits'>
@@ -18,12 +18,12 @@ export class CandidateTable {
   readonly entries = new Map<Ip, TableEntry>()
   followsPreferences = false
   #prefersReady = false
-  readonly #parts: CandidateTableParts
+  readonly #deps: CandidateTableDeps
   /** Most addresses share this set of links. */
-  readonly #allLinks = { has: (index: number): boolean => this.#parts.links.permits('all', index) }
+  readonly #allLinks = { has: (index: number): boolean => this.#deps.links.permits('all', index) }
 
-  constructor(parts: CandidateTableParts) {
-    this.#parts = parts
+  constructor(deps: CandidateTableDeps) {
+    this.#deps = deps
   }
 
   /** Follows only the rules of ranking that the other speakers know too. After a change it returns the entries to apply again. */
@@ -39,7 +39,7 @@ export class CandidateTable {
       this.entries.delete(delta.address)
       return delta
     }
-    const { node, ids, rules } = this.#parts
+    const { node, ids, rules } = this.#deps
     const { address, candidates, lasting = candidates } = delta.entry
     const before = this.entries.get(address)
     this.entries.set(address, delta.entry)
@@ -51,11 +51,11 @@ export class CandidateTable {
 
   #translate(entry: TableEntry): AddressCandidates {
     const { address, preferred = entry.candidates, rankedBy, interfaces } = entry
-    const idOf = (node: string): NodeId => this.#parts.ids.idOf(node)
+    const idOf = (node: string): NodeId => this.#deps.ids.idOf(node)
     const candidates = (this.followsPreferences ? preferred : entry.candidates).map(idOf)
     const terminating = this.#prefersReady ? entry.terminating?.map(idOf) : undefined
     const wanted = (terminating === undefined ? entry.lasting : listWanted(entry))?.map(idOf) ?? candidates
-    const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#parts.links.permits(interfaces, index) }
+    const links = interfaces === 'all' ? this.#allLinks : { has: (index: number) => this.#deps.links.permits(interfaces, index) }
     return { address, candidates, wanted, unavailable: entry.unavailable?.map(idOf), terminating, rankedBy, links }
   }
 }

@@ -17,7 +17,7 @@ function stage(...early: readonly number[]) {
   const socket: Partial<PacketSocket> = { match() {}, close() {} }
   const clock = virtualClock()
   const heartbeats = new Heartbeats({
-    ground: {
+    deps: {
       openHeartbeats(_, given) {
         options = given
         return port as HeartbeatPort

@@ -29,7 +29,7 @@ export interface HeartbeatSockets {
 }
 
 export interface HeartbeatsOptions {
-  readonly ground: HeartbeatSockets
+  readonly deps: HeartbeatSockets
   readonly timing: HeartbeatOptions
   readonly clock: Clock
   readonly onDrop: (why: string, count: number) => void
@@ -81,11 +81,11 @@ export class Heartbeats {
     this.#listener = listener
     this.#clusters = uniqueIds([...this.#clusters, idOf(cluster)])
     this.#keys = latest([heartbeatKey(key), ...this.#keys])
-    const { ground, clock, onFault, report } = this.#options
-    const counters = ground.openLinkCounters()
+    const { deps, clock, onFault, report } = this.#options
+    const counters = deps.openLinkCounters()
     this.#counters = counters
     this.#probe = createLinkProbe({
-      open: ground.openPacketSocket,
+      open: deps.openPacketSocket,
       counters,
       clock,
       onGateway: (link, at) => listener.onArrival(link, at, true),
@@ -172,13 +172,13 @@ export class Heartbeats {
   }
 
   #open(link: Link): void {
-    const { ground, onDrop, onFault } = this.#options
+    const { deps, onDrop, onFault } = this.#options
     const failed = (why: string) => {
       this.#close(link.index)
       onFault('HeartbeatsClosed', link.name, why)
     }
     try {
-      const port = ground.openHeartbeats(link, {
+      const port = deps.openHeartbeats(link, {
         clusters: () => this.#clusters,
         keys: () => this.#keys,
         onHeartbeat: (heartbeat, from, at) => this.#listener?.onHeartbeat(link.index, heartbeat, from, at),

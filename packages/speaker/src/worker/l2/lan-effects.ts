@@ -5,7 +5,7 @@ import type { FromWorker } from '../../protocol.ts'
 import type { Links } from './links.ts'
 import type { Signatures } from './signatures.ts'
 
-export interface LanEffectParts {
+export interface LanEffectDeps {
   readonly node: string
   readonly links: Pick<Links, 'at' | 'indexOf' | 'nameOf'>
   readonly responder: Pick<Responder, 'questions' | 'announcements'>
@@ -14,8 +14,8 @@ export interface LanEffectParts {
 }
 
 /** Only probes in the form of a client's request reach switches that answer for others. The other form misleads no client. */
-export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, parts: LanEffectParts): Promise<ProbeAnswers> {
-  const { node, links, responder, signatures } = parts
+export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, deps: LanEffectDeps): Promise<ProbeAnswers> {
+  const { node, links, responder, signatures } = deps
   const name = scope === 'all' ? undefined : links.nameOf(scope)
   const own = scope === 'all' ? undefined : links.at(scope)?.mac
   const isAsClient = name !== undefined && (purpose === 'speakers' || purpose === 'verification')
@@ -27,8 +27,8 @@ export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, p
   )
 }
 
-export function performLanEffect(effect: Exclude<LanEffect, { readonly do: 'probe' | 'review' }>, parts: LanEffectParts): void {
-  const { links, responder, report } = parts
+export function performLanEffect(effect: Exclude<LanEffect, { readonly do: 'probe' | 'review' }>, deps: LanEffectDeps): void {
+  const { links, responder, report } = deps
   if (effect.do === 'repeat') {
     const link = effect.link === undefined ? undefined : links.nameOf(effect.link)
     if (effect.rounds === 'all') responder.announcements.repeat(effect.address, link)

@@ -30,7 +30,7 @@ import { createTally } from './tally.ts'
 import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS, SLACK_MS } from './timing.ts'
 import { Unheard } from './unheard.ts'
 
-export interface Layer2Ground extends HeartbeatSockets {
+export interface Layer2Deps extends HeartbeatSockets {
   readonly clock: Clock
   readonly random: () => number
   /** undefined: UDP and TCP. */
@@ -46,7 +46,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   /** Without heartbeats, MetalLB's rule decides everything. */
   readonly #heartbeats: Heartbeats | undefined
   readonly #options: WorkerOptions
-  readonly #ground: Layer2Ground
+  readonly #deps: Layer2Deps
   readonly #links = new Links()
   readonly #speakers: Speakers
   readonly #lifecycle: Lifecycle
@@ -61,13 +61,13 @@ export class Layer2 implements Announcer<Layer2Message> {
   #isReopening = false
   #finalTableSize = 0
 
-  constructor(options: WorkerOptions, ground: Layer2Ground, make = { createGossip, createResponder }) {
+  constructor(options: WorkerOptions, deps: Layer2Deps, make = { createGossip, createResponder }) {
     const { node, heartbeats: timing } = options
-    const { clock, random, report } = ground
+    const { clock, random, report } = deps
     this.#options = options
-    this.#ground = ground
+    this.#deps = deps
     const heartbeats =
-      timing && new Heartbeats({ ground, timing, clock, report, onDrop: this.tally.drop, onFault: this.#reopenSoon })
+      timing && new Heartbeats({ deps, timing, clock, report, onDrop: this.tally.drop, onFault: this.#reopenSoon })
     this.#heartbeats = heartbeats
     this.gossip = options.gossip && make.createGossip(options.gossip, this.#wireGossip())
     this.#setMeta([])
@@ -136,7 +136,7 @@ export class Layer2 implements Announcer<Layer2Message> {
         this.#election.setProxy(message)
         break
       case 'checks':
-        this.#election.rules.setCheckResults(message.results, this.#ground.clock.now())
+        this.#election.rules.setCheckResults(message.results, this.#deps.clock.now())
         break
       case 'pods':
         this.#speakers.setPods(message.nodes)
@@ -189,7 +189,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     this.#links.host = { counting, ports, ignored: ignored.map(({ link }) => link), onlyByName }
     this.#applyLinks()
     const reasons = ignored.map(({ link: { name, mac }, why }) => ({ name, mac, why }))
-    this.#ground.report({ type: 'links', counting, ignored: reasons, interfaceOf: mapAddresses(links.values()) })
+    this.#deps.report({ type: 'links', counting, ignored: reasons, interfaceOf: mapAddresses(links.values()) })
   }
 
   selectLinkToRouter(local: Ip): void {
@@ -210,10 +210,10 @@ export class Layer2 implements Announcer<Layer2Message> {
 
   /** Reports a link without a socket, and tries again until it has one, because the others believe that this node answers there. */
   #reopenSoon = (fault: string, link: string, why: string): void => {
-    this.#ground.report({ type: 'fault', fault, fields: { link, why } })
+    this.#deps.report({ type: 'fault', fault, fields: { link, why } })
     if (this.#isReopening) return
     this.#isReopening = true
-    this.#ground.clock.after(REOPEN_MS, () => {
+    this.#deps.clock.after(REOPEN_MS, () => {
       this.#isReopening = false
       this.#applyLinks()
     })
@@ -222,7 +222,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   // Gossip
 
   #wireGossip(): Parameters<typeof createGossip>[1] {
-    const { clock, random, report, transport } = this.#ground
+    const { clock, random, report, transport } = this.#deps
     return {
       node: this.#options.node,
       clock,
@@ -247,7 +247,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   // ARP and NDP. The responder knows links by their names, and the rules by their indexes.
 
   #wireResponder(): ResponderOptions {
-    const { clock, openPacketSocket } = this.#ground
+    const { clock, openPacketSocket } = this.#deps
     const { indexOf } = this.#links
     const rulesOn = (link: string) => this.#election.rules.on(indexOf(link))
     return {
@@ -291,7 +291,7 @@ export class Layer2 implements Announcer<Layer2Message> {
       this.#heartbeats?.answered(address, link)
       rules?.requested.add(address)
     }
-    rules?.noteAnswered(address, this.#ground.clock.now())
+    rules?.noteAnswered(address, this.#deps.clock.now())
     this.#owners.noteRequest(link)
   }
 
@@ -322,7 +322,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     if (!hasGossip && pods.heard(election.betterCandidates(address))) election.applyMembers({ because: 'PodsChanged' })
     else {
       election.checkClaim(link, claim)
-      this.#ground.report({ type: 'foreign', address, mac, link: claim.link })
+      this.#deps.report({ type: 'foreign', address, mac, link: claim.link })
     }
   }
 
@@ -337,8 +337,8 @@ export class Layer2 implements Announcer<Layer2Message> {
       corrections: this.#answers.readCorrections(),
       ...(this.#heartbeats && this.#readHeartbeats(this.#heartbeats)),
     }
-    this.#ground.report({ type: 'counters', counters })
-    this.#ground.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters, SLACK_MS)
+    this.#deps.report({ type: 'counters', counters })
+    this.#deps.clock.after(REPORT_COUNTERS_EVERY_MS, this.#reportCounters, SLACK_MS)
   }
 
   #readHeartbeats(heartbeats: Heartbeats): Partial<Counters> {
@@ -347,7 +347,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     return {
       heardNodes: heardNodes(),
       slowInterfaces: rules.slowLinks().map(({ link, ms, why }) => ({ interface: nameOf(link), intervalMs: ms, why })),
-      sureInterfaces: rules.sureLinks(this.#ground.clock.now()).map(nameOf),
+      sureInterfaces: rules.sureLinks(this.#deps.clock.now()).map(nameOf),
       unheard: this.#unheard.read(),
       timerLateMs: heartbeats.timerLateMs(),
     }

@@ -16,7 +16,7 @@ export interface LinkAnswer {
   readonly answer: Answer
 }
 
-export interface OwnersParts {
+export interface OwnersDeps {
   readonly node: string
   readonly clock: Clock
   readonly links: Links
@@ -32,7 +32,7 @@ interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 's
 }
 
 export class Owners {
-  readonly #parts: OwnersParts
+  readonly #deps: OwnersDeps
   readonly #reported = new Map<Ip, Reported>()
   /** The last report about the missing interfaces of an address. */
   readonly #missing = new Map<Ip, string>()
@@ -43,8 +43,8 @@ export class Owners {
   #changes: OwnerChange[] = []
   #answering = new Map<Ip, readonly string[]>()
 
-  constructor(parts: OwnersParts) {
-    this.#parts = parts
+  constructor(deps: OwnersDeps) {
+    this.#deps = deps
   }
 
   noteCause(address: Ip, cause: Cause): void {
@@ -54,13 +54,13 @@ export class Owners {
   /** The next pass over the addresses reports the link. */
   noteRequest(link: number): void {
     if (this.#withClients.has(link)) return
-    for (const known of this.#withClients) if (this.#parts.links.at(known) === undefined) this.#withClients.delete(known)
+    for (const known of this.#withClients) if (this.#deps.links.at(known) === undefined) this.#withClients.delete(known)
     this.#withClients.add(link)
   }
 
   /** `event` explains changes that are no step of this node. */
   review(address: Ip, all: readonly LinkAnswer[], event: Cause | undefined): void {
-    const { node, election } = this.#parts
+    const { node, election } = this.#deps
     const answers = this.#onLans(address, all)
     const isAnswered = answers.some(({ answer }) => answer.why === 'Answers')
     if (!isAnswered && answers.some(isUndecided)) return
@@ -88,13 +88,13 @@ export class Owners {
   flush = (): void => {
     const changes = this.#changes
     this.#changes = []
-    if (changes.length > 0) this.#parts.report({ type: 'owners', changes })
+    if (changes.length > 0) this.#deps.report({ type: 'owners', changes })
   }
 
   /** Every node answers on its own overlay device, or the one to its management controller. Such links count only if there are no others. */
   #onLans(address: Ip, all: readonly LinkAnswer[]): readonly LinkAnswer[] {
     if (all.length < 2) return all
-    const { election, links } = this.#parts
+    const { election, links } = this.#deps
     const isLan = ({ link, answer }: LinkAnswer): boolean =>
       election.rules.on(link.index)?.isShared() ||
       this.#withClients.has(link.index) ||
@@ -115,14 +115,14 @@ export class Owners {
 
   /** A holder that leaves the address to another speaker does not count: that speaker does. */
   #holderOf(address: Ip, one: LinkAnswer): string | undefined {
-    const { election, speakers } = this.#parts
+    const { election, speakers } = this.#deps
     const { link, answer } = one
-    if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#parts.node ? undefined : answer.node
+    if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#deps.node ? undefined : answer.node
     if (answer.why === 'LinksCut' || isUndecided(one)) return undefined
     const leftTo =
-      answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#parts.clock.now()) : undefined
+      answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#deps.clock.now()) : undefined
     const holder = (leftTo && speakers.nodeOf(leftTo)) ?? election.holderOn(link.index, address)
-    return answer.why === 'NotOwner' && holder === this.#parts.node ? undefined : holder // the other card of this node speaks for itself
+    return answer.why === 'NotOwner' && holder === this.#deps.node ? undefined : holder // the other card of this node speaks for itself
   }
 
   /**
@@ -130,7 +130,7 @@ export class Owners {
    * rule also names this node when it has no link for the address.
    */
   #ownerAmong(address: Ip, holders: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
-    const { node, election, links } = this.#parts
+    const { node, election, links } = this.#deps
     if (holders.includes(node)) return node
     const byGossip = links.hasCarrier ? election.ownerByGossip(address) : undefined
     const lacksLink = answers.every(({ answer }) => answer.why === 'LinksCut')
@@ -139,7 +139,7 @@ export class Owners {
 
   /** The owner reports each change, or the first candidate if there is no owner. */
   #reportMissing(address: Ip, entry: TableEntry | undefined, owner: string | undefined): void {
-    const { node, links, report } = this.#parts
+    const { node, links, report } = this.#deps
     const isOurs = (owner ?? entry?.candidates[0]) === node && links.announcing.length > 0
     const named = entry === undefined || entry.interfaces === 'all' || !isOurs ? [] : entry.interfaces
     const interfaces = named.filter((name) => links.named(name) === undefined)
@@ -154,11 +154,11 @@ export class Owners {
 
   /** The frames of this turn go out before the report. */
   #queueChange(change: OwnerChange): void {
-    if (this.#changes.push(change) === 1) this.#parts.clock.after(0, this.flush)
+    if (this.#changes.push(change) === 1) this.#deps.clock.after(0, this.flush)
   }
 
   #queueAnswering(address: Ip, links: readonly string[]): void {
-    if (this.#answering.size === 0) this.#parts.clock.after(REPORT_LINKS_AFTER_MS, this.#flushAnswering)
+    if (this.#answering.size === 0) this.#deps.clock.after(REPORT_LINKS_AFTER_MS, this.#flushAnswering)
     this.#answering.set(address, links)
   }
 
@@ -166,7 +166,7 @@ export class Owners {
     const addresses = this.#answering
     this.#answering = new Map()
     this.flush()
-    this.#parts.report({ type: 'answering', addresses })
+    this.#deps.report({ type: 'answering', addresses })
   }
 }
 

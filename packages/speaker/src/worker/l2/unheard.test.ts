@@ -6,7 +6,7 @@ import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { aLink } from '../../../../link/src/testing/links.ts'
 import { subnetOf } from '../gossip/meta.ts'
 import { REPORT_UNHEARD_AFTER_MS } from './timing.ts'
-import { Unheard, type UnheardParts } from './unheard.ts'
+import { Unheard, type UnheardDeps } from './unheard.ts'
 
 const LAN = aLink({ addresses: [{ ip: ip('192.0.2.11'), prefixLength: 24 }] })
 const NAT = aLink({ index: 3, name: 'nat', addresses: [{ ip: ip('10.0.2.15'), prefixLength: 24 }], gateways: [ip('10.0.2.2')] })
@@ -28,7 +28,7 @@ function listReported(links: readonly Link[], text: string, interfaces: TableEnt
       rules: { heldOn: () => [address] },
       livesOn: () => false,
     },
-  } as unknown as UnheardParts)
+  } as unknown as UnheardDeps)
   unheard.read()
   now += REPORT_UNHEARD_AFTER_MS
   return unheard.read().map((member) => member.interface)

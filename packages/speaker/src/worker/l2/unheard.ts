@@ -15,7 +15,7 @@ import { REPORT_UNHEARD_AFTER_MS } from './timing.ts'
 /** So many addresses are enough to show which nodes compete on a link. */
 const ADDRESSES_LOOKED_AT = 200
 
-export interface UnheardParts {
+export interface UnheardDeps {
   readonly clock: Clock
   readonly links: Pick<Links, 'withHeartbeats'>
   readonly speakers: Pick<Speakers, 'others' | 'sendsHeartbeats' | 'cardsOf'>
@@ -23,17 +23,17 @@ export interface UnheardParts {
 }
 
 export class Unheard {
-  readonly #parts: UnheardParts
+  readonly #deps: UnheardDeps
   #since: ReadonlyMap<string, number> = new Map()
 
-  constructor(parts: UnheardParts) {
-    this.#parts = parts
+  constructor(deps: UnheardDeps) {
+    this.#deps = deps
   }
 
   /** The members that all calls of the last seconds have found. */
   read(): readonly UnheardMember[] {
-    const now = this.#parts.clock.now()
-    const found = this.#parts.links.withHeartbeats.flatMap((link) =>
+    const now = this.#deps.clock.now()
+    const found = this.#deps.links.withHeartbeats.flatMap((link) =>
       this.#findOn(link).map((node) => ({ node, interface: link.name })),
     )
     const keyOf = (member: UnheardMember): string => `${member.node}/${member.interface}`
@@ -42,7 +42,7 @@ export class Unheard {
   }
 
   #findOn(link: Link): readonly string[] {
-    const { links, speakers, election } = this.#parts
+    const { links, speakers, election } = this.#deps
     const unheard = (node: string): boolean => speakers.sendsHeartbeats(node) === true && !election.livesOn(link.index, node)
     const isNear = (node: string): boolean =>
       speakers.cardsOf(node).some(({ subnet }) => subnet !== NO_SUBNET && subnet === subnetOf(link))

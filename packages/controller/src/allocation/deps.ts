@@ -49,7 +49,7 @@ export interface Loop extends AllocatorOptions {
   readonly markAll: () => void
 }
 
-export interface Parts {
+export interface LoopDeps {
   /** Delays or holds the release of addresses. */
   readonly guard: ReleaseGuard
   readonly losses: LossWatch
@@ -66,7 +66,7 @@ export interface Parts {
   stop(): void
 }
 
-export function createParts(loop: Loop & { readonly atRest: () => boolean; readonly isStopped: () => boolean }): Parts {
+export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; readonly isStopped: () => boolean }): LoopDeps {
   const { cluster, index, report, mark, markAll } = loop
   const { facts, refusals } = cluster
   const markWaiting = () => mark(index.waiting)

@@ -6,7 +6,7 @@ import type { Repeats } from './repeats.ts'
 import type { Silences } from './silences.ts'
 
 /** The facts, and the parts that all policies share. */
-export interface LanParts extends LanFacts {
+export interface LanDeps extends LanFacts {
   readonly answerers: Answerers
   readonly probes: Probes
   readonly silences: Silences
