@@ -46,7 +46,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
   const inUse4 = gauge('ipv4_addresses_in_use_total', 'IPv4 addresses in use.')
   const total6 = gauge('ipv6_addresses_total', 'IPv6 addresses of the pool.')
   const inUse6 = gauge('ipv6_addresses_in_use_total', 'IPv6 addresses in use.')
-  const resting = new Gauge({
+  const inCooldown = new Gauge({
     name: 'clarion_addresses_resting',
     help: 'Released addresses of the pool that are kept for their former Services.',
     labelNames: ['pool'],
@@ -140,7 +140,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
       for (const [reason, count] of Object.entries(byReason)) notAdvertised.set({ reason }, count)
     },
     count(index) {
-      for (const each of [total, inUse, total4, inUse4, total6, inUse6, resting, byState, netBoxStale, netBoxConflicts])
+      for (const each of [total, inUse, total4, inUse4, total6, inUse6, inCooldown, byState, netBoxStale, netBoxConflicts])
         each.reset()
       for (const { view, counts } of planAddresses(index).pools)
         for (const [family, count] of counts)
@@ -160,7 +160,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
         total4.set({ pool }, Number(used4 + free4 + kept4))
         total6.set({ pool }, Number(used6 + free6 + kept6))
         total.set({ pool }, Number(used4 + used6 + free4 + free6 + kept4 + kept6))
-        if (counted.view.rest !== undefined) resting.set({ pool }, counted.resting('ipv4') + counted.resting('ipv6'))
+        if (counted.view.cooldown !== undefined) inCooldown.set({ pool }, counted.inCooldown('ipv4') + counted.inCooldown('ipv6'))
         if (counted.view.netbox !== undefined) countPasses(pool, index)
       }
     },
@@ -169,7 +169,7 @@ export function controllerMetrics(version: string): ControllerMetrics {
 
 /** Neither in use nor available to every Service. */
 function strictly(pool: Pool, family: 'ipv4' | 'ipv6'): bigint {
-  return pool.view.rest?.strict === true ? BigInt(pool.resting(family)) : 0n
+  return pool.view.cooldown?.strict === true ? BigInt(pool.inCooldown(family)) : 0n
 }
 
 /** The number of Services without any address, by reason. */

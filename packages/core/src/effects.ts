@@ -6,7 +6,17 @@
 import type { Ip } from '@clarion/inet'
 import type { ConditionType } from './conditions.ts'
 import type { ConfigObjects } from './config/objects.ts'
-import type { ConditionView, Holder, MetRequest, PortText, Rest, ServiceKey, ServiceView, Sharing, SpeakerWait } from './facts.ts'
+import type {
+  ConditionView,
+  Cooldown,
+  Holder,
+  MetRequest,
+  PortText,
+  ServiceKey,
+  ServiceView,
+  Sharing,
+  SpeakerWait,
+} from './facts.ts'
 import type { NodeHealth } from './node-health.ts'
 import type { SessionReport } from './route/reach.ts'
 
@@ -80,7 +90,7 @@ export interface RecordEvent {
 }
 
 /** Writes to an AddressClaim. */
-export type ClaimEffect = ClaimAddress | ClaimEdit | MarkReleasing | DeleteClaim | RestClaim | EndRest
+export type ClaimEffect = ClaimAddress | ClaimEdit | MarkReleasing | DeleteClaim | StartCooldown | EndCooldown
 
 /**
  * Creates the AddressClaim of one address; refused with AlreadyExists if there is one. That claim is then among the facts, if it could be
@@ -172,9 +182,9 @@ export interface DeleteClaim extends Freeing {
 }
 
 /** Replaces the deletion: compare-and-swap of the claim's phase to Resting. It has no holder then. */
-export interface RestClaim extends Freeing {
+export interface StartCooldown extends Freeing {
   readonly do: 'rest-claim'
-  readonly rest: Omit<Rest, 'since'>
+  readonly cooldown: Omit<Cooldown, 'since'>
 }
 
 export interface Freeing extends OnlyIfGone {
@@ -189,7 +199,7 @@ export interface Freeing extends OnlyIfGone {
 }
 
 /** Deletes the claim in phase Resting; uid and resourceVersion are preconditions. */
-export interface EndRest {
+export interface EndCooldown {
   readonly do: 'end-rest'
   readonly address: Ip
   readonly claimUid: string

@@ -190,7 +190,7 @@ export interface PoolView {
   /** Undefined: for every Service. */
   readonly allocation: PoolAllocation | undefined
   /** How long a freed address is kept for its last holder; undefined: not at all. */
-  readonly rest: RestRule | undefined
+  readonly cooldown: CooldownRule | undefined
   readonly order: PoolOrder
   /** undefined: warn. */
   readonly conflict?: ConflictPolicy | undefined
@@ -207,7 +207,7 @@ export interface NetBoxRule {
 }
 
 /** Annotation clarion.dev/rest-released of a pool. */
-export interface RestRule {
+export interface CooldownRule {
   readonly ms: number
   /** No other Service gets it meanwhile; false: others get it where no other address is free. */
   readonly strict: boolean
@@ -266,7 +266,7 @@ export interface ClaimView {
   readonly holders: readonly Holder[]
   readonly phase: ClaimPhase
   /** In phase Resting: it has no holder then. */
-  readonly rest: Rest | undefined
+  readonly cooldown: Cooldown | undefined
   readonly uid: string
   readonly resourceVersion: string
   /** It came from a backup at this time, in milliseconds since the epoch. Its holders may come later, with other uids. */
@@ -297,7 +297,7 @@ export interface Move {
 export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'
 
 /** A freed address that is kept for its last holder. Times are milliseconds since the epoch. */
-export interface Rest {
+export interface Cooldown {
   /** Its last holder; who could share with that one counts as well. */
   readonly for: ServiceKey | undefined
   readonly since: number

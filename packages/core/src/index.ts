@@ -23,11 +23,18 @@ export {
   type Stretch,
 } from './addresses/address-plan.ts'
 export { type ClaimChange, editClaim, holderFor, whyNotEnded, whyNotFreed, whyNotMarked } from './addresses/claim-rules.ts'
+export { type CooldownAddress, cooldownsToEnd } from './addresses/cooldowns.ts'
 export type { Decision, Refusal } from './addresses/decision.ts'
 export { OF_NETBOX, OF_NODE } from './addresses/precedence.ts'
 export { rebuildAddressIndex } from './addresses/rebuild-index.ts'
-export { type RestingAddress, restsToEnd } from './addresses/resting.ts'
-export { awaitedAfter, awaitsUntil, CLAIM_RESTS_MS, CLAIM_WAITS_MS, openMoveOf, withMove } from './addresses/restored-claims.ts'
+export {
+  awaitedAfter,
+  awaitsUntil,
+  CLAIM_WAITS_MS,
+  openMoveOf,
+  RESTORED_COOLDOWN_MS,
+  withMove,
+} from './addresses/restored-claims.ts'
 export { isForNamespace } from './addresses/restraints.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts'
@@ -161,7 +168,7 @@ export type {
   DeleteL2Status,
   Effect,
   EffectRefusal,
-  EndRest,
+  EndCooldown,
   JoinClaim,
   KeepConfig,
   ListDormantPeers,
@@ -173,7 +180,7 @@ export type {
   RecordNodeEvent,
   RecordOperatorEvent,
   RemoveCondition,
-  RestClaim,
+  StartCooldown,
   WriteBgpStatus,
   WriteCondition,
   WriteConfigurationState,
@@ -190,6 +197,7 @@ export {
   type ConditionView,
   type Configuration,
   type ConflictPolicy,
+  type Cooldown,
   compact,
   type EndpointView,
   type FamilyPolicy,
@@ -201,7 +209,6 @@ export {
   type NodeView,
   type PoolView,
   type PortText,
-  type Rest,
   type ServiceKey,
   type ServiceView,
   SPEAKER_WAITS,

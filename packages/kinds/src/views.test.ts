@@ -231,8 +231,8 @@ describe('a claim', () => {
     const view = (more: object) => viewClaim(addressClaimSchema.parse({ metadata, spec, status: { ...status, ...more } }))
     const [since, until] = [Date.UTC(2026, 4, 27, 10), Date.UTC(2026, 4, 28, 10)]
     const resting = { restingFor: { namespace: 'web', name: 'shop' }, restsUntil: '2026-05-28T10:00:00Z' }
-    expect(view(resting)).toMatchObject({ phase: 'Resting', holders: [], rest: { for: 'web/shop', since, until } })
-    expect(view({})).toMatchObject({ rest: { for: undefined, since, until: 0 } })
+    expect(view(resting)).toMatchObject({ phase: 'Resting', holders: [], cooldown: { for: 'web/shop', since, until } })
+    expect(view({})).toMatchObject({ cooldown: { for: undefined, since, until: 0 } })
   })
   test('under another name is invalid', () => expect(claim('v4-192-0-2-11', '192.0.2.10')).toHaveProperty('invalid'))
   test('without an address is invalid', () => expect(claim('v4-192-0-2-11', '192.0.2')).toHaveProperty('invalid'))

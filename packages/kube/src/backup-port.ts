@@ -5,6 +5,7 @@ import {
   BACKUP,
   choiceBackup,
   claimName,
+  cooldownStatus,
   isPlainObject,
   KINDS,
   type Kind,
@@ -16,7 +17,6 @@ import {
   type PlainObject,
   pathOf,
   RESTORE,
-  restStatus,
   textAt,
   withQuery,
 } from '@clarion/kinds'
@@ -95,7 +95,12 @@ export function asSaved(kind: SavedKind, found: PlainObject): Saved | { readonly
   if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
   const { view: claim } = read
   if (claim.phase === 'Releasing') return undefined
-  return { kind, name, object: claim.rest === undefined ? object : withCopy(JSON.stringify(restStatus(claim.rest))), claim }
+  return {
+    kind,
+    name,
+    object: claim.cooldown === undefined ? object : withCopy(JSON.stringify(cooldownStatus(claim.cooldown))),
+    claim,
+  }
 }
 
 function withoutRestoreNotes(object: PlainObject): PlainObject {

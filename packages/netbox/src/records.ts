@@ -62,6 +62,6 @@ export function ownershipOf(record: IpRecord, tag: string, clusterIds: readonly 
   if (clusterId === undefined) return 'given'
   if (clusterIds.includes(clusterId)) return 'ours'
   const claim = held?.holding?.claim
-  const isRestored = claim?.restoredAt !== undefined || claim?.move !== undefined || claim?.rest?.isRestored === true
+  const isRestored = claim?.restoredAt !== undefined || claim?.move !== undefined || claim?.cooldown?.isRestored === true
   return isRestored || held?.services.some((key) => services.includes(key)) ? 'former' : 'foreign'
 }

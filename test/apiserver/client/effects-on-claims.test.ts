@@ -102,10 +102,10 @@ describe('effects on claims', { timeout: 180_000 }, () => {
       const rest = { for: a.key, until: Date.now() + 3_600_000 }
       assert.deepEqual(await on.cluster.perform(claimFor(a, address)), DONE)
       const first = await release(a)
-      assert.equal(await on.refusal({ do: 'rest-claim', ...first, since: '0', rest }), 'Conflict')
-      assert.deepEqual(await on.cluster.perform({ do: 'rest-claim', ...first, rest }), DONE)
+      assert.equal(await on.refusal({ do: 'rest-claim', ...first, since: '0', cooldown: rest }), 'Conflict')
+      assert.deepEqual(await on.cluster.perform({ do: 'rest-claim', ...first, cooldown: rest }), DONE)
       const rested = on.claimOf(address)
-      assert.deepEqual([rested.phase, rested.holders, rested.rest?.for], ['Resting', [], a.key])
+      assert.deepEqual([rested.phase, rested.holders, rested.cooldown?.for], ['Resting', [], a.key])
       assert.equal(await on.refusal({ do: 'delete-claim', ...first }), 'Conflict')
 
       const wake = ({ key, uid }: ServiceView): JoinClaim => {
@@ -131,8 +131,8 @@ describe('effects on claims', { timeout: 180_000 }, () => {
       const before = holder.resourceVersion
       await on.controller.until('its edit', () => on.known(holder.name).resourceVersion !== before)
       const second = await release(holder)
-      assert.equal(await on.refusal({ do: 'rest-claim', ...second, since: before, rest }), 'Conflict')
-      assert.deepEqual(await on.cluster.perform({ do: 'rest-claim', ...second, rest }), DONE)
+      assert.equal(await on.refusal({ do: 'rest-claim', ...second, since: before, cooldown: rest }), 'Conflict')
+      assert.deepEqual(await on.cluster.perform({ do: 'rest-claim', ...second, cooldown: rest }), DONE)
       const { uid: claimUid, resourceVersion } = on.claimOf(address)
       assert.equal(await on.refusal({ do: 'end-rest', address, claimUid, resourceVersion: '1' }), 'Conflict')
       assert.deepEqual(await on.cluster.perform({ do: 'end-rest', address, claimUid, resourceVersion }), DONE)

@@ -103,8 +103,8 @@ const LISTERS: Readonly<Record<string, (stage: ScenarioStage, words: readonly st
   faults: ({ sim }) => [...sim.folder.facts.faults.map((f) => `${f.fault} ${f.where} ${f.message}`), ...configurationFaults(sim)],
   claims: ({ sim }) =>
     [...sim.folder.facts.claims.values()]
-      .map(({ address, pool, phase, holders, rest }) => {
-        const whose = rest === undefined ? holders.map(({ service }) => service).join(' ') : `for ${rest.for}`
+      .map(({ address, pool, phase, holders, cooldown }) => {
+        const whose = cooldown === undefined ? holders.map(({ service }) => service).join(' ') : `for ${cooldown.for}`
         return `${address} ${pool} ${phase} ${whose}`
       })
       .sort(),

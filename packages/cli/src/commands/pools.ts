@@ -86,7 +86,7 @@ function reportPool({ view, ranges, counts }: PoolPlan): PoolReport {
     families: Array.from(counts, ([family, count]) => {
       const size = Object.values(count).reduce((sum, n) => sum + n)
       const reserved = count.reserved + count.excluded
-      const taken = count.used + (view.rest?.strict ? count['cool-down'] : 0n)
+      const taken = count.used + (view.cooldown?.strict ? count['cool-down'] : 0n)
       return {
         family,
         size: toCount(capCount(size)),
@@ -105,7 +105,7 @@ function reportHolder(stretch: Stretch): readonly (HolderReport & { readonly add
   const { holding, services, state } = stretch
   if (holding === undefined) return []
   const { ip: address, claim } = holding
-  if (state === 'cool-down') return [{ address, services, state: 'Resting', until: timeText(claim?.rest?.until ?? 0) }]
+  if (state === 'cool-down') return [{ address, services, state: 'Resting', until: timeText(claim?.cooldown?.until ?? 0) }]
   return [{ address, services, state: claim === undefined ? 'Shown' : isReleasing(stretch) ? 'Releasing' : 'Claimed' }]
 }
 

@@ -44,7 +44,7 @@ export function performInMemory(effect: Effect, { services, claims }: Objects, m
 
 type Changed = Omit<ClaimView, 'resourceVersion'> | 'deleted' | 'refused'
 
-const ASSIGNED = { phase: 'Assigned', rest: undefined } as const
+const ASSIGNED = { phase: 'Assigned', cooldown: undefined } as const
 
 function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { version, now }: Moment): Changed {
   if (effect.do === 'claim-address') {
@@ -61,8 +61,8 @@ function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { versio
     case 'delete-claim':
       return whyNotFreed(claim, effect) ? 'refused' : 'deleted'
     case 'rest-claim': {
-      const rest = { ...effect.rest, since: now }
-      return whyNotFreed(claim, effect) ? 'refused' : { ...claim, holders: [], phase: 'Resting', rest }
+      const cooldown = { ...effect.cooldown, since: now }
+      return whyNotFreed(claim, effect) ? 'refused' : { ...claim, holders: [], phase: 'Resting', cooldown }
     }
     case 'end-rest':
       return whyNotEnded(claim, effect) ? 'refused' : 'deleted'

@@ -18,9 +18,9 @@ const NODE = {
 const unreadable = [{ fault: 'YamlInvalid', where: 'web.yaml:3', message: 'broken' }] as const
 
 test('an unseen claim of another Service leads to the next address, and the first refused effect ends the others', async () => {
-  const { cluster, undone, rest, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
+  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
   cluster.answer = refuse('claim-address', 'AlreadyExists')
-  await rest()
+  await cooldown()
   expect(undone).toEqual(['claim-address AlreadyExists'])
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0'])
   cluster.answer = () => DONE
@@ -29,9 +29,9 @@ test('an unseen claim of another Service leads to the next address, and the firs
 })
 
 test('after a conflict the Service is planned again, with the same address', async () => {
-  const { cluster, rest, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
+  const { cluster, rest: cooldown, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
   cluster.answer = refuse('write-status', 'Conflict')
-  await rest()
+  await cooldown()
   cluster.asked.length = 0
   cluster.answer = () => DONE
   await waited()
@@ -39,50 +39,50 @@ test('after a conflict the Service is planned again, with the same address', asy
 })
 
 test('no address is taken away while an object is unreadable; it is when the object is readable again', async () => {
-  const { cluster, rest } = stage(['192.0.2.0/30'], held)
-  await rest()
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/30'], held)
+  await cooldown()
   expect(cluster.asked).toEqual([])
   cluster.setFaults(unreadable)
   cluster.facts.services.delete(holding.key)
   cluster.tell({ kind: 'service', key: holding.key })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual([])
   cluster.setFaults([])
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual(['mark-releasing 192.0.2.1', 'delete-claim 192.0.2.1'])
 })
 
 test('addresses are given even while an object is unreadable', async () => {
-  const { cluster, rest } = stage(['192.0.2.0/30'], held)
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/30'], held)
   cluster.setFaults(unreadable)
   const blog = service('blog')
   cluster.facts.services.set(blog.key, blog)
   cluster.tell({ kind: 'service', key: blog.key })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status shop/blog 192.0.2.0'])
 })
 
 test('a pool that is renamed by a tool that deletes last keeps its Services', async () => {
-  const { cluster, configs, rest } = stage(['192.0.2.0/30'], held)
-  await rest()
+  const { cluster, configs, rest: cooldown } = stage(['192.0.2.0/30'], held)
+  await cooldown()
   const [old] = cluster.facts.config.pools
   assert(old !== undefined)
   const renamed = { ...old, name: 'renamed' }
   for (const pools of [[old, renamed], [renamed]]) {
     cluster.facts.config = { ...cluster.facts.config, pools }
     cluster.tell({ kind: 'config' })
-    await rest()
+    await cooldown()
   }
   expect(configs.map(({ faults }) => faults.length)).toEqual([0, 1, 0])
   expect(cluster.asked).toEqual(['join-claim 192.0.2.1', 'write-status shop/web 192.0.2.1'])
 })
 
 test('a pool that is split keeps its Services: it must shrink before the other one is created', async () => {
-  const { cluster, rest } = stage(['192.0.2.0/30'], held)
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/30'], held)
   for (const entries of [['192.0.2.2/31'], ['192.0.2.2/31', '192.0.2.0/31']]) {
     cluster.facts.config = poolsOf(entries)
     cluster.tell({ kind: 'config' })
-    await rest()
+    await cooldown()
   }
   expect(cluster.asked).toEqual(['join-claim 192.0.2.1', 'write-status shop/web 192.0.2.1'])
 })
@@ -90,14 +90,18 @@ test('a pool that is split keeps its Services: it must shrink before the other o
 test('a Service waits no longer than the address is planned for another one, even if writes fail', async () => {
   const from = (pool: string) => ({ ips: [], fault: undefined, pool, reservation: undefined })
   const [first, second] = [service('first', { request: from('p0') }), service('second', { created: 1, request: from('p0') })]
-  const { cluster, rest, waited } = stage(['192.0.2.0/32', '192.0.2.1/32'], (c) => {
+  const {
+    cluster,
+    rest: cooldown,
+    waited,
+  } = stage(['192.0.2.0/32', '192.0.2.1/32'], (c) => {
     for (const one of [first, second]) c.facts.services.set(one.key, one)
   })
   cluster.answer = refuse('claim-address', 'Conflict')
-  await rest()
+  await cooldown()
   cluster.facts.services.set(first.key, { ...first, request: from('p1') })
   cluster.tell({ kind: 'service', key: first.key })
-  await rest()
+  await cooldown()
   cluster.answer = () => DONE
   await waited()
   expect(cluster.asked).toContain('write-status shop/second 192.0.2.0')
@@ -114,28 +118,28 @@ test('a write that fails each time has pauses between its tries, also if it woul
       c.facts.claims.set(ip(address), claim(address, view))
     }
   }
-  const { cluster, undone, rest, waited } = stage(['192.0.2.0/32'], prepare, 11_000)
+  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/32'], prepare, 11_000)
   const refused = refuse('write-status', 'Conflict')
   cluster.answer = (effect) => {
     assert(undone.length < 10, 'it is tried again at once')
     return refused(effect)
   }
-  await rest()
+  await cooldown()
   await waited()
   await waited()
   expect(undone).toEqual(['write-status Conflict', 'write-status Conflict'])
 })
 
 test('a faulty configuration leaves the last valid one in force', async () => {
-  const { cluster, configs, rest } = stage(['192.0.2.0/30'], held)
-  await rest()
+  const { cluster, configs, rest: cooldown } = stage(['192.0.2.0/30'], held)
+  await cooldown()
   cluster.facts.config = poolsOf(['192.0.2.0/33'])
   cluster.tell({ kind: 'config' })
   cluster.facts.services.set(web.key, { ...holding, resourceVersion: '2' })
   const blog = service('blog')
   cluster.facts.services.set(blog.key, blog)
   cluster.tell({ kind: 'service', key: holding.key }, { kind: 'service', key: blog.key })
-  await rest()
+  await cooldown()
   expect(configs.map(({ faults, taken }) => [faults.length, taken?.pools.length])).toEqual([
     [0, 1],
     [1, undefined],
@@ -144,7 +148,7 @@ test('a faulty configuration leaves the last valid one in force', async () => {
 })
 
 test('an address that is being given when the last pool is deleted is held like all others', async () => {
-  const { cluster, allocator, rest } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
+  const { cluster, allocator, rest: cooldown } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
   const given = { ...web, resourceVersion: '2', ips: [ip('192.0.2.0')], allocatedFromPool: 'p0' }
   cluster.answer = (effect) => {
     if (effect.do === 'claim-address') {
@@ -155,15 +159,20 @@ test('an address that is being given when the last pool is deleted is held like 
     if (effect.do === 'write-status') cluster.facts.services.set(web.key, given)
     return DONE
   }
-  await rest()
+  await cooldown()
   cluster.tell({ kind: 'service', key: web.key }, { kind: 'claim', address: ip('192.0.2.0') })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status shop/web 192.0.2.0'])
   expect(allocator.decisions().get(web.key)).toMatchObject({ refusal: { why: 'MassReleaseHeld', count: 1 } })
 })
 
 test('a long pass lets other work run between its portions, and continues with the oldest', async () => {
-  const { cluster, allocator, rest, waited } = stage(
+  const {
+    cluster,
+    allocator,
+    rest: cooldown,
+    waited,
+  } = stage(
     ['10.0.0.0/16'],
     (cluster) => {
       for (let i = 0; i < 200; i++) {
@@ -174,7 +183,7 @@ test('a long pass lets other work run between its portions, and continues with t
     20,
   )
   const planned = () => [...allocator.index.holdings()].length
-  await rest()
+  await cooldown()
   const first = planned()
   expect([first > 0, first < 200, allocator.atRest()]).toEqual([true, true, false])
   cluster.facts.services.set(
@@ -191,7 +200,7 @@ test('a long pass lets other work run between its portions, and continues with t
 
 test('the loop plans only a little ahead: a flood waits as keys, not as plans', async () => {
   const held: (() => void)[] = []
-  const { allocator, rest } = stage(['10.0.0.0/16'], (cluster) => {
+  const { allocator, rest: cooldown } = stage(['10.0.0.0/16'], (cluster) => {
     for (let i = 0; i < 1_000; i++) {
       const view = service(`s${i}`)
       cluster.facts.services.set(view.key, view)
@@ -200,24 +209,24 @@ test('the loop plans only a little ahead: a flood waits as keys, not as plans', 
     cluster.perform = (effect) => new Promise((resolve) => held.push(() => resolve(perform(effect))))
   })
   const planned = () => [...allocator.index.holdings()].length
-  await rest()
+  await cooldown()
   expect(planned()).toBeGreaterThanOrEqual(64)
   expect(planned()).toBeLessThanOrEqual(128)
   while (held.length > 0) {
     for (const answer of held.splice(0)) answer()
-    await rest()
+    await cooldown()
   }
   expect([planned(), allocator.atRest()]).toEqual([1_000, true])
 })
 
 test('a status that another controller always replaces is written a few times at once, and then at intervals', async () => {
-  const { cluster, undone, rest, waited } = stage(['192.0.2.0/30'], held)
-  await rest()
+  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/30'], held)
+  await cooldown()
   const replace = async () => {
     const replaced = service('web', { ips: [ip('198.51.100.9')], allocatedFromPool: 'p0', statusWriter: 'k3s' })
     cluster.facts.services.set(replaced.key, replaced)
     cluster.tell({ kind: 'service', key: replaced.key })
-    await rest()
+    await cooldown()
   }
   for (let i = 0; i < 50; i++) await replace()
   expect(cluster.asked).toEqual(Array.from({ length: 4 }, () => 'write-status shop/web 192.0.2.1'))
@@ -229,10 +238,10 @@ test('a status that another controller always replaces is written a few times at
 
 describe('an address that the cluster itself uses is assigned last', () => {
   const others = ['a', 'b', 'c'].map((name, created) => service(name, { created }))
-  const put = async ({ cluster, rest }: Stage, ...services: readonly (typeof web)[]) => {
+  const put = async ({ cluster, rest: cooldown }: Stage, ...services: readonly (typeof web)[]) => {
     for (const one of services) cluster.facts.services.set(one.key, one)
     cluster.tell(...services.map(({ key }) => ({ kind: 'service', key }) as const))
-    await rest()
+    await cooldown()
   }
   const claimed = ({ cluster }: Stage) => cluster.asked.filter((line) => line.startsWith('claim'))
 
@@ -262,12 +271,16 @@ describe('an address that the cluster itself uses is assigned last', () => {
 })
 
 test('a new Service gets its address before the claims of an earlier release are completed', async () => {
-  const { cluster, rest, waited } = stage(['192.0.2.0/30'], (c) => {
+  const {
+    cluster,
+    rest: cooldown,
+    waited,
+  } = stage(['192.0.2.0/30'], (c) => {
     held(c)
     c.facts.claims.set(ip('192.0.2.1'), { ...claim('192.0.2.1', holding), isIncomplete: true })
     c.facts.services.set('shop/new', service('new'))
   })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status shop/new 192.0.2.0'])
   await waited()
   expect(cluster.asked.slice(2)).toEqual(['complete-claim 192.0.2.1'])
@@ -284,24 +297,24 @@ test('a status that could not be written was not replaced by another controller'
 })
 
 test('without pools a Service keeps the address that another controller gives it', async () => {
-  const { cluster, allocator, rest } = stage([], () => {})
-  await rest()
+  const { cluster, allocator, rest: cooldown } = stage([], () => {})
+  await cooldown()
   const given = service('web', { ips: [ip('198.51.100.9')] })
   cluster.facts.services.set(given.key, given)
   cluster.tell({ kind: 'service', key: given.key })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual([])
   expect(allocator.decisions().get(given.key)).toMatchObject({ refusal: { why: 'MassReleaseHeld' } })
 })
 
 test('an address whose claim could not be read is tried again when that claim is gone', async () => {
-  const { cluster, rest } = stage(['192.0.2.0/32'], (c) => c.facts.services.set(web.key, web))
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/32'], (c) => c.facts.services.set(web.key, web))
   cluster.answer = refuse('claim-address', 'AlreadyExists')
-  await rest()
+  await cooldown()
   cluster.setFaults(unreadable)
-  await rest()
+  await cooldown()
   cluster.answer = () => DONE
   cluster.setFaults([])
-  await rest()
+  await cooldown()
   expect(cluster.asked.slice(-2)).toEqual(['claim-address 192.0.2.0', 'write-status shop/web 192.0.2.0'])
 })

@@ -5,11 +5,11 @@ import type { Clock } from '@clarion/program'
 import type { ConfigInForce, ConfigVerdict } from '../configuration/in-force.ts'
 import type { LeaderView } from '../leader/leader.ts'
 import { createClaimCompletion } from './complete-claims.ts'
+import { createCooldownTimer } from './cooldown-timer.ts'
 import { createEffectRunner, type EffectRunner } from './effect-runner.ts'
 import { createForeignWrites, type ForeignWrites, type OthersReport } from './other-allocator.ts'
 import { createOverwritten } from './overwritten.ts'
 import { createReserving, type Reserving, type ReservingReport } from './reserving.ts'
-import { createRestTimer } from './resting.ts'
 import { Retries } from './retries.ts'
 import { type GuardReport, type LossWatch, watchLosses } from './watch-losses.ts'
 
@@ -59,7 +59,7 @@ export interface LoopDeps {
   readonly retries: Retries
   readonly reserving: Reserving
   /** Ends cool-downs. */
-  readonly resting: ReturnType<typeof createRestTimer>
+  readonly cooldowns: ReturnType<typeof createCooldownTimer>
   readonly completion: ReturnType<typeof createClaimCompletion>
   /** Slows the repair of a status that another program keeps overwriting. */
   readonly overwritten: ReturnType<typeof createOverwritten>
@@ -85,7 +85,7 @@ export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; re
     losses,
     foreign,
     reserving: createReserving({ ...shared, chose: markWaiting, expired: markAll }),
-    resting: createRestTimer({ ...shared, isHeld: () => guard.judged.hold !== undefined }),
+    cooldowns: createCooldownTimer({ ...shared, isHeld: () => guard.judged.hold !== undefined }),
     completion: createClaimCompletion({ ...shared, claims: facts.claims, record: (event) => void perform(event) }),
     overwritten: createOverwritten({
       ...shared,

@@ -9,7 +9,11 @@ import { claim, poolsOf, service } from '../testing/fake-cluster.ts'
 test('a namespace that loses the label of its pool keeps its addresses until that is confirmed, or the label is back', async () => {
   const names = Array.from({ length: 6 }, (_, i) => `s${i}`)
   const labelled = new Map([['team', 'shop']])
-  const { cluster, allocator, rest } = stage([], (c) => {
+  const {
+    cluster,
+    allocator,
+    rest: cooldown,
+  } = stage([], (c) => {
     const [pool] = poolsOf(['192.0.2.0/24']).pools
     assert(pool)
     const serviceAllocation = { namespaceSelectors: [{ matchLabels: { team: 'shop' } }] }
@@ -25,7 +29,7 @@ test('a namespace that loses the label of its pool keeps its addresses until tha
   const label = async (labels: ReadonlyMap<string, string>) => {
     cluster.facts.namespaces.set('shop', labels)
     cluster.tell({ kind: 'namespace', name: 'shop' })
-    await rest()
+    await cooldown()
     return allocator.decisions().get('shop/s0')
   }
   expect(await label(new Map())).toMatchObject({ refusal: { why: 'MassReleaseHeld', count: 6 } })
@@ -35,31 +39,31 @@ test('a namespace that loses the label of its pool keeps its addresses until tha
 
 test('a namespace that leaves a common quota leaves its share to the others', async () => {
   const blog = { ...service('web'), key: 'blog/web', namespace: 'blog', uid: 'uid-blog' }
-  const { cluster, rest } = stage(['192.0.2.0/30'], (c) => {
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/30'], (c) => {
     held(c)
     c.facts.services.set(blog.key, blog)
     for (const name of ['shop', 'blog']) c.facts.namespaces.set(name, new Map([['team', 'x']]))
     c.facts.quotas.set('q', quota('q', { scope: 'Together', namespaceSelectors: [{ matchLabels: { team: 'x' } }], ipv4: 1 }))
   })
   cluster.facts.namespaces.set('shop', new Map())
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual([])
   cluster.tell({ kind: 'namespace', name: 'shop' })
-  await rest()
+  await cooldown()
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status blog/web 192.0.2.0'])
 })
 
 test('labels of many namespaces that change together are judged once, however many Services there are', async () => {
   const names = Array.from({ length: 50 }, (_, i) => `team-${i}`)
   let judged = 0
-  const { cluster, rest } = stage(['192.0.2.0/24'], (c) => {
+  const { cluster, rest: cooldown } = stage(['192.0.2.0/24'], (c) => {
     for (const namespace of names) {
       const view = { ...service('web'), key: `${namespace}/web`, namespace, uid: namespace }
       c.facts.services.set(view.key, view)
     }
     Object.defineProperty(c.facts, 'confirmedRelease', { get: () => void judged++ })
   })
-  await rest()
+  await cooldown()
   judged = 0
   for (const name of names) cluster.facts.namespaces.set(name, new Map([['team', name]]))
   cluster.tell(...names.map((name) => ({ kind: 'namespace', name }) as const))

@@ -129,7 +129,7 @@ export const claim = (address: string, { key, uid }: ServiceView): ClaimView => 
   sharing: undefined,
   holders: [{ service: key, uid, ports: [] }],
   phase: 'Assigned',
-  rest: undefined,
+  cooldown: undefined,
   uid: `claim-${address}`,
   resourceVersion: '1',
 })

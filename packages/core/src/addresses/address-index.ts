@@ -15,10 +15,10 @@ import { type Family, familyOf, type Ip } from '@clarion/inet'
 import {
   type ClaimView,
   type Configuration,
+  type CooldownRule,
   isOurs,
   type Labels,
   type Move,
-  type RestRule,
   type ServiceKey,
   type ServiceView,
 } from '../facts.ts'
@@ -26,11 +26,11 @@ import type { Pool } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import { AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
+import { type CooldownAddresses, whyKept } from './cooldowns.ts'
 import type { Refusal } from './decision.ts'
 import { findReplaced, findStayingNamespaces, type Uses } from './moves.ts'
 import { Namespaces, type PinnedPools } from './namespaces.ts'
 import { findPrecedence, type Precedence, type PrecedenceFacts } from './precedence.ts'
-import { type RestingAddresses, whyKept } from './resting.ts'
 import { awaitedHolders, awaitsUntil, openMoveOf } from './restored-claims.ts'
 import { Restraints } from './restraints.ts'
 import {
@@ -78,7 +78,7 @@ export class AddressIndex {
     givenTo: (key) => [
       ...this.#claims.of(key),
       ...this.plannedOf(key),
-      ...this.restoredRestsOf(key).map(({ address }) => address),
+      ...this.restoredCooldownsOf(key).map(({ address }) => address),
     ],
   }
   readonly #precedenceFacts: PrecedenceFacts
@@ -97,8 +97,8 @@ export class AddressIndex {
     return this.#records.pools
   }
 
-  get resting(): RestingAddresses {
-    return this.#records.resting
+  get inCooldown(): CooldownAddresses {
+    return this.#records.inCooldown
   }
 
   get shared(): Pick<SharedAddresses, 'lowest'> {
@@ -185,7 +185,7 @@ export class AddressIndex {
     const { claim: before, plannedFor } = this.#records.at(ip)
     this.#claims.replace(before, claim)
     this.#moves.replace(before, claim)
-    if (claim !== undefined && (claim.rest?.isRestored || awaitedHolders(claim).length > 0)) this.#awaiting.add(ip)
+    if (claim !== undefined && (claim.cooldown?.isRestored || awaitedHolders(claim).length > 0)) this.#awaiting.add(ip)
     else this.#awaiting.delete(ip)
     const still = claim === undefined ? plannedFor : plannedFor.filter((key) => this.#mayStillHave(key, claim))
     for (const key of plannedFor) if (!still.includes(key)) this.#unplan(key, ip)
@@ -265,7 +265,7 @@ export class AddressIndex {
     const pool = this.poolAt(ip)?.name
     const unseen = pool === undefined || record.shownBy.length > 0 ? undefined : this.restraints.whyUnseen(pool, ip)
     const refusal =
-      unseen ?? whyKept(record.claim, this.restRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
+      unseen ?? whyKept(record.claim, this.cooldownRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
     if (refusal !== undefined || pool === undefined || !this.restraints.hasQuotas) return refusal
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
     return this.restraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
@@ -280,7 +280,7 @@ export class AddressIndex {
   /** The addresses whose claims await the Service since a restore. */
   restoredFor(service: ServiceView, now: number): readonly Ip[] {
     const { key } = service
-    const named = [...this.#moves.of(key), ...this.#claims.of(key), ...this.resting.keptFor(key)]
+    const named = [...this.#moves.of(key), ...this.#claims.of(key), ...this.inCooldown.keptFor(key)]
     return named.filter((ip) => awaitsUntil(this.claimAt(ip), service, now) !== undefined)
   }
 
@@ -288,9 +288,9 @@ export class AddressIndex {
     return [...this.#awaiting].flatMap((ip) => this.claimAt(ip) ?? [])
   }
 
-  restoredRestsOf(key: ServiceKey): readonly ClaimView[] {
-    const claims = this.resting.keptFor(key).flatMap((ip) => this.claimAt(ip) ?? [])
-    return claims.filter(({ rest }) => rest?.isRestored)
+  restoredCooldownsOf(key: ServiceKey): readonly ClaimView[] {
+    const claims = this.inCooldown.keptFor(key).flatMap((ip) => this.claimAt(ip) ?? [])
+    return claims.filter(({ cooldown }) => cooldown?.isRestored)
   }
 
   /** The open moves that bring the Service back, or evict it. */
@@ -310,13 +310,13 @@ export class AddressIndex {
    * How an address rests when it is released; undefined: it does not. A reserved address does not rest: its reservation decides which
    * Service may have it.
    */
-  restRuleOf(ip: Ip): RestRule | undefined {
-    return this.restraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.rest : undefined
+  cooldownRuleOf(ip: Ip): CooldownRule | undefined {
+    return this.restraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.cooldown : undefined
   }
 
   /** Whether the rest of an address still has its reason: a cool-down, or a restored backup. */
-  mayRest(ip: Ip): boolean {
-    return this.restRuleOf(ip) !== undefined || this.claimAt(ip)?.rest?.isRestored === true
+  mayCoolDown(ip: Ip): boolean {
+    return this.cooldownRuleOf(ip) !== undefined || this.claimAt(ip)?.cooldown?.isRestored === true
   }
 
   /** The Service has it by a claim or a plan, not only by its status. */

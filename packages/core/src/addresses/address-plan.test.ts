@@ -46,9 +46,9 @@ const anyCluster = fc.record({
 test('the allocator agrees: a Service gets each free address before any other, and by request no address that is kept', () => {
   fc.assert(
     fc.property(anyCluster, ({ ranges, avoidBuggyIps, strict, ofCluster, held, reserved }) => {
-      const lan = pool('lan', ranges, { avoidBuggyIps, rest: { ms: 1_000, strict }, usedByCluster: cidrs(...ofCluster) })
+      const lan = pool('lan', ranges, { avoidBuggyIps, cooldown: { ms: 1_000, strict }, usedByCluster: cidrs(...ofCluster) })
       const holder = (address: Ip) => service({ name: address, ips: [address] })
-      const rests = { holders: [], phase: 'Resting', rest: { for: 'shop/gone', since: 0, until: 1_000 } } as const
+      const rests = { holders: [], phase: 'Resting', cooldown: { for: 'shop/gone', since: 0, until: 1_000 } } as const
       const index = indexOf(
         [lan],
         held.flatMap(([address, how]) => (how === 'rest' ? [] : holder(address))),

@@ -67,8 +67,8 @@ function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
   const claimants = claim?.holders.map(({ service }) => service) ?? []
   const users = claimants.length > 0 ? claimants : [...new Set([...shownBy, ...plannedFor])]
   const stretch = { ...spanOf(ip), size: 1n, reservation: reserved.of(ip), holding }
-  if (claim?.rest === undefined || users.length > 0) return { ...stretch, state: 'used', services: users }
-  return { ...stretch, state: 'cool-down', services: claim.rest.for === undefined ? [] : [claim.rest.for] }
+  if (claim?.cooldown === undefined || users.length > 0) return { ...stretch, state: 'used', services: users }
+  return { ...stretch, state: 'cool-down', services: claim.cooldown.for === undefined ? [] : [claim.cooldown.for] }
 }
 
 function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): PoolPlan {

@@ -5,7 +5,7 @@ import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts
 import { type PoolPosition, Pools } from '../pools/pools.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
-import { RestingAddresses } from './resting.ts'
+import { CooldownAddresses } from './cooldowns.ts'
 import { namespaceOf, type Restraints } from './restraints.ts'
 import { type AddressRecord, type Occupancy, occupancyOf, SharedAddresses } from './sharing.ts'
 
@@ -25,7 +25,7 @@ export class AddressRecords {
   readonly #positions = new Map<Ip, PoolPosition>()
   readonly shared = new SharedAddresses()
   /** Resting addresses that are planned for no Service. */
-  readonly resting = new RestingAddresses()
+  readonly inCooldown = new CooldownAddresses()
   #pools: Pools | undefined
 
   constructor(services: KnownServices, restraints: Pick<Restraints, 'hasQuotas' | 'noteNamespaces'>) {
@@ -46,7 +46,7 @@ export class AddressRecords {
       if (position !== undefined && pools?.get(position.pool.name) === position.pool) return pools.isForOthersNow(position.pool)
       this.#positions.delete(ip)
       this.#take(ip)
-      this.#noteResting(ip)
+      this.#noteCooldown(ip)
       this.refresh(ip)
       return position !== undefined || this.#positions.has(ip)
     })
@@ -76,9 +76,9 @@ export class AddressRecords {
     if (!isFree(after)) {
       this.#records.set(ip, after)
       if (before === undefined) this.#take(ip)
-      const restChanged = this.#noteResting(ip)
+      const cooldownChanged = this.#noteCooldown(ip)
       const wasReleasing = before?.claim?.phase === 'Releasing' && after.claim?.phase !== 'Releasing'
-      return this.refresh(ip, wasReleasing) || freesQuota || restChanged
+      return this.refresh(ip, wasReleasing) || freesQuota || cooldownChanged
     }
     const position = this.#positions.get(ip)
     if (position !== undefined) {
@@ -87,7 +87,7 @@ export class AddressRecords {
     }
     this.#positions.delete(ip)
     this.shared.note(ip, undefined, undefined)
-    this.resting.note(ip, undefined, undefined)
+    this.inCooldown.note(ip, undefined, undefined)
     return this.#records.delete(ip)
   }
 
@@ -111,11 +111,11 @@ export class AddressRecords {
   }
 
   /** True: it began to rest, or ended. */
-  #noteResting(ip: Ip): boolean {
+  #noteCooldown(ip: Ip): boolean {
     const record = this.at(ip)
-    const before = this.resting.get(ip)
-    this.resting.note(ip, onlyRests(record) ? record.claim : undefined, this.#positions.get(ip)?.pool)
-    return (before !== undefined) !== onlyRests(record)
+    const before = this.inCooldown.get(ip)
+    this.inCooldown.note(ip, isOnlyInCooldown(record) ? record.claim : undefined, this.#positions.get(ip)?.pool)
+    return (before !== undefined) !== isOnlyInCooldown(record)
   }
 
   /** True: a quota has more room. */
@@ -148,11 +148,11 @@ export function namespacesOf(
   counts: (key: ServiceKey) => boolean = () => true,
 ): ReadonlySet<string> {
   const keys = [...shownBy, ...(claim?.holders ?? []).map(({ service }) => service), ...plannedFor]
-  if (keys.length === 0 && claim?.rest?.isRestored && claim.rest.for !== undefined) keys.push(claim.rest.for)
+  if (keys.length === 0 && claim?.cooldown?.isRestored && claim.cooldown.for !== undefined) keys.push(claim.cooldown.for)
   return keys.length === 0 ? NO_NAMESPACES : new Set(keys.filter(counts).map(namespaceOf))
 }
 
-function onlyRests({ claim, ...others }: AddressRecord): boolean {
+function isOnlyInCooldown({ claim, ...others }: AddressRecord): boolean {
   return claim?.phase === 'Resting' && isFree({ claim: undefined, ...others })
 }
 

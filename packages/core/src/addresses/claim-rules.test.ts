@@ -111,11 +111,11 @@ describe('leaving', () => {
 })
 
 describe('a resting claim', () => {
-  const resting: ClaimView = { ...held(), phase: 'Resting', rest: { for: 'shop/a', since: 0, until: 1 } }
+  const inCooldown: ClaimView = { ...held(), phase: 'Resting', cooldown: { for: 'shop/a', since: 0, until: 1 } }
   const wake = { ...join('b', ['TCP/80'], { key: 'l', backend: '' }), pool: 'p' }
 
   test('a caller that knows of the rest wakes it: it has one holder then, and shares under the key of that one', () => {
-    expect(editClaim(resting, { ...wake, do: 'join-claim', wakes: true } as ClaimEdit)).toEqual({
+    expect(editClaim(inCooldown, { ...wake, do: 'join-claim', wakes: true } as ClaimEdit)).toEqual({
       pool: 'p',
       sharing: { key: 'l', backend: '' },
       holders: [holder('b', ['TCP/80'])],
@@ -123,8 +123,8 @@ describe('a resting claim', () => {
     })
   })
   test('a caller that does not know of the rest neither joins nor leaves it', () => {
-    expect(editClaim(resting, wake)).toMatchObject({ why: 'Conflict', message: expect.stringContaining('is Resting') })
-    expect(editClaim(resting, { ...of, do: 'leave-claim', serviceUid: 'uid-a', since: '1' })).toHaveProperty('why')
+    expect(editClaim(inCooldown, wake)).toMatchObject({ why: 'Conflict', message: expect.stringContaining('is Resting') })
+    expect(editClaim(inCooldown, { ...of, do: 'leave-claim', serviceUid: 'uid-a', since: '1' })).toHaveProperty('why')
   })
   test('is not woken if it does not rest any more', () => {
     expect(editClaim({ ...held(A), sharing: undefined }, { ...wake, do: 'join-claim', wakes: true } as ClaimEdit)).toHaveProperty(

@@ -17,7 +17,7 @@ import type {
   ClaimAddress,
   ClaimEdit,
   EffectRefusal,
-  EndRest,
+  EndCooldown,
   Freeing,
   JoinClaim,
   LeaveClaim,
@@ -42,8 +42,8 @@ export interface ClaimChange extends Pick<ClaimView, 'pool' | 'sharing' | 'holde
 /** Holders and sharing terms afterwards; the claim itself if nothing changes. */
 export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
   const wakes = claim.phase === 'Resting' && edit.do === 'join-claim' && edit.wakes === true
-  const completesRest = claim.phase === 'Resting' && edit.do === 'complete-claim'
-  if (claim.phase !== 'Assigned' && !wakes && !completesRest) return no(`the claim of ${claim.address} is ${claim.phase}`)
+  const completesCooldown = claim.phase === 'Resting' && edit.do === 'complete-claim'
+  if (claim.phase !== 'Assigned' && !wakes && !completesCooldown) return no(`the claim of ${claim.address} is ${claim.phase}`)
   switch (edit.do) {
     case 'join-claim':
       return wakes ? wake(claim, edit) : join(claim, edit)
@@ -138,7 +138,7 @@ export function whyNotFreed(
 }
 
 /** Why a claim that rested may not be deleted. */
-export function whyNotEnded({ address, uid, resourceVersion, phase }: ClaimView, effect: EndRest): string | undefined {
+export function whyNotEnded({ address, uid, resourceVersion, phase }: ClaimView, effect: EndCooldown): string | undefined {
   const same = uid === effect.claimUid && resourceVersion === effect.resourceVersion && phase === 'Resting'
   return same ? undefined : `the claim of ${address} does not rest any more, or again`
 }

@@ -45,13 +45,13 @@ export function findLowestReserved(
   const isNamed = service.request.reservation === reservation.name || reservation.autoBind.has(service.key)
   const listed = reservation.entries.filter(({ span }) => span.family === family)
   const isRequested = isNamed && listed.length === 1 && listed.every(({ span }) => span.first === span.last)
-  let resting: Ip | undefined // for a Service of a restored backup
+  let inCooldown: Ip | undefined // for a Service of a restored backup
   for (const span of spans) {
     for (const ip of pool.addressesIn(span)) {
       if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue
-      if (!index.resting.get(ip)?.rest.isRestored) return index.whyNotGain(ip, service, now) ?? ip
-      resting ??= ip
+      if (!index.inCooldown.get(ip)?.cooldown.isRestored) return index.whyNotGain(ip, service, now) ?? ip
+      inCooldown ??= ip
     }
   }
-  return resting && (index.whyNotGain(resting, service, now) ?? resting)
+  return inCooldown && (index.whyNotGain(inCooldown, service, now) ?? inCooldown)
 }

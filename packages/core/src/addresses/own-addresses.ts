@@ -24,8 +24,8 @@ export function addressesFor(
   const claimed = claims.flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
   const planned = index.plannedOf(key).toSorted(compareIps)
   const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
-  const resting = index.resting.keptFor(key).filter((ip) => index.mayRest(ip))
-  const inherited = [...former, ...resting, ...index.restraints.reserved.keptFor(key)]
+  const inCooldown = index.inCooldown.keptFor(key).filter((ip) => index.mayCoolDown(ip))
+  const inherited = [...former, ...inCooldown, ...index.restraints.reserved.keptFor(key)]
   const restored = index.restoredFor(service, now).filter((ip) => index.whyNotGain(ip, service, now) === undefined)
   const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
   return {

@@ -6,7 +6,7 @@ import { familyOf } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { namespacesOf } from '../addresses/address-record.ts'
 import type { Refusal } from '../addresses/decision.ts'
-import { CLAIM_RESTS_MS, CLAIM_WAITS_MS, claimRestsUntil, endOfWait, openMoveOf } from '../addresses/restored-claims.ts'
+import { CLAIM_WAITS_MS, endOfWait, openMoveOf, RESTORED_COOLDOWN_MS, restoredCooldownEnd } from '../addresses/restored-claims.ts'
 import { namespaceOf } from '../addresses/restraints.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { AwaitedAddress } from '../reserve/quotas.ts'
@@ -23,7 +23,7 @@ export function nameAwaitedAddress(no: Refusal, service: ServiceView, index: Add
     if (missing[0] === undefined || pool === undefined || familyOf(ip) !== no.family) return []
     const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
     if (!index.restraints.counts.makesRoom({ ip, pool, keptBy }, no.quota, namespace)) return []
-    const since = claim.rest === undefined ? claim.restoredAt : claim.rest.until - CLAIM_RESTS_MS
+    const since = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
     return [{ ip, for: missing[0], until: endOfWait(since, CLAIM_WAITS_MS, now) }]
   })
   const [first] = awaited.toSorted(compareAwaited)
@@ -39,8 +39,8 @@ function compareAwaited(a: AwaitedAddress, b: AwaitedAddress): number {
 function listMissing(claim: ClaimView, index: AddressIndex, now: number): readonly ServiceKey[] {
   const isMissing = (key: ServiceKey) => index.serviceOf(key) === undefined
   if (openMoveOf(claim, now)?.to.keys().every(isMissing) === false) return []
-  if (claim.rest !== undefined) return [claim.rest.for ?? []].flat().filter(isMissing)
+  if (claim.cooldown !== undefined) return [claim.cooldown.for ?? []].flat().filter(isMissing)
   return claim.holders
     .map(({ service }) => service)
-    .filter((key) => isMissing(key) && claimRestsUntil(claim, key, now) !== undefined)
+    .filter((key) => isMissing(key) && restoredCooldownEnd(claim, key, now) !== undefined)
 }

@@ -11,7 +11,7 @@ const index = (...claims: readonly ClaimView[]) => ({
   claimsOf: () => claims,
   isClaimedByOthers: () => false,
   claimAt: () => undefined,
-  restRuleOf: () => undefined,
+  cooldownRuleOf: () => undefined,
 })
 const kept: Decision = { decision: 'Kept', ips: [IP], pool: 'new', additional: undefined }
 const said = (from: string, pool: string) =>

@@ -174,8 +174,12 @@ function bestSupply(
   return partial ?? limits[0] ?? exhausted
 }
 
-function suppliesIn({ resting, pools }: AddressIndex): readonly Supply[] {
-  return ['free', ...(resting.size > 0 ? ['resting-too' as const] : []), ...(pools?.usesClusterAddresses ? ['all' as const] : [])]
+function suppliesIn({ inCooldown, pools }: AddressIndex): readonly Supply[] {
+  return [
+    'free',
+    ...(inCooldown.size > 0 ? ['resting-too' as const] : []),
+    ...(pools?.usesClusterAddresses ? ['all' as const] : []),
+  ]
 }
 
 /**
@@ -281,18 +285,18 @@ export function addressIn(
   if (limit !== undefined) return limit
 
   // A pool whose spares are used up is not full: the next pass brings more.
-  const isPromised = (ip: Ip) => pool.view.isShared === true && index.resting.get(ip)?.rest.isRestored === true
+  const isPromised = (ip: Ip) => pool.view.isShared === true && index.inCooldown.get(ip)?.cooldown.isRestored === true
   const mayWake = (ip: Ip) => !reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
   const group = sharingGroup(service)
-  const kept = group === undefined ? [] : index.resting.keptFor(group)
+  const kept = group === undefined ? [] : index.inCooldown.keptFor(group)
   const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? findNextFree(index, pool, family)
   if (free !== undefined) return free
   const lastResort =
     index.restraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
-  if (pool.resting(family) === 0) return lastResort
-  const isStrict = pool.view.rest?.strict === true
+  if (pool.inCooldown(family) === 0) return lastResort
+  const isStrict = pool.view.cooldown?.strict === true
   const tryAll = (ip: Ip) => isStrict || mayWake(ip) // in strict mode the first decides: those behind it rest longer
-  const longest = supply === 'free' ? undefined : index.resting.longest(pool.name, family, tryAll)
+  const longest = supply === 'free' ? undefined : index.inCooldown.longest(pool.name, family, tryAll)
   if (longest !== undefined && mayWake(longest)) return longest
   return lastResort ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }

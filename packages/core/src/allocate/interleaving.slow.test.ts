@@ -331,7 +331,7 @@ describe('a shared address', () => {
 })
 
 describe('a resting address', () => {
-  const RESTING = [pool('p', ['198.51.100.0/32'], { rest: { ms: 1_000, strict: false } })]
+  const RESTING = [pool('p', ['198.51.100.0/32'], { cooldown: { ms: 1_000, strict: false } })]
   const gone = (store: Store) => store.edit('shop/a', { isLoadBalancer: false })
 
   test.each(['delete-claim', 'rest-claim'])(
@@ -346,7 +346,11 @@ describe('a resting address', () => {
       for (const _ of ['mark', 'status']) one.step('shop/a')
       expect(one.next('shop/a')?.do).toBe(last)
       new Controller(store, RESTING).settle() // lays it to rest
-      expect(store.claims.get(ADDRESS)).toMatchObject({ phase: 'Resting', holders: [], rest: { for: 'shop/a', until: 1_000 } })
+      expect(store.claims.get(ADDRESS)).toMatchObject({
+        phase: 'Resting',
+        holders: [],
+        cooldown: { for: 'shop/a', until: 1_000 },
+      })
       store.edit('shop/a', { isLoadBalancer: true })
       new Controller(store, RESTING).settle() // and wakes it
       expect(shown(store)).toEqual(['a 198.51.100.0'])

@@ -117,8 +117,8 @@ describe('held back', () => {
     const once = released(without(4))
     expect([once.hold, once.allowed.size]).toEqual([undefined, 3])
     expect(judgeLosses(once, without(4), at(10)).hold).toBeUndefined() // the same ones, not yet carried out
-    const rest = services.slice(3)
-    const next = losses(rest, [pool('web', ['198.51.100.7-198.51.100.254'])])
+    const cooldown = services.slice(3)
+    const next = losses(cooldown, [pool('web', ['198.51.100.7-198.51.100.254'])])
     expect(judgeLosses(once, next, at(10)).hold?.lost.size).toBe(3)
     expect(judgeLosses(once, next, at(60_000)).hold).toBeUndefined()
   })
@@ -199,9 +199,9 @@ describe('held back', () => {
   test('small steps count anew after a start: each run releases four, or a tenth', () => {
     const once = released(losses(many(40), [pool('web', ['198.51.100.5-198.51.100.254'])]))
     expect(once.allowed.size).toBe(4)
-    const rest = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
-    expect(judgeLosses(once, rest, at(10)).hold?.lost.size).toBe(4) // had it gone on
-    expect(judgeLosses(NOTHING_JUDGED, rest, at(10)).hold).toBeUndefined()
+    const cooldown = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
+    expect(judgeLosses(once, cooldown, at(10)).hold?.lost.size).toBe(4) // had it gone on
+    expect(judgeLosses(NOTHING_JUDGED, cooldown, at(10)).hold).toBeUndefined()
     const more = losses(many(40).slice(4), [pool('web', ['198.51.100.10-198.51.100.254'])])
     expect(judgeLosses(NOTHING_JUDGED, more, at(10)).hold?.lost.size).toBe(5)
   })

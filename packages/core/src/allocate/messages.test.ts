@@ -93,7 +93,7 @@ describe('events that go with the status', () => {
     claimsOf: () => claims,
     isClaimedByOthers: () => false,
     claimAt: () => undefined,
-    restRuleOf: () => undefined,
+    cooldownRuleOf: () => undefined,
   })
   const cleared: Decision = { decision: 'Cleared', why: 'NotLoadBalancer' }
   const written = (...args: Parameters<typeof effectsFor> extends [...infer P, number] ? P : never) =>

@@ -20,7 +20,7 @@
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { type AllocationRequest, type Granted, isRefusal, type Refusal, type Refused } from '../addresses/decision.ts'
-import { openMoveOf, restOfMove } from '../addresses/restored-claims.ts'
+import { cooldownOfMove, openMoveOf } from '../addresses/restored-claims.ts'
 import type { WaitsFor } from '../addresses/waiting.ts'
 import type { ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
@@ -39,7 +39,7 @@ export function decideMove(request: AllocationRequest, keeps: boolean, index: Ad
   const { service, now } = request
   const [move] = index.movesOf(service.key, now)
   if (move === undefined) return undefined
-  const why: Refusal = { why: 'RestoreUnderWay', until: restOfMove(move).until, isMoving: true }
+  const why: Refusal = { why: 'RestoreUnderWay', until: cooldownOfMove(move).until, isMoving: true }
   const lost = service.ips.length > 0 ? why : undefined
   const destination = findDestination(service, index, now)
   if (destination === undefined) {
@@ -68,7 +68,7 @@ export function decideMove(request: AllocationRequest, keeps: boolean, index: Ad
  */
 export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: number): WaitsFor | undefined {
   if (index.movesOf(service.key, now).length === 0) return undefined
-  const isHeld = (ip: Ip) => index.claimAt(ip)?.rest === undefined && index.findInWay(ip, service).length > 0
+  const isHeld = (ip: Ip) => index.claimAt(ip)?.cooldown === undefined && index.findInWay(ip, service).length > 0
   return service.ips.length > 0 && findOrderedIps(service, index, now).some(isHeld) ? 'Pools' : 'Address'
 }
 
@@ -149,7 +149,7 @@ function withoutAddresses(request: AllocationRequest, leaves: readonly Ip[]): Al
 /** A Service that has an address takes none that rests for another Service of the backup. */
 function findUnpromised(request: AllocationRequest, index: AddressIndex): Found | undefined {
   const found = findAddress(request, index)
-  const isPromised = (ip: Ip) => index.claimAt(ip)?.rest?.isRestored === true && !request.own.includes(ip)
+  const isPromised = (ip: Ip) => index.claimAt(ip)?.cooldown?.isRestored === true && !request.own.includes(ip)
   const mayBorrow = (ip: Ip) => request.service.ips.length === 0 && index.claimAt(ip)?.move !== undefined
   return isRefusal(found) || found.ips.some((ip) => isPromised(ip) && !mayBorrow(ip)) ? undefined : found
 }

@@ -48,7 +48,7 @@ describe.each(PROFILES)('plan: $name', (profile) => {
     fc.assert(
       fc.property(actsOf(profile), fc.nat(3), (history, first) => {
         const world = lived(profile, history)
-        world.rest()
+        world.cooldown()
         const { facts } = new Controller(world.store, world.pools)
         if (world.controllers.some(({ judged }) => judged.hold !== undefined)) return // held by the guard, not by the plan
         const before = new Map([...facts.services].map(([key, { ips }]) => [key, ips]))

@@ -29,7 +29,7 @@ import { claimWaitsUntil } from '../addresses/restored-claims.ts'
 import type { Effect } from '../effects.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 import { decide, waitsFor } from './decide.ts'
-import { effectsFor, endRest, endUnusedRests, releaseClaims, type ServiceEffects } from './effects.ts'
+import { effectsFor, endCooldown, endUnusedCooldowns, releaseClaims, type ServiceEffects } from './effects.ts'
 import { messagesFor, type ServiceEvent } from './messages.ts'
 import { moveWaitsFor } from './move-back.ts'
 import { findObstacle } from './restore.ts'
@@ -195,7 +195,7 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
     effects: [
       ...effects,
       ...events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const),
-      ...endUnusedRests(index.restoredRestsOf(key), writes.ips, now),
+      ...endUnusedCooldowns(index.restoredCooldownsOf(key), writes.ips, now),
     ],
     frees: frees || unplanned,
     unplanned,
@@ -220,7 +220,8 @@ function clearObstacle(service: ServiceView, decision: Decision, facts: Allocati
       ...has,
       lost: undefined,
     },
-    effects: obstacle.claim.rest === undefined ? releaseClaims([obstacle.claim], by, index, now) : [endRest(obstacle.claim)],
+    effects:
+      obstacle.claim.cooldown === undefined ? releaseClaims([obstacle.claim], by, index, now) : [endCooldown(obstacle.claim)],
     frees: true,
     unplanned: false,
   }

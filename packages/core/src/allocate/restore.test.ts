@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
+import { cooldownsToEnd } from '../addresses/cooldowns.ts'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
-import { restsToEnd } from '../addresses/resting.ts'
-import { CLAIM_RESTS_MS, CLAIM_WAITS_MS } from '../addresses/restored-claims.ts'
+import { CLAIM_WAITS_MS, RESTORED_COOLDOWN_MS } from '../addresses/restored-claims.ts'
 import type { ClaimView, PoolView, ServiceView } from '../facts.ts'
 import { allKeys, plan } from './plan.ts'
 import { nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
@@ -28,7 +28,7 @@ function planAt(now: number, views: ServiceView[], restoredClaims: ClaimView[] =
     {
       gets: one.decision === 'Refused' ? one.refusal.why : 'ips' in one ? one.ips.join() : undefined,
       frees: effects.get(key)?.some((effect) => effect.do === 'delete-claim') === true,
-      rests: effects.get(key)?.find((effect) => effect.do === 'rest-claim')?.rest,
+      rests: effects.get(key)?.find((effect) => effect.do === 'rest-claim')?.cooldown,
       again: nextEndOfWait(key, one, index, now),
     },
   ])
@@ -72,42 +72,47 @@ describe('a restored Service', () => {
 
 describe('a restored claim', () => {
   const claims = [restoredClaim('192.0.2.0', 'a')]
-  const REST = { for: 'shop/a', until: AT + CLAIM_RESTS_MS, isRestored: true } as const
-  const resting: ClaimView = { ...restoredClaim('192.0.2.0', 'a'), holders: [], phase: 'Resting', rest: { ...REST, since: AT } }
+  const REST = { for: 'shop/a', until: AT + RESTORED_COOLDOWN_MS, isRestored: true } as const
+  const inCooldown: ClaimView = {
+    ...restoredClaim('192.0.2.0', 'a'),
+    holders: [],
+    phase: 'Resting',
+    cooldown: { ...REST, since: AT },
+  }
 
   test('waits for its Service, and then rests for it until the day is over', () => {
     const planned = planAt(AT, [service({ name: 'b' })], claims)
     expect(planned).toMatchObject({ a: { frees: false, again: AT + CLAIM_WAITS_MS }, b: { gets: '192.0.2.1' } })
     expect(planAt(AT + CLAIM_WAITS_MS, [], claims).a).toMatchObject({ frees: false, rests: REST, again: undefined })
-    expect(planAt(AT + CLAIM_RESTS_MS, [], claims).a).toMatchObject({ frees: true })
+    expect(planAt(AT + RESTORED_COOLDOWN_MS, [], claims).a).toMatchObject({ frees: true })
   })
 
   test('that rests goes to its Service, and to another only if there is no other address', () => {
     const later = AT + 3_600_000
     const [b, c, d, e] = [service({ name: 'b' }), service({ name: 'c' }), service({ name: 'd' }), service({ name: 'e' })]
-    expect(planAt(later, [b, service({ name: 'a', created: later })], [resting])).toMatchObject({
+    expect(planAt(later, [b, service({ name: 'a', created: later })], [inCooldown])).toMatchObject({
       a: { gets: '192.0.2.0' },
       b: { gets: '192.0.2.1' },
     })
-    expect(planAt(later, [b, c, d, e], [resting]).e.gets).toBe('192.0.2.0')
+    expect(planAt(later, [b, c, d, e], [inCooldown]).e.gets).toBe('192.0.2.0')
   })
 
   test('rests in a pool without a cool-down', () => {
     const config = { pools: [LAN], l2Advertisements: [], bgp: undefined }
     const index = rebuildAddressIndex({
       services: new Map(),
-      claims: new Map([[resting.address, resting]]),
+      claims: new Map([[inCooldown.address, inCooldown]]),
       namespaces: new Map(),
       config,
       lbClass: undefined,
     })
-    expect([REST.until - 1, REST.until].map((now) => restsToEnd(index, now, false).ended.length)).toEqual([0, 1])
+    expect([REST.until - 1, REST.until].map((now) => cooldownsToEnd(index, now, false).ended.length)).toEqual([0, 1])
   })
 
   test('gives way at once to a Service that uses the address', () => {
     const user = service({ name: 'user', ips: ['192.0.2.0'] })
     expect(planAt(AT, [user, service({ name: 'a' })], claims)).toMatchObject({ user: { rests: REST }, a: { gets: '192.0.2.1' } })
-    expect(planAt(AT, [user], [resting]).user.gets).toBe('192.0.2.0')
+    expect(planAt(AT, [user], [inCooldown]).user.gets).toBe('192.0.2.0')
   })
 
   test('stays while its Service has no pool', () => {

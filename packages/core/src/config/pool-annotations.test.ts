@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { parseRest } from './pools.ts'
+import { parseCooldown } from './pools.ts'
 import { readConfig } from './read-config.ts'
 import { poolObject } from './testing/objects.ts'
 
@@ -13,11 +13,11 @@ describe('clarion.dev/rest-released', () => {
     [' 90s , strict ', { ms: 90_000, strict: true }],
     ['1s', { ms: 1_000, strict: false }],
     ['8784h', { ms: 8_784 * HOUR, strict: false }],
-  ])('%j', (text, rule) => expect(parseRest(text)).toEqual(rule))
+  ])('%j', (text, rule) => expect(parseCooldown(text)).toEqual(rule))
 
   test.each(['', '24', '1d', '-1h', '0', '999ms', '8784h1s', '99999999h', 'strict', '24h,', '24h,lax', '24h,strict,strict', 'h'])(
     '%j is not valid',
-    (text) => expect(parseRest(text)).toBeUndefined(),
+    (text) => expect(parseCooldown(text)).toBeUndefined(),
   )
 })
 
@@ -27,22 +27,27 @@ describe('annotations of a pool', () => {
     const result = readConfig({ pools, l2Advertisements: [], bgp: undefined })
     if ('faults' in result) throw new Error('refused')
     const [pool] = result.config.pools
-    return { rest: pool?.rest, order: pool?.order, conflict: pool?.conflict, words: result.warnings.map(({ fault }) => fault) }
+    return {
+      cooldown: pool?.cooldown,
+      order: pool?.order,
+      conflict: pool?.conflict,
+      words: result.warnings.map(({ fault }) => fault),
+    }
   }
 
-  test('without any', () => expect(read({})).toEqual({ rest: undefined, order: 'lowest', conflict: undefined, words: [] }))
+  test('without any', () => expect(read({})).toEqual({ cooldown: undefined, order: 'lowest', conflict: undefined, words: [] }))
   test('with valid values', () => {
-    const of = { rest: '1h,strict', order: 'least-recently-used', conflict: 'yield' }
+    const of = { cooldown: '1h,strict', order: 'least-recently-used', conflict: 'yield' }
     const annotations = {
-      'clarion.dev/rest-released': of.rest,
+      'clarion.dev/rest-released': of.cooldown,
       'clarion.dev/order': of.order,
       'clarion.dev/conflict': of.conflict,
     }
-    expect(read(annotations)).toEqual({ ...of, rest: { ms: HOUR, strict: true }, words: [] })
+    expect(read(annotations)).toEqual({ ...of, cooldown: { ms: HOUR, strict: true }, words: [] })
   })
   test('an annotation that cannot be read warns, and the pool serves without it', () => {
     const annotations = { 'clarion.dev/rest-released': 'soon', 'clarion.dev/order': 'newest', 'clarion.dev/conflict': 'fight' }
     const words = ['ConflictInvalid', 'OrderInvalid', 'RestInvalid']
-    expect(read(annotations)).toEqual({ rest: undefined, order: 'lowest', conflict: undefined, words })
+    expect(read(annotations)).toEqual({ cooldown: undefined, order: 'lowest', conflict: undefined, words })
   })
 })

@@ -10,7 +10,7 @@ import {
   parseCidr,
   parseIp,
 } from '@clarion/inet'
-import type { ConflictPolicy, NetBoxRule, PoolAllocation, PoolOrder, PoolView, RestRule } from '../facts.ts'
+import type { ConflictPolicy, CooldownRule, NetBoxRule, PoolAllocation, PoolOrder, PoolView } from '../facts.ts'
 import { parseDuration } from './duration.ts'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place, quote } from './fault.ts'
 import type { ConfigObject, IPAddressPoolSpec, ServiceAllocationSpec } from './objects.ts'
@@ -101,12 +101,12 @@ const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${
  * The content of our annotations on an IPAddressPool. MetalLB accepts any pool with them, so an unreadable one causes a warning, and has no
  * effect.
  */
-const REST_RELEASED = 'clarion.dev/rest-released'
+const COOLDOWN_ANNOTATION = 'clarion.dev/rest-released'
 export const ORDER = 'clarion.dev/order'
 export const CONFLICT = 'clarion.dev/conflict'
 export const NETBOX_TAG = 'clarion.dev/netbox-tag'
 const NETBOX_SPARE = 'clarion.dev/netbox-spare'
-export const POOL_ANNOTATIONS: readonly string[] = [REST_RELEASED, ORDER, CONFLICT, NETBOX_TAG, NETBOX_SPARE]
+export const POOL_ANNOTATIONS: readonly string[] = [COOLDOWN_ANNOTATION, ORDER, CONFLICT, NETBOX_TAG, NETBOX_SPARE]
 
 const SHORTEST = 1_000
 const LONGEST = 366 * 24 * 3_600_000
@@ -114,7 +114,7 @@ const LONGEST = 366 * 24 * 3_600_000
 const ORDERS: readonly PoolOrder[] = ['lowest', 'least-recently-used']
 const CONFLICT_POLICIES: readonly ConflictPolicy[] = ['warn', 'yield', 'defend']
 
-const NO_REST =
+const NO_COOLDOWN =
   'is not a cool-down: write a duration from 1s to 8784h, such as 24h, or "24h,strict"; released addresses have no cool-down'
 const NO_ORDER = `is not an order: write ${ORDERS.join(' or ')}; the lowest free address is assigned`
 const NO_POLICY = `is no policy for conflicts: write ${CONFLICT_POLICIES.join(', ')}; conflicts are reported, and the address is announced`
@@ -124,7 +124,7 @@ function readPoolAnnotations(
   annotations: Readonly<Record<string, string>>,
   at: (field: string) => Place,
   warnings: ConfigFault[],
-): Pick<PoolView, 'rest' | 'order' | 'conflict' | 'netbox' | 'isShared'> {
+): Pick<PoolView, 'cooldown' | 'order' | 'conflict' | 'netbox' | 'isShared'> {
   const place = (name: string) => at(`metadata.annotations[${name}]`)
   const read = <T>(name: string, parse: (text: string) => T | undefined, fault: ConfigFaultWord, what: string): T | undefined => {
     const text = annotations[name]
@@ -133,12 +133,12 @@ function readPoolAnnotations(
     if (value === undefined) warnings.push(faultAt(place(name), fault, text, `${quote(text)} ${what}`))
     return value
   }
-  const rest = read(REST_RELEASED, parseRest, 'RestInvalid', NO_REST)
+  const cooldown = read(COOLDOWN_ANNOTATION, parseCooldown, 'RestInvalid', NO_COOLDOWN)
   const order = read(ORDER, (text) => ORDERS.find((one) => one === text), 'OrderInvalid', NO_ORDER) ?? 'lowest'
   const conflict = read(CONFLICT, (text) => CONFLICT_POLICIES.find((one) => one === text), 'ConflictInvalid', NO_POLICY)
   const netbox = readNetBoxRule(annotations, place, warnings)
   return {
-    rest,
+    cooldown,
     order,
     ...(conflict && { conflict }),
     ...(netbox && { netbox }),
@@ -174,7 +174,7 @@ function readNetBoxRule(
 }
 
 /** `24h`, `1h30m,strict` */
-export function parseRest(text: string): RestRule | undefined {
+export function parseCooldown(text: string): CooldownRule | undefined {
   const [duration = '', word, ...more] = text.split(',').map((part) => part.trim())
   const ms = parseDuration(duration)
   if (ms === undefined || ms < SHORTEST || ms > LONGEST) return undefined

@@ -79,17 +79,17 @@ export class Pool {
 
   /** How many are in use. */
   inUse(family: Family): number {
-    return this.#side[family].taken - this.#side[family].resting
+    return this.#side[family].taken - this.#side[family].inCooldown
   }
 
   /** How many are taken only because they rest. */
-  resting(family: Family): number {
-    return this.#side[family].resting
+  inCooldown(family: Family): number {
+    return this.#side[family].inCooldown
   }
 
   /** So many more of those taken rest. */
-  countResting(family: Family, more: 1 | -1): void {
-    this.#side[family].resting += more
+  countInCooldown(family: Family, more: 1 | -1): void {
+    this.#side[family].inCooldown += more
   }
 
   /** How many are reserved and not in use. */
@@ -115,7 +115,7 @@ class Side {
   readonly ofCluster: FreeAddresses | undefined
   readonly leastRecentlyUsed: LeastRecentlyUsed | undefined
   taken = 0
-  resting = 0
+  inCooldown = 0
   reservedUnused = 0n
 
   constructor(view: PoolView, family: Family, reserved: Reserved) {
@@ -202,7 +202,7 @@ export function poolCounters(pool: Pool): PoolCounters {
 
 /** Reserved addresses are not available to every Service, nor are those that rest strictly. */
 function available(pool: Pool, family: Family): bigint {
-  const taken = pool.inUse(family) + (pool.view.rest?.strict === true ? pool.resting(family) : 0)
+  const taken = pool.inUse(family) + (pool.view.cooldown?.strict === true ? pool.inCooldown(family) : 0)
   const left = capCount(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)
   return left > 0n ? left : 0n
 }

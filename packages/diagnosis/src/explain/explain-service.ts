@@ -40,8 +40,8 @@ export async function explainService(
 ): Promise<Explanation> {
   const { facts } = connection
   const view = facts.services.get(key)
-  const rests = [...facts.claims.values()].flatMap((claim) => restOf(claim, key))
-  if (view === undefined) throw new CommandRefused(whyMissing(key, connection, rests))
+  const cooldowns = [...facts.claims.values()].flatMap((claim) => cooldownOf(claim, key))
+  if (view === undefined) throw new CommandRefused(whyMissing(key, connection, cooldowns))
   const decided = decideCluster(connection)
   const decision = decided.decisions.get(key)
   if (decision === undefined) throw new CommandRefused(`Nothing was decided about ${key}.`)
@@ -82,7 +82,7 @@ export async function explainService(
   const parts = {
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
-    rests,
+    rests: cooldowns,
     decision: { ...part, lost: blameRival(part.lost) },
     announcement: { ...announcement, no: blameRival(announcement.no) },
     bgp,
@@ -132,12 +132,12 @@ const writeNotes = (shown: readonly Found[]): readonly Pick<Finding, 'message' |
   )
 
 /** The Service may be there with a typing error. */
-function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, rests: Explanation['rests']): string {
+function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, cooldowns: Explanation['rests']): string {
   const faults = facts.faults.map(({ where, message }) => `${where}: ${message}`)
   const its = faults.find((fault) => fault.includes(`Service ${key}: `))
   if (its !== undefined) return `The Service ${key} cannot be read: ${its}.`
   const meant = likelyService(key, [...facts.services.keys()]) || '.'
-  const kept = rests.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
+  const kept = cooldowns.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
   const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MAX_NAMELESS)
   const perhaps = nameless.length === 0 ? '' : ` It may be among the objects that cannot be read: ${nameless.join('; ')}.`
   return `There is no Service ${key} of type LoadBalancer in ${name}${meant}${kept.join('')}${perhaps}`
@@ -154,8 +154,8 @@ function likelyService(key: ServiceKey, known: readonly ServiceKey[]): string {
 
 const MAX_MEANT = 3
 
-function restOf({ address, pool, rest }: ClaimView, key: ServiceKey): Explanation['rests'] {
-  return rest?.for === key ? [{ address, pool, until: timeText(rest.until) }] : []
+function cooldownOf({ address, pool, cooldown }: ClaimView, key: ServiceKey): Explanation['rests'] {
+  return cooldown?.for === key ? [{ address, pool, until: timeText(cooldown.until) }] : []
 }
 
 async function announcementOf(

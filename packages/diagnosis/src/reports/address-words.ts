@@ -42,7 +42,7 @@ export interface AddressRow {
 
 export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
   const { family, first, last, size, state, services, reservation, holding } = stretch
-  const until = state === 'cool-down' ? holding?.claim?.rest?.until : reservation?.expires
+  const until = state === 'cool-down' ? holding?.claim?.cooldown?.until : reservation?.expires
   const closedByNetBox = whyNetBoxClosed(reservation, stretch)
   return {
     first: ipFromInt(first, family),

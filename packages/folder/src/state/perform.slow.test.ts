@@ -99,23 +99,25 @@ describe('a claim', () => {
       return { ...at(), serviceUid: 'u1', since: resourceVersion }
     }
     const rest = { for: A, until: NOW + 3_600_000 }
-    expect(await perform({ do: 'rest-claim', ...at(), serviceUid: 'u1', since: '7', rest })).toEqual(refused('Conflict'))
+    expect(await perform({ do: 'rest-claim', ...at(), serviceUid: 'u1', since: '7', cooldown: rest })).toEqual(
+      refused('Conflict'),
+    )
     const first = await release('7')
     expect(known()).toMatchObject({ phase: 'Releasing', holders: [{ uid: 'u1', releasing: '7' }] })
-    expect(await perform({ do: 'rest-claim', ...first, since: '6', rest })).toEqual(refused('Conflict'))
-    expect(await perform({ do: 'rest-claim', ...first, rest })).toEqual(DONE)
-    expect(known()).toMatchObject({ phase: 'Resting', holders: [], rest: { ...rest, since: NOW } })
+    expect(await perform({ do: 'rest-claim', ...first, since: '6', cooldown: rest })).toEqual(refused('Conflict'))
+    expect(await perform({ do: 'rest-claim', ...first, cooldown: rest })).toEqual(DONE)
+    expect(known()).toMatchObject({ phase: 'Resting', holders: [], cooldown: { ...rest, since: NOW } })
     expect(await perform({ do: 'delete-claim', ...first })).toEqual(refused('Conflict'))
 
     const taken = { do: 'join-claim', address, service: A, serviceUid: 'u1', sharing: undefined, ports: [] } as const
     expect(await perform(taken)).toEqual(refused('Conflict')) // its rest was not known
     expect(await perform({ ...taken, pool: 'q', wakes: true })).toEqual(DONE)
-    expect(known()).toMatchObject({ phase: 'Assigned', pool: 'q', holders: [{ service: A }], rest: undefined })
+    expect(known()).toMatchObject({ phase: 'Assigned', pool: 'q', holders: [{ service: A }], cooldown: undefined })
     expect(parse(await folder.read(CLAIM)).status).toEqual({ phase: 'Assigned', since: '2026-05-27T10:11:12Z' })
 
     const second = await release('9')
     expect(await perform({ do: 'delete-claim', ...first })).toEqual(refused('Conflict')) // a mark of another time
-    expect(await perform({ do: 'rest-claim', ...second, rest })).toEqual(DONE)
+    expect(await perform({ do: 'rest-claim', ...second, cooldown: rest })).toEqual(DONE)
     const { resourceVersion = '' } = known() ?? {}
     expect(await perform({ do: 'end-rest', ...at(), resourceVersion: '0' })).toEqual(refused('Conflict'))
     expect(await perform({ do: 'end-rest', ...at(), resourceVersion })).toEqual(DONE)

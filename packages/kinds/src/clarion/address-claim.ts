@@ -3,11 +3,11 @@ import {
   type ClaimAddress,
   type ClaimChange,
   type ClaimView,
+  type Cooldown,
   type Holder,
   holderFor,
   type MarkReleasing,
-  type Rest,
-  type RestClaim,
+  type StartCooldown,
 } from '@clarion/core'
 import { familyOf, type Ip, ipBytes, parseIp } from '@clarion/inet'
 import * as z from 'zod'
@@ -115,9 +115,9 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   const backup = metadata.annotations[BACKUP]
   const isRestored = status.phase === 'Assigned' && status.since === undefined
   const phase = isRestored && spec.holders.length === 0 ? 'Resting' : status.phase
-  const rest = phase === 'Resting' ? restOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
+  const cooldown = phase === 'Resting' ? cooldownOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
   const lacksText = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
-  const lacksCopy = rest !== undefined && (isRestored || backup !== JSON.stringify(restStatus(rest)))
+  const lacksCopy = cooldown !== undefined && (isRestored || backup !== JSON.stringify(cooldownStatus(cooldown)))
   const met = readMetRequests(metadata.annotations)
   const view: ClaimView = {
     address,
@@ -134,7 +134,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
             ...(releasing !== undefined && { releasing }),
           })),
     phase,
-    rest,
+    cooldown,
     ...((lacksText || lacksCopy) && { isIncomplete: true }),
     ...(isRestored && metadata.creationTimestamp !== undefined && { restoredAt: metadata.creationTimestamp }),
     uid: metadata.uid ?? '',
@@ -144,7 +144,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
 }
 
 /** A rest without an end is over. */
-function restOf({ since = 0, restingFor, restsUntil = 0, restored }: AddressClaimObject['status']): Rest {
+function cooldownOf({ since = 0, restingFor, restsUntil = 0, restored }: AddressClaimObject['status']): Cooldown {
   return {
     for: restingFor && serviceKey(restingFor.namespace, restingFor.name),
     since,
@@ -174,9 +174,9 @@ export function claimObject(effect: ClaimAddress, now: number): PlainObject {
 
 /** The merge patch for its holders; uid and resourceVersion are preconditions. A merge patch replaces the whole list. */
 export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number): PlainObject {
-  const { uid, resourceVersion, rest } = claim
+  const { uid, resourceVersion, cooldown } = claim
   const { pool, sharing, holders, wakes } = change
-  if (rest !== undefined && !wakes) return restingPatch(claim, rest)
+  if (cooldown !== undefined && !wakes) return startCooldownPatch(claim, cooldown)
   const annotations = {
     ...(wakes && { [BACKUP]: null }),
     ...restoreNotesAfter(claim, change),
@@ -229,12 +229,12 @@ export function releasingPatch({ holders }: ClaimView, effect: MarkReleasing, no
 }
 
 /** The merge patch that lays it to rest; uid and resourceVersion are preconditions. Services that could share it before may get it back. */
-export function restPatch(claim: ClaimView, { rest }: RestClaim, now: number): PlainObject {
-  return restingPatch(claim, { ...rest, since: now })
+export function cooldownPatch(claim: ClaimView, { cooldown }: StartCooldown, now: number): PlainObject {
+  return startCooldownPatch(claim, { ...cooldown, since: now })
 }
 
-function restingPatch({ uid, resourceVersion, holders }: ClaimView, rest: Rest): PlainObject {
-  const status = restStatus(rest)
+function startCooldownPatch({ uid, resourceVersion, holders }: ClaimView, cooldown: Cooldown): PlainObject {
+  const status = cooldownStatus(cooldown)
   return {
     metadata: { uid, resourceVersion, annotations: { [BACKUP]: JSON.stringify(status), ...requestNotesAfter(holders, []) } },
     spec: { holders: [] },
@@ -242,7 +242,7 @@ function restingPatch({ uid, resourceVersion, holders }: ClaimView, rest: Rest):
   }
 }
 
-export function restStatus({ for: service, since, until, isRestored }: Rest): PlainObject {
+export function cooldownStatus({ for: service, since, until, isRestored }: Cooldown): PlainObject {
   return {
     phase: 'Resting',
     since: seconds(since),

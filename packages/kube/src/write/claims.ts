@@ -7,13 +7,13 @@ import {
   type ClaimEffect,
   type ClaimView,
   type DeleteClaim,
-  type EndRest,
+  type EndCooldown,
   editClaim,
   type Holder,
   isHeldBy,
   type MarkReleasing,
   type Outcome,
-  type RestClaim,
+  type StartCooldown,
   whyNotEnded,
   whyNotFreed,
   whyNotMarked,
@@ -24,11 +24,11 @@ import {
   CONTROLLER_MANAGER,
   claimName,
   claimObject,
+  cooldownPatch,
   holdersPatch,
   KINDS,
   pathOf,
   releasingPatch,
-  restPatch,
   servicePath,
   textAt,
   withQuery,
@@ -51,9 +51,9 @@ export async function performClaim(effect: ClaimEffect, on: Performing): Promise
     case 'delete-claim':
       return deleteClaim(effect, on)
     case 'rest-claim':
-      return restClaim(effect, on)
+      return startCooldown(effect, on)
     case 'end-rest':
-      return endRest(effect, on)
+      return endCooldown(effect, on)
   }
 }
 
@@ -120,17 +120,17 @@ async function deleteClaim(effect: DeleteClaim, on: Performing): Promise<Outcome
   return 'done' in claim ? claim : remove(claim, on)
 }
 
-async function restClaim(effect: RestClaim, on: Performing): Promise<Outcome> {
+async function startCooldown(effect: StartCooldown, on: Performing): Promise<Outcome> {
   const claim = await freeable(effect, on)
-  return 'done' in claim ? claim : patch(effect.address, restPatch(claim, effect, on.wallNow()), on)
+  return 'done' in claim ? claim : patch(effect.address, cooldownPatch(claim, effect, on.wallNow()), on)
 }
 
-async function endRest(effect: EndRest, on: Performing): Promise<Outcome> {
+async function endCooldown(effect: EndCooldown, on: Performing): Promise<Outcome> {
   const claim = await suited(effect, (there) => whyNotEnded(there, effect), on)
   return 'done' in claim ? claim : remove(claim, on)
 }
 
-async function freeable(effect: DeleteClaim | RestClaim, on: Performing): Promise<ClaimView | Outcome> {
+async function freeable(effect: DeleteClaim | StartCooldown, on: Performing): Promise<ClaimView | Outcome> {
   return (await stillHeld(effect.onlyIfGone, on)) ?? suited(effect, (there) => whyNotFreed(there, effect), on)
 }
 

@@ -92,7 +92,7 @@ function findMove(
 }
 
 function withoutHolders(claim: ClaimView): ClaimView {
-  return { ...claim, sharing: undefined, holders: [], phase: 'Resting', rest: { for: undefined, since: 0, until: 0 } }
+  return { ...claim, sharing: undefined, holders: [], phase: 'Resting', cooldown: { for: undefined, since: 0, until: 0 } }
 }
 
 /**

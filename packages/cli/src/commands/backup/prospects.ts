@@ -7,10 +7,10 @@ import type { ClusterFacts } from '@clarion/cluster'
 import {
   type AddressIndex,
   awaitsUntil,
-  CLAIM_RESTS_MS,
   CLAIM_WAITS_MS,
   type ClaimView,
   type Decision,
+  RESTORED_COOLDOWN_MS,
   type Refusal,
   type ServiceKey,
   type ServiceView,
@@ -114,10 +114,10 @@ function describeSuccess(address: Ip, rehearsed: Rehearsed, facts: ClusterFacts)
   if (facts.services.has(view.key)) return good('Gets', `it gets the address${although}`)
   // Without a claim that names it, the stand-in was only lucky.
   const claim = facts.claims.get(address)
-  const until = awaitsUntil(claim, view, now) ?? (claim?.rest?.for === view.key ? claim.rest.until : undefined)
+  const until = awaitsUntil(claim, view, now) ?? (claim?.cooldown?.for === view.key ? claim.cooldown.until : undefined)
   const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {}) // The stand-in got it only by its request.
   if (until === undefined || isOfNode) return undefined
-  const when = until === now + CLAIM_RESTS_MS ? 'within a day' : `before ${timeText(until)}`
+  const when = until === now + RESTORED_COOLDOWN_MS ? 'within a day' : `before ${timeText(until)}`
   return good('Awaited', `it gets the address if you create it ${when}${although}${describeFullQuota(address, rehearsed)}`)
 }
 
@@ -187,7 +187,7 @@ function describeFailure({ address, holders }: ClaimView, rehearsed: Rehearsed, 
     const result = view.ips.length > 0 ? 'HasOther' : 'NotClaimed'
     return bad(result, `it cannot have its other address ${other}`, `${REQUEST_IT}, with a free one of the other family`)
   }
-  const rivals = [...index.findInWay(address, view), index.claimAt(address)?.rest?.for]
+  const rivals = [...index.findInWay(address, view), index.claimAt(address)?.cooldown?.for]
   const by = rivals.find((key) => !holders.some(({ service }) => service === key))
   const misfit = whyNotKeep(ips, view, index, { ignoresHolders: true })
   const isOurs = index.serviceOf(view.key) !== undefined

@@ -199,11 +199,15 @@ async function createMissing(
 }
 
 /** A controller before 0.7 would let the claim take the address from `user`, whose status shows it. */
-function isNeeded({ address, holders, rest }: ClaimView, user: ServiceView | undefined, { facts, now }: RestoreTarget): boolean {
+function isNeeded(
+  { address, holders, cooldown }: ClaimView,
+  user: ServiceView | undefined,
+  { facts, now }: RestoreTarget,
+): boolean {
   if (user !== undefined && !holders.some(({ service }) => service === user.key)) return false
   const mayWantIt = (view: ServiceView | undefined) =>
     view === undefined || (view.ips.length === 0 && (view.request.ips.length === 0 || view.request.ips.includes(address)))
-  return (rest?.until ?? 0) > now || holders.some(({ service }) => mayWantIt(facts.services.get(service)))
+  return (cooldown?.until ?? 0) > now || holders.some(({ service }) => mayWantIt(facts.services.get(service)))
 }
 
 async function create(saved: Saved, { client, namespace, dryRun }: RestoreTarget): Promise<Outcome> {

@@ -12,7 +12,7 @@ const order = (n: number, holder: ServiceKey | undefined, mover: ServiceKey): Cl
   sharing: undefined,
   holders: holder === undefined ? [] : [holding(holder)],
   phase: 'Assigned',
-  rest: undefined,
+  cooldown: undefined,
   uid: `claim-${n}`,
   resourceVersion: '1',
   move: { at: 0, to: new Map([[mover, [at(n)]]]), evicts: [], overrides: [] },

@@ -8,9 +8,9 @@ import type {
   DeleteClaim,
   Effect,
   EffectRefusal,
-  EndRest,
+  EndCooldown,
   MarkReleasing,
-  RestClaim,
+  StartCooldown,
 } from '../../effects.ts'
 import type { ClaimView } from '../../facts.ts'
 import type { Strictness } from './strictness.ts'
@@ -57,7 +57,7 @@ export class ClaimStore {
     if (this.all.has(address) && this.#strict.oneClaimEach) return 'AlreadyExists'
     const version = String(this.#context.nextVersion())
     const holders = [holderFor(effect)]
-    const fresh = { phase: 'Assigned', rest: undefined, uid: `claim-${version}`, resourceVersion: version } as const
+    const fresh = { phase: 'Assigned', cooldown: undefined, uid: `claim-${version}`, resourceVersion: version } as const
     this.put(address, { address, pool, sharing, holders, ...fresh })
     return undefined
   }
@@ -71,7 +71,7 @@ export class ClaimStore {
     if ('why' in edited) return edited.why
     if (edited === read && read === now) return undefined
     const { wakes, ...change } = edited
-    const phase = wakes === true ? ({ phase: 'Assigned', rest: undefined } as const) : {}
+    const phase = wakes === true ? ({ phase: 'Assigned', cooldown: undefined } as const) : {}
     this.put(effect.address, { ...now, ...change, ...phase, resourceVersion: String(this.#context.nextVersion()) })
     return undefined
   }
@@ -100,7 +100,7 @@ export class ClaimStore {
     return undefined
   }
 
-  free(effect: DeleteClaim | RestClaim): EffectRefusal | undefined {
+  free(effect: DeleteClaim | StartCooldown): EffectRefusal | undefined {
     const { address, claimUid, serviceUid, since } = effect
     const claim = this.all.get(address)
     if (claim === undefined) return 'NotFound'
@@ -116,13 +116,19 @@ export class ClaimStore {
     if (whyNotFreed(lax, effect) !== undefined) return 'Conflict'
     if (effect.do === 'delete-claim') this.put(address, undefined)
     else {
-      const rest = { ...effect.rest, since: this.#context.now() }
-      this.put(address, { ...claim, holders: [], phase: 'Resting', rest, resourceVersion: String(this.#context.nextVersion()) })
+      const cooldown = { ...effect.cooldown, since: this.#context.now() }
+      this.put(address, {
+        ...claim,
+        holders: [],
+        phase: 'Resting',
+        cooldown,
+        resourceVersion: String(this.#context.nextVersion()),
+      })
     }
     return undefined
   }
 
-  endRest(effect: EndRest): EffectRefusal | undefined {
+  endCooldown(effect: EndCooldown): EffectRefusal | undefined {
     const claim = this.all.get(effect.address)
     if (claim === undefined) return 'NotFound'
     if (whyNotEnded(claim, effect) !== undefined) return 'Conflict'

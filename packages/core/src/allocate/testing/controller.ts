@@ -1,7 +1,7 @@
 /** The controller's loop in small: it sees events late, and does one step when the test asks for it. */
 
+import { cooldownsToEnd } from '../../addresses/cooldowns.ts'
 import type { Decision } from '../../addresses/decision.ts'
-import { restsToEnd } from '../../addresses/resting.ts'
 import type { Effect, Outcome } from '../../effects.ts'
 import type { ServiceKey, ServiceView } from '../../facts.ts'
 import { reservationStatusIn } from '../../status/reservation-status.ts'
@@ -102,7 +102,7 @@ export class Controller extends IndexKeeper {
       const situation = { held: [], services: facts.services, unchosen: undefined, now }
       this.#underWay.begin(key, [reservationStatusIn(index, reservation, situation)], false)
     }
-    for (const { claim } of restsToEnd(index, now, index.pools?.size === 0).ended) {
+    for (const { claim } of cooldownsToEnd(index, now, index.pools?.size === 0).ended) {
       const { address, uid: claimUid, resourceVersion } = claim
       const key = `rest ${address}`
       if (!this.#underWay.has(key)) this.#underWay.begin(key, [{ do: 'end-rest', address, claimUid, resourceVersion }], false)

@@ -126,7 +126,7 @@ export class Store {
       case 'rest-claim':
         return this.#claims.free(effect)
       case 'end-rest':
-        return this.#claims.endRest(effect)
+        return this.#claims.endCooldown(effect)
       case 'write-status':
         return this.#writeStatus(effect)
       case 'write-reservation-status':

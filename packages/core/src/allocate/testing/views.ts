@@ -22,7 +22,7 @@ export function pool(name: string, addresses: readonly string[], more: Partial<P
     autoAssign: true,
     avoidBuggyIps: false,
     allocation: undefined,
-    rest: undefined,
+    cooldown: undefined,
     order: 'lowest',
     ...more,
   }
@@ -93,7 +93,7 @@ export function claim(address: string, holder: ServiceView, more: Partial<ClaimV
   const { reservation } = holder.request
   const holders = [{ service: holder.key, uid: holder.uid, ports: [], ...(reservation && { met: { reservation } }) }]
   const uid = `claim-${address}`
-  const as = { pool: '', sharing: undefined, phase: 'Assigned', rest: undefined, uid, resourceVersion: '1' } as const
+  const as = { pool: '', sharing: undefined, phase: 'Assigned', cooldown: undefined, uid, resourceVersion: '1' } as const
   return { address: ip(address), holders, ...as, ...more }
 }
 

@@ -40,7 +40,7 @@ function users({ keys, shapes, pools, controllers }: Profile): readonly Weighted
     }),
     act(2, 'pools', fc.nat(pools.length - 1), (world, at) => world.editPools(pools[at] ?? [])),
     act(1, 'rest, then pools', fc.nat(pools.length - 1), (world, at) => {
-      world.rest()
+      world.cooldown()
       world.editPools(pools[at] ?? [], true)
     }),
     act(1, 'confirm', who, (world, who) => world.confirm(who)),
@@ -61,9 +61,9 @@ function reservers({ names, specs, limits }: Reservers): readonly Weighted[] {
 }
 
 const waiting = act(2, 'wait', fc.boolean(), (world, atRest) => {
-  if (atRest) world.rest()
+  if (atRest) world.cooldown()
   world.wait(10)
-  if (atRest) world.rest()
+  if (atRest) world.cooldown()
 })
 
 function strangers({ keys, addresses }: Profile): readonly Weighted[] {
@@ -102,7 +102,7 @@ function machines({ controllers, kinds = FIRST_KINDS, reservers, waits }: Profil
     ),
     act(4, 'settle', who, (world, who) => world.settle(who)),
     act(1, 'distrust', fc.record({ who, why }), (world, { who, why }) => world.controllers[who]?.trust(why)),
-    act(1, 'rest', fc.constant('all'), (world) => world.rest()),
+    act(1, 'rest', fc.constant('all'), (world) => world.cooldown()),
     ...(reservers === undefined && waits !== true ? [] : [act(2, 'batch', who, (world, who) => world.controllers[who]?.batch())]),
   ]
 }

@@ -93,24 +93,25 @@ function checkEveryone(all: IdleCluster): void {
  * shows it that may not get it for now, it waits for that Service.
  */
 function checkRests(all: IdleCluster): void {
-  for (const { address, phase, holders, rest } of all.store.claims.values()) {
+  for (const { address, phase, holders, cooldown } of all.store.claims.values()) {
     if (phase !== 'Resting' || ours(all.store).some((view) => view.ips.includes(address) && isHeldBack(all, view))) continue
-    const isOver = rest === undefined || rest.until <= all.now
-    const mayRest = all.pools.length === 0 || restRuleIn(all, address) !== undefined
-    if (holders.length > 0 || isOver || !mayRest) throw new Error(`rest: the claim of ${address} rests ${JSON.stringify(rest)}`)
+    const isOver = cooldown === undefined || cooldown.until <= all.now
+    const mayCoolDown = all.pools.length === 0 || restRuleIn(all, address) !== undefined
+    if (holders.length > 0 || isOver || !mayCoolDown)
+      throw new Error(`rest: the claim of ${address} rests ${JSON.stringify(cooldown)}`)
   }
 }
 
 function restRuleIn(all: IdleCluster, ip: Ip) {
   const pool = all.pools.find((one) => new PlainPool(one).contains(ip))
-  return reservationOf(ip, restraintsIn(all)) === undefined ? pool?.rest : undefined
+  return reservationOf(ip, restraintsIn(all)) === undefined ? pool?.cooldown : undefined
 }
 
 function strictlyForOthers({ key, sharingKey, backendKey }: ServiceView, all: IdleCluster): readonly Ip[] {
-  return [...all.store.claims.values()].flatMap(({ address, rest, sharing }) => {
-    if (rest === undefined || restRuleIn(all, address)?.strict !== true) return []
+  return [...all.store.claims.values()].flatMap(({ address, cooldown, sharing }) => {
+    if (cooldown === undefined || restRuleIn(all, address)?.strict !== true) return []
     const isAkin = sharing !== undefined && sharing.key === sharingKey && sharing.backend === backendKey
-    return rest.for === key || isAkin ? [] : address
+    return cooldown.for === key || isAkin ? [] : address
   })
 }
 
@@ -152,7 +153,7 @@ function written(index: AddressIndex): string {
   )
   const pools = [...(index.pools?.all() ?? [])].flatMap((pool) =>
     (['ipv4', 'ipv6'] as const).map(
-      (family) => `${pool.name} ${family} ${pool.inUse(family)} ${pool.resting(family)} ${pool.lowestFree(family)}`,
+      (family) => `${pool.name} ${family} ${pool.inUse(family)} ${pool.inCooldown(family)} ${pool.lowestFree(family)}`,
     ),
   )
   return [...lines.sort(), ...pools].join('\n')

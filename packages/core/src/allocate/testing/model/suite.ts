@@ -77,7 +77,7 @@ function histories(profile: Profile, planted: Planted, ended: (world: ModelWorld
   return fc.property(actsOf(profile), (history) => {
     const world = new ModelWorld(profile.pools[0] ?? [], planted, profile.controllers)
     fc.modelRun(() => ({ model: {}, real: world }), history)
-    world.rest()
+    world.cooldown()
     ended(world)
   })
 }

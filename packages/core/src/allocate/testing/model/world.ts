@@ -119,7 +119,7 @@ export class ModelWorld extends Surroundings {
   }
 
   /** Everything arrives, and both controllers see and do everything, until neither has anything left to do. */
-  rest(): void {
+  cooldown(): void {
     while (this.#underway.length > 0) this.arrive(0)
     for (const controller of this.controllers) controller.trust(undefined)
     const ends = () => EVENT_KINDS.map((kind) => this.store.events[kind].length).join()

@@ -1,17 +1,17 @@
 import { Refusals, refuse } from '@clarion/cluster'
-import { AddressIndex, type EndRest, type Outcome, type PoolView, type Rest, readConfig } from '@clarion/core'
+import { AddressIndex, type Cooldown, type EndCooldown, type Outcome, type PoolView, readConfig } from '@clarion/core'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { type VirtualClock, virtualClock } from 'memberlist-ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { claim, poolsOf, service } from '../testing/fake-cluster.ts'
-import { createRestTimer, type RestTimer } from './resting.ts'
+import { type CooldownTimer, createCooldownTimer } from './cooldown-timer.ts'
 
 const RULE = { ms: 3_600_000, strict: false }
 const BEGAN = 1_000_000
 
 let clock: VirtualClock
 let index: AddressIndex
-let resting: RestTimer
+let cooldowns: CooldownTimer
 let leads: boolean
 let isHeld: boolean
 let answer: Outcome
@@ -23,13 +23,13 @@ const wallNow = () => BEGAN + clock.now() + stepMs
 const pools = (more: Partial<PoolView>) => {
   const read = readConfig(poolsOf(['192.0.2.0/24']))
   if ('config' in read) index.usePools({ ...read.config, pools: read.config.pools.map((view) => ({ ...view, ...more })) })
-  resting.poolsChanged()
+  cooldowns.poolsChanged()
 }
-const rests = (address: string, rest: Rest) => {
-  index.noteClaim(ip(address), { ...claim(address, service('a')), holders: [], phase: 'Resting', rest })
-  resting.changed()
+const rests = (address: string, cooldown: Cooldown) => {
+  index.noteClaim(ip(address), { ...claim(address, service('a')), holders: [], phase: 'Resting', cooldown })
+  cooldowns.changed()
 }
-const until = (ms: number, since = 0): Rest => ({ for: 'web/a', since, until: BEGAN + ms })
+const until = (ms: number, since = 0): Cooldown => ({ for: 'web/a', since, until: BEGAN + ms })
 
 beforeEach(() => {
   clock = virtualClock()
@@ -40,21 +40,21 @@ beforeEach(() => {
   answer = { done: true }
   ended = []
   undone = []
-  resting = createRestTimer({
+  cooldowns = createCooldownTimer({
     index,
     clock,
     refusals: new Refusals({ clock, random: () => 0, log() {} }),
     wallNow,
     leads: () => leads,
     isHeld: () => isHeld,
-    perform: async ({ address }: EndRest) => {
+    perform: async ({ address }: EndCooldown) => {
       ended.push(address)
       if (answer.done) index.noteClaim(address, undefined)
       return answer
     },
     undone: (effect, why) => undone.push(`${effect.do} ${why}`),
   })
-  pools({ rest: RULE })
+  pools({ cooldown: RULE })
 })
 
 describe('a resting address', () => {
@@ -87,7 +87,7 @@ describe('a resting address', () => {
   test('is freed ten seconds after its pool was deleted or lost its cool-down', async () => {
     rests('192.0.2.1', until(900_000))
     await clock.pass(60_000)
-    pools({ rest: undefined })
+    pools({ cooldown: undefined })
     await clock.pass(9_000)
     expect(ended).toEqual([])
     await clock.pass(2_000)
@@ -96,10 +96,10 @@ describe('a resting address', () => {
   test.each(['there is no pool', 'a release is held'])('stays until its end while %s', async (why) => {
     rests('192.0.2.1', until(900_000))
     isHeld = why === 'a release is held'
-    if (isHeld) pools({ rest: undefined })
+    if (isHeld) pools({ cooldown: undefined })
     else {
       index.usePools({ pools: [], l2Advertisements: [], bgp: undefined })
-      resting.poolsChanged()
+      cooldowns.poolsChanged()
     }
     await clock.pass(800_000)
     expect(ended).toEqual([])
@@ -112,7 +112,7 @@ describe('a resting address', () => {
     await clock.pass(60_000)
     expect(ended).toEqual([])
     leads = true
-    resting.changed()
+    cooldowns.changed()
     await clock.pass(1_000)
     expect(ended).toEqual(['192.0.2.1'])
   })
@@ -140,5 +140,5 @@ test.each([
   answer = { done: true }
   leads = leadsLater
   await clock.pass(5_000)
-  expect([index.resting.size, clock.waiting()]).toEqual([left, 0])
+  expect([index.inCooldown.size, clock.waiting()]).toEqual([left, 0])
 })

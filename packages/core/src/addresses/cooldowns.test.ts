@@ -7,12 +7,12 @@ import { ip } from '../../../inet/src/testing/addresses.ts'
 import { Controller } from '../allocate/testing/controller.ts'
 import { Store } from '../allocate/testing/store.ts'
 import { pinned, pool, type ServiceFields, service } from '../allocate/testing/views.ts'
-import type { PoolView, RestRule } from '../facts.ts'
+import type { CooldownRule, PoolView } from '../facts.ts'
 import { quota, reservation } from '../reserve/testing/objects.ts'
-import { restsToEnd } from './resting.ts'
+import { cooldownsToEnd } from './cooldowns.ts'
 
-const REST: RestRule = { ms: 10, strict: false }
-const STRICT: RestRule = { ms: 10, strict: true }
+const REST: CooldownRule = { ms: 10, strict: false }
+const STRICT: CooldownRule = { ms: 10, strict: true }
 const FOUR = '198.51.100.0/30'
 
 class Play {
@@ -41,7 +41,7 @@ class Play {
     this.controller.now += ms
     this.store.now = this.controller.now
     this.settled()
-    for (const { claim } of restsToEnd(this.controller.index, this.controller.now, false).ended) {
+    for (const { claim } of cooldownsToEnd(this.controller.index, this.controller.now, false).ended) {
       const { address, uid: claimUid, resourceVersion } = claim
       expect(this.store.perform({ do: 'end-rest', address, claimUid, resourceVersion })).toEqual({ done: true })
     }
@@ -60,7 +60,7 @@ class Play {
     return this.store.services.get(`shop/${name}`)?.ips.join(' ') ?? 'none'
   }
 
-  get resting(): readonly Ip[] {
+  get inCooldown(): readonly Ip[] {
     return [...this.store.claims.values()].flatMap(({ address, phase }) => (phase === 'Resting' ? address : [])).sort()
   }
 }
@@ -69,26 +69,26 @@ const all = (play: Play, ...names: readonly string[]) => names.map((name) => pla
 
 describe('a Service that comes back', () => {
   test('gets its last address, before older ones', () => {
-    const play = new Play([pool('p', [FOUR], { rest: REST })]).put({ name: 'a', ask: ['198.51.100.3'] }).gone('a')
+    const play = new Play([pool('p', [FOUR], { cooldown: REST })]).put({ name: 'a', ask: ['198.51.100.3'] }).gone('a')
     play
       .put({ name: 'a', ask: ['198.51.100.2'] })
       .gone('a')
       .put({ name: 'a' })
-    expect([play.of('a'), play.resting]).toEqual(['198.51.100.2', ['198.51.100.3']])
+    expect([play.of('a'), play.inCooldown]).toEqual(['198.51.100.2', ['198.51.100.3']])
   })
   test('finds it in its pool, even if another pool is tried before', () => {
-    const pools = [pool('a', ['198.51.100.8/31']), pool('p', [FOUR], { rest: REST })]
+    const pools = [pool('a', ['198.51.100.8/31']), pool('p', [FOUR], { cooldown: REST })]
     const play = new Play(pools).put({ name: 'x', askPool: 'p' }).gone('x').put({ name: 'x' })
     expect(play.of('x')).toBe('198.51.100.0')
   })
   test('does not get it from a pool that only serves requests', () => {
-    const pools = [pool('a', ['198.51.100.8/31']), pool('p', [FOUR], { rest: REST, autoAssign: false })]
+    const pools = [pool('a', ['198.51.100.8/31']), pool('p', [FOUR], { cooldown: REST, autoAssign: false })]
     const play = new Play(pools).put({ name: 'x', askPool: 'p' }).gone('x').put({ name: 'x' })
-    expect([play.of('x'), play.resting]).toEqual(['198.51.100.8', ['198.51.100.0']])
+    expect([play.of('x'), play.inCooldown]).toEqual(['198.51.100.8', ['198.51.100.0']])
   })
   test('with both families gets both back', () => {
     const both = { families: ['ipv4', 'ipv6'], policy: 'PreferDualStack' } as const
-    const play = new Play([pool('p', [FOUR, '2001:db8::/126'], { rest: REST })])
+    const play = new Play([pool('p', [FOUR, '2001:db8::/126'], { cooldown: REST })])
     play
       .put({ name: 'x', ...both })
       .gone('x')
@@ -96,7 +96,7 @@ describe('a Service that comes back', () => {
     expect(all(play, 'x', 'other')).toEqual(['198.51.100.0 2001:db8::', '198.51.100.1 2001:db8::1'])
   })
   test('does not get it if a quota refuses', () => {
-    const play = new Play([pool('p', [FOUR], { rest: REST })]).put({ name: 'x' }).gone('x')
+    const play = new Play([pool('p', [FOUR], { cooldown: REST })]).put({ name: 'x' }).gone('x')
     play.controller.useQuotas([quota('one', { namespaces: ['shop'], ipv4: 0 })])
     expect(play.put({ name: 'x' }).of('x')).toBe('QuotaExceeded')
   })
@@ -104,19 +104,19 @@ describe('a Service that comes back', () => {
 
 describe('others', () => {
   test('get it only if no pool that they may use has anything else', () => {
-    const gold = pool('gold', ['198.51.100.8/32'], { rest: REST, allocation: pinned({ namespaces: ['shop'] }) })
+    const gold = pool('gold', ['198.51.100.8/32'], { cooldown: REST, allocation: pinned({ namespaces: ['shop'] }) })
     const play = new Play([gold, pool('p', ['198.51.100.0/32'])]).put({ name: 'x' }).gone('x').put({ name: 'y' }, { name: 'z' })
     expect(all(play, 'y', 'z')).toEqual(['198.51.100.0', '198.51.100.8'])
   })
   test('get a resting address as their second one, rather than none', () => {
-    const play = new Play([pool('p', [FOUR, '2001:db8::/128'], { rest: REST })])
+    const play = new Play([pool('p', [FOUR, '2001:db8::/128'], { cooldown: REST })])
       .put({ name: 'six', families: ['ipv6'] })
       .gone('six')
     play.put({ name: 'x', families: ['ipv4', 'ipv6'], policy: 'PreferDualStack' })
     expect(play.of('x')).toBe('198.51.100.0 2001:db8::')
   })
   test('never get it in strict mode, not even by request, until the rest is over; the former Service gets it by request', () => {
-    const play = new Play([pool('p', ['198.51.100.0/32'], { rest: STRICT })]).put({ name: 'x' }).gone('x')
+    const play = new Play([pool('p', ['198.51.100.0/32'], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.put({ name: 'y', ask: ['198.51.100.0'] }, { name: 'z', created: 1 })
     expect(all(play, 'y', 'z')).toEqual(['AddressResting', 'AddressResting'])
     expect(play.put({ name: 'x', ask: ['198.51.100.0'] }).of('x')).toBe('198.51.100.0')
@@ -127,23 +127,23 @@ describe('others', () => {
     expect(all(play, 'y', 'z')).toEqual(['198.51.100.0', 'PoolsExhausted'])
   })
   test('do not learn which Service had it', () => {
-    const play = new Play([pool('p', ['198.51.100.0/32'], { rest: STRICT })]).put({ name: 'secret' }).gone('secret')
+    const play = new Play([pool('p', ['198.51.100.0/32'], { cooldown: STRICT })]).put({ name: 'secret' }).gone('secret')
     play.put({ name: 'y', ask: ['198.51.100.0'] }, { name: 'z' })
     const told = play.store.told.filter((line) => /^shop\/[yz]/.test(line))
     expect(told).toHaveLength(2)
     expect(told.join()).not.toContain('secret')
   })
   test('Services that have it by their status keep it, strictly or not', () => {
-    const play = new Play([pool('p', [FOUR], { rest: STRICT })]).put({ name: 'x' }).gone('x')
+    const play = new Play([pool('p', [FOUR], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.put({ name: 'y', ips: ['198.51.100.0'], from: 'p' })
-    expect([play.of('y'), play.resting, play.store.claims.get(ip('198.51.100.0'))?.phase]).toEqual([
+    expect([play.of('y'), play.inCooldown, play.store.claims.get(ip('198.51.100.0'))?.phase]).toEqual([
       '198.51.100.0',
       [],
       'Assigned',
     ])
   })
   test('in a pool without cool-down any more, Services get it like any other address', () => {
-    const play = new Play([pool('p', ['198.51.100.0/32'], { rest: STRICT })]).put({ name: 'x' }).gone('x').put({ name: 'y' })
+    const play = new Play([pool('p', ['198.51.100.0/32'], { cooldown: STRICT })]).put({ name: 'x' }).gone('x').put({ name: 'y' })
     expect(play.of('y')).toBe('AddressResting')
     play.controller.usePools([pool('p', ['198.51.100.0/32'])])
     expect(play.settled().of('y')).toBe('198.51.100.0')
@@ -151,28 +151,28 @@ describe('others', () => {
 })
 
 test('with too many in one pool, the rests of those released first end early', () => {
-  const play = new Play([pool('p', [FOUR], { rest: STRICT }), pool('q', ['198.51.100.8/32'], { rest: REST })])
+  const play = new Play([pool('p', [FOUR], { cooldown: STRICT }), pool('q', ['198.51.100.8/32'], { cooldown: REST })])
   play.put({ name: 'x', askPool: 'q' }).gone('x')
   for (const name of ['a', 'b', 'c']) play.put({ name }).gone(name)
-  const { ended } = restsToEnd(play.controller.index, play.controller.now, false, 1)
-  expect(ended.map(({ rest }) => rest.for)).toEqual(['shop/a', 'shop/b'])
+  const { ended } = cooldownsToEnd(play.controller.index, play.controller.now, false, 1)
+  expect(ended.map(({ cooldown }) => cooldown.for)).toEqual(['shop/a', 'shop/b'])
 })
 
 describe('a reserved address', () => {
   const vip = reservation('vip', { addresses: ['198.51.100.0'], allow: [{ namespaces: ['shop'] }] })
   test('does not rest', () => {
-    const play = new Play([pool('p', [FOUR], { rest: STRICT })])
+    const play = new Play([pool('p', [FOUR], { cooldown: STRICT })])
     play.controller.useReservations([vip])
     play.put({ name: 'x', askReservation: 'vip' }).gone('x')
-    expect(play.resting).toEqual([])
+    expect(play.inCooldown).toEqual([])
   })
   test('reserved during its rest, ends the rest, and its former Service does not get it without a request', () => {
-    const play = new Play([pool('p', [FOUR], { rest: STRICT })]).put({ name: 'x' }).gone('x')
+    const play = new Play([pool('p', [FOUR], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.controller.useReservations([vip])
     play.put({ name: 'x' }, { name: 'y', askReservation: 'vip' })
     expect(all(play, 'x', 'y')).toEqual(['198.51.100.1', '198.51.100.0'])
     play.gone('y').after(1)
-    expect(play.resting).toEqual([])
+    expect(play.inCooldown).toEqual([])
   })
 })
 
@@ -192,10 +192,10 @@ class Plain {
   readonly held = new Map<string, string>()
   readonly waiting: string[] = []
   rests: { readonly ip: string; readonly for: string; readonly since: number; readonly until: number }[] = []
-  readonly #pools: readonly { readonly ips: readonly string[]; readonly rest: RestRule | undefined }[]
+  readonly #pools: readonly { readonly ips: readonly string[]; readonly cooldown: CooldownRule | undefined }[]
 
-  constructor(rules: readonly (RestRule | undefined)[]) {
-    this.#pools = rules.map((rest, i) => ({ ips: [`198.51.100.${4 * i}`, `198.51.100.${4 * i + 1}`], rest }))
+  constructor(rules: readonly (CooldownRule | undefined)[]) {
+    this.#pools = rules.map((cooldown, i) => ({ ips: [`198.51.100.${4 * i}`, `198.51.100.${4 * i + 1}`], cooldown }))
   }
 
   put(name: string, now: number): void {
@@ -207,8 +207,9 @@ class Plain {
     const address = this.held.get(name)
     if (this.waiting.includes(name)) this.waiting.splice(this.waiting.indexOf(name), 1)
     this.held.delete(name)
-    const rest = this.#pools.find(({ ips }) => ips.includes(address ?? ''))?.rest
-    if (address !== undefined && rest !== undefined) this.rests.push({ ip: address, for: name, since: now, until: now + rest.ms })
+    const cooldown = this.#pools.find(({ ips }) => ips.includes(address ?? ''))?.cooldown
+    if (address !== undefined && cooldown !== undefined)
+      this.rests.push({ ip: address, for: name, since: now, until: now + cooldown.ms })
     this.#serve(now)
   }
 
@@ -222,22 +223,22 @@ class Plain {
   }
 
   #give(name: string, now: number): boolean {
-    const own = this.rests.findLast((rest) => rest.for === name)?.ip
+    const own = this.rests.findLast((cooldown) => cooldown.for === name)?.ip
     const found = own ?? this.#fresh() ?? this.#woken(now)
     if (found === undefined) return false
-    this.rests = this.rests.filter((rest) => rest.ip !== found)
+    this.rests = this.rests.filter((cooldown) => cooldown.ip !== found)
     this.held.set(name, found)
     return true
   }
 
   #fresh(): string | undefined {
-    const taken = new Set([...this.held.values(), ...this.rests.map((rest) => rest.ip)])
+    const taken = new Set([...this.held.values(), ...this.rests.map((cooldown) => cooldown.ip)])
     return this.#pools.flatMap(({ ips }) => ips).find((address) => !taken.has(address))
   }
 
   #woken(now: number): string | undefined {
-    return this.#pools.flatMap(({ ips, rest }) =>
-      this.rests.filter((one) => ips.includes(one.ip) && (rest?.strict !== true || one.until <= now)),
+    return this.#pools.flatMap(({ ips, cooldown }) =>
+      this.rests.filter((one) => ips.includes(one.ip) && (cooldown?.strict !== true || one.until <= now)),
     )[0]?.ip
   }
 }
@@ -246,7 +247,7 @@ test('the allocator gives what a plain list of resting addresses would give', ()
   let woken = 0
   fc.assert(
     fc.property(setting, ({ rules, acts }) => {
-      const play = new Play(rules.map((rest, i) => pool(`p${i}`, [`198.51.100.${4 * i}/31`], { rest })))
+      const play = new Play(rules.map((cooldown, i) => pool(`p${i}`, [`198.51.100.${4 * i}/31`], { cooldown })))
       const plain = new Plain(rules)
       const lives = new Map<string, number>()
       for (const [i, one] of acts.entries()) {
@@ -270,7 +271,7 @@ test('the allocator gives what a plain list of resting addresses would give', ()
           first === undefined ? [] : [[name, first]],
         )
         expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(plain.held))
-        expect(play.resting).toEqual(plain.rests.map((rest) => rest.ip).sort())
+        expect(play.inCooldown).toEqual(plain.rests.map((cooldown) => cooldown.ip).sort())
         woken += plain.rests.length
       }
     }),

@@ -1,14 +1,14 @@
 /** The worlds of histories with resting addresses. */
 import { ip } from '../../../../../inet/src/testing/addresses.ts'
-import type { RestRule } from '../../../facts.ts'
+import type { CooldownRule } from '../../../facts.ts'
 import { EVENT_KINDS } from '../events.ts'
 import { pool } from '../views.ts'
 import type { Profile } from './profiles.ts'
 
 const A = '198.51.100.0'
 const B = '198.51.100.1'
-const rest: RestRule = { ms: 15, strict: false }
-const strict: RestRule = { ms: 15, strict: true }
+const cooldown: CooldownRule = { ms: 15, strict: false }
+const strict: CooldownRule = { ms: 15, strict: true }
 const order = 'least-recently-used'
 
 const ONE: Omit<Profile, 'name'> = {
@@ -16,10 +16,10 @@ const ONE: Omit<Profile, 'name'> = {
   keys: ['shop/a', 'shop/b'],
   shapes: [{}, {}, { ask: [A] }, { share: 'k' }, { share: 'k', ports: ['TCP/443'] }],
   pools: [
-    [pool('p', [`${A}/32`], { rest })],
-    [pool('p', [`${A}/32`], { rest: strict })],
+    [pool('p', [`${A}/32`], { cooldown })],
+    [pool('p', [`${A}/32`], { cooldown: strict })],
     [pool('p', [`${A}/32`])],
-    [pool('p', [`${B}/32`], { rest })],
+    [pool('p', [`${B}/32`], { cooldown })],
     [],
   ],
   addresses: [ip(A), ip(B)],
@@ -34,10 +34,10 @@ const SOME: Omit<Profile, 'name'> = {
   keys: ['shop/a', 'shop/b', 'shop/c'],
   shapes: [...ONE.shapes, { ask: [B] }, { askPool: 'q' }, { families: ['ipv4', 'ipv6'], policy: 'PreferDualStack' }],
   pools: [
-    [pool('p', [`${A}/32`, '2001:db8:a::/128'], { rest }), pool('q', [`${B}/32`], { rest: strict })],
-    [pool('p', [`${A}/31`, '2001:db8:a::/127'], { rest: strict, order })],
-    [pool('p', [`${A}/31`], { order }), pool('q', ['2001:db8:a::/128'], { rest })],
-    [pool('q', [`${A}/31`], { rest })],
+    [pool('p', [`${A}/32`, '2001:db8:a::/128'], { cooldown }), pool('q', [`${B}/32`], { cooldown: strict })],
+    [pool('p', [`${A}/31`, '2001:db8:a::/127'], { cooldown: strict, order })],
+    [pool('p', [`${A}/31`], { order }), pool('q', ['2001:db8:a::/128'], { cooldown })],
+    [pool('q', [`${A}/31`], { cooldown })],
     'missing',
   ],
   strangers: true,
@@ -48,7 +48,7 @@ const RESTLESS: Omit<Profile, 'name'> = {
   ...ONE,
   keys: ['shop/a'],
   shapes: [{ ask: [A] }, { ask: [B] }],
-  pools: [[pool('p', [`${A}/31`], { rest })]],
+  pools: [[pool('p', [`${A}/31`], { cooldown })]],
   meets: [],
 }
 

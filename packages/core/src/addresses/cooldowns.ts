@@ -9,44 +9,44 @@
  * - The current annotation decides whether the cool-down is strict. The annotation at the time of the release decides how long it is.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
-import type { ClaimView, Rest, RestRule, ServiceView } from '../facts.ts'
+import type { ClaimView, Cooldown, CooldownRule, ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
 import { compareIps, placeIn } from '../sorted.ts'
 import type { Refusal } from './decision.ts'
 import { groupOfClaim, sharingGroup } from './sharing.ts'
 
-export interface RestingAddress {
+export interface CooldownAddress {
   readonly claim: ClaimView
-  readonly rest: Rest
+  readonly cooldown: Cooldown
   /** Undefined: no pool has it. */
   readonly pool: Pool | undefined
 }
 
 /** The part of the address index that ends rests. */
-interface RestingIndex {
-  readonly resting: Pick<RestingAddresses, 'all'>
-  mayRest(ip: Ip): boolean
+interface CooldownIndex {
+  readonly inCooldown: Pick<CooldownAddresses, 'all'>
+  mayCoolDown(ip: Ip): boolean
 }
 
 const NONE: readonly Ip[] = []
 
-export class RestingAddresses {
-  readonly #all = new Map<Ip, RestingAddress>()
+export class CooldownAddresses {
+  readonly #all = new Map<Ip, CooldownAddress>()
   /** By the name of a Service, or by sharing group: the first released first. */
-  readonly #kept = new Map<string, RestingAddress[]>()
+  readonly #kept = new Map<string, CooldownAddress[]>()
   /** By pool and family. Some do not rest any more: they are removed when they reach the front. */
-  readonly #byRelease = new Map<string, Heap<RestingAddress>>()
+  readonly #byRelease = new Map<string, Heap<CooldownAddress>>()
 
   get size(): number {
     return this.#all.size
   }
 
-  get(ip: Ip): RestingAddress | undefined {
+  get(ip: Ip): CooldownAddress | undefined {
     return this.#all.get(ip)
   }
 
   /** In no order. */
-  all(): IterableIterator<RestingAddress> {
+  all(): IterableIterator<CooldownAddress> {
     return this.#all.values()
   }
 
@@ -59,7 +59,7 @@ export class RestingAddresses {
   /** The first released of a pool for which `may` holds. O(log n) if it holds for the first. */
   longest(pool: string, family: Family, may: (ip: Ip) => boolean): Ip | undefined {
     const heap = this.#byRelease.get(heapOf(pool, family))
-    const passed: RestingAddress[] = []
+    const passed: CooldownAddress[] = []
     let found: Ip | undefined
     for (let first = heap?.first; first !== undefined && found === undefined; first = heap?.first) {
       const { address } = first.claim
@@ -69,54 +69,54 @@ export class RestingAddresses {
         heap?.pop()
       }
     }
-    for (const resting of passed) heap?.push(resting)
+    for (const inCooldown of passed) heap?.push(inCooldown)
     return found
   }
 
   /** `claim` undefined: the address does not rest, or is planned for a Service. */
   note(ip: Ip, claim: ClaimView | undefined, pool: Pool | undefined): void {
     this.#remove(ip)
-    if (claim?.rest === undefined) return
-    const resting: RestingAddress = { claim, rest: claim.rest, pool }
-    this.#all.set(ip, resting)
-    for (const whom of keptForWhom(resting)) {
+    if (claim?.cooldown === undefined) return
+    const inCooldown: CooldownAddress = { claim, cooldown: claim.cooldown, pool }
+    this.#all.set(ip, inCooldown)
+    for (const whom of keptForWhom(inCooldown)) {
       const kept = this.#kept.get(whom) ?? []
       this.#kept.set(whom, kept)
-      kept.splice(placeIn(kept, resting, compareRelease), 0, resting)
+      kept.splice(placeIn(kept, inCooldown, compareRelease), 0, inCooldown)
     }
     if (pool === undefined) return
-    pool.countResting(familyOf(ip), 1)
+    pool.countInCooldown(familyOf(ip), 1)
     const name = heapOf(pool.name, familyOf(ip))
-    const heap = this.#byRelease.get(name) ?? new Heap<RestingAddress>((a, b) => compareRelease(a, b) < 0)
+    const heap = this.#byRelease.get(name) ?? new Heap<CooldownAddress>((a, b) => compareRelease(a, b) < 0)
     this.#byRelease.set(name, heap)
     if (heap.size > 2 * this.#all.size) heap.keep((one) => this.#isCurrent(one))
-    heap.push(resting)
+    heap.push(inCooldown)
   }
 
-  #isCurrent(resting: RestingAddress): boolean {
-    return this.#all.get(resting.claim.address) === resting
+  #isCurrent(inCooldown: CooldownAddress): boolean {
+    return this.#all.get(inCooldown.claim.address) === inCooldown
   }
 
   #remove(ip: Ip): void {
-    const resting = this.#all.get(ip)
-    if (resting === undefined) return
-    for (const whom of keptForWhom(resting)) {
+    const inCooldown = this.#all.get(ip)
+    if (inCooldown === undefined) return
+    for (const whom of keptForWhom(inCooldown)) {
       const kept = this.#kept.get(whom) ?? []
-      kept.splice(placeIn(kept, resting, compareRelease), 1)
+      kept.splice(placeIn(kept, inCooldown, compareRelease), 1)
       if (kept.length === 0) this.#kept.delete(whom)
     }
-    resting.pool?.countResting(familyOf(ip), -1)
+    inCooldown.pool?.countInCooldown(familyOf(ip), -1)
     this.#all.delete(ip)
   }
 }
 
-function compareRelease(a: RestingAddress, b: RestingAddress): number {
-  return a.rest.since - b.rest.since || compareIps(a.claim.address, b.claim.address)
+function compareRelease(a: CooldownAddress, b: CooldownAddress): number {
+  return a.cooldown.since - b.cooldown.since || compareIps(a.claim.address, b.claim.address)
 }
 
-function keptForWhom({ claim, rest }: RestingAddress): readonly string[] {
+function keptForWhom({ claim, cooldown }: CooldownAddress): readonly string[] {
   // The sharing key in a claim with a move is that of the Service that had to leave.
-  return [rest.for, claim.move ? undefined : groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
+  return [cooldown.for, claim.move ? undefined : groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
 }
 
 /** The name of a pool has no line break. */
@@ -127,22 +127,22 @@ function heapOf(pool: string, family: Family): string {
 /** Why a Service may not gain a resting address: it is kept strictly for another Service. `now`: milliseconds since the epoch. */
 export function whyKept(
   claim: ClaimView | undefined,
-  rule: RestRule | undefined,
+  rule: CooldownRule | undefined,
   service: ServiceView,
   now: number,
 ): Refusal | undefined {
-  if (claim?.rest === undefined || rule?.strict !== true || claim.rest.until <= now) return undefined
+  if (claim?.cooldown === undefined || rule?.strict !== true || claim.cooldown.until <= now) return undefined
   const group = sharingGroup(service)
-  const isKeptForIt = claim.rest.for === service.key || (group !== undefined && groupOfClaim(claim.sharing) === group)
-  return isKeptForIt ? undefined : { why: 'AddressResting', ip: claim.address, until: claim.rest.until }
+  const isKeptForIt = claim.cooldown.for === service.key || (group !== undefined && groupOfClaim(claim.sharing) === group)
+  return isKeptForIt ? undefined : { why: 'AddressResting', ip: claim.address, until: claim.cooldown.until }
 }
 
 /** The limit of one pool. A claim is an object of the cluster, and an IPv6 pool has no end. */
-const MAX_RESTING = 10_000
+const MAX_IN_COOLDOWN = 10_000
 
-export interface RestsToEnd {
+export interface CooldownsToEnd {
   /** In the order in which they were released. */
-  readonly ended: readonly RestingAddress[]
+  readonly ended: readonly CooldownAddress[]
   /** The end of the next rest; milliseconds since the epoch. */
   readonly nextAt: number | undefined
 }
@@ -151,18 +151,19 @@ export interface RestsToEnd {
  * Rests to end: those that are over, those in no pool with a cool-down, and the first released if a pool has too many. `inDoubt`: a pool
  * may be missing for the moment only, so its addresses rest until their time is over. O(addresses that rest)
  */
-export function restsToEnd(index: RestingIndex, now: number, inDoubt: boolean, max = MAX_RESTING): RestsToEnd {
-  const isOver = ({ claim, rest }: RestingAddress) => rest.until <= now || (!inDoubt && !index.mayRest(claim.address))
-  const { over = [], young = [] } = Object.groupBy(index.resting.all(), (one) => (isOver(one) ? 'over' : 'young'))
+export function cooldownsToEnd(index: CooldownIndex, now: number, inDoubt: boolean, max = MAX_IN_COOLDOWN): CooldownsToEnd {
+  const isOver = ({ claim, cooldown }: CooldownAddress) =>
+    cooldown.until <= now || (!inDoubt && !index.mayCoolDown(claim.address))
+  const { over = [], young = [] } = Object.groupBy(index.inCooldown.all(), (one) => (isOver(one) ? 'over' : 'young'))
   const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((its) =>
     its.length > max ? its.sort(bySince).slice(0, its.length - max) : [],
   )
-  const nextAt = young.reduce((next, { rest }) => Math.min(next, rest.until), Number.POSITIVE_INFINITY)
+  const nextAt = young.reduce((next, { cooldown }) => Math.min(next, cooldown.until), Number.POSITIVE_INFINITY)
   return { ended: [...over, ...surplus].sort(bySince), nextAt: young.length > 0 ? nextAt : undefined }
 }
 
-function bySince(a: RestingAddress, b: RestingAddress): number {
-  return a.rest.since - b.rest.since
+function bySince(a: CooldownAddress, b: CooldownAddress): number {
+  return a.cooldown.since - b.cooldown.since
 }
 
 /** Knows its first item; the others are in no order. Push and pop are O(log n). */

@@ -6,7 +6,7 @@ import type { ClaimView } from '../facts.ts'
 import { Pool } from '../pools/pool.ts'
 import { noReservations } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
-import { RestingAddresses } from './resting.ts'
+import { CooldownAddresses } from './cooldowns.ts'
 
 const address = (n: number): Ip => ipFromInt(0xc6336400n + BigInt(n), 'ipv4')
 const pools = ['p', 'q'].map((name) => new Pool(pool(name, [`198.51.${name === 'p' ? 100 : 101}.0/24`]), noReservations()))
@@ -31,8 +31,8 @@ const note: fc.Arbitrary<Note> = fc.record({
 
 function claimOf({ n, since, whose, key }: Note): ClaimView {
   const sharing = key === '' ? undefined : { key, backend: '' }
-  const rest = { for: whose, since, until: since + 1 }
-  return { ...claim(address(n), service({ name: 'x' })), holders: [], phase: 'Resting', sharing, rest }
+  const cooldown = { for: whose, since, until: since + 1 }
+  return { ...claim(address(n), service({ name: 'x' })), holders: [], phase: 'Resting', sharing, cooldown }
 }
 
 const bySince = (a: Note, b: Note) => a.since - b.since || compareIps(address(a.n), address(b.n))
@@ -41,7 +41,7 @@ describe('resting addresses', () => {
   test('are found as in a plain list', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 40 }), (notes) => {
-        const rests = new RestingAddresses()
+        const rests = new CooldownAddresses()
         const twin = new Map<number, Note>()
         for (const one of notes) {
           rests.note(address(one.n), one.rests ? claimOf(one) : undefined, pools[one.where])
@@ -59,10 +59,10 @@ describe('resting addresses', () => {
           const its = ips(all.filter(({ where }) => where === i))
           expect(rests.longest(name, 'ipv4', () => true)).toBe(its[0])
           expect(rests.longest(name, 'ipv4', (ip) => ip !== its[0])).toBe(its[1])
-          expect(pools[i]?.resting('ipv4')).toBe(its.length)
+          expect(pools[i]?.inCooldown('ipv4')).toBe(its.length)
         }
         for (const n of twin.keys()) rests.note(address(n), undefined, undefined)
-        expect([rests.size, ...pools.map((each) => each.resting('ipv4'))]).toEqual([0, 0, 0])
+        expect([rests.size, ...pools.map((each) => each.inCooldown('ipv4'))]).toEqual([0, 0, 0])
       }),
     )
   })

@@ -2,12 +2,12 @@
 import type { Refusals } from '@clarion/cluster'
 import {
   type AddressIndex,
+  type CooldownAddress,
+  cooldownsToEnd,
   DELIBERATE_MS,
   type Effect,
-  type EndRest,
+  type EndCooldown,
   type Outcome,
-  type RestingAddress,
-  restsToEnd,
 } from '@clarion/core'
 import { atDate, type Clock } from '@clarion/program'
 
@@ -16,7 +16,7 @@ const BATCH_MS = 500
 const RETRY_MS = 10_000
 const IN_FLIGHT = 8
 
-export interface RestTimerOptions {
+export interface CooldownTimerOptions {
   readonly index: AddressIndex
   readonly clock: Clock
   readonly refusals?: Refusals | undefined
@@ -26,11 +26,11 @@ export interface RestTimerOptions {
   readonly releaseDelayMs?: number | undefined
   /** An address is kept because its pools are missing. */
   readonly isHeld: () => boolean
-  readonly perform: (effect: EndRest) => Promise<Outcome>
+  readonly perform: (effect: EndCooldown) => Promise<Outcome>
   readonly undone: (effect: Effect, why: string, message: string) => void
 }
 
-export interface RestTimer {
+export interface CooldownTimer {
   /** The resting addresses may have changed. */
   changed(): void
   /** Pools changed. A missing one may be back in a moment: the deletion of a CRD deletes them one by one. */
@@ -38,7 +38,7 @@ export interface RestTimer {
   stop(): void
 }
 
-export function createRestTimer(options: RestTimerOptions): RestTimer {
+export function createCooldownTimer(options: CooldownTimerOptions): CooldownTimer {
   const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone, refusals } = options
   let poolsAt = clock.now()
   let cancel: (() => void) | undefined
@@ -56,7 +56,7 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
 
   const findEnded = () => {
     const inDoubt = clock.now() < poolsAt + releaseDelayMs || index.pools?.size === 0 || isHeld()
-    return restsToEnd(index, wallNow(), inDoubt)
+    return cooldownsToEnd(index, wallNow(), inDoubt)
   }
 
   const look = () => {
@@ -66,39 +66,39 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
     const young = poolsAt + releaseDelayMs - clock.now()
     const { ended, nextAt } = findEnded()
     if (nextAt !== undefined) cancelNextEnd = atDate(options, nextAt, () => lookIn(0))
-    if (young > 0 && index.resting.size > 0) lookIn(young)
-    const untried = ended.filter((rest) => !refusals?.has(nameRest(rest)))
+    if (young > 0 && index.inCooldown.size > 0) lookIn(young)
+    const untried = ended.filter((cooldown) => !refusals?.has(nameCooldown(cooldown)))
     if (untried.length > 0) void end(untried)
   }
 
   /** In their order: addresses are given again in the same order. */
-  const end = async (rests: readonly RestingAddress[]) => {
+  const end = async (cooldowns: readonly CooldownAddress[]) => {
     ending = true
     let allDone = true
-    for (let i = 0; i < rests.length && leads(); i += IN_FLIGHT) {
-      const done = await Promise.all(rests.slice(i, i + IN_FLIGHT).map(endOne))
+    for (let i = 0; i < cooldowns.length && leads(); i += IN_FLIGHT) {
+      const done = await Promise.all(cooldowns.slice(i, i + IN_FLIGHT).map(endOne))
       allDone &&= !done.includes(false)
     }
     ending = false
     lookIn(allDone ? BATCH_MS : RETRY_MS)
   }
 
-  const endOne = async (rest: RestingAddress): Promise<boolean> => {
-    const { address, uid: claimUid, resourceVersion } = rest.claim
-    const effect: EndRest = { do: 'end-rest', address, claimUid, resourceVersion }
+  const endOne = async (cooldown: CooldownAddress): Promise<boolean> => {
+    const { address, uid: claimUid, resourceVersion } = cooldown.claim
+    const effect: EndCooldown = { do: 'end-rest', address, claimUid, resourceVersion }
     const outcome = await perform(effect)
     if (!outcome.done && outcome.why !== 'NotFound' && outcome.why !== 'Conflict') undone(effect, outcome.why, outcome.message)
-    return refusals?.note({ object: nameRest(rest), effect: effect.do }, outcome, () => repeat(rest)) || outcome.done
+    return refusals?.note({ object: nameCooldown(cooldown), effect: effect.do }, outcome, () => repeat(cooldown)) || outcome.done
   }
 
-  const repeat = (refused: RestingAddress) => {
-    const rest = leads() ? findEnded().ended.find(({ claim }) => claim.address === refused.claim.address) : undefined
-    if (rest === undefined) refusals?.end(nameRest(refused))
-    else void endOne(rest).then(changed)
+  const repeat = (refused: CooldownAddress) => {
+    const cooldown = leads() ? findEnded().ended.find(({ claim }) => claim.address === refused.claim.address) : undefined
+    if (cooldown === undefined) refusals?.end(nameCooldown(refused))
+    else void endOne(cooldown).then(changed)
   }
 
   const changed = () => {
-    if (index.resting.size > 0) lookIn(BATCH_MS)
+    if (index.inCooldown.size > 0) lookIn(BATCH_MS)
   }
 
   return {
@@ -114,4 +114,4 @@ export function createRestTimer(options: RestTimerOptions): RestTimer {
   }
 }
 
-const nameRest = ({ claim }: RestingAddress): string => `rest of ${claim.address}`
+const nameCooldown = ({ claim }: CooldownAddress): string => `rest of ${claim.address}`
