@@ -110,7 +110,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a node that is back from a cut announces beside a paused holder',
     file: 'packages/heartbeat/src/rules/members.ts',
-    find: 'this.#members.values().some(isJudgedAgain) || ',
+    find: 'this.#members.values().some(needsNewVerdict) || ',
     replace: '',
     tests: ['test/sim/explore'],
   },

@@ -39,12 +39,12 @@ export { isForNamespace } from './addresses/restraints.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
-export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export {
   CONFIRM_RELEASE,
   holdSentence,
   type ReleaseHold,
-} from './allocate/judge-losses.ts'
+} from './allocate/evaluate-losses.ts'
+export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
 export { asksToMove } from './allocate/losses.ts'
 export {

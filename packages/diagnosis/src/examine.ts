@@ -9,7 +9,7 @@ import { isUnread } from './cluster/reading.ts'
 import { readStates } from './cluster/speaker-answers.ts'
 import { gatherEvidence, type ProbeOptions, probeServices, probeWebhook } from './evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from './evidence/machine.ts'
-import { type Examination, judgeInstallation, listAttempts } from './verdict.ts'
+import { type Examination, evaluateInstallation, listAttempts } from './verdict.ts'
 
 export interface ExamineOptions extends Pick<ProbeOptions, 'memory' | 'onProgress'> {
   readonly named: readonly Ip[]
@@ -29,7 +29,7 @@ export async function examineInstallation(
   const evidence = await gatherEvidence(connection, forbidden === undefined ? answers : local)
   const probing = probeMachine(evidence, named, here)
   if (forbidden !== undefined)
-    return judgeInstallation(runChecks({ ...evidence, machine: await probing }, { onlyLocal: true }), [])
+    return evaluateInstallation(runChecks({ ...evidence, machine: await probing }, { onlyLocal: true }), [])
   const mayConnect = connects === 'always' || (connects === 'if healthy' && !runChecks(evidence).some(isProblem))
   const [machine, webhook, sample] = await Promise.all([
     probing,
@@ -40,5 +40,5 @@ export async function examineInstallation(
   ])
   const found = runChecks({ ...evidence, machine, webhook, sample })
   const announced = evidence.services.announced.map(({ key }) => key)
-  return judgeInstallation(found, listAttempts({ sample }, found), announced, isUnread(sample) ? 0 : sample.others.length)
+  return evaluateInstallation(found, listAttempts({ sample }, found), announced, isUnread(sample) ? 0 : sample.others.length)
 }

@@ -29,7 +29,15 @@ export {
   readFiles,
   whyUnread,
 } from './cluster/connection.ts'
-export { decideAll, decideCluster, isOtherAllocatorActive, judgeable, rank, sha256, whyUnjudged } from './cluster/decide.ts'
+export {
+  checkableConfig,
+  decideAll,
+  decideCluster,
+  isOtherAllocatorActive,
+  rank,
+  sha256,
+  whyUnchecked,
+} from './cluster/decide.ts'
 export { followCluster, type LiveConnection } from './cluster/follow-cluster.ts'
 export {
   backsUpServices,
@@ -65,7 +73,7 @@ export { countReadyPods } from './explain/describe-service.ts'
 export { explainInNamespace } from './explain/explain-in-namespace.ts'
 export { explainService } from './explain/explain-service.ts'
 export { findSubject, parseSubject } from './explain/find-subject.ts'
-export { judgeTarget } from './explain/target.ts'
+export { evaluateTarget } from './explain/target.ts'
 export { followSpeakers } from './feed/follow-speakers.ts'
 export type { Move, NodeReport, SpeakersReport } from './feed/report.ts'
 export { ACCEPTED_SECONDS, describeOutage, type NodeFailure } from './prediction/outage.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { judgeInstallation } from './verdict.ts'
+import { evaluateInstallation } from './verdict.ts'
 
-type Attempt = Parameters<typeof judgeInstallation>[1][number]
+type Attempt = Parameters<typeof evaluateInstallation>[1][number]
 
 const attempt = (service: string, outcome: string, result = 'Reached', ports: readonly object[] = []) =>
   ({ service, result, ports, verdict: { outcome, message: `About ${service}.` } }) as Attempt
@@ -20,28 +20,28 @@ test.each<[string, string, readonly Attempt[]]>([
   ['About shop.', 'Fails', [SILENT, FAILS, WORKS]],
   ['No connection was tested.', 'CannotTell', []],
 ])('the worst connection decides: %s', (message, outcome, attempts) => {
-  expect(judgeInstallation([], attempts, ['web']).verdict).toMatchObject({ outcome, message })
+  expect(evaluateInstallation([], attempts, ['web']).verdict).toMatchObject({ outcome, message })
 })
 
 test.each([
   [[], /no announced Service/],
   [undefined, /^Only this node was checked/],
 ])('nothing is proved if the announced Services are %j', (announced, message) => {
-  expect(judgeInstallation([], [], announced).verdict).toMatchObject({
+  expect(evaluateInstallation([], [], announced).verdict).toMatchObject({
     outcome: 'CannotTell',
     message: expect.stringMatching(message),
   })
 })
 
 test('Services outside the sample, and those without a port to test, are untested', () => {
-  expect(judgeInstallation([], [WORKS, UNTRIED, FAILS], ['web', 'vpn', 'shop', 'mail'])).toMatchObject({
+  expect(evaluateInstallation([], [WORKS, UNTRIED, FAILS], ['web', 'vpn', 'shop', 'mail'])).toMatchObject({
     announced: 4,
     verdict: { untested: { services: ['vpn', 'mail'] } },
   })
 })
 
 test('a Service beyond the limit leaves a doubt, unlike one that the user has not named', () => {
-  const judge = (beyondLimit: number) => judgeInstallation([], [WORKS], ['web', 'mail'], beyondLimit).verdict.outcome
+  const judge = (beyondLimit: number) => evaluateInstallation([], [WORKS], ['web', 'mail'], beyondLimit).verdict.outcome
   expect([judge(1), judge(0)]).toEqual(['CannotTell', 'Works'])
 })
 
@@ -51,5 +51,5 @@ test.each<[readonly Attempt[], string]>([
   [[FAILS], 'About shop. Clarion ignores a request of web.'],
 ])('the verdict begins with the worst that was found: %#', (attempts, message) => {
   const ignored = { kind: 'ignored-request', level: 'warning', name: 'web', message: '', remedy: '', causes: [] } as const
-  expect(judgeInstallation([ignored], attempts, ['web']).verdict.message).toBe(message)
+  expect(evaluateInstallation([ignored], attempts, ['web']).verdict.message).toBe(message)
 })

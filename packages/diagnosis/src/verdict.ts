@@ -1,6 +1,6 @@
 /**
  * The verdicts that `explain`, `doctor` and the page show. Objects and speakers can prove that a Service fails. Only a connection can prove
- * that it works, and connect/judge-trial.ts judges those.
+ * that it works, and connect/classify-trial.ts judges those.
  */
 import { countOf } from '@clarion/ui'
 import { isProblem } from './checks/finding.ts'
@@ -8,7 +8,7 @@ import { type FindingLine, type Found, joinAlike, writeLines } from './checks/ru
 import { CHECKS } from './checks/table.ts'
 import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
-import { judgeTrial } from './connect/judge-trial.ts'
+import { classifyTrial } from './connect/classify-trial.ts'
 import { type Attempt, isAccepted, type KnownFault, lacksReply, type Verdict } from './connect/trial.ts'
 import { type Evidence, MAX_TRIED } from './evidence/evidence.ts'
 import { type Explanation, usesLayer2 } from './reports/explanation.ts'
@@ -17,7 +17,7 @@ const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
 const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', message })
 
 /** Judges a Service without a connection. `problem` is one from which it suffers, and `cause` one that can leave it without IP or owner. */
-export function judgeService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
+export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
   if (addresses.length === 0)
     return fails(`${service} has no external IP: ${decision.no?.message ?? cause ?? 'the controller has not assigned one yet'}.`)
@@ -54,7 +54,7 @@ function failUnannounced({ service, verdict: known }: Explanation): Attempt {
 export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly Found[]): readonly Attempt[] {
   return (ifRead(sample)?.trials ?? []).map((trial) => {
     const cause = found.find(({ kind, name }) => kind === 'connect' && name === trial.service.key)?.causes[0]
-    return judgeTrial(trial, cause && { place: placeOf(cause), message: describeFault(cause), remedy: cause.remedy })
+    return classifyTrial(trial, cause && { place: placeOf(cause), message: describeFault(cause), remedy: cause.remedy })
   })
 }
 
@@ -78,7 +78,7 @@ export interface Examination {
 }
 
 /** `announced` is undefined if only this machine was checked. `beyondLimit` counts the Services that were too many. */
-export function judgeInstallation(
+export function evaluateInstallation(
   found: readonly Found[],
   connections: readonly Attempt[],
   announced?: readonly string[],
@@ -96,12 +96,12 @@ export function judgeInstallation(
   const verdict =
     problems > 0
       ? fails(`${ofDown}${countOf(problems, 'problem was', 'problems were')} found.`)
-      : addDoubts(judgeConnections(connections, announced, beyondLimit), found)
+      : addDoubts(evaluateConnections(connections, announced, beyondLimit), found)
   return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
 }
 
 /** It says "No problem was found" only if no connection left a doubt. */
-function judgeConnections(
+function evaluateConnections(
   connections: readonly Attempt[],
   announced: readonly string[] | undefined,
   beyondLimit: number,

@@ -183,19 +183,19 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
     await readList('ip-addresses', `tag=${tag}`)
   const all = [...blocks.values()]
   for (const grant of grants) blocks.delete(keyOf(grant))
-  const sorted = Array.from(records.values(), (one) => judgeTenant(one, all, tag)).sort((a, b) => a.id - b.id)
-  return { tag, grants, others: [...blocks.values()], records: await judgeCustomFields(sorted, ask, tag) }
+  const sorted = Array.from(records.values(), (one) => validateTenant(one, all, tag)).sort((a, b) => a.id - b.id)
+  return { tag, grants, others: [...blocks.values()], records: await validateCustomFields(sorted, ask, tag) }
 }
 
 /** A pass gives a record the tenant of its prefix or range. So only another tenant is a person's. */
-function judgeTenant(one: IpRecord, blocks: readonly Block[], tag: string): IpRecord {
+function validateTenant(one: IpRecord, blocks: readonly Block[], tag: string): IpRecord {
   if (one.tenant === null || !one.tags.includes(tag)) return one
   const isInherited = blocks.some((block) => block.tenant === one.tenant && contains(block, one))
   return isInherited ? one : { ...one, isExtended: true }
 }
 
 /** NetBox itself fills in the default of a custom field. So a field counts only if the token can see that its default is another. */
-async function judgeCustomFields(records: readonly IpRecord[], ask: AskNetBox, tag: string): Promise<readonly IpRecord[]> {
+async function validateCustomFields(records: readonly IpRecord[], ask: AskNetBox, tag: string): Promise<readonly IpRecord[]> {
   if (!records.some((one) => one.tags.includes(tag) && one.customFields.length > 0)) return records
   const path = `../extras/custom-fields/?limit=${PAGE_SIZE}&fields=name,default`
   const answer = await ask({ method: 'GET', path, mayBeDenied: true })

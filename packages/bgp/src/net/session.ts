@@ -163,7 +163,7 @@ export class Session {
   /** The verdict waits one turn of the loop, in which the socket is read: after a pause of this process, KEEPALIVEs wait there. */
   #watchSilence(holdMs: number): void {
     const leftMs = () => this.#heardAt + holdMs - this.#ports.clock.now()
-    const judge = () => {
+    const checkOpen = () => {
       if (leftMs() > 0) return this.#watchSilence(holdMs)
       const down: Down =
         this.state === 'OpenSent'
@@ -171,7 +171,7 @@ export class Session {
           : { reason: 'HoldTimerExpired', detail: `the router was silent for ${holdMs / 1_000} s` }
       this.fail(down, notification('hold timer expired'))
     }
-    this.#startTimer('hold', Math.max(1, leftMs()), () => this.#startTimer('hold', 0, judge))
+    this.#startTimer('hold', Math.max(1, leftMs()), () => this.#startTimer('hold', 0, checkOpen))
   }
 
   #sendKeepalives(holdMs: number): void {

@@ -5,15 +5,15 @@ import type { Loop, LoopDeps } from './deps.ts'
 
 interface AllocatorDeps extends Loop, LoopDeps {
   /** Marks them after the guard has judged what they all would lose. */
-  readonly markJudged: (keys: Iterable<ServiceKey>) => void
+  readonly evaluateAndMark: (keys: Iterable<ServiceKey>) => void
 }
 
 /** These can cause or end a loss, as pools and namespaces can. */
-const JUDGED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
+const GUARDED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
 
 export function followChanges(deps: AllocatorDeps): (changes: readonly Change[]) => void {
   const { cluster, index, guard, losses, foreign, reserving, completion, retries } = deps
-  const { report, leads, mark, markAll, markJudged } = deps
+  const { report, leads, mark, markAll, evaluateAndMark } = deps
   const { facts } = cluster
 
   const note = (change: Change): void => {
@@ -49,7 +49,7 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
     const names = new Set(changes.flatMap((change) => (change.kind === 'namespace' ? change.name : [])))
     if (names.size === 0) return
     const concerned = [...facts.services.values()].flatMap(({ namespace, key }) => (names.has(namespace) ? key : []))
-    if (concerned.length > 0) markJudged(concerned) // their labels may have selected the pools
+    if (concerned.length > 0) evaluateAndMark(concerned) // their labels may have selected the pools
     if (index.restraints.hasQuotas) mark(index.waiting) // a quota may leave more to other namespaces
   }
 
@@ -61,12 +61,12 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
   }
 
   return (changes) => {
-    let mustJudge = false
+    let mustEvaluate = false
     for (const change of changes) {
-      mustJudge ||= JUDGED_KINDS.includes(change.kind) || isGivenWithoutPools(change)
+      mustEvaluate ||= GUARDED_KINDS.includes(change.kind) || isGivenWithoutPools(change)
       note(change)
     }
     planNamespaces(changes)
-    if (mustJudge) guard.judgeLosses()
+    if (mustEvaluate) guard.evaluateLosses()
   }
 }

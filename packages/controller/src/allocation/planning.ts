@@ -26,7 +26,7 @@ export class Planning {
   /** The Services whose effects are being done. */
   readonly #writing = new Set<ServiceKey>()
   /** The Services that were writing when the configuration changed. The guard can judge their addresses only after those writes. */
-  readonly #unjudged = new Set<ServiceKey>()
+  readonly #unevaluated = new Set<ServiceKey>()
   /** The Services that were marked while they were writing or unjudged. */
   readonly #deferred = new Set<ServiceKey>()
   #scheduled = false
@@ -53,7 +53,7 @@ export class Planning {
 
   /** The configuration has changed. The Services that are writing now are planned again when the last of them has ended. */
   deferUntilWritesEnd(): void {
-    for (const key of this.#writing) this.#unjudged.add(key)
+    for (const key of this.#writing) this.#unevaluated.add(key)
     this.mark(this.#writing)
   }
 
@@ -64,11 +64,11 @@ export class Planning {
   /** Returns true if it was the last unjudged Service that was writing, so that the guard must judge now. */
   endWrites(key: ServiceKey): boolean {
     this.#writing.delete(key)
-    const mustJudge = this.#unjudged.has(key) && !this.#writing.keys().some((other) => this.#unjudged.has(other))
-    const ended = mustJudge ? [...this.#unjudged] : [key]
-    if (mustJudge) this.#unjudged.clear()
+    const mustEvaluate = this.#unevaluated.has(key) && !this.#writing.keys().some((other) => this.#unevaluated.has(other))
+    const ended = mustEvaluate ? [...this.#unevaluated] : [key]
+    if (mustEvaluate) this.#unevaluated.clear()
     for (const one of ended) if (!this.#mustWait(one) && this.#deferred.delete(one)) this.#marked.add(one)
-    return mustJudge
+    return mustEvaluate
   }
 
   schedulePass(): void {
@@ -78,7 +78,7 @@ export class Planning {
   }
 
   #mustWait(key: ServiceKey): boolean {
-    return this.#writing.has(key) || this.#unjudged.has(key)
+    return this.#writing.has(key) || this.#unevaluated.has(key)
   }
 
   #isDue(): boolean {

@@ -43,10 +43,10 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     services: facts.services,
     nodes: facts.nodes,
     lossContext: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
-    onJudged({ hold, delayed }, before) {
+    onEvaluated({ hold, delayed }, before) {
       cancelWait?.()
       const until = Math.min(...delayed.values().map((one) => one.until))
-      if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.judgeLosses())
+      if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
       const isOtherHold = hold?.token !== before.hold?.token || hold?.because !== before.hold?.because
       if (isOtherHold) report.holdChanged(hold)
       // A delayed release becomes a held one if further pools go.
@@ -61,11 +61,11 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const losesClaim = view !== undefined && Boolean(guard.findLoss(view)?.claims.length)
       // Any Service can change a hold, by taking or freeing an address in the reservation of a held one. After a confirmation, the recount
       // keeps it from covering the next loss of a Service that has stayed.
-      const { hold, confirmed } = guard.judged
+      const { hold, confirmed } = guard.state
       if (!losesClaim && hold === undefined && confirmed.size === 0) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
-        guard.judgeLosses()
+        guard.evaluateLosses()
       })
     },
     stop() {

@@ -22,11 +22,11 @@ export interface Reaches {
 export function createReaches(cluster: Cluster, lbClass: string | undefined): Reaches {
   let inForce: Configuration | undefined
   let formerOf: FormerConfigOf | undefined
-  let judge: ((key: ServiceKey) => Reach | undefined) | undefined
+  let findReach: ((key: ServiceKey) => Reach | undefined) | undefined
   const hasPeers = () => (inForce?.bgp?.peers.length ?? 0) > 0
 
   return {
-    get: (key) => (hasPeers() ? judge?.(key) : { why: 'NoPeer' }),
+    get: (key) => (hasPeers() ? findReach?.(key) : { why: 'NoPeer' }),
     renew(config = inForce, former = formerOf) {
       const hadPeers = hasPeers()
       inForce = config
@@ -38,12 +38,13 @@ export function createReaches(cluster: Cluster, lbClass: string | undefined): Re
       const sessions = cluster.facts.sessions && believedSessions(cluster.facts.sessions, speakers)
       // Only speakers know --ignore-exclude-lb. One that obeys the label reports that it sends nothing.
       const facts = { services, endpoints, nodes, lbClass, ignoreExcludeLB: true }
-      const judges = new Map<Configuration, (key: ServiceKey) => Reach>()
-      judge = (key) => {
+      const reachFinders = new Map<Configuration, (key: ServiceKey) => Reach>()
+      findReach = (key) => {
         if (sessions === undefined) return undefined
         const used = former?.(key) ?? config
-        if (!judges.has(used)) judges.set(used, createReach({ ...facts, config: withPeersOf(config, used) }, sessions))
-        return judges.get(used)?.(key)
+        if (!reachFinders.has(used))
+          reachFinders.set(used, createReach({ ...facts, config: withPeersOf(config, used) }, sessions))
+        return reachFinders.get(used)?.(key)
       }
       return true
     },

@@ -24,9 +24,9 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
   const known = () => readKnown(context, !probes.unfinished.has('NotSynced'))
   const configuration = flags['webhook-configuration']
   const looking = { client, namespace, within: LIST_WITHIN_MS }
-  const judge = createReviewer({ namespace, list: (kinds) => listConfig(kinds, looking), known, clock })
+  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, looking), known, clock })
   const forewarn = createForewarner(known, wallNow)
-  const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : judge(kind, request))
+  const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : reviewer(kind, request))
   let listening = false
   const server = serveHttps({
     host: undefined,

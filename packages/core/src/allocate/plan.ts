@@ -13,7 +13,7 @@
  *                   { decision: 'Granted', ips: ['192.0.2.41'], pool: 'public', how: 'Automatic' }
  *     effectsFor    { do: 'claim-address', address: '192.0.2.41', … }    Kubernetes accepts one claim per address
  *                   { do: 'write-status', ips: ['192.0.2.41'], … }       `kubectl get service` shows it
- *     withhold      may still stop both, and everything stays as it is   judge-losses.ts
+ *     withhold      may still stop both, and everything stays as it is   evaluate-losses.ts
  *     events        { do: 'record-event', reason: 'IPAllocated', … }
  *
  * The index has all addresses in use, by claim or status, before any new one is given. So a restart loses no address and gives none twice,

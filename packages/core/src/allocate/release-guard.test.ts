@@ -43,9 +43,9 @@ function startGuard(
     lbClass: undefined,
     lossContext: () => ({ ...state, hash: (text) => createHash('sha256').update(text).digest('hex') }),
     wallNow: () => state.now,
-    onJudged: () => state.judgements++,
+    onEvaluated: () => state.judgements++,
   })
-  guard.judgeLosses()
+  guard.evaluateLosses()
   return {
     guard,
     index,
@@ -55,8 +55,8 @@ function startGuard(
       index.noteService(view.key, view)
     },
     countHeld() {
-      guard.judgeLosses()
-      return guard.judged.hold?.lost.size ?? 0
+      guard.evaluateLosses()
+      return guard.state.hold?.lost.size ?? 0
     },
     whyKept: (view: ServiceView) =>
       guard.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
@@ -88,17 +88,17 @@ describe('a held release', () => {
   })
 
   test('has the same token in any order of the Services', () => {
-    const [one, other] = [six(), six().reverse()].map((views) => startGuard(views, { pools: [dmz] }).guard.judged.hold?.token)
+    const [one, other] = [six(), six().reverse()].map((views) => startGuard(views, { pools: [dmz] }).guard.state.hold?.token)
     expect([one, one]).toEqual([expect.stringMatching(/^[0-9a-f]{8}$/), other])
   })
 
   test('has another token if an address was claimed anew', () => {
     const { guard, index } = startGuard(six(), { pools: [dmz] })
-    const before = guard.judged.hold?.token
+    const before = guard.state.hold?.token
     const anew = claim('192.0.2.1', at(1), { pool: 'lan', uid: 'anew' })
     index.noteClaim(anew.address, anew)
-    guard.judgeLosses()
-    expect([before, undefined]).not.toContain(guard.judged.hold?.token)
+    guard.evaluateLosses()
+    expect([before, undefined]).not.toContain(guard.state.hold?.token)
   })
 
   test('has another token if the Services would move to other addresses', () => {
@@ -106,7 +106,7 @@ describe('a held release', () => {
       [
         startGuard(six(), { pools: [pool('lan', [range])] }),
         startGuard(six({ askReservation: 'door' }), { reserved: [reserve('door', range)] }),
-      ].flatMap(({ guard }) => guard.judged.hold?.token ?? []),
+      ].flatMap(({ guard }) => guard.state.hold?.token ?? []),
     )
     expect(new Set(tokens).size).toBe(4)
   })
@@ -116,7 +116,7 @@ describe('a held release', () => {
     'other words (MassReleaseHeld)',
   ])('of one Service outlasts a restart if its condition says: %s', (message) => {
     const held = { ...at(1), assignedCondition: { status: 'True', reason: 'Assigned', message } } as const
-    const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.judged.hold?.why)
+    const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.state.hold?.why)
     expect(holds).toEqual(['OutsidePools', undefined])
   })
 
@@ -138,8 +138,8 @@ describe('a held release', () => {
   test('is not judged again for each Service, neither before nor after its confirmation', () => {
     const { guard, state, whyKept } = startGuard(six(), { pools: [dmz] })
     expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
-    state.confirmed = guard.judged.hold?.token
-    guard.judgeLosses()
+    state.confirmed = guard.state.hold?.token
+    guard.evaluateLosses()
     expect([six().filter(whyKept), state.judgements]).toEqual([[], 2])
   })
 
@@ -210,7 +210,7 @@ describe('a hold names its cause', () => {
       'no pool offers the address any more, or the requested reservation no longer has the address',
     ],
   ])('%j with %#', (request, options, because) => {
-    expect(startGuard(six(request), options).guard.judged.hold?.because).toBe(because)
+    expect(startGuard(six(request), options).guard.state.hold?.because).toBe(because)
   })
 })
 
@@ -220,7 +220,7 @@ describe('a loss that no judgement has seen', () => {
     index.usePools(configOf([lanFrom(2)]))
     expect(whyKept(at(1))).toBe('PoolJustGone')
     state.now = 10_000
-    guard.judgeLosses()
+    guard.evaluateLosses()
     state.now = 69_999
     expect([whyKept(at(1)), state.judgements]).toEqual([undefined, 3])
     state.now = 70_000
@@ -280,10 +280,10 @@ describe('Services that wait for room in their edited reservation', () => {
     const { guard, index, state, countHeld } = startGuard([last, ...queued, leaving], { reserved: [...before, hatch] })
     index.useReservations([...after, hatch])
     expect(countHeld()).toBe(7)
-    state.confirmed = guard.judged.hold?.token
+    state.confirmed = guard.state.hold?.token
     index.useReservations([...after, reserve('hatch', '192.0.2.1')])
     expect(countHeld()).toBe(8)
-    state.confirmed = guard.judged.hold?.token
+    state.confirmed = guard.state.hold?.token
     expect(countHeld()).toBe(0)
   })
 
@@ -300,6 +300,6 @@ describe('Services that wait for room in their edited reservation', () => {
     const command = startGuard([...queued, leaving, at(20)], { reserved: after })
     for (const one of [controller, command]) one.editService(at(20, { askReservation: 'door' }))
     expect([controller.countHeld(), command.countHeld()]).toEqual([7, 7])
-    expect(command.guard.judged.hold?.token).toBe(controller.guard.judged.hold?.token)
+    expect(command.guard.state.hold?.token).toBe(controller.guard.state.hold?.token)
   })
 })

@@ -1,7 +1,7 @@
-/** Every plan passes this guard. It finds the losses (losses.ts), has them judged (judge-losses.ts), and withholds what must wait. */
+/** Every plan passes this guard. It finds the losses (losses.ts), has them judged (evaluate-losses.ts), and withholds what must wait. */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
-import { isAllowed, type JudgedLosses, judgeLosses, type LossContext, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
+import { evaluateLosses, type GuardState, INITIAL_GUARD_STATE, isAllowed, type LossContext, whyKept } from './evaluate-losses.ts'
 import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
 import type { Intent } from './plan.ts'
 
@@ -10,7 +10,7 @@ interface GuardOptions extends LossFacts {
   readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart'>
   /** Milliseconds since the epoch. */
   readonly wallNow: () => number
-  readonly onJudged?: (now: JudgedLosses, before: JudgedLosses) => void
+  readonly onEvaluated?: (now: GuardState, before: GuardState) => void
 }
 
 export interface Doubts {
@@ -21,25 +21,25 @@ export interface Doubts {
 
 export class ReleaseGuard {
   readonly #options: GuardOptions
-  #judged = NOTHING_JUDGED
+  #state = INITIAL_GUARD_STATE
 
   constructor(options: GuardOptions) {
     this.#options = options
   }
 
-  get judged(): JudgedLosses {
-    return this.#judged
+  get state(): GuardState {
+    return this.#state
   }
 
   /** Must be called at the start, after each edit of an operator, and when a delay ends. O(Services) */
-  judgeLosses(): void {
-    const { services, index, lossContext, wallNow, onJudged } = this.#options
+  evaluateLosses(): void {
+    const { services, index, lossContext, wallNow, onEvaluated } = this.#options
     if (index.pools === undefined) return
-    const before = this.#judged
-    const isStart = before === NOTHING_JUDGED
+    const before = this.#state
+    const isStart = before === INITIAL_GUARD_STATE
     const losses = findLosses(services.values(), this.#options, wallNow())
-    this.#judged = judgeLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart })
-    onJudged?.(this.#judged, before)
+    this.#state = evaluateLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart })
+    onEvaluated?.(this.#state, before)
   }
 
   findLoss(view: ServiceView): Loss | undefined {
@@ -60,8 +60,8 @@ export class ReleaseGuard {
   #whyKept(view: ServiceView): Withheld | undefined {
     const loss = this.findLoss(view)
     if (loss === undefined) return undefined
-    const isJudged = whyKept(this.#judged, loss) !== undefined || isAllowed(this.#judged, loss, this.#options.lossContext().now)
-    if (!isJudged && loss.claims.length > 0) this.judgeLosses()
-    return whyKept(this.#judged, loss)
+    const isEvaluated = whyKept(this.#state, loss) !== undefined || isAllowed(this.#state, loss, this.#options.lossContext().now)
+    if (!isEvaluated && loss.claims.length > 0) this.evaluateLosses()
+    return whyKept(this.#state, loss)
   }
 }

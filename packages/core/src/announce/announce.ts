@@ -1,7 +1,7 @@
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
 import { checkService, type NotAnnounceable } from './announceable.ts'
-import { advertisementsOf, findTerminating, judgeNodes, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
+import { advertisementsOf, evaluateNodes, findTerminating, type OutOfTheRunning, scoreOf, selectsNode } from './candidates.ts'
 import { updateElectionOrder } from './elect.ts'
 import type { AnnounceFacts } from './facts.ts'
 import type { Rank } from './rank.ts'
@@ -50,7 +50,7 @@ export function announce(
   const running: string[] = []
   const outOfTheRunning: { node: string; why: OutOfTheRunning }[] = []
   const [cordoned, withoutNetwork] = [new Set<string>(), new Set<string>()]
-  const whyOut = judgeNodes(service, advertisements, facts)
+  const whyOut = evaluateNodes(service, advertisements, facts)
   for (const node of facts.nodes.values()) {
     const why = whyOut(node)
     if (why === undefined) running.push(node.name)

@@ -18,7 +18,7 @@ export const NETWORK_RESTART_MS = 30_000
 export const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
 /** Returns a function that tells why a node may not announce the Service under these advertisements; undefined: it may. */
-export function judgeNodes(
+export function evaluateNodes(
   service: ServiceView,
   advertisements: readonly AdvertisementView[],
   facts: AnnounceFacts,

@@ -36,7 +36,7 @@ export interface Verdict {
  */
 export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing: Existing): Verdict {
   const after = { ...existing, pools: replaced(existing.pools, incoming) }
-  const verdict = judge(existing, after, `IPAddressPool/${incoming.name}`)
+  const verdict = validateChange(existing, after, `IPAddressPool/${incoming.name}`)
   const isNew = !existing.pools.some(({ name }) => name === incoming.name)
   const former = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
   if (former === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
@@ -48,32 +48,32 @@ export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing
 /** Compares it with L2Advertisements and pools. */
 export function validateL2Advertisement(incoming: ConfigObject<L2AdvertisementSpec>, existing: Existing): Verdict {
   const after = { ...existing, l2Advertisements: replaced(existing.l2Advertisements, incoming) }
-  return judge(existing, after, `L2Advertisement/${incoming.name}`)
+  return validateChange(existing, after, `L2Advertisement/${incoming.name}`)
 }
 
 /** Compares it with BGPAdvertisements, pools and nodes. */
 export function validateBGPAdvertisement(incoming: ConfigObject<BGPAdvertisementSpec>, existing: Existing): Verdict {
   const advertisements = replaced(bgpOf(existing).advertisements, incoming)
   const after = withBgp(existing, { advertisements })
-  return judge(existing, after, `BGPAdvertisement/${incoming.name}`)
+  return validateChange(existing, after, `BGPAdvertisement/${incoming.name}`)
 }
 
 /** Compares it with BGPPeers and nodes. */
 export function validateBGPPeer(incoming: ConfigObject<BGPPeerSpec>, existing: Existing): Verdict {
   const after = withBgp(existing, { peers: replaced(bgpOf(existing).peers, incoming) })
-  return judge(existing, after, `BGPPeer/${incoming.name}`)
+  return validateChange(existing, after, `BGPPeer/${incoming.name}`)
 }
 
 /** Checks it alone. */
 export function validateBFDProfile(incoming: ConfigObject<BFDProfileSpec>, existing: Existing): Verdict {
   const after = withBgp(existing, { bfdProfiles: replaced(bgpOf(existing).bfdProfiles, incoming) })
-  return judge(existing, after, `BFDProfile/${incoming.name}`)
+  return validateChange(existing, after, `BFDProfile/${incoming.name}`)
 }
 
 /** Compares it with Communities. */
 export function validateCommunity(incoming: ConfigObject<CommunitySpec>, existing: Existing): Verdict {
   const after = withBgp(existing, { communities: replaced(bgpOf(existing).communities, incoming) })
-  return judge(existing, after, `Community/${incoming.name}`)
+  return validateChange(existing, after, `Community/${incoming.name}`)
 }
 
 /** The only deletion that is refused: of a profile that a session uses. */
@@ -96,7 +96,7 @@ const LATER: ReadonlySet<ConfigFaultWord> = new Set(['CommunityUnknown', 'Profil
 const TOO_EARLY: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdvertised', 'PoolOnlyBGPAdvertised'])
 
 /** Faults of objects of its own kind refuse it, if it causes them. */
-function judge(before: Existing, after: Existing, incoming: string): Verdict {
+function validateChange(before: Existing, after: Existing, incoming: string): Verdict {
   const kind = incoming.slice(0, incoming.indexOf('/') + 1)
   const known = new Set(everythingWrong(before).map(({ message }) => message))
   const why = everythingWrong(after).filter(({ object, message }) => object === incoming || !known.has(message))

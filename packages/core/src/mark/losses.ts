@@ -116,7 +116,7 @@ export class Losses {
 
   /** The loss must stand after `follow` has taken these facts. */
   decide(loss: Loss, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LossDecision {
-    const verdict = this.findVeto(loss, facts) ?? judgeTries(loss, tries)
+    const verdict = this.findVeto(loss, facts) ?? evaluateTries(loss, tries)
     if (verdict !== 'Dead') return { verdict, pods: [] }
     if (!this.#wasReachable(loss.node)) return { verdict: 'UnreachableBefore', pods: [] }
     loss.unready ??= new Set()
@@ -142,7 +142,7 @@ function isLeaving(node: string, { speakers, nodes }: MarkingFacts): boolean {
 }
 
 /** Reporters that accept every try prove that the controller's own network works, and that their reports are not left over. */
-function judgeTries({ node, reporters }: Loss, tries: readonly ProbeTry[]): LossVerdict {
+function evaluateTries({ node, reporters }: Loss, tries: readonly ProbeTry[]): LossVerdict {
   if (tries.some((answers) => answers.get(node) !== 'silent')) return 'NodeAnswers'
   const witnesses = reporters.filter((reporter) => tries.every((answers) => answers.get(reporter) === 'accepted'))
   return tries.length > 0 && witnesses.length >= REPORTS_NEEDED ? 'Dead' : 'ReportersUnreachable'

@@ -2,8 +2,8 @@
 
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
+import { classifyTrial } from '../connect/classify-trial.ts'
 import { OUTSIDE_SUBNETS, ROUTED_ON_LINK, whyUnusable } from '../connect/find-cause.ts'
-import { judgeTrial } from '../connect/judge-trial.ts'
 import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
 import { type Evidence, MAX_TRIED, type Sample } from '../evidence/evidence.ts'
 import { type Finding, type Level, note, skipped } from './finding.ts'
@@ -11,7 +11,7 @@ import { type Finding, type Level, note, skipped } from './finding.ts'
 export function checkConnections({ sample }: Evidence): readonly Finding[] {
   if (isUnread(sample)) return [skipped(sample.failure)]
   const findings = sample.trials.map((trial): Finding => {
-    const attempt = judgeTrial(trial)
+    const attempt = classifyTrial(trial)
     const { service: name, message, remedy } = attempt
     const likeness = isTried(trial) ? (trial.doubt ?? describeLikeness(trial, attempt)) : message
     const state = describeState(attempt)

@@ -62,11 +62,11 @@ export const forReason =
 type FindOnMachine = (machine: Machine, evidence: Evidence) => Finding | readonly Finding[]
 
 /** The row of a check of this machine. */
-export function onMachine(check: string, judge: FindOnMachine): Omit<Row<never>, 'causes'> {
-  const find: Find = (evidence) => (isUnread(evidence.machine) ? [] : [judge(evidence.machine, evidence)].flat())
+export function onMachine(check: string, findOnMachine: FindOnMachine): Omit<Row<never>, 'causes'> {
+  const find: Find = (evidence) => (isUnread(evidence.machine) ? [] : [findOnMachine(evidence.machine, evidence)].flat())
   return { check, find, isLocal: true }
 }
 
 /** The row of a check whose problems count only if this machine may be a node. */
-export const onNode = (check: string, judge: FindOnMachine): Omit<Row<never>, 'causes'> =>
-  onMachine(check, (machine, evidence) => excuseOutsideCluster([judge(machine, evidence)].flat(), machine))
+export const onNode = (check: string, findOnMachine: FindOnMachine): Omit<Row<never>, 'causes'> =>
+  onMachine(check, (machine, evidence) => excuseOutsideCluster([findOnMachine(machine, evidence)].flat(), machine))

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import { gatherEvidence } from '../evidence/evidence.ts'
 import { explainService } from '../explain/explain-service.ts'
-import { judgeInstallation } from '../verdict.ts'
+import { evaluateInstallation } from '../verdict.ts'
 import { type Finding, note, ok, problem, skipped, warning } from './finding.ts'
 import { runChecks, writeLines } from './run-checks.ts'
 import { CHECKS, type CheckKind } from './table.ts'
@@ -37,7 +37,7 @@ describe('the table of checks', () => {
     prescribe('lost', 'n1')
     prescribe('lost-pods', 'shop/a', 'shop/b')
     prescribe('connect', 'shop/a', 'shop/b')
-    const { findings, verdict } = judgeInstallation(await check(), [], [])
+    const { findings, verdict } = evaluateInstallation(await check(), [], [])
     expect([...findings.slice(0, 3), verdict].map(({ message }) => message)).toEqual([
       'n1: lost fails',
       'shop/a, shop/b: lost-pods fails',

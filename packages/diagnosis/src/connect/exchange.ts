@@ -59,7 +59,7 @@ export async function exchange(host: Ip, number: number, port: ServicePort, with
   const result = await dial(host, number, DIAL_WITHIN_MS, async (socket) => {
     const reply = await awaitReply(socket, bytes, withinMs)
     if (typeof reply !== 'string') heard = readTcpReply(request, reply)
-    else heard = { reply: bytes === undefined ? await judgeHalfClose(reply, socket) : reply }
+    else heard = { reply: bytes === undefined ? await classifyHalfClose(reply, socket) : reply }
   })
   return { result, ...heard }
 }
@@ -99,7 +99,7 @@ async function awaitReply(socket: Socket, bytes: Uint8Array | undefined, withinM
 }
 
 /** Most servers close their side too. Otherwise the kernel's state FIN_WAIT2, which has the number 5, shows the acknowledgement. */
-async function judgeHalfClose(heard: Reply, { localPort = 0, remotePort = 0, remoteFamily }: Socket): Promise<Reply> {
+async function classifyHalfClose(heard: Reply, { localPort = 0, remotePort = 0, remoteFamily }: Socket): Promise<Reply> {
   if (heard !== 'silent') return heard === 'hung up' ? 'acknowledged' : heard
   const table = await readFile(`/proc/net/tcp${remoteFamily === 'IPv6' ? '6' : ''}`, 'utf8').catch(() => '')
   const [local, remote] = [localPort, remotePort].map((port) => port.toString(16).padStart(4, '0'))

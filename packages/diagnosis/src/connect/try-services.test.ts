@@ -8,7 +8,7 @@ import { FakeApi } from '../cluster/testing/fake-api.ts'
 import { endpointsYaml, nodeYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import type { Evidence, Sample } from '../evidence/evidence.ts'
 import type { OwnerReport } from '../reports/owners.ts'
-import { judgeInstallation, listAttempts } from '../verdict.ts'
+import { evaluateInstallation, listAttempts } from '../verdict.ts'
 import type { Exchanged } from './exchange.ts'
 import { tryServices } from './try-services.ts'
 
@@ -44,7 +44,7 @@ async function examine(ends: string, { port = {}, spec = {}, isLocal = false, ow
   const own = [{ ip: '192.0.2.9' as Ip, subnet: parseCidr('192.0.2.0/24') as Cidr }]
   const sample: Sample = { trials: trials.map((trial) => ({ ...trial, own, vantage: 'outside' })), others: [] }
   const found = checkConnections({ sample } as Evidence).map((one): Found => ({ ...one, kind: 'connect', causes: [] }))
-  const { verdict, findings } = judgeInstallation(found, listAttempts({ sample }, found), ['shop/web'])
+  const { verdict, findings } = evaluateInstallation(found, listAttempts({ sample }, found), ['shop/web'])
   return `${dials} ${verdict.outcome} ${findings[0]?.level}: ${findings[0]?.message} ${JSON.stringify(verdict)}`
 }
 

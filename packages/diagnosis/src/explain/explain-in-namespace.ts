@@ -7,10 +7,10 @@ import { readApi } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
 import { type ClusterConnection, findContextNamespace, whyUnread } from '../cluster/connection.ts'
 import type { ClusterOptions } from '../cluster/settings.ts'
-import { judgeTrial } from '../connect/judge-trial.ts'
+import { classifyTrial } from '../connect/classify-trial.ts'
 import { tryServices } from '../connect/try-services.ts'
 import type { AnnouncementPart, DecisionPart, Explanation } from '../reports/explanation.ts'
-import { judgeService, withConnection } from '../verdict.ts'
+import { evaluateService, withConnection } from '../verdict.ts'
 import { describeService, nameCulprit } from './describe-service.ts'
 import { KIND, listHolders, parseSubject } from './find-subject.ts'
 
@@ -48,13 +48,13 @@ export async function explainInNamespace(
     bgp: sentTo && { sentTo, no: null, warning: null, advertisements: [], routes: [] },
     notes: [limit, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
   }
-  const explanation = { verdict: judgeService(parts), ...parts }
+  const explanation = { verdict: evaluateService(parts), ...parts }
   if (!options.connect) return explanation
   const [trial] =
     explanation.verdict.outcome === 'Fails'
       ? []
       : await tryServices([view], connection, { states: [], owners: [], sample: [view.key], port: target?.port })
-  return withConnection(explanation, trial && judgeTrial(trial))
+  return withConnection(explanation, trial && classifyTrial(trial))
 }
 
 async function readNamespace(whole: ClusterConnection, name: string): Promise<ClusterConnection | undefined> {

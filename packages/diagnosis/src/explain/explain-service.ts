@@ -19,7 +19,7 @@ import { decisionPart } from '../reports/decision-part.ts'
 import type { AnnouncementPart, CandidatePart, Explanation, Reason } from '../reports/explanation.ts'
 import { listHealthNotes } from '../reports/owners.ts'
 import { lacksSpeaker, RUN_SPEAKER } from '../reports/unannounced.ts'
-import { describeFault, judgeService, listAttempts, withConnection } from '../verdict.ts'
+import { describeFault, evaluateService, listAttempts, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
 import { describeService, nameCulprit } from './describe-service.ts'
 import type { Target } from './target.ts'
@@ -92,7 +92,7 @@ export async function explainService(
       ...(part.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
     ],
   }
-  const explanation = { verdict: judgeService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
+  const explanation = { verdict: evaluateService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
   return options.connect ? withConnection(explanation, listAttempts(evidence, found)[0]) : explanation
 }
 

@@ -45,7 +45,7 @@ export async function findNodePort(
 }
 
 /** Replaces the verdict if the target is not a port of the Service, however healthy the Service is. */
-export async function judgeTarget(
+export async function evaluateTarget(
   explanation: Explanation,
   { ip, port }: Target,
   connection: ClusterConnection,

@@ -1,7 +1,7 @@
 /** Makes one report of the followed speakers and the facts of the cluster. */
 import { type AddressMove, type AddressState, believedHealth, findUnsteadyNodes, readConfig } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import { judgeable } from '../cluster/decide.ts'
+import { checkableConfig } from '../cluster/decide.ts'
 import { findRivals, nameSome } from '../cluster/speaker-answers.ts'
 import type { Testimony } from '../cluster/weigh-testimonies.ts'
 import { findHolders, findMissed, isHeardAfter, isReplaced, type MissedNodes } from '../cluster/weigh-testimonies.ts'
@@ -127,7 +127,7 @@ const SESSION_OF_LOST_NODE = {
 function listLiveSessions(connection: ClusterConnection, nodes: readonly NodeReport[]): readonly PeerSession[] {
   const { facts, unread } = connection
   if (unread.has('ConfigurationState')) return []
-  const read = readConfig(judgeable(facts.config, unread), { nodes: facts.nodes })
+  const read = readConfig(checkableConfig(facts.config, unread), { nodes: facts.nodes })
   const gone = new Set(nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name))
   return listSessions(connection, 'config' in read ? read.config.bgp : undefined).map((session) =>
     session.state === 'Up' && gone.has(session.node) ? { ...session, ...SESSION_OF_LOST_NODE } : session,

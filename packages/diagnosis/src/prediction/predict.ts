@@ -9,7 +9,7 @@ import { peersInCondition, readConfig, type ServiceView } from '@clarion/core'
 import { BGP_KINDS } from '@clarion/kinds'
 import { API_SERVER_SERVICE } from '../cluster/api-server-service.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import { isHandled, judgeable } from '../cluster/decide.ts'
+import { checkableConfig, isHandled } from '../cluster/decide.ts'
 import { isUnread } from '../cluster/reading.ts'
 import { type Entrance, findEntrances } from './entrances.ts'
 import { findMarkingObstacle } from './marking.ts'
@@ -51,7 +51,7 @@ async function readSite(connection: ClusterConnection, views: readonly ServiceVi
   const blind = ['Node', 'Pod', 'EndpointSlice'].find((kind) => unread.has(kind))
   if (blind !== undefined) return `${blind}s cannot be listed`
   if (client === undefined || !installation?.programs.some(({ role }) => role === 'speaker')) return 'no speaker is installed'
-  const read = readConfig(judgeable(facts.config, unread), facts)
+  const read = readConfig(checkableConfig(facts.config, unread), facts)
   if ('faults' in read || read.bgpFaults.length > 0) return 'the configuration has faults, so the speakers may use an older one'
   const backends = await fetchBackends(connection, client, views)
   return isUnread(backends) ? backends.failure : describeSite(connection, read.config, backends)
@@ -68,19 +68,19 @@ function predict(site: Site, view: ServiceView, named: string | undefined): Outa
   if (entrances.length === 0) return harmless('NotAnnounced', 'no node announces it')
   const podNodes = site.backends.ready.get(view.key)?.flatMap(({ nodeName }) => nodeName ?? []) ?? []
   const nodes = named === undefined ? [...new Set([...entrances.flatMap(({ used }) => used), ...podNodes])].sort() : [named]
-  const judge = judgeLosses(site, view, entrances)
-  return nodes.map((node) => ({ node, ...judge(node) })).reduce((a, b) => (isWorse(b, a) ? b : a))
+  const predictLoss = createLossPredictor(site, view, entrances)
+  return nodes.map((node) => ({ node, ...predictLoss(node) })).reduce((a, b) => (isWorse(b, a) ? b : a))
 }
 
-function judgeLosses(site: Site, view: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
+function createLossPredictor(site: Site, view: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
   const losePods = predictLostPods(site, view, view.onlyLocalEndpoints ? undefined : adviseOnService(site, view, entrances))
-  const judgeEntrance = (dead: string, { used, usedWithout, switchFrom }: Entrance): readonly Outage[] => {
+  const evaluateEntrance = (dead: string, { used, usedWithout, switchFrom }: Entrance): readonly Outage[] => {
     const left = usedWithout(dead)
     const ofPods = losePods([dead], left)
     if (left.length === 0) return [ofPods ?? loseLastEntrance(view)]
     return [used.includes(dead) ? switchFrom(dead) : [], ofPods ?? []].flat()
   }
-  return (dead) => entrances.flatMap((one) => judgeEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
+  return (dead) => entrances.flatMap((one) => evaluateEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
 }
 
 type LosePods = (dead: readonly string[], entries: readonly string[]) => Outage | undefined

@@ -3,7 +3,7 @@ import { type BgpConfig, believedSessions, bgpWords, nameNodes, peersOn, readCon
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
-import { judgeable, whyUnjudged } from '../cluster/decide.ts'
+import { checkableConfig, whyUnchecked } from '../cluster/decide.ts'
 import { timeText } from '../words/times.ts'
 
 export interface PeerReports {
@@ -30,7 +30,7 @@ export function peerReports(connection: ClusterConnection, names: readonly strin
   const { facts, unread } = connection
   const unreadStates = unread.get('ConfigurationState')
   if (unreadStates !== undefined) throw new CommandRefused(whyUnread(unreadStates, connection.installation))
-  const read = readConfig(judgeable(facts.config, unread), { nodes: facts.nodes })
+  const read = readConfig(checkableConfig(facts.config, unread), { nodes: facts.nodes })
   const bgp = 'config' in read ? read.config.bgp : undefined
   const sessions = listSessions(connection, bgp)
   const written = (facts.config.bgp?.peers ?? []).map(({ name }) => name)
@@ -45,7 +45,7 @@ export function peerReports(connection: ClusterConnection, names: readonly strin
     ...(sessions.length > 0 && facts.config.bgp?.advertisements.length === 0
       ? ['there is no BGPAdvertisement, so the sessions carry no routes']
       : []),
-    ...[whyUnjudged(unread, facts.config) ?? []].flat(),
+    ...[whyUnchecked(unread, facts.config) ?? []].flat(),
   ]
   return {
     cluster: connection.name,

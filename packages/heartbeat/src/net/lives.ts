@@ -14,14 +14,14 @@ interface Challenge {
   askedAt: number
 }
 
-export interface Judgement {
+export interface Classification {
   /** Missing: the frame counts. */
   readonly drop?: 'heartbeat-replayed' | 'heartbeat-crowded' | 'heartbeat-unproven'
   /** The sender must be asked for this nonce. */
   readonly challenge?: string | undefined
 }
 
-const COUNTS: Judgement = {}
+const COUNTS: Classification = {}
 
 /** Frames overtake each other by a few at most: those to the group and those to one member take different paths through a switch. */
 const WINDOW = 32
@@ -47,7 +47,7 @@ export class Lives {
     this.#nonce = nonce
   }
 
-  judge({ kind, node, linkIndex, boot, sequence, nonce }: Heartbeat, now: number): Judgement {
+  classify({ kind, node, linkIndex, boot, sequence, nonce }: Heartbeat, now: number): Classification {
     const key = `${node}/${linkIndex}/${boot}`
     const life = this.#lives.get(key)
     if (life !== undefined && isNew(life, sequence)) {

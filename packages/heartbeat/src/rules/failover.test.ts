@@ -241,7 +241,7 @@ test.each([true, false])('a speaker that gossip leaves alone is isolated, unless
   rules.heartbeat(LINK, { ...beat(now, [HELD]), gossips: true, leaving }, MAC, now, now)
   rules.setMembers({ isAlive: (node) => node === 'a', isAlone: () => true }, now)
   rules.tick(now)
-  expect(rules.judgeHealth(false, now)).toEqual(leaving ? undefined : { reason: 'Isolated', effect: 'RanksLast' })
+  expect(rules.evaluateHealth(false, now)).toEqual(leaving ? undefined : { reason: 'Isolated', effect: 'RanksLast' })
 })
 
 test('while many heartbeats are read, a speaker sends its own in time', () => {

@@ -18,7 +18,7 @@ function watch(health: Health, lacksRules = false) {
       health.setResults({ failed, lacksRules }, now)
       health.compareWith(other, now)
     }
-    return Object.values(health.judge(undefined, now) ?? {}).join(' ')
+    return Object.values(health.evaluate(undefined, now) ?? {}).join(' ')
   }
 }
 
@@ -132,7 +132,10 @@ test('a node that only reports keeps its failback', () => {
 
 test('a reason that ranks the node last hides one that does not', () => {
   const health = Object.assign(failing(), { bootWait: 'WaitsForProxy' as const })
-  expect([health.judge('NoBetterNode', 0)?.reason, health.judge('RanksLast', 0)?.reason]).toEqual(['WaitsForProxy', 'Isolated'])
+  expect([health.evaluate('NoBetterNode', 0)?.reason, health.evaluate('RanksLast', 0)?.reason]).toEqual([
+    'WaitsForProxy',
+    'Isolated',
+  ])
 })
 
 test('before the verdict, a better node counts only for five seconds', () => {
@@ -146,5 +149,5 @@ test('a node that stops its checks has no verdict, and reports no result', () =>
   const health = failing()
   watch(health)(7_000, [FORWARDING], failing())
   health.setResults(undefined, 7_000)
-  expect([health.judge(undefined, 7_000), health.passes]).toEqual([undefined, undefined])
+  expect([health.evaluate(undefined, 7_000), health.passes]).toEqual([undefined, undefined])
 })

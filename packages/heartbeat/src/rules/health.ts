@@ -130,17 +130,17 @@ export class Health {
     return wasWorse && !this.#wasWorse
   }
 
-  isSick = (now: number): boolean => this.#judgeChecks(now).some(ranksLast)
+  isSick = (now: number): boolean => this.#evaluateChecks(now).some(ranksLast)
 
   /** Returns the first reason that makes the node rank last, or else the first of any. `isolation` is the effect of that reason, if it applies. */
-  judge(isolation: HealthVerdict['effect'] | undefined, now: number): HealthVerdict | undefined {
-    const verdicts = this.#judgeChecks(now)
+  evaluate(isolation: HealthVerdict['effect'] | undefined, now: number): HealthVerdict | undefined {
+    const verdicts = this.#evaluateChecks(now)
     if (this.bootWait !== undefined) verdicts.unshift({ reason: this.bootWait, effect: 'RanksLast' })
     if (isolation !== undefined) verdicts.unshift({ reason: 'Isolated', effect: isolation })
     return verdicts.find(ranksLast) ?? verdicts[0]
   }
 
-  #judgeChecks(now: number): HealthVerdict[] {
+  #evaluateChecks(now: number): HealthVerdict[] {
     const verdicts: HealthVerdict[] = []
     for (const { check, reason, patienceMs, weight } of CHECKS) {
       const failure = this.#failures.get(check)

@@ -39,7 +39,7 @@ import {
   RELAY_LASTS_INTERVALS,
   REQUEST_NEXT_AFTER_MS,
 } from './timing.ts'
-import { judgeMember, type OwnLink } from './verdict.ts'
+import { evaluateMember, type OwnLink } from './verdict.ts'
 
 /** Only authentic speakers are members: the limit is never reached, unless the key is lost. */
 const MAX_MEMBERS = 1_000
@@ -160,9 +160,9 @@ export class Members {
 
   /** Whether a member may have better holds than ours: it was presumed lost and is being judged again, or its list is missing. */
   mayHideHolds(now: number): boolean {
-    const isJudgedAgain = ({ verdict, lostSince }: LinkMember) =>
+    const needsNewVerdict = ({ verdict, lostSince }: LinkMember) =>
       lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched'
-    return this.#members.values().some(isJudgedAgain) || this.lacksList(now)
+    return this.#members.values().some(needsNewVerdict) || this.lacksList(now)
   }
 
   lacksList(now: number): boolean {
@@ -192,7 +192,7 @@ export class Members {
       }
       if (!isHeard(member, now)) {
         witnesses ??= [...this.#members.values()].filter((other) => other.node !== this.#self.node && isHeard(other, now))
-        const change = this.#judge(member, judgeMember(member, witnesses, link, now), now)
+        const change = this.#applyVerdict(member, evaluateMember(member, witnesses, link, now), now)
         if (change !== undefined) changes.push(change)
       }
       if (isAskDue(member, now) && needsAsk(member, link, now)) due.push(member)
@@ -255,7 +255,7 @@ export class Members {
     return this.of(node).find((member) => member.linkIndex === linkIndex)
   }
 
-  #judge(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
+  #applyVerdict(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
     if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt) // Our stall must not use up its grace.
     if (verdict === member.verdict) return undefined
     member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'

@@ -3,7 +3,7 @@ import type { Mac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
 import { hear, type LinkMember } from './member.ts'
-import { judgeMember } from './verdict.ts'
+import { evaluateMember } from './verdict.ts'
 
 const MAC = '02:00:00:00:00:01' as Mac
 const ME = { node: 'me', linkIndex: 1 }
@@ -28,7 +28,7 @@ describe('a silent member', () => {
   const silent = member('b', NOW - 360)
   const withKernel = (kernel: Partial<LinkMember['kernel']>, of = silent) => ({ ...of, kernel: { ...of.kernel, ...kernel } })
   const judge = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
-    judgeMember(
+    evaluateMember(
       of,
       witnesses,
       { arrivedAt, muteAt: -Infinity, listeningSince, side: { isOutnumbered: false, isApart: false } },
@@ -50,7 +50,7 @@ describe('a silent member', () => {
 
   test('is lost for an outnumbered speaker after 1.7 s and a last request', () => {
     const link = { arrivedAt: NOW, muteAt: -Infinity, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
-    const after = (ms: number, askedAt: number) => judgeMember({ ...silent, askedAt }, [], link, NOW + ms)
+    const after = (ms: number, askedAt: number) => evaluateMember({ ...silent, askedAt }, [], link, NOW + ms)
     expect([after(1_300, NOW), after(1_400, NOW), after(1_400, NOW + 1_395)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
   })
 

@@ -47,7 +47,7 @@ export interface OwnLink {
 }
 
 /** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
-export function judgeMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
+export function evaluateMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   if (missesUs(member, link, now)) return 'MissesUs'
   const verdict = weighEvidence(member, witnesses, link, now)
   const { isOutnumbered, isApart } = link.side

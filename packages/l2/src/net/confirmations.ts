@@ -54,7 +54,7 @@ export class Confirmations {
     const isConfirmation = answer.address === check.answer.address && check.probedAloneAt > check.probedAllAt
     if (!isConfirmation) return
     this.#checks.delete(key)
-    if (standing === undefined) this.#judge(answer, 'trusted', TRUST_MS[this.#confirmed++ % TRUST_MS.length] ?? 0)
+    if (standing === undefined) this.#setTrust(answer, 'trusted', TRUST_MS[this.#confirmed++ % TRUST_MS.length] ?? 0)
     for (const countHeld of check.held.values()) countHeld()
   }
 
@@ -76,7 +76,7 @@ export class Confirmations {
     if (this.#checks.get(key) !== check) return
     if (pauseMs === undefined) {
       this.#checks.delete(key)
-      this.#judge(check.answer, 'doubted', DOUBT_MS)
+      this.#setTrust(check.answer, 'doubted', DOUBT_MS)
       return
     }
     if (this.#clock.now() - check.probedAllAt >= CACHE_ANSWERS_WITHIN_MS) {
@@ -91,7 +91,7 @@ export class Confirmations {
     return standing !== undefined && this.#clock.now() < standing.until ? standing.is : undefined
   }
 
-  #judge(answer: HeardAnswer, is: 'trusted' | 'doubted', forMs: number): void {
+  #setTrust(answer: HeardAnswer, is: 'trusted' | 'doubted', forMs: number): void {
     this.#standings.delete(machineOf(answer))
     this.#standings.set(machineOf(answer), { is, until: this.#clock.now() + forMs })
     if (this.#standings.size > MAX_AT_ONCE) for (const oldest of this.#standings.keys().take(1)) this.#standings.delete(oldest)

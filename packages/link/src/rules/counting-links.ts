@@ -1,4 +1,4 @@
-import { hasAddress, hasIpv4 } from './judge-link.ts'
+import { hasAddress, hasIpv4 } from './evaluate-link.ts'
 import type { Link } from './link.ts'
 
 /** Why a link is not used for announcing. */

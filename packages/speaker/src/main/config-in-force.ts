@@ -53,7 +53,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
   const formerPools = new FormerPools(facts)
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
-  let judgedLabels: NodeView['labels'] | undefined
+  let evaluatedLabels: NodeView['labels'] | undefined
   const faults = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -64,7 +64,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
   )
 
   const take = (objects: ConfigObjects): ConfigVerdict => {
-    judgedLabels = nodes.get(node)?.labels
+    evaluatedLabels = nodes.get(node)?.labels
     const labelled = new Map(Array.from(nodes, ([name, { labels }]) => [name, { labels }]))
     const read = readConfig(bgp ? objects : { ...objects, bgp: undefined }, { nodes: labelled, node, before: config })
     bgpFaults = read.bgpFaults
@@ -98,7 +98,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
     isBgpRefused: () => bgpFaults.length > 0,
     hasOtherLabels(objects) {
       const hasBgp = bgp && Object.values(objects.bgp ?? {}).some((ofKind) => ofKind.length > 0)
-      return hasBgp && !isDeepStrictEqual(nodes.get(node)?.labels, judgedLabels)
+      return hasBgp && !isDeepStrictEqual(nodes.get(node)?.labels, evaluatedLabels)
     },
     report,
   }

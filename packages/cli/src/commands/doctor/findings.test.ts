@@ -27,7 +27,7 @@ import { findMissed } from '../../../../diagnosis/src/cluster/weigh-testimonies.
 import { askArp, type askOnLinks } from '../../../../diagnosis/src/evidence/ask-lan.ts'
 import { type Evidence, gatherEvidence, NOT_INSPECTED } from '../../../../diagnosis/src/evidence/evidence.ts'
 import type { Machine } from '../../../../diagnosis/src/evidence/machine.ts'
-import { judgeInstallation } from '../../../../diagnosis/src/verdict.ts'
+import { evaluateInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderFindings } from './render.ts'
 
@@ -230,7 +230,7 @@ status: {loadBalancer: {ingress: [{ip: 192.0.2.128}]}}
     const cluster = await testCluster(LIVE)
     Object.assign([...cluster.facts.speakers.values()][1] ?? {}, { isMetalLB: true, state: 'ready' })
     const found = runChecks(await gatherEvidence(cluster, answers(state('n1', ['n1', 'n2'], []))))
-    expect(judgeInstallation(found, [], [])).toMatchObject({
+    expect(evaluateInstallation(found, [], [])).toMatchObject({
       down: [],
       verdict: { message: expect.stringContaining('former load balancer announces shop/web') },
     })
@@ -473,7 +473,7 @@ describe('findings about the LAN', () => {
       state: 'not announced',
       causes: found.slice(1),
     }
-    expect(renderFindings(judgeInstallation([down, ...found], [], []), true, PLAIN)).toBe(`\
+    expect(renderFindings(evaluateInstallation([down, ...found], [], []), true, PLAIN)).toBe(`\
 skipped  arp           ARP cannot be checked from here: no NET_RAW
 PROBLEM  arp           no machine answers ARP for 192.0.2.128 on eth0
                        Fix: if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)

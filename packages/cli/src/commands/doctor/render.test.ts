@@ -1,7 +1,7 @@
 import type { Examination, FindingLine, Found } from '@clarion/diagnosis'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { judgeInstallation } from '../../../../diagnosis/src/verdict.ts'
+import { evaluateInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderFindings } from './render.ts'
 
@@ -51,7 +51,7 @@ test('every problem and warning is printed, and equal ones share a line', () => 
           causes: one.hasCause ? [cause] : [],
         }),
       )
-      const text = renderFindings(judgeInstallation([cause, ...found], [], []), false, { ...PLAIN, columns })
+      const text = renderFindings(evaluateInstallation([cause, ...found], [], []), false, { ...PLAIN, columns })
       const faults = found.filter(({ level }) => level === 'problem' || level === 'warning')
       expect(faults.filter(({ message }) => text.split(message).length !== 2)).toEqual([])
     }),

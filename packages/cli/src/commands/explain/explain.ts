@@ -1,11 +1,11 @@
 import {
   type ClusterConnection,
   type Explanation,
+  evaluateTarget,
   explainInNamespace,
   explainService,
   findForbidden,
   findSubject,
-  judgeTarget,
   parseSubject,
   predictNodeFailures,
 } from '@clarion/diagnosis'
@@ -20,7 +20,7 @@ export async function runExplain(
   words: readonly string[],
 ): Promise<Answer> {
   const { target } = parseSubject(words)
-  const answer = async (found: Explanation) => toAnswer(target ? await judgeTarget(found, target, connection) : found)
+  const answer = async (found: Explanation) => toAnswer(target ? await evaluateTarget(found, target, connection) : found)
   const forbidden = findForbidden(connection)
   if (forbidden !== undefined) return answer(await explainInNamespace(words, connection, options, forbidden))
   const subject = await findSubject(words, connection, options)

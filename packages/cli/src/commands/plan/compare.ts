@@ -14,7 +14,7 @@ import {
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
-import { decideAll, decisionReason, judgeable, lossReason, type ReasonContext, reasonOf } from '@clarion/diagnosis'
+import { checkableConfig, decideAll, decisionReason, lossReason, type ReasonContext, reasonOf } from '@clarion/diagnosis'
 import { addressesOf, findEdits, type Prediction, predict } from '../../predict/predict.ts'
 import type { Ending, Scene } from '../../predict/rehearsal.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
@@ -28,7 +28,7 @@ const MAY_BE_HELD =
 /** `before` undefined: the folder alone, with everything new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {
   const { cluster, namespace, folder, lbClass, unread, now = Date.now() } = options
-  const read = readConfig(judgeable(after.config, unread), after)
+  const read = readConfig(checkableConfig(after.config, unread), after)
   const faults = after.faults.map(({ where, message }) => `${where}: ${message}`)
   const [bgpFaults, standing] = bgpFaultsOf(before, read.bgpFaults, options)
   const about = { cluster, folder, faults, judged: true, bgpFaults, warnings: standing, unchecked: [] }
@@ -52,7 +52,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const afterConfirmation = hold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
   const dependsOnOrder = orderDependences(then, after)
   const warnings = [
-    ...messagesOf(readConfig(judgeable(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
+    ...messagesOf(readConfig(checkableConfig(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
     ...standing,
     ...(isStanding ? [`in the cluster: ${said}`] : []),
     ...warnOfUnmetRequests(before, after, then, context),
@@ -153,7 +153,7 @@ function bgpFaultsOf(
   then: readonly ConfigFault[],
   { unread }: ComparisonOptions,
 ): readonly [brought: readonly string[], standing: readonly string[]] {
-  const was = before && readConfig(judgeable(before.config, unread), before)
+  const was = before && readConfig(checkableConfig(before.config, unread), before)
   const isStanding = ({ message, nodes }: ConfigFault) =>
     was?.bgpFaults.some((old) => old.message === message && (!old.nodes || nodes?.every((node) => old.nodes?.includes(node))))
   const standing = messagesOf(then.filter(isStanding).map(nameNodes)).map((message) => `in the cluster: ${message}`)

@@ -13,7 +13,7 @@ import {
   connectFolder,
   findContextNamespace,
   readFiles,
-  whyUnjudged,
+  whyUnchecked,
 } from '@clarion/diagnosis'
 import { type FoundObjects, factsOf, objectsOf, placeInNamespace, type Sources, whyServerRefuses } from '@clarion/folder'
 import { BGP_KINDS, unknownIn } from '@clarion/kinds'
@@ -174,13 +174,13 @@ function admitManifests({ sources }: Manifests, cluster: ClusterFacts | undefine
 
 function withCaveats(report: PlanReport, connection: ClusterConnection, after: ClusterFacts, options: PlanOptions): PlanReport {
   const { facts, unread } = connection
-  const unjudged = whyUnjudged(unread, facts.config, after.config)
+  const whyNotChecked = whyUnchecked(unread, facts.config, after.config)
   const warnings = [
     ...report.warnings,
     ...facts.faults.map(({ where, message }) => `in the cluster: ${where}: ${message}`),
     ...warnOfOtherNamespaces([...facts.faults, ...after.faults], findContextNamespace(connection)),
     ...warnOfBlindSpots(connection),
-    ...(unjudged === null ? [] : [unjudged]),
+    ...(whyNotChecked === null ? [] : [whyNotChecked]),
   ]
   const unchecked = [...report.unchecked, ...uncheckedIn(connection), ...uncheckedServices(after, report, options.lbClass)]
   return { ...report, warnings, unchecked }

@@ -74,7 +74,7 @@ export function admit<K extends ConfigKind>(proposal: Proposal<K>, context: Clus
   const { operation, namespace, item } = proposal
   if (namespace !== context.namespace) return elsewhere(operation, context.namespace)
   const unreadable = context.unreadable.map((one) => `${one} cannot be read and is ignored`)
-  const { faults, warnings } = item === undefined ? judgeDeletion(proposal, context) : judgeItem(item, proposal, context)
+  const { faults, warnings } = item === undefined ? validateDeletion(proposal, context) : validateItem(item, proposal, context)
   const consequences =
     faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, context)) : []
   return {
@@ -91,12 +91,16 @@ function elsewhere(operation: Proposal['operation'], namespace: string): Admissi
 
 const NO_FAULTS: Verdict = { faults: [], warnings: [] }
 
-function judgeDeletion({ kind, name }: Proposal, context: ClusterState): Verdict {
+function validateDeletion({ kind, name }: Proposal, context: ClusterState): Verdict {
   return kind === 'BFDProfile' ? validateBFDProfileDeletion(name, existingOf(context)) : NO_FAULTS
 }
 
 /** Annotations and finalizers of a faulty object may change all the same. */
-function judgeItem<K extends ConfigKind>(item: ConfigItem<K>, { kind, name, old }: Proposal<K>, context: ClusterState): Verdict {
+function validateItem<K extends ConfigKind>(
+  item: ConfigItem<K>,
+  { kind, name, old }: Proposal<K>,
+  context: ClusterState,
+): Verdict {
   const existing = existingOf({ ...context, lists: withItem(context.lists, kind, name, old) })
   const { faults, warnings } = VALIDATE[kind](item.object, existing)
   const same = old !== undefined && JSON.stringify(old.object.spec) === JSON.stringify(item.object.spec)

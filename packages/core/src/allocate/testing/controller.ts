@@ -5,7 +5,7 @@ import type { Decision } from '../../addresses/decision.ts'
 import type { Effect, Outcome } from '../../effects.ts'
 import type { ServiceKey, ServiceView } from '../../facts.ts'
 import { reservationStatusIn } from '../../status/reservation-status.ts'
-import { type JudgedLosses, whyKept } from '../judge-losses.ts'
+import { type GuardState, whyKept } from '../evaluate-losses.ts'
 import { type Plan, plan } from '../plan.ts'
 import { EVENT_KINDS, type PoolList, type StoreEvent, type StoreEventKind } from './events.ts'
 import { IndexKeeper } from './index-keeper.ts'
@@ -41,8 +41,8 @@ export class Controller extends IndexKeeper {
     this.#habits = habits
   }
 
-  get judged(): JudgedLosses {
-    return this.guarding.guard.judged
+  get judged(): GuardState {
+    return this.guarding.guard.state
   }
 
   /** An owner who has asked to move is not held, even while the hold still names the Service. */

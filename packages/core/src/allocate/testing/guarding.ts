@@ -15,10 +15,10 @@ export class Guarding {
       services: clock === undefined ? new Map() : facts.services,
       index,
       lbClass: undefined,
-      // No ten seconds pass in a history: delayed releases happen at once (judge-losses.test.ts has the delay).
+      // No ten seconds pass in a history: delayed releases happen at once (evaluate-losses.test.ts has the delay).
       lossContext: () => ({ confirmed: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
       wallNow: () => 0,
-      onJudged: (now, before) => now.hold?.token !== before.hold?.token && changed(),
+      onEvaluated: (now, before) => now.hold?.token !== before.hold?.token && changed(),
     })
   }
 

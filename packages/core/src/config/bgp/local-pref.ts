@@ -27,9 +27,9 @@ export function localPrefConflicts(
   pools: readonly PoolView[],
   placement: Placement,
 ): readonly ConfigFault[] {
-  const judged = advertisements.filter(({ serviceSelectors }) => serviceSelectors.length === 0)
+  const evaluated = advertisements.filter(({ serviceSelectors }) => serviceSelectors.length === 0)
   const found = new Map<BgpAdvertisementView, Conflict>()
-  for (const { pool, families, competing } of competitions(judged, pools)) {
+  for (const { pool, families, competing } of competitions(evaluated, pools)) {
     if (competing.every(({ localPref }) => localPref === competing[0]?.localPref)) continue
     for (const conflict of conflictsAmong(competing, families, placement)) {
       const before = found.get(conflict.later)
@@ -50,8 +50,8 @@ interface Competition {
 }
 
 /** The advertisements of each pool, once for all pools that are alike. Those for the same set of pools are grouped. */
-function competitions(judged: readonly BgpAdvertisementView[], pools: readonly PoolView[]): readonly Competition[] {
-  const bySet = [...Map.groupBy(judged, (one) => one.pools)]
+function competitions(evaluated: readonly BgpAdvertisementView[], pools: readonly PoolView[]): readonly Competition[] {
+  const bySet = [...Map.groupBy(evaluated, (one) => one.pools)]
   const setsOf = new Map<string, number[]>(pools.map(({ name }) => [name, []]))
   for (const [i, [set]] of bySet.entries()) for (const pool of set) setsOf.get(pool)?.push(i)
   const alike = new Map<string, Competition>()

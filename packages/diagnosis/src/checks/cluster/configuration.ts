@@ -1,7 +1,7 @@
 import type { ConfigFault } from '@clarion/core'
 import { faultWithoutObject } from '@clarion/core'
 import { findForbidden, listUnread } from '../../cluster/connection.ts'
-import { whyUnjudged } from '../../cluster/decide.ts'
+import { whyUnchecked } from '../../cluster/decide.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../../evidence/survey.ts'
 import { describeHeldRelease } from '../../reports/address-words.ts'
@@ -18,12 +18,12 @@ export function findHeldRelease({ connection, allocation: { isBlind, hold, confi
 
 export function findConfigurationFaults({ connection: { facts, unread }, allocation }: Evidence): readonly Finding[] {
   const refused = allocation.isBlind ? [] : [...allocation.faults, ...allocation.bgpFaults]
-  const unjudged = whyUnjudged(unread, facts.config)
+  const unchecked = whyUnchecked(unread, facts.config)
   const remedy = 'correct the field that the message names'
   return [
     ...refused.map((fault) => describeFault('refused', fault)),
     ...facts.faults.map(({ where, message }) => ({ ...problem(message, remedy), name: where, state: 'unreadable' })),
-    ...(unjudged === null ? [] : [skipped(unjudged)]),
+    ...(unchecked === null ? [] : [skipped(unchecked)]),
   ]
 }
 

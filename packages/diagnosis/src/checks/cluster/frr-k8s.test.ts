@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../cluster/testing/test-cluster.ts'
 import { type Evidence, gatherEvidence, NOT_INSPECTED } from '../../evidence/evidence.ts'
-import { judgeInstallation } from '../../verdict.ts'
+import { evaluateInstallation } from '../../verdict.ts'
 import { runChecks } from '../run-checks.ts'
 
 const BGP = `---
@@ -25,7 +25,7 @@ async function examine(frrConfigurations: Evidence['frrConfigurations'], reason 
   Object.assign(cluster.facts, {
     sessions: new Map([['n1', [{ peer: 'tor', established: false, reason, families: [], detail: '' }]]]),
   })
-  const { down, findings } = judgeInstallation(
+  const { down, findings } = evaluateInstallation(
     runChecks({ ...(await gatherEvidence(cluster, NOT_INSPECTED)), frrConfigurations }),
     [],
     [],

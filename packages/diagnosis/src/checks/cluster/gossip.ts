@@ -5,7 +5,7 @@ import { nameSome } from '../../cluster/speaker-answers.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { isOnlyRouted } from '../../evidence/survey.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
-import { findOutsiders, judgeNodes } from './speakers.ts'
+import { evaluateNodes, findOutsiders } from './speakers.ts'
 
 /** The speakers that answered, without those that are not ready or have no carrier. */
 function listFitSpeakers({ states }: Evidence): readonly SpeakerState[] {
@@ -58,7 +58,7 @@ const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
 
 /** A speaker misses the nodes that have an interface in its subnet, and compete for its addresses. */
 export function findUnheard(evidence: Evidence): readonly Finding[] {
-  const troubled = new Set(judgeNodes(evidence).map(({ name }) => name))
+  const troubled = new Set(evaluateNodes(evidence).map(({ name }) => name))
   return listFitSpeakers(evidence).flatMap(({ node, unheard: all }): readonly Finding[] => {
     const unheard = all?.items.filter((one) => !troubled.has(one.node)) ?? []
     const message = `it hears no heartbeats of ${nameEach(unheard, 'node')} on ${nameEach(unheard, 'interface')}, so failover takes seconds`

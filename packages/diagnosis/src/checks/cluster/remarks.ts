@@ -3,7 +3,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import { poolOfAll, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
 import { type ClusterConnection, listUnread } from '../../cluster/connection.ts'
-import { type Decided, whyUnjudged } from '../../cluster/decide.ts'
+import { type Decided, whyUnchecked } from '../../cluster/decide.ts'
 import { isUnread } from '../../cluster/reading.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../../evidence/survey.ts'
@@ -30,7 +30,7 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
     ...connection.unknownNames,
     ...listUnread(connection),
-    whyUnjudged(unread, facts.config) ?? [],
+    whyUnchecked(unread, facts.config) ?? [],
   ]
   return remarks.flat().map((message) => ({ ...note(message), name: view.key, is: 'service', line: message }))
 }

@@ -68,7 +68,7 @@ export const findUnservedIps = ({ services, connection }: Evidence): readonly Fi
   )
 
 /** A workload that was not read yet is as unknown as one that may not be read. */
-function judgeIdle({ connection, allocation, services, workloads }: Evidence): readonly Finding[] {
+function evaluateIdle({ connection, allocation, services, workloads }: Evidence): readonly Finding[] {
   const levels = { missing: 'problem', 'not ready': 'problem', unreadable: 'warning', 'scaled to zero': 'note' } as const
   return services.idle.map((view) => {
     const workload: Workload | undefined = workloads.has(view.key) ? workloads.get(view.key) : { is: 'unreadable' }
@@ -77,10 +77,10 @@ function judgeIdle({ connection, allocation, services, workloads }: Evidence): r
   })
 }
 
-export const findIdle = (evidence: Evidence): readonly Finding[] => judgeIdle(evidence).filter(({ level }) => level !== 'note')
+export const findIdle = (evidence: Evidence): readonly Finding[] => evaluateIdle(evidence).filter(({ level }) => level !== 'note')
 
 export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
-  judgeIdle(evidence)
+  evaluateIdle(evidence)
     .filter(({ level }) => level === 'note')
     .map((one) => ({ ...one, remedy: null, line: `${one.name} is not announced, because ${one.message}`, likeness: 'all' }))
 

@@ -22,20 +22,20 @@ interface NodeFault extends Omit<Finding, 'level'> {
 export const findNodeFaults =
   (wanted: NodeFault['kind']) =>
   (evidence: Evidence): readonly Finding[] =>
-    judgeNodes(evidence).flatMap(({ kind, ...fault }) => (kind === wanted ? { level: 'problem', ...fault } : []))
+    evaluateNodes(evidence).flatMap(({ kind, ...fault }) => (kind === wanted ? { level: 'problem', ...fault } : []))
 
 /** Each node has one fault at most: the one that explains its others. */
-export function judgeNodes(evidence: Evidence): readonly NodeFault[] {
+export function evaluateNodes(evidence: Evidence): readonly NodeFault[] {
   const pods = Map.groupBy(evidence.connection.facts.speakers.values(), ({ node }) => node)
   const ofNodes = evidence.speakers.nodes.flatMap((node): readonly NodeFault[] => {
     const pod = pods.get(node.name)?.find(({ state }) => state !== 'terminating')
-    const words = judgeMachine(node, pod, evidence) ?? judgeSpeaker(node, pod, evidence)
+    const words = evaluateMachine(node, pod, evidence) ?? evaluateSpeaker(node, pod, evidence)
     return words === undefined ? [] : [{ ...words, name: node.name, is: 'node' }]
   })
   return [...findOtherKeys(evidence), ...findMissingPods(evidence), ...ofNodes]
 }
 
-function judgeMachine(
+function evaluateMachine(
   { name, lost, links, version }: NodeReport,
   pod: SpeakerPodView | undefined,
   { connection }: Evidence,
@@ -72,7 +72,7 @@ export const findFurtherLinks = ({ speakers }: Evidence): readonly Finding[] =>
     .filter(({ lost, links }) => lost === null && listDarkLinks(links).length > 0 && !lacksNeededLink(links))
     .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeDarkLinks(links) }))
 
-function judgeSpeaker(
+function evaluateSpeaker(
   { name, missing: all, version }: NodeReport,
   pod: SpeakerPodView | undefined,
   { connection, now }: Evidence,

@@ -14,7 +14,7 @@ export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far
   if (isUnread(arp)) return [...unasked, skipped(`ARP cannot be checked from here: ${arp.failure}`)]
   if (arp.length + far.length === 0) return [skipped('there is no IPv4 address to ask for')]
   const findings = arp.flatMap((answer) => {
-    const found = judgeAnswer(answer, here, cluster)
+    const found = classifyAnswer(answer, here, cluster)
     return found && isProblem(found) ? aboutAddress(answer.address, found) : (found ?? [])
   })
   const proxies = [...new Set(arp.flatMap(({ proxies = [], link }) => proxies.map((mac) => `${mac} on ${link}`)))]
@@ -44,7 +44,7 @@ const LET_ARP_PASS =
   'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)'
 
 /** Returns undefined if no machine answers. */
-function judgeAnswer(
+function classifyAnswer(
   answer: ArpAnswer,
   here: SpeakerState | undefined,
   { states: speakers, neighbours }: Witnesses,

@@ -1,5 +1,5 @@
 import { familyOf } from '@clarion/inet'
-import { type CountingLinks, findNeededFilter, judgeLink, type Link, type ReversePathFilter } from '@clarion/link/rules'
+import { type CountingLinks, evaluateLink, findNeededFilter, type Link, type ReversePathFilter } from '@clarion/link/rules'
 import type { Machine, ReadText, Selection } from '../../evidence/machine.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
 import { CONF, settingOf } from './kernel.ts'
@@ -33,7 +33,7 @@ function findLinksWithClients({ counting, onlyByName }: CountingLinks, { address
   if (familyOf(address) !== 'ipv4') return []
   if (interfaces !== 'all') return counting.filter(({ name }) => interfaces.includes(name))
   const selected = counting.filter(({ index, carrier }) => carrier && !onlyByName.has(index))
-  const inSubnet = selected.filter((link) => judgeLink(link, address) === 'InSubnet')
+  const inSubnet = selected.filter((link) => evaluateLink(link, address) === 'InSubnet')
   return inSubnet.length > 0 ? inSubnet : selected
 }
 

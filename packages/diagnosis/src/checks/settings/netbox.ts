@@ -17,7 +17,7 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
       const { message, remedy } = describeAdoption(id, held)
       return problem(`NotAdopted: ${message}`, remedy)
     }),
-    ...pools.flatMap((pool) => judgePasses(pool, reportOf(pool), namespace, now)),
+    ...pools.flatMap((pool) => evaluatePasses(pool, reportOf(pool), namespace, now)),
     ...leftOver.map(({ name }) =>
       warning(
         `AddressReservation/${name} still excludes addresses, but no pool follows NetBox with it`,
@@ -27,7 +27,7 @@ export function netBoxFindings({ facts, namespace }: ClusterConnection, now: num
   ]
 }
 
-function judgePasses(pool: string, report: NetBoxReport | undefined, namespace: string, now: number): readonly Finding[] {
+function evaluatePasses(pool: string, report: NetBoxReport | undefined, namespace: string, now: number): readonly Finding[] {
   const { lastPass, failure, conflicts = [], conflictCount = 0 } = report ?? {}
   const since = lastPass === undefined ? 'no sync has succeeded yet' : `a successful sync was recorded ${age(lastPass, now)} ago`
   const texts: Readonly<Record<NetBoxStale, string>> = {

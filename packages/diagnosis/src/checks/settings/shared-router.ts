@@ -4,7 +4,7 @@
  */
 import { cidrContains, parseIp } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
-import { whyUnjudged } from '../../cluster/decide.ts'
+import { whyUnchecked } from '../../cluster/decide.ts'
 import type { Rival } from '../../cluster/read-neighbours.ts'
 import { isUnread } from '../../cluster/reading.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
@@ -15,7 +15,7 @@ const REMEDY =
   'unless the two select different nodes, use another router, or give each node a second address and a BGPPeer with that sourceAddress, and make the router passive for it: docs/bgp.md#run-beside-calico-or-kube-router'
 
 export function checkCalico({ connection, calicoRouters }: Pick<Evidence, 'connection' | 'calicoRouters'>): readonly Finding[] {
-  if (whyUnjudged(connection.unread, connection.facts.config) !== null)
+  if (whyUnchecked(connection.unread, connection.facts.config) !== null)
     return [skipped('it is not checked whether the CNI peers with the same routers, because BGP objects cannot be read')]
   if (!isUnread(calicoRouters)) return sharedRouterFindings(connection, 'Calico', calicoRouters)
   const message = `Calico may peer with the same routers, and its BGPPeers cannot be read: ${calicoRouters.failure}`

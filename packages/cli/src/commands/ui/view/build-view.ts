@@ -52,7 +52,7 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
   const found = listFindings(survey)
   const [warnings, doubts] = [listWarnings(survey, found), findDoubts(survey)]
   const moves = speakers.moves.slice(0, MAX_MOVES)
-  const verdict = judgeCluster(survey, listHeadlines(survey, found), warnings, doubts)
+  const verdict = evaluateCluster(survey, listHeadlines(survey, found), warnings, doubts)
   const untested = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
     revision: now,
@@ -78,14 +78,14 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
 }
 
 /** Green needs proof: every kind is read, the speakers answer now, and the checks that `doctor` shares have run. */
-function judgeCluster(
+function evaluateCluster(
   { connection, allocation, speakers, services, inspection }: Survey,
   headlines: readonly string[],
   warnings: readonly Trouble[],
   doubts: readonly Trouble[],
 ): Verdict {
-  const isUnjudged = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
-  if (isUnjudged) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
+  const isUnchecked = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
+  if (isUnchecked) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
   const sum = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
   const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
   if (headlines.length > 0) return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${sum}.` }

@@ -12,8 +12,8 @@ const NEARLY_FULL = 0.9
 export function listPools({ allocation: { pools }, services }: Survey): readonly ListedPool[] | undefined {
   if (pools === undefined) return undefined
   const unanswered = Map.groupBy(services.unanswered, ({ ips: [ip] }) => ip && pools.index.poolAt(ip)?.name)
-  const judged = pools.rows.map((row) => ({ row, ...judgePool(row, unanswered.get(row.name)?.length ?? 0) }))
-  const byUse = judged.sort((a, b) => b.row.counts.used - a.row.counts.used)
+  const evaluated = pools.rows.map((row) => ({ row, ...evaluatePool(row, unanswered.get(row.name)?.length ?? 0) }))
+  const byUse = evaluated.sort((a, b) => b.row.counts.used - a.row.counts.used)
   const ordered = byUse.toSorted((a, b) => b.urgency - a.urgency)
   const unfolded = new Set([...ordered.slice(0, FIRST_UNFOLDED), ...byUse.slice(0, BUSIEST_UNFOLDED)].map(({ row }) => row.name))
   const mapped = pools.plan.pools.filter(({ view }) => unfolded.has(view.name)).flatMap(mapPool)
@@ -24,7 +24,7 @@ export function listPools({ allocation: { pools }, services }: Survey): readonly
   }))
 }
 
-function judgePool({ counts }: PoolRow, unanswered: number): { readonly urgency: number; readonly warning: string } {
+function evaluatePool({ counts }: PoolRow, unanswered: number): { readonly urgency: number; readonly warning: string } {
   const size = Object.values(counts).reduce((sum, count) => sum + count)
   if (unanswered > 0) return { urgency: 3, warning: `${countOf(unanswered, 'Service')} not announced` }
   if (counts.free === 0) return { urgency: 2, warning: '' }

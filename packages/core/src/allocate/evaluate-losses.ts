@@ -36,7 +36,7 @@ export interface ReleaseHold {
   readonly since: ReadonlyMap<string, number>
 }
 
-export interface JudgedLosses {
+export interface GuardState {
   readonly hold: ReleaseHold | undefined
   /** Services that lost addresses to a configuration without being held, and when. */
   readonly allowed: ReadonlyMap<string, number>
@@ -51,19 +51,19 @@ interface Delay {
   readonly until: number
 }
 
-export const NOTHING_JUDGED: JudgedLosses = { hold: undefined, allowed: new Map(), delayed: new Map(), confirmed: new Set() }
+export const INITIAL_GUARD_STATE: GuardState = { hold: undefined, allowed: new Map(), delayed: new Map(), confirmed: new Set() }
 
 /** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
-export function judgeLosses(
-  before: JudgedLosses,
+export function evaluateLosses(
+  before: GuardState,
   { assigned, lost: all, ranges }: Losses,
   { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: LossContext,
-): JudgedLosses {
+): GuardState {
   const recent = new Map([...before.allowed].filter(([, at]) => now - at < TOGETHER_MS))
   const leaving = new Set(all.map(textOf).filter((text) => before.confirmed.has(text)))
-  const judged: JudgedLosses = { hold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
+  const state: GuardState = { hold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
   const lost = all.filter((loss) => !leaving.has(textOf(loss)))
-  if (lost.length === 0) return judged
+  if (lost.length === 0) return state
   const ids = new Set(lost.map(idOf))
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
@@ -72,15 +72,15 @@ export function judgeLosses(
   const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || lost.some(isLasting)
   if (noPools || isLarge) {
     const token = hash([...lost.map(textOf), ...ranges].sort().join('\n')).slice(0, 8)
-    if (token === confirmed) return { ...judged, confirmed: new Set([...leaving, ...lost.map(textOf)]) }
+    if (token === confirmed) return { ...state, confirmed: new Set([...leaving, ...lost.map(textOf)]) }
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     const since = new Map(isLarge ? ids.values().map((id) => [id, isStart ? Number.NEGATIVE_INFINITY : joinedAt(id)]) : [])
     const because = [...new Set(lost.map(({ because }) => because))].sort().join(', or ')
-    return { ...judged, hold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
+    return { ...state, hold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
   }
   const delayed = findDelays({ ...before, allowed: recent }, lost, now, delayMs)
   for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(idOf(loss), now)
-  return { ...judged, delayed }
+  return { ...state, delayed }
 }
 
 function idOf({ view }: Loss): string {
@@ -93,7 +93,7 @@ function textOf(loss: Loss): string {
 
 /** Each Service waits once: from the moment when its loss was first seen. */
 function findDelays(
-  { delayed, allowed }: JudgedLosses,
+  { delayed, allowed }: GuardState,
   lost: readonly Loss[],
   now: number,
   delayMs: number,
@@ -122,13 +122,13 @@ export interface LossContext {
 }
 
 /** Whether the guard has let this loss pass. */
-export function isAllowed({ allowed, confirmed }: JudgedLosses, loss: Loss, now: number): boolean {
+export function isAllowed({ allowed, confirmed }: GuardState, loss: Loss, now: number): boolean {
   const at = allowed.get(idOf(loss))
   return confirmed.has(textOf(loss)) || (at !== undefined && now - at < TOGETHER_MS)
 }
 
 /** Why a Service keeps addresses that it would lose; undefined if it may lose them. */
-export function whyKept({ hold, delayed }: JudgedLosses, { view, because }: Loss): Withheld | undefined {
+export function whyKept({ hold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
   const then = hold?.lost.get(view.key) ?? delayed.get(view.key)?.view
   if (then?.uid !== view.uid) return undefined
   return hold === undefined

@@ -10,7 +10,7 @@ export type ReversePathFilter = 'off' | 'strict' | 'loose'
 const FITNESS = ['InSubnet', 'HasAddress', 'NoAddress', 'Ipv6Off'] as const
 export type LinkFitness = (typeof FITNESS)[number]
 
-export function judgeLink(link: Link, address: Ip): LinkFitness {
+export function evaluateLink(link: Link, address: Ip): LinkFitness {
   const family = familyOf(address)
   if (isInSubnet(link, address)) return 'InSubnet'
   const own = link.addresses.filter(({ ip }) => familyOf(ip) === family)
@@ -23,7 +23,7 @@ export function judgeLink(link: Link, address: Ip): LinkFitness {
  * drops the packets of clients on all others.
  */
 export const rankLink = (link: Link, address: Ip, routed?: number): number =>
-  link.index === routed ? -1 : FITNESS.indexOf(judgeLink(link, address))
+  link.index === routed ? -1 : FITNESS.indexOf(evaluateLink(link, address))
 
 /** Returns the index of the link by which the node reaches a neighbour with this address. The longest prefix wins. */
 export function findRoute(links: readonly Link[], address: Ip): number | undefined {

@@ -64,18 +64,18 @@ function leaveUntried(service: string, caveat: string): Attempt {
   return { service, result: 'Untried', verdict, caveat, ports: [], place: null, message: caveat, remedy: null }
 }
 
-export function judgeTrial(trial: Trial | Untried, known?: KnownFault): Attempt {
+export function classifyTrial(trial: Trial | Untried, known?: KnownFault): Attempt {
   if ('untried' in trial) return leaveUntried(trial.service.key, trial.untried)
   const { service, ports } = trial
-  const judged = known ? judgeKnown(trial, known) : judgeSeen(trial)
-  return { service: service.key, result: ports.some(isOpen) ? 'Reached' : 'Failed', ports, ...judged }
+  const classified = known ? classifyKnown(trial, known) : classifySeen(trial)
+  return { service: service.key, result: ports.some(isOpen) ? 'Reached' : 'Failed', ports, ...classified }
 }
 
-type Judged = Omit<Attempt, 'service' | 'result' | 'ports'>
+type Classified = Omit<Attempt, 'service' | 'result' | 'ports'>
 
-function judgeSeen(trial: Trial): Judged {
+function classifySeen(trial: Trial): Classified {
   const { service, failure, doubt: caveat } = trial
-  if (caveat === undefined) return addSilence(trial, failure ? judgeFailure(trial, failure) : judgeSuccess(trial))
+  if (caveat === undefined) return addSilence(trial, failure ? classifyFailure(trial, failure) : classifySuccess(trial))
   const message = `${describeResults(trial)}, but ${caveat}`
   const remedy = `wait a minute, and test it alone: clarion explain ${service.key} --connect`
   return { verdict: { outcome: 'CannotTell', message: `${service.key}: ${message}.` }, caveat, place: null, message, remedy }
@@ -97,7 +97,7 @@ function describeResults({ address, ports, untriedPorts, other }: Trial): string
 }
 
 /** The known fault stands first, also if the connections happened to work. */
-function judgeKnown(trial: Trial, { place, message: fault, remedy }: KnownFault): Judged {
+function classifyKnown(trial: Trial, { place, message: fault, remedy }: KnownFault): Classified {
   const seen = describeResults(trial)
   const message = `${trial.service.key}: ${fault}. From here, ${seen}.`
   if (trial.failure === undefined)
@@ -106,13 +106,14 @@ function judgeKnown(trial: Trial, { place, message: fault, remedy }: KnownFault)
 }
 
 /** A missing reply is never a problem, because a server may owe none to this machine. It keeps the Service from counting as working. */
-function addSilence(trial: Trial, judged: Judged): Judged {
+function addSilence(trial: Trial, classified: Classified): Classified {
   const worst = REPLIES.find((one) => trial.ports.some((port) => isAccepted(port) && port.reply === one))
   const silence = SILENCES[worst ?? '']
-  if (silence === undefined) return judged
+  if (silence === undefined) return classified
   const { caveat, remedy } = silence
-  if (trial.failure !== undefined) return { ...judged, message: `${judged.message}. Where no proper reply came, ${caveat}` }
-  const message = `${describeResults(trial)}: ${caveat}${judged.caveat === null ? '' : `. Besides, ${judged.caveat}`}`
+  if (trial.failure !== undefined)
+    return { ...classified, message: `${classified.message}. Where no proper reply came, ${caveat}` }
+  const message = `${describeResults(trial)}: ${caveat}${classified.caveat === null ? '' : `. Besides, ${classified.caveat}`}`
   const verdict = {
     outcome: 'CannotTell',
     message: `${trial.service.key} accepts connections, but ${silence.seen}: ${caveat}.`,
@@ -120,7 +121,7 @@ function addSilence(trial: Trial, judged: Judged): Judged {
   return { verdict, caveat, place: null, message, remedy }
 }
 
-function judgeSuccess(trial: Trial): Judged {
+function classifySuccess(trial: Trial): Classified {
   const { key } = trial.service
   const [seen, caveat] = [describeResults(trial), whyUnproven(trial)]
   const ofSubnet = isOutsideSubnets(trial) ? `. Clients need a route, because ${OUTSIDE_SUBNETS}` : ''
@@ -145,12 +146,12 @@ function whyUnproven({ vantage, node, reachesNode, other }: Trial): string | nul
   return reachesNode ? null : 'this machine does not reach the node itself, so another device may have answered'
 }
 
-function judgeFailure(trial: Trial, failure: Failure): Judged {
+function classifyFailure(trial: Trial, failure: Failure): Classified {
   const { service, ports } = trial
   const seen = describeResults(trial)
-  if (failure.isLimited) return judgeLimited(trial, failure)
-  if (failure.port.protocol === 'UDP') return judgeDns(trial, failure)
-  if (isErratic(failure)) return judgeErratic(trial, failure)
+  if (failure.isLimited) return classifyLimited(trial, failure)
+  if (failure.port.protocol === 'UDP') return classifyDns(trial, failure)
+  if (isErratic(failure)) return classifyErratic(trial, failure)
   const closed = namePorts(ports.filter((one) => !isOpen(one)))
   const failed = `${service.key} accepts no connection to ${closed}${trial.other ? ` at ${trial.address}` : ''}`
   const isPartial = ports.some(isOpen)
@@ -179,7 +180,7 @@ function judgeFailure(trial: Trial, failure: Failure): Judged {
   }
 }
 
-function judgeLimited(trial: Trial, { accepted, port }: Failure): Judged {
+function classifyLimited(trial: Trial, { accepted, port }: Failure): Classified {
   const caveat = 'a rate limit probably blocks this machine'
   const message = `${trial.address} port ${port.port} accepted ${countOf(accepted, 'connection')}, and none after that: ${caveat}`
   const remedy = 'exempt this machine from the limit in the firewall or the server, or use doctor --no-connect'
@@ -193,7 +194,7 @@ function judgeLimited(trial: Trial, { accepted, port }: Failure): Judged {
 }
 
 /** UDP has no handshake, so a server that ignores this machine looks like a broken path. */
-function judgeDns(trial: Trial, failure: Failure): Judged {
+function classifyDns(trial: Trial, failure: Failure): Classified {
   const failed = `${trial.service.key} leaves DNS queries by UDP unanswered`
   const blindness = trial.ports.some(isOpen) ? null : whyBlind(trial, failure)
   const caveat =
@@ -209,7 +210,7 @@ function judgeDns(trial: Trial, failure: Failure): Judged {
 }
 
 /** No filter is meant to pass the connections of one client at random, so this needs no caveat. */
-function judgeErratic(trial: Trial, failure: Failure): Judged {
+function classifyErratic(trial: Trial, failure: Failure): Classified {
   const { place, because, remedy: test } = findCause(trial, failure)
   const hidden = adviseOnHiddenClient(trial, failure)
   const remedy = hidden === undefined ? test : `${hidden}. If that does not help, ${test}`

@@ -1,7 +1,14 @@
 import { describe, expect, test } from '@jest/globals'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { PoolView, ServiceView } from '../facts.ts'
-import { holdSentence, type JudgedLosses, judgeLosses, type LossContext, NOTHING_JUDGED, whyKept } from './judge-losses.ts'
+import {
+  evaluateLosses,
+  type GuardState,
+  holdSentence,
+  INITIAL_GUARD_STATE,
+  type LossContext,
+  whyKept,
+} from './evaluate-losses.ts'
 import { findLosses, type Losses } from './losses.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
@@ -88,8 +95,8 @@ describe('a configuration that takes addresses', () => {
 
 describe('held back', () => {
   /** The first `lost` of `count` assigned Services lose their addresses. */
-  const held = (lost: number, count: number, before: JudgedLosses = NOTHING_JUDGED, more: Partial<LossContext> = {}) =>
-    judgeLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).hold
+  const held = (lost: number, count: number, before: GuardState = INITIAL_GUARD_STATE, more: Partial<LossContext> = {}) =>
+    evaluateLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).hold
 
   test.each([
     [4, 4, false],
@@ -104,23 +111,23 @@ describe('held back', () => {
   })
 
   test('all of it if no pool is left, even one address', () => {
-    const hold = judgeLosses(NOTHING_JUDGED, losses(many(1), []), at(0, { noPools: true })).hold
+    const hold = evaluateLosses(INITIAL_GUARD_STATE, losses(many(1), []), at(0, { noPools: true })).hold
     expect([hold?.why, hold?.lost.size]).toEqual(['NoPools', 1])
   })
 
   /** Ten seconds after these addresses lost their pool. */
-  const released = (lost: Losses) => judgeLosses(judgeLosses(NOTHING_JUDGED, lost, at(-10_000)), lost, at(0))
+  const released = (lost: Losses) => evaluateLosses(evaluateLosses(INITIAL_GUARD_STATE, lost, at(-10_000)), lost, at(0))
 
   test('pools deleted one by one count together, for a minute', () => {
     const services = many(40)
     const without = (first: number) => losses(services, [pool('web', [`198.51.100.${first}-198.51.100.254`])])
     const once = released(without(4))
     expect([once.hold, once.allowed.size]).toEqual([undefined, 3])
-    expect(judgeLosses(once, without(4), at(10)).hold).toBeUndefined() // the same ones, not yet carried out
+    expect(evaluateLosses(once, without(4), at(10)).hold).toBeUndefined() // the same ones, not yet carried out
     const cooldown = services.slice(3)
     const next = losses(cooldown, [pool('web', ['198.51.100.7-198.51.100.254'])])
-    expect(judgeLosses(once, next, at(10)).hold?.lost.size).toBe(3)
-    expect(judgeLosses(once, next, at(60_000)).hold).toBeUndefined()
+    expect(evaluateLosses(once, next, at(10)).hold?.lost.size).toBe(3)
+    expect(evaluateLosses(once, next, at(60_000)).hold).toBeUndefined()
   })
 
   test.each([
@@ -131,27 +138,27 @@ describe('held back', () => {
     const [one, ...rest] = many(3)
     if (one === undefined) throw new Error('none')
     const without = losses([one, ...rest], [left])
-    const first = judgeLosses(NOTHING_JUDGED, without, at(0))
+    const first = evaluateLosses(INITIAL_GUARD_STATE, without, at(0))
     expect([first.hold, whyKept(first, lossOf(one))]).toEqual([undefined, { why: 'PoolJustGone', because: 'so' }])
-    expect(whyKept(judgeLosses(first, without, at(9_999)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' })
-    const patient = judgeLosses(NOTHING_JUDGED, without, at(0, { delayMs: 900_000 }))
-    expect([899_999, 900_000].map((now) => whyKept(judgeLosses(patient, without, at(now)), lossOf(one))?.why)).toEqual([
+    expect(whyKept(evaluateLosses(first, without, at(9_999)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' })
+    const patient = evaluateLosses(INITIAL_GUARD_STATE, without, at(0, { delayMs: 900_000 }))
+    expect([899_999, 900_000].map((now) => whyKept(evaluateLosses(patient, without, at(now)), lossOf(one))?.why)).toEqual([
       'PoolJustGone',
       undefined,
     ])
-    const gone = judgeLosses(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
+    const gone = evaluateLosses(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
     expect([gone.hold?.lost.size, whyKept(gone, lossOf(one))?.why]).toEqual([3, 'MassReleaseHeld'])
-    const meant = judgeLosses(first, without, at(10_000))
+    const meant = evaluateLosses(first, without, at(10_000))
     expect(whyKept(meant, lossOf(one))).toBeUndefined()
-    expect(whyKept(judgeLosses(meant, without, at(10_001)), lossOf(one))).toBeUndefined() // not carried out yet
-    expect(whyKept(judgeLosses(meant, without, at(70_000)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' }) // another address by now
-    expect(judgeLosses(first, losses([one, ...rest], [web]), at(1)).delayed.size).toBe(0)
+    expect(whyKept(evaluateLosses(meant, without, at(10_001)), lossOf(one))).toBeUndefined() // not carried out yet
+    expect(whyKept(evaluateLosses(meant, without, at(70_000)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' }) // another address by now
+    expect(evaluateLosses(first, losses([one, ...rest], [web]), at(1)).delayed.size).toBe(0)
   })
 
   test('released Services count in the total, and for a minute from their release', () => {
     const without = (first: number) => [pool('web', [`198.51.100.${first}-198.51.100.254`])]
-    const once = judgeLosses(NOTHING_JUDGED, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
-    const next = [6, 7].map((first) => judgeLosses(once, losses(many(50).slice(3), without(first)), at(149_999)))
+    const once = evaluateLosses(INITIAL_GUARD_STATE, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
+    const next = [6, 7].map((first) => evaluateLosses(once, losses(many(50).slice(3), without(first)), at(149_999)))
     expect(next.map(({ hold }) => hold?.lost.size)).toEqual([undefined, 3])
   })
 
@@ -163,35 +170,41 @@ describe('held back', () => {
           ranges.map((range) => `198.51.100.${range}`),
         ),
       ])
-    const old = judgeLosses(NOTHING_JUDGED, keeping('8/29', '16/29'), at(0))
-    const grown = judgeLosses(old, keeping('8/29', '16/30'), at(20_000))
-    expect(judgeLosses(grown, keeping('2-198.51.100.19'), at(20_001)).hold?.lost.size).toBe(2)
-    expect(judgeLosses(grown, keeping('1-198.51.100.19'), at(20_001)).hold).toBeUndefined()
+    const old = evaluateLosses(INITIAL_GUARD_STATE, keeping('8/29', '16/29'), at(0))
+    const grown = evaluateLosses(old, keeping('8/29', '16/30'), at(20_000))
+    expect(evaluateLosses(grown, keeping('2-198.51.100.19'), at(20_001)).hold?.lost.size).toBe(2)
+    expect(evaluateLosses(grown, keeping('1-198.51.100.19'), at(20_001)).hold).toBeUndefined()
   })
 
   test('pools that are restored one by one keep a large release held', () => {
-    const all = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
+    const all = evaluateLosses(INITIAL_GUARD_STATE, losses(many(9), []), at(0, { noPools: true }))
     const max = losses(many(9), [pool('web', ['198.51.100.3-198.51.100.254'])])
-    expect(judgeLosses(all, max, at(20_000)).hold?.lost.size).toBe(2)
+    expect(evaluateLosses(all, max, at(20_000)).hold?.lost.size).toBe(2)
   })
 
   test('an unused token confirms no other edit that takes the same addresses', () => {
-    const { token } = judgeLosses(NOTHING_JUDGED, losses(many(6), [other]), at(0)).hold ?? {}
-    expect(judgeLosses(NOTHING_JUDGED, losses(many(6), []), at(0, { noPools: true, confirmed: token })).hold).toBeDefined()
+    const { token } = evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), [other]), at(0)).hold ?? {}
+    expect(
+      evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), []), at(0, { noPools: true, confirmed: token })).hold,
+    ).toBeDefined()
   })
 
   test('nothing is held without pools if no Service has an address', () => {
-    expect(judgeLosses(NOTHING_JUDGED, losses([], []), at(0, { noPools: true })).hold).toBeUndefined()
+    expect(evaluateLosses(INITIAL_GUARD_STATE, losses([], []), at(0, { noPools: true })).hold).toBeUndefined()
   })
 
   test('no Service waits if only the final state matters', () => {
-    expect(judgeLosses(NOTHING_JUDGED, losses(many(3), [other]), at(0, { delayMs: 0 })).delayed.size).toBe(0)
+    expect(evaluateLosses(INITIAL_GUARD_STATE, losses(many(3), [other]), at(0, { delayMs: 0 })).delayed.size).toBe(0)
   })
 
   test('a controller that starts judges assigned addresses and pools: the same release is held, with the same token', () => {
     const few = [pool('web', ['198.51.100.11-198.51.100.254'])]
-    const before = judgeLosses(judgeLosses(NOTHING_JUDGED, losses(many(20), [web]), at(0)), losses(many(20), few), at(10)).hold
-    const after = judgeLosses(NOTHING_JUDGED, losses(many(20), few), at(1e6)).hold
+    const before = evaluateLosses(
+      evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), [web]), at(0)),
+      losses(many(20), few),
+      at(10),
+    ).hold
+    const after = evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), few), at(1e6)).hold
     expect(before?.lost.size).toBe(10)
     expect([after?.token, after?.lost.size]).toEqual([before?.token, 10])
   })
@@ -200,41 +213,43 @@ describe('held back', () => {
     const once = released(losses(many(40), [pool('web', ['198.51.100.5-198.51.100.254'])]))
     expect(once.allowed.size).toBe(4)
     const cooldown = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
-    expect(judgeLosses(once, cooldown, at(10)).hold?.lost.size).toBe(4) // had it gone on
-    expect(judgeLosses(NOTHING_JUDGED, cooldown, at(10)).hold).toBeUndefined()
+    expect(evaluateLosses(once, cooldown, at(10)).hold?.lost.size).toBe(4) // had it gone on
+    expect(evaluateLosses(INITIAL_GUARD_STATE, cooldown, at(10)).hold).toBeUndefined()
     const more = losses(many(40).slice(4), [pool('web', ['198.51.100.10-198.51.100.254'])])
-    expect(judgeLosses(NOTHING_JUDGED, more, at(10)).hold?.lost.size).toBe(5)
+    expect(evaluateLosses(INITIAL_GUARD_STATE, more, at(10)).hold?.lost.size).toBe(5)
   })
 
   test('until exactly that release is confirmed', () => {
     const first = held(10, 20)
     const token = first?.token ?? ''
     expect(token).toMatch(/^[0-9a-f]{8}$/)
-    expect(held(10, 20, NOTHING_JUDGED, { confirmed: token })).toBeUndefined()
-    expect(held(11, 20, NOTHING_JUDGED, { confirmed: token })?.token).not.toBe(token)
+    expect(held(10, 20, INITIAL_GUARD_STATE, { confirmed: token })).toBeUndefined()
+    expect(held(11, 20, INITIAL_GUARD_STATE, { confirmed: token })?.token).not.toBe(token)
   })
 
   test('a confirmed release goes on when it is judged again before it is done; more Services are held', () => {
     const lost = losses(many(20), [other])
-    const { token } = judgeLosses(NOTHING_JUDGED, lost, at(0)).hold ?? {}
-    const confirmed = judgeLosses(NOTHING_JUDGED, lost, at(0, { confirmed: token }))
+    const { token } = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0)).hold ?? {}
+    const confirmed = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0, { confirmed: token }))
     const left = { ...lost, lost: lost.lost.slice(8) }
-    expect(judgeLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, delayed: new Map() })
+    expect(evaluateLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, delayed: new Map() })
     const more = losses(many(30).slice(8), [other])
-    expect(judgeLosses(confirmed, more, at(1, { confirmed: token })).hold?.lost.size).toBe(10)
+    expect(evaluateLosses(confirmed, more, at(1, { confirmed: token })).hold?.lost.size).toBe(10)
   })
 
   test('a token is valid once: new claims give another token', () => {
     const services = many(5)
     const again = losses(services, [other])
     const anew = { ...again, lost: again.lost.map((loss) => ({ ...loss, claims: ['made anew'] })) }
-    expect(judgeLosses(NOTHING_JUDGED, again, at(0)).hold?.token).not.toBe(judgeLosses(NOTHING_JUDGED, anew, at(0)).hold?.token)
+    expect(evaluateLosses(INITIAL_GUARD_STATE, again, at(0)).hold?.token).not.toBe(
+      evaluateLosses(INITIAL_GUARD_STATE, anew, at(0)).hold?.token,
+    )
   })
 
   test('a confirmed release does not count against the next one', () => {
     const { token } = held(5, 20) ?? {}
-    const guard = judgeLosses(
-      NOTHING_JUDGED,
+    const guard = evaluateLosses(
+      INITIAL_GUARD_STATE,
       losses(many(20), [pool('web', ['198.51.100.6-198.51.100.254'])]),
       at(0, { confirmed: token }),
     )
@@ -243,24 +258,24 @@ describe('held back', () => {
 
   test('also if only a few of its Services are left, unless all pools were gone and others are there', () => {
     const [max, four] = [losses(many(20), [pool('web', ['198.51.100.6/32'])]), losses(many(4), [other])]
-    const some = judgeLosses(NOTHING_JUDGED, max, at(0))
-    expect(judgeLosses(some, four, at(2_000)).hold?.lost.size).toBe(4)
+    const some = evaluateLosses(INITIAL_GUARD_STATE, max, at(0))
+    expect(evaluateLosses(some, four, at(2_000)).hold?.lost.size).toBe(4)
     const restored = losses(many(20), [pool('web', ['198.51.100.5-198.51.100.254'])])
-    expect(judgeLosses(judgeLosses(some, max, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
-    expect(judgeLosses(some, restored, at(1_999)).hold).toBeUndefined() // It was a step of a small edit.
-    expect(judgeLosses(NOTHING_JUDGED, four, at(1)).hold).toBeUndefined()
-    const all = judgeLosses(NOTHING_JUDGED, losses(many(4), []), at(0, { noPools: true }))
-    expect(judgeLosses(all, four, at(10_000)).hold).toBeUndefined()
+    expect(evaluateLosses(evaluateLosses(some, max, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
+    expect(evaluateLosses(some, restored, at(1_999)).hold).toBeUndefined() // It was a step of a small edit.
+    expect(evaluateLosses(INITIAL_GUARD_STATE, four, at(1)).hold).toBeUndefined()
+    const all = evaluateLosses(INITIAL_GUARD_STATE, losses(many(4), []), at(0, { noPools: true }))
+    expect(evaluateLosses(all, four, at(10_000)).hold).toBeUndefined()
   })
 
   test('over when the pools are back', () => {
-    const guard = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
-    expect(judgeLosses(guard, losses(many(9), [web]), at(1)).hold).toBeUndefined()
+    const guard = evaluateLosses(INITIAL_GUARD_STATE, losses(many(9), []), at(0, { noPools: true }))
+    expect(evaluateLosses(guard, losses(many(9), [web]), at(1)).hold).toBeUndefined()
   })
 })
 
 describe('a Service in a hold', () => {
-  const guard = judgeLosses(NOTHING_JUDGED, losses(many(9), []), at(0, { noPools: true }))
+  const guard = evaluateLosses(INITIAL_GUARD_STATE, losses(many(9), []), at(0, { noPools: true }))
   const [one] = many(1)
 
   test('keeps its addresses', () => {

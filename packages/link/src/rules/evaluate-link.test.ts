@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { aLink } from '../testing/links.ts'
-import { findRoute, rankLink } from './judge-link.ts'
+import { findRoute, rankLink } from './evaluate-link.ts'
 
 const withAddresses = (texts: string) =>
   aLink({

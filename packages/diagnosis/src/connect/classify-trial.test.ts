@@ -4,8 +4,8 @@ import { expect, test } from '@jest/globals'
 import { checkConnections } from '../checks/connections.ts'
 import type { DialResult } from '../cluster/dial.ts'
 import type { Evidence } from '../evidence/evidence.ts'
-import { judgeInstallation } from '../verdict.ts'
-import { judgeTrial } from './judge-trial.ts'
+import { evaluateInstallation } from '../verdict.ts'
+import { classifyTrial } from './classify-trial.ts'
 import { countNeededDials, MAX_DIALS } from './shares.ts'
 import type { Failure, Share, Trial } from './trial.ts'
 
@@ -45,7 +45,7 @@ const REFUSED = { result: 'refused', atNodePort: all('refused') } as const
 const AWAY = at('203.0.113.9')
 const OTHER_SUBNET = { address: ip('198.51.100.1') }
 
-const sumUp = (trial: Trial) => judgeInstallation([], [judgeTrial(REACHED), judgeTrial(trial)], ['shop/web']).verdict
+const sumUp = (trial: Trial) => evaluateInstallation([], [classifyTrial(REACHED), classifyTrial(trial)], ['shop/web']).verdict
 
 test.each<[string, Partial<Trial & Failure>, RegExp]>([
   ['a routed client that reaches the node', AWAY, /^Node: from n1, connect to port 8080 of each pod/],
@@ -105,7 +105,7 @@ test.each<[string, Partial<Trial & Failure>, RegExp]>([
 ])('a failure stays one: %s', (_, more, expected) => {
   const failure = { ...DROPPED, ...more }
   const trial = { ...REACHED, ...more, failure, ports: [{ port: 80, ...all(failure.result) }] }
-  const { result, verdict, caveat, place, remedy } = judgeTrial(trial)
+  const { result, verdict, caveat, place, remedy } = classifyTrial(trial)
   expect(caveat === null ? `${place}: ${remedy}` : `${verdict.outcome}: ${caveat}`).toMatch(expected)
   expect([result, sumUp(trial).message]).toEqual(['Failed', expect.stringContaining('accepts no connection to port 80')])
 })
@@ -123,7 +123,7 @@ test.each<[string, Partial<Trial>, RegExp]>([
   ],
 ])('a success %s', (_, more, expected) => {
   const trial = { ...REACHED, ...more }
-  const { result, message } = judgeTrial(trial)
+  const { result, message } = classifyTrial(trial)
   expect([result, `${sumUp(trial).outcome}: ${message}`]).toEqual(['Reached', expect.stringMatching(expected)])
 })
 
@@ -135,7 +135,7 @@ test.each<[string, Share, Share, RegExp]>([
   ['one pod refuses', of12(5, 'refused'), of12(7, 'refused'), /^Pod: .*all pods listen/],
 ])('shares are compared: %s', (_, share, atNodePort, expected) => {
   const failure = { ...DROPPED, ...share, atNodePort }
-  const { verdict, caveat, place, message, remedy } = judgeTrial({ ...REACHED, failure, ports: [{ port: 80, ...share }] })
+  const { verdict, caveat, place, message, remedy } = classifyTrial({ ...REACHED, failure, ports: [{ port: 80, ...share }] })
   expect(`${place}: ${message} ${remedy}`).toMatch(expected)
   expect([verdict.outcome, caveat]).toEqual(['Fails', null])
   expect(verdict.message).toContain(share.accepted === 0 ? 'accepts no connection' : '5 of 12 connections to port 80 work')
@@ -148,7 +148,7 @@ test.each([
 ])('a NetworkPolicy may drop %s', (_, share, onlyLocalEndpoints, hidesClient) => {
   const failure = { ...DROPPED, ...share, ...policy(true), atNodePort: share }
   const trial = { ...REACHED, service: { ...service, onlyLocalEndpoints }, failure, ports: [{ port: 80, ...share }] }
-  const { message, remedy } = judgeTrial(trial)
+  const { message, remedy } = classifyTrial(trial)
   const isNamed = [/NetworkPolicy deny/.test(message), /NetworkPolicy deny admit the nodes.*hides the client/.test(remedy ?? '')]
   expect(isNamed).toEqual([hidesClient, hidesClient])
 })
@@ -163,8 +163,8 @@ test('only Services with the same symptom share a line', () => {
 })
 
 test('a known fault is the headline, and a success says what it did not prove', () => {
-  const failed = judgeTrial({ ...REACHED, failure: DROPPED, ports: [{ port: 80, ...all('timed out') }] }, CONFLICT)
-  expect(judgeTrial(REACHED, CONFLICT).verdict.outcome).toBe('CannotTell')
+  const failed = classifyTrial({ ...REACHED, failure: DROPPED, ports: [{ port: 80, ...all('timed out') }] }, CONFLICT)
+  expect(classifyTrial(REACHED, CONFLICT).verdict.outcome).toBe('CannotTell')
   expect(failed).toMatchObject({ remedy: 'move it', verdict: { message: expect.stringMatching(/^shop\/web: another machine/) } })
   expect(sumUp(REACHED)).toMatchObject({ outcome: 'Works', unproven: ['No data was sent.'] })
 })
