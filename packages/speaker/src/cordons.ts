@@ -8,7 +8,7 @@ export const differsOnlyInCordons = (before: TableEntry, now: TableEntry): boole
   sameEntry({ ...before, lasting: now.lasting }, now)
 
 /** Whether cordons are the only change, and concern neither the next candidates nor this node, while no holder is cordoned. */
-export function isDistantCordon(before: TableEntry, now: TableEntry, holders: readonly string[], self: string): boolean {
+export function isDistantCordon(before: TableEntry, now: TableEntry, linkOwners: readonly string[], self: string): boolean {
   if (before.lasting === now.lasting || now.terminating !== undefined || !differsOnlyInCordons(before, now)) return false
   const isLasting = ({ candidates, lasting = candidates }: TableEntry, node: string) => lasting.includes(node)
   const listNext = (entry: TableEntry): readonly string[] => {
@@ -18,7 +18,7 @@ export function isDistantCordon(before: TableEntry, now: TableEntry, holders: re
   return (
     sameNames(listNext(before), listNext(now)) &&
     isLasting(before, self) === isLasting(now, self) &&
-    holders.every((node) => isLasting(before, node) && isLasting(now, node))
+    linkOwners.every((node) => isLasting(before, node) && isLasting(now, node))
   )
 }
 

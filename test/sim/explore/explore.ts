@@ -52,11 +52,11 @@ const takesNetwork = (kind: Fault['kind']): boolean => kind === 'cable-out' || k
 /** The breaches have the names of chaos/. A stated limit that explains one is added to `excuses`. */
 export function judgeCase(
   { nodes, hasGateway, faults }: Case,
-  { score, byGossip, holders, told }: Outcome,
+  { score, byGossip, linkOwners, told }: Outcome,
   excuses: string[] = [],
 ): string | undefined {
-  if (holders.length !== 1) return holders.length === 0 ? 'Unanswered' : 'AnsweredTwice'
-  if (told !== holders[0]) return 'ClientNotTold'
+  if (linkOwners.length !== 1) return linkOwners.length === 0 ? 'Unanswered' : 'AnsweredTwice'
+  if (told !== linkOwners[0]) return 'ClientNotTold'
   if (score.longest.ms > byGossip.longest.ms + BEYOND_GOSSIP_MS) return 'LongOutage'
   const hitsHolder = (fault: Fault) => fault.nodes.length < nodes.length && fault.nodes.includes('n1')
   const hasNeed = faults.some(

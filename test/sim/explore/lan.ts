@@ -41,7 +41,7 @@ export interface Outcome {
   /** Gossip notices none of these short faults, so with gossip alone n1 keeps the address. */
   readonly byGossip: Score
   /** The nodes that hold the address at the end, and the one that the client sends to. */
-  readonly holders: readonly string[]
+  readonly linkOwners: readonly string[]
   readonly told: string | undefined
 }
 
@@ -101,8 +101,8 @@ export class SmallLan {
     for (const at of changes) clock.after(at, () => this.#applyFaults())
     for (let at = FAULTS_BEGIN_MS; at < end; at += SAMPLE_EVERY_MS) clock.after(at, this.#sample)
     clock.advance(end)
-    const holders = this.#nodes.filter(holds).map(({ name }) => name)
-    return { score: this.#meters.own.score, byGossip: this.#meters.gossip.score, holders, told: this.#told }
+    const linkOwners = this.#nodes.filter(holds).map(({ name }) => name)
+    return { score: this.#meters.own.score, byGossip: this.#meters.gossip.score, linkOwners, told: this.#told }
   }
 
   #applyFaults(): void {

@@ -43,7 +43,7 @@ export interface SpeakerState extends Said {
   /** Other nodes whose heartbeats this speaker hears. Missing before 0.2.0, and where it sends none. */
   readonly heartbeatsFrom?: Some<string> | undefined
   /** HeartbeatsNotHeard: living members with a card in the subnet of an interface, unheard there. Missing before 0.3.0. */
-  readonly unheard?: Some<LinkHolder> | undefined
+  readonly unheard?: Some<LinkOwner> | undefined
   /** The nodes that it has lost in the last ten minutes. Missing before 0.4.0. */
   readonly losses?: readonly NodeLosses[] | undefined
   /** Interfaces whose heartbeats are further apart than the profile asks. Missing before 0.4.0. */
@@ -108,7 +108,7 @@ export interface OwnerState {
   /** Whether a subnet of this speaker's node has the address. Missing if one of its links has no address or no IPv6, and before 0.3.0. */
   readonly inSubnet?: boolean | undefined
   /** If the owner differs between links: the node that answers on each link of this speaker's node. */
-  readonly holders?: readonly LinkHolder[] | undefined
+  readonly holders?: readonly LinkOwner[] | undefined
   /** Another machine answers for it, as the owner has found out. */
   readonly conflict?: MachineState | undefined
 }
@@ -120,7 +120,7 @@ export interface MachineState {
   readonly node?: string | undefined
 }
 
-export interface LinkHolder {
+export interface LinkOwner {
   readonly interface: string
   readonly node: string
 }

@@ -126,7 +126,7 @@ function read<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
 
 /** Whether the reporting speaker knows that the node answers: it may answer on links that the speaker does not have. */
 export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | null): boolean =>
-  owner === node || holders.some((holder) => holder.node === node)
+  owner === node || holders.some((linkOwner) => linkOwner.node === node)
 
 /**
  * Nodes in two routed subnets elect one holder on each LAN, and clients ask only on the LAN of the address's subnet. So a report from

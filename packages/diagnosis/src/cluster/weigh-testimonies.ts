@@ -49,7 +49,7 @@ export const isHeardAfter = ({ heardAt }: Pick<Testimony, 'heardAt'>, time: stri
   heardAt >= Date.parse(time) + HANDOVER_MS
 
 /** The nodes that answer for each address. */
-export function findHolders(
+export function findLinkOwners(
   testimonies: readonly Testimony[],
   missed: MissedNodes,
 ): ReadonlyMap<string, readonly AddressState[]> {
@@ -61,16 +61,16 @@ export function findHolders(
   const claims = testimonies.flatMap(({ speaker, addresses }) =>
     [...addresses.values()].filter(({ owner, interfaces }) => owner !== speaker.node || interfaces.length > 0),
   )
-  const holders = Map.groupBy(claims, ({ address }) => address)
-  for (const [address, all] of holders) {
+  const linkOwners = Map.groupBy(claims, ({ address }) => address)
+  for (const [address, all] of linkOwners) {
     if (all.length === 1) continue
     const near = all.filter((claim) => !isFromOtherSubnet(claim, all))
-    holders.set(
+    linkOwners.set(
       address,
       near.filter((claim) => !near.some((other) => isOutdated(claim, other))),
     )
   }
-  return holders
+  return linkOwners
 }
 
 type Nodes = Pick<ReadonlySet<string>, 'has'>
@@ -79,7 +79,7 @@ type Nodes = Pick<ReadonlySet<string>, 'has'>
  * The one rule for a node that only its ServiceL2Status names as an owner of an address. A node without power cannot delete that object, and
  * gossip needs seconds to miss it. So it counts only if the speakers that answer for the address know of the node, on another link.
  */
-export function trustsStatus(node: string, holders: readonly OwnerState[], heard: Nodes, missed: Nodes): boolean {
+export function trustsStatus(node: string, linkOwners: readonly OwnerState[], heard: Nodes, missed: Nodes): boolean {
   if (heard.has(node) || missed.has(node)) return false
-  return holders.length === 0 || holders.some((holder) => namesOwner(holder, node))
+  return linkOwners.length === 0 || linkOwners.some((linkOwner) => namesOwner(linkOwner, node))
 }

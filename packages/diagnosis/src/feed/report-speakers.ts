@@ -4,7 +4,7 @@ import type { ClusterConnection } from '../cluster/connection.ts'
 import { checkableConfig } from '../cluster/decide.ts'
 import { findRivals, nameSome } from '../cluster/speaker-answers.ts'
 import type { Testimony } from '../cluster/weigh-testimonies.ts'
-import { findHolders, findMissed, isHeardAfter, isReplaced, type MissedNodes } from '../cluster/weigh-testimonies.ts'
+import { findLinkOwners, findMissed, isHeardAfter, isReplaced, type MissedNodes } from '../cluster/weigh-testimonies.ts'
 import { listOwners } from '../reports/owners.ts'
 import { listSessions, type PeerSession } from '../reports/peers.ts'
 import type { FollowedSpeaker } from './followed-speaker.ts'
@@ -23,8 +23,8 @@ export function reportSpeakers(
     all.map(({ speaker }) => speaker),
   )
   const heard = new Map(all.filter((one) => !isSilentSinceLoss(one, missed)).map((one) => [one.speaker.node, one]))
-  const holders = findHolders([...heard.values()], missed)
-  const standIns = Map.groupBy([...holders.values()].flat(), ({ standsInFor }) => standsInFor)
+  const linkOwners = findLinkOwners([...heard.values()], missed)
+  const standIns = Map.groupBy([...linkOwners.values()].flat(), ({ standsInFor }) => standsInFor)
   const heardAt = new Map(followed.map((one) => [one.testimony?.speaker.node ?? one.from, one.heardAt]))
   const health = believedHealth(
     connection.facts,
@@ -50,8 +50,8 @@ export function reportSpeakers(
   const moves = log.list()
   const histories = all.flatMap(({ speaker }) => speaker.movesSince ?? [])
   return {
-    owners: listOwners(connection, { holders, heard, missed }),
-    disagreements: listDisagreements(holders),
+    owners: listOwners(connection, { holders: linkOwners, heard, missed }),
+    disagreements: listDisagreements(linkOwners),
     nodes,
     unsteady: findUnsteadyNodes(all.map(({ speaker }) => speaker.losses ?? [])),
     moves,
@@ -110,8 +110,8 @@ function isMoveToIsland(
   return missed.has(to) || (isHeardAfter(former, at) && heard.get(to)?.addresses.has(address) === false)
 }
 
-export function listDisagreements(holders: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
-  const shared = [...holders].filter(([, claims]) => claims.length > 1)
+export function listDisagreements(linkOwners: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
+  const shared = [...linkOwners].filter(([, claims]) => claims.length > 1)
   return shared.map(([address, claims]) => ({ address, nodes: findRivals(claims) })).filter(({ nodes }) => nodes.length > 0)
 }
 

@@ -99,16 +99,16 @@ export function listOwners(connection: ClusterConnection, sources: OwnerSources)
 function ownersOf(
   address: string,
   view: ServiceView,
-  { holders, heard, missed }: OwnerSources,
+  { holders: linkOwners, heard, missed }: OwnerSources,
   connection: ClusterConnection,
 ): readonly OwnerReport[] {
   const { key } = view
-  const said = (holders.get(address) ?? []).map((held): OwnerReport => {
+  const said = (linkOwners.get(address) ?? []).map((held): OwnerReport => {
     const { owner: node, interfaces, since, because, member, standsInFor = null } = held
     return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
   })
   const written = statusesOf(key, connection.facts).filter(
-    ({ node }) => !said.some((one) => one.node === node) && trustsStatus(node, holders.get(address) ?? [], heard, missed),
+    ({ node }) => !said.some((one) => one.node === node) && trustsStatus(node, linkOwners.get(address) ?? [], heard, missed),
   )
   const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []

@@ -51,7 +51,7 @@ export interface LinkView {
   /** Links of that node that are heard here, or that a witness reports as alive. */
   heardOf(node: NodeId): readonly LinkMember[]
   /** Members that are known to hold the address, in any state. */
-  holdersOf(address: Ip): Iterable<LinkMember>
+  linkOwnersOf(address: Ip): Iterable<LinkMember>
   /** Whether the member is alive here: heard, or reported by a witness. */
   lives(member: LinkMember): boolean
   mayStandInFor(member: LinkMember): boolean

@@ -45,15 +45,15 @@ function pair() {
         for (const { node, rules } of speakers) if (rules.wakeAt(now) <= now) perform(node, rules.tick(now))
       }
     },
-    holders: () => speakers.flatMap(({ node, rules }) => (rules.holdsOn(VIP).length > 0 ? [node] : [])),
+    linkOwners: () => speakers.flatMap(({ node, rules }) => (rules.holdsOn(VIP).length > 0 ? [node] : [])),
   }
 }
 
 test('each takes the address once, and not again and again', () => {
-  const { taken, tell, play, holders } = pair()
+  const { taken, tell, play, linkOwners } = pair()
   for (const node of NODES) tell(node, ['a', 'b'])
   play(100_000)
-  expect(holders()).toEqual(['a'])
+  expect(linkOwners()).toEqual(['a'])
   taken.length = 0
   tell('b', ['b'])
   play(10_000)
@@ -63,8 +63,8 @@ test('each takes the address once, and not again and again', () => {
   tell('a', ['a', 'b'])
   tell('b', ['a', 'b'])
   play(85_000)
-  expect(holders()).toEqual(['b'])
+  expect(linkOwners()).toEqual(['b'])
   play(10_000)
   expect(taken.map(({ node }) => node)).toEqual(['b', 'a'])
-  expect(holders()).toEqual(['a'])
+  expect(linkOwners()).toEqual(['a'])
 })

@@ -10,7 +10,7 @@ const VIP = '192.0.2.40' as Ip
 const [MAC, LINK, WAY] = ['02:00:00:00:00:02' as Mac, 1, 2]
 
 /** Node a, which answers for the address; b is the other candidate. */
-function holder(rank = (node: string) => node) {
+function linkOwner(rank = (node: string) => node) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank })
   rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
@@ -31,7 +31,7 @@ function holder(rank = (node: string) => node) {
 }
 
 test('a node without a carrier answers for nothing', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   const effects = rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   expect(effects).toContainEqual(expect.objectContaining({ do: 'stop', address: VIP, why: 'CarrierLost' }))
   expect(rules.holdsOn(VIP)).toEqual([])
@@ -53,7 +53,7 @@ function beat(sequence: number, holds: Heartbeat['holds']): Heartbeat {
 }
 
 test('when another holder has stopped, the address is announced once more: clients may have received the other’s announcement last', () => {
-  let { rules, now } = holder()
+  let { rules, now } = linkOwner()
   const announced = (effects: readonly HeartbeatEffect[]) => effects.filter(({ do: what }) => what === 'announce')
   expect(announced(rules.heartbeat(LINK, beat(now, []), MAC, now, now))).toEqual([])
   now += 100
@@ -61,7 +61,7 @@ test('when another holder has stopped, the address is announced once more: clien
 })
 
 test('another speaker may answer for the addresses that its heartbeats name, and for any while its list is not complete', () => {
-  let { rules, now } = holder()
+  let { rules, now } = linkOwner()
   const hear = (heartbeat: Heartbeat) => {
     now += 100
     rules.heartbeat(LINK, heartbeat, MAC, now, now)
@@ -72,14 +72,14 @@ test('another speaker may answer for the addresses that its heartbeats name, and
 })
 
 test('an address that another node names as its own is given up, and is not taken when that node is silent', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   rules.heartbeat(LINK, { ...beat(1, []), address: VIP }, MAC, now, now)
   play(rules, now, 10_000)
   expect(rules.holdsOn(VIP)).toEqual([])
 })
 
 test('the first frame after a silence of the link gives no verdict: the heartbeats of the others are about to come', () => {
-  const { rules, now: begun } = holder()
+  const { rules, now: begun } = linkOwner()
   let now = begun
   for (; now < begun + 1_000; now += 100) {
     rules.heartbeat(LINK, beat(now, []), MAC, now, now)
@@ -94,7 +94,7 @@ test.each([
   [undefined, [LINK]],
   ['c', []],
 ])('the best candidate takes an address back, but not from a stand-in: %s', (standsInFor, held) => {
-  const { rules, now: begun } = holder()
+  const { rules, now: begun } = linkOwner()
   for (let now = begun; now < begun + 100_000 && (now < begun + 1_000 || rules.holdsOn(VIP).length === 0); now += 100) {
     rules.heartbeat(LINK, beat(now, [{ ...HELD, term: 9, standsInFor }]), MAC, now, now)
     rules.tick(now)
@@ -156,7 +156,7 @@ test('an address that a leaving node has stopped answering for has a successor, 
 })
 
 test('a node that left and is back without heartbeats has its addresses again, although its last heartbeat came after its leave', () => {
-  let { rules, now } = holder()
+  let { rules, now } = linkOwner()
   const candidates = ['b', 'a']
   rules.setMembers({ isAlive: (node) => node !== 'b', sendsHeartbeats: () => true }, now)
   const leaving: Heartbeat = { ...beat(1, []), leaving: true }
@@ -245,7 +245,7 @@ test.each([true, false])('a speaker that gossip leaves alone is isolated, unless
 })
 
 test('while many heartbeats are read, a speaker sends its own in time', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   const sent = Array.from({ length: 40 }, (_, i) => {
     const effects = rules.heartbeat(LINK, beat(now + i, []), MAC, now, now + 10 * i) // each takes ten milliseconds
     return effects.some((effect) => effect.do === 'send') ? [10 * i] : []
@@ -269,15 +269,15 @@ test.each([
   rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
   rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
   const reviewed = (effects: readonly HeartbeatEffect[]) =>
-    effects.flatMap((effect) => (effect.do === 'review' ? [rules.on(LINK)?.holderOf(VIP)?.node] : []))
-  const holders = order.flatMap((what) =>
+    effects.flatMap((effect) => (effect.do === 'review' ? [rules.on(LINK)?.linkOwnerOf(VIP)?.node] : []))
+  const linkOwners = order.flatMap((what) =>
     reviewed(
       what === VIP
         ? rules.applyTable([{ do: 'set', entry: entryOf(VIP) }], 0)
         : rules.heartbeat(LINK, beat(1, [HELD]), MAC, 0, 0),
     ),
   )
-  expect([...holders, ...reviewed(rules.applyTable([{ do: 'delete', address: VIP }], 0))]).toStrictEqual([
+  expect([...linkOwners, ...reviewed(rules.applyTable([{ do: 'delete', address: VIP }], 0))]).toStrictEqual([
     undefined,
     'b',
     undefined,
@@ -285,7 +285,7 @@ test.each([
 })
 
 test('addresses that came and went while a link had no carrier cause no work when it has one', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   for (let i = 0; i < 1_000; i++) {
     const address = `10.0.${i >> 8}.${i & 255}` as Ip
@@ -310,7 +310,7 @@ test('the addresses of a holder that says it is leaving are taken at once, howev
 })
 
 test('a holder that is no candidate any more stops after two seconds if it hears no successor', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   rules.applyTable([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['b'], wanted: ['b'] } }], now)
   const later = play(rules, now, 1_900)
   expect(rules.holdsOn(VIP)).toEqual([LINK])
@@ -329,7 +329,7 @@ test.each([
   ['with a member on each', true, 200],
   ['that lead nowhere', false, 100],
 ])('a node with thirty links %s bounds the sum of its heartbeats', (_, hasMember, mostPerSecond) => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   const links = Array.from({ length: 30 }, (_, i) => ({ index: LINK + i, carrier: true }))
   rules.setLinks(links, undefined, now)
   let sent = 0
@@ -341,14 +341,14 @@ test.each([
 })
 
 test('an address that was taken alone, and kept beside another node, is not lost to that node when it returns from an island', () => {
-  const { rules, now } = holder((node) => (node === 'b' ? '0' : '1'))
+  const { rules, now } = linkOwner((node) => (node === 'b' ? '0' : '1'))
   const cutAt = hearB(rules, now, 2_000, [])
   hearB(rules, play(rules, cutAt, 5_000), 300, [{ ...HELD, term: 0 }])
   expect(rules.holdsOn(VIP)).toEqual([LINK])
 })
 
 test('an address that the heartbeats of another node name as its own is not announced, also after that node is lost', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   rules.heartbeat(LINK, { ...beat(1, []), address: VIP }, MAC, now, now)
   play(rules, now, 10_000)
   expect(rules.holdsOn(VIP)).toEqual([])
@@ -392,7 +392,7 @@ test('a distant cordon causes no review, and counts from then on', () => {
 })
 
 test('without gossip, replaced nodes are forgotten after a thousand, and a dead candidate is not', () => {
-  const { rules, now } = holder()
+  const { rules, now } = linkOwner()
   const list = (...candidates: readonly string[]) => {
     const entry = { address: VIP, candidates, wanted: candidates, rankedBy: VIP, links: { has: () => true } }
     rules.applyTable([{ do: 'set', entry }], now)
@@ -411,7 +411,7 @@ test.each([
   ['a', [LINK]],
   ['b', []],
 ])('of two holders with equal terms, the better rank keeps the address: %s', (best, held) => {
-  const { rules, now: begun } = holder((node) => (node === best ? '1' : '2'))
+  const { rules, now: begun } = linkOwner((node) => (node === best ? '1' : '2'))
   const now = hearB(rules, begun, 1_000, [])
   const own = rules.tick(now + 100).flatMap((effect) => (effect.do === 'send' ? effect.heartbeat.holds : []))
   expect(own).toHaveLength(1)
@@ -420,7 +420,7 @@ test.each([
 })
 
 test('the best candidate corrects a new address as soon as its revision has caught up', () => {
-  let { rules, now } = holder()
+  let { rules, now } = linkOwner()
   const address = '192.0.2.41' as Ip
   const hear = (ms: number, holds: Heartbeat['holds']) => {
     for (const end = now + ms; now < end; now += 50) {

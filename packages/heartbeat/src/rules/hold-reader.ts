@@ -5,7 +5,7 @@ import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
 import type { Announcements } from './announcements.ts'
 import type { Common } from './common.ts'
 import type { LinkView } from './contest.ts'
-import type { Holders } from './holders.ts'
+import type { LinkOwners } from './link-owners.ts'
 import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
 import type { Outbox } from './outbox.ts'
@@ -23,7 +23,7 @@ interface ReadingLink extends Pick<LinkView, 'index' | 'holds' | 'heardOf'> {
 
 interface ReaderDeps {
   readonly common: Common
-  readonly holders: Holders
+  readonly linkOwners: LinkOwners
   readonly waits: Waits
   readonly standIns: StandIns
   readonly outbox: Outbox
@@ -70,9 +70,11 @@ export class HoldReader {
   #isNewHold(address: Ip, { holds }: LinkMember): boolean {
     const hold = holds.get(address)
     const wasHeld =
-      this.#link.holds.has(address) || this.#deps.holders.has(address) || this.#deps.waits.formerHolderOf(address) !== undefined
+      this.#link.holds.has(address) ||
+      this.#deps.linkOwners.has(address) ||
+      this.#deps.waits.formerLinkOwnerOf(address) !== undefined
     if (hold === undefined || wasHeld) return false
-    return this.#deps.holders.terms.isFirst(address, hold.term) || !this.#deps.common.failbacks.candidateSince.has(address)
+    return this.#deps.linkOwners.terms.isFirst(address, hold.term) || !this.#deps.common.failbacks.candidateSince.has(address)
   }
 
   /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
@@ -87,7 +89,7 @@ export class HoldReader {
 
   #learn(member: LinkMember, changed: Iterable<Ip>): void {
     for (const address of changed) {
-      this.#deps.holders.update(member, address)
+      this.#deps.linkOwners.update(member, address)
       this.#link.touch(address)
       this.#deps.common.touched(address)
     }

@@ -19,10 +19,10 @@ import {
   type WaitReason,
 } from './contest.ts'
 import { HoldReader } from './hold-reader.ts'
-import { Holders } from './holders.ts'
 import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import { Kernels } from './kernels.ts'
+import { LinkOwners } from './link-owners.ts'
 import { hasDeadKernel, isInDoubt, type LinkMember } from './member.ts'
 import { type MemberChange, Members } from './members.ts'
 import { Outbox } from './outbox.ts'
@@ -59,7 +59,7 @@ export class LinkRules implements LinkView {
   readonly #standIns: StandIns
   readonly #kernels: Kernels
   readonly #outbox: Outbox
-  readonly #holders: Holders
+  readonly #linkOwners: LinkOwners
   readonly #reader: HoldReader
   readonly #agenda: Agenda
   readonly #waits: Waits
@@ -77,7 +77,7 @@ export class LinkRules implements LinkView {
     this.facts = { index, carrier: false }
     this.interval = interval
     this.#common = common
-    this.#holders = new Holders(common.table)
+    this.#linkOwners = new LinkOwners(common.table)
     this.#agenda = new Agenda(common.table)
     this.members = new Members({ node: common.self.node, linkIndex: index })
     this.announcements = new Announcements(common, this)
@@ -86,26 +86,32 @@ export class LinkRules implements LinkView {
     this.#waits = new Waits(this, common.failbacks)
     this.#standIns = standIns
     this.#outbox = new Outbox(common, this)
-    this.#reader = new HoldReader(this, { common, standIns, holders: this.#holders, waits: this.#waits, outbox: this.#outbox })
+    this.#reader = new HoldReader(this, {
+      common,
+      standIns,
+      linkOwners: this.#linkOwners,
+      waits: this.#waits,
+      outbox: this.#outbox,
+    })
     this.#kernels = new Kernels(common, this, (member) => standIns.watches(index, member))
   }
 
   heardOf = (node: NodeId): readonly LinkMember[] => this.members.of(node).filter(this.lives)
-  holdersOf = (address: Ip): Iterable<LinkMember> => this.#holders.of(address)
+  linkOwnersOf = (address: Ip): Iterable<LinkMember> => this.#linkOwners.of(address)
   lives = ({ verdict, relayedUntil }: LinkMember): boolean =>
     verdict === 'Heard' || verdict === 'MissesUs' || relayedUntil > this.#now
   mayStandInFor = (member: LinkMember): boolean => this.#standIns.mayBegin(this.index, member)
   standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
   /** The node that answers here, as far as this one knows. */
-  holderOf(address: Ip): { readonly node: NodeId; readonly holds: HoldSet } | undefined {
+  linkOwnerOf(address: Ip): { readonly node: NodeId; readonly holds: HoldSet } | undefined {
     const entry = this.#common.table.get(address)
     if (this.holds.has(address)) return { node: this.#common.self.node, holds: this.holds }
     return entry && winnerOf(this.#contestOf(entry))
   }
 
   /** The node for which that holder stands in. */
-  standsInFor = (address: Ip): NodeId | undefined => this.holderOf(address)?.holds.get(address)?.standsInFor
+  standsInFor = (address: Ip): NodeId | undefined => this.linkOwnerOf(address)?.holds.get(address)?.standsInFor
   /** Whether another node was ever heard here. */
   isShared = (): boolean => this.members.heardAt !== LONG_AGO
 
@@ -132,7 +138,7 @@ export class LinkRules implements LinkView {
       this.touchAll()
     } else {
       this.reception.noteCarrierLost(now)
-      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedHolderOf, this.holds.size > 0, now)
+      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedLinkOwnerOf, this.holds.size > 0, now)
       for (const address of [...this.holds.addresses()]) {
         if (this.#common.options.silenceOn?.(this.index, address)?.why === 'BeingChecked') this.#checkCutAt = now
         this.#stop(address, 'CarrierLost', undefined)
@@ -194,7 +200,7 @@ export class LinkRules implements LinkView {
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)
     if (hold === undefined || standingOf(hold.term) !== 'Unused' || hold.standsInFor !== undefined) return 0
-    if (![...this.#holders.of(address)].some((member) => isInDoubt(member, now))) return 0
+    if (![...this.#linkOwners.of(address)].some((member) => isInDoubt(member, now))) return 0
     this.reception.arrived(now, now)
     return Math.max(0, this.reception.listeningUntil - now)
   }
@@ -262,7 +268,7 @@ export class LinkRules implements LinkView {
     if (this.#kernels.tick(now)) this.beatNow()
     reception.countNodes(now)
     const ask = (member: LinkMember) => this.#outbox.ask(member, now)
-    for (const change of members.look(reception, now, ask, this.#holders.forget)) this.#followVerdict(change)
+    for (const change of members.look(reception, now, ask, this.#linkOwners.forget)) this.#followVerdict(change)
     const isOpen = this.#isOpen()
     if (isOpen) for (const address of this.#agenda.takeDue(now)) this.#settle(address, true)
     for (const address of this.#agenda.takeTurn(elapsedMs)) this.#settle(address, isOpen)
@@ -307,17 +313,17 @@ export class LinkRules implements LinkView {
   /** Applies an event to our hold of the address. Nothing else writes terms. */
   #updateHold(event: HoldEvent | undefined, address: Ip, news?: Omit<Kept, 'term'>): void {
     const held = this.holds.get(address)
-    const term = event === undefined ? held?.term : this.#holders.terms.after(event, address, held?.term)
+    const term = event === undefined ? held?.term : this.#linkOwners.terms.after(event, address, held?.term)
     if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...news, term })
   }
 
   /** The node that clients use, as far as this one knows. They have not followed a blind takeover, and they have left a node that is surely lost. */
-  #usedHolderOf = (address: Ip): NodeId | undefined => {
-    const holder = this.holderOf(address)
-    if (holder !== undefined && standingOf(holder.holds.get(address)?.term ?? 0) !== 'Unused') return holder.node
-    if (!this.#holders.has(address)) return holder?.node ?? this.#waits.formerHolderOf(address)
-    const other = [...this.#holders.of(address)].find(({ verdict, isPresumedLost }) => verdict !== 'Lost' || isPresumedLost)
-    return (other ?? holder)?.node
+  #usedLinkOwnerOf = (address: Ip): NodeId | undefined => {
+    const linkOwner = this.linkOwnerOf(address)
+    if (linkOwner !== undefined && standingOf(linkOwner.holds.get(address)?.term ?? 0) !== 'Unused') return linkOwner.node
+    if (!this.#linkOwners.has(address)) return linkOwner?.node ?? this.#waits.formerLinkOwnerOf(address)
+    const other = [...this.#linkOwners.of(address)].find(({ verdict, isPresumedLost }) => verdict !== 'Lost' || isPresumedLost)
+    return (other ?? linkOwner)?.node
   }
 
   #isServing = (): boolean => this.hasCarrier && this.#common.self.ready && !this.#common.self.leaving
@@ -374,7 +380,7 @@ export class LinkRules implements LinkView {
 
   /** A move between nodes that are cut off together needs a term. Once the former holder has stopped, that term must not beat the clients' side. */
   #isSettledAway(address: Ip): boolean {
-    return this.#state?.reach === 'Away' && ![...this.#holders.of(address)].some(this.lives)
+    return this.#state?.reach === 'Away' && ![...this.#linkOwners.of(address)].some(this.lives)
   }
 
   #stepWhenDue(contest: Contest, step: Step): void {
@@ -434,7 +440,7 @@ export class LinkRules implements LinkView {
     const isFromLiving = last !== undefined && this.lives(last)
     const isSilent = needsCheck || options.silenceOn?.(this.index, address) !== undefined
     if (isFromLiving || !(isSilent || this.reception.mayBeCutOff(this.#now))) return 'Taken'
-    return this.#waits.formerHolderOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
+    return this.#waits.formerLinkOwnerOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
   }
 
   #stop(address: Ip, why: StopCause, to: NodeId | undefined): void {

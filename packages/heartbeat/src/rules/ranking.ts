@@ -37,13 +37,13 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
   const { me, entry, link } = contest
   if (entry.wanted.includes(node)) return true
   if (!mayStay(contest, node)) return false
-  const holders = [
+  const linkOwners = [
     { node: me.node, holds: link.holds },
-    ...[...link.holdersOf(entry.address)].filter(({ verdict }) => verdict !== 'Lost'),
+    ...[...link.linkOwnersOf(entry.address)].filter(({ verdict }) => verdict !== 'Lost'),
   ]
-  return holders.some((holder) => {
-    const hold = holder.holds.get(entry.address)
-    return hold !== undefined && !hold.declined && (hold.standsInFor ?? holder.node) === node
+  return linkOwners.some((linkOwner) => {
+    const hold = linkOwner.holds.get(entry.address)
+    return hold !== undefined && !hold.declined && (hold.standsInFor ?? linkOwner.node) === node
   })
 }
 

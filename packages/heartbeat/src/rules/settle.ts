@@ -26,34 +26,34 @@ export function settle(contest: Contest): Step | undefined {
   const mine = link.holds.get(entry.address)
   if (mine !== undefined) return settleHeld(contest, mine.term) ?? settleStandIn(contest, mine.standsInFor)
   if (!isServing(me) || !entry.candidates.includes(me.node)) return undefined
-  const holder = winnerOf(contest)
-  if (holder === undefined) return settleVacant(contest)
-  const why = settleBeside(contest, holder)
-  return why && { do: 'take', why, other: holder }
+  const linkOwner = winnerOf(contest)
+  if (linkOwner === undefined) return settleVacant(contest)
+  const why = settleBeside(contest, linkOwner)
+  return why && { do: 'take', why, other: linkOwner }
 }
 
 /** The address is vacant when each member that held it is lost. Until then a silent holder can only get a stand-in. */
 function settleVacant(contest: Contest): Step | undefined {
-  const holders = [...contest.link.holdersOf(contest.entry.address)]
-  const [silent, second] = holders.filter(({ verdict }) => verdict !== 'Lost')
-  if (silent === undefined) return { do: 'take', why: holders.length === 0 ? 'Vacant' : 'HolderLost', other: holders[0] }
+  const linkOwners = [...contest.link.linkOwnersOf(contest.entry.address)]
+  const [silent, second] = linkOwners.filter(({ verdict }) => verdict !== 'Lost')
+  if (silent === undefined) return { do: 'take', why: linkOwners.length === 0 ? 'Vacant' : 'HolderLost', other: linkOwners[0] }
   return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
 }
 
 /** Returns the reason to take the address from a living holder. The first row that fits counts. */
-function settleBeside(contest: Contest, holder: LinkMember): TakeCause | undefined {
+function settleBeside(contest: Contest, linkOwner: LinkMember): TakeCause | undefined {
   const { me, entry } = contest
-  const standsInFor = holder.holds.get(entry.address)?.standsInFor
+  const standsInFor = linkOwner.holds.get(entry.address)?.standsInFor
   if (standsInFor === me.node) return 'SpeakerBack'
-  if (cannotBeHeard(contest, holder)) return undefined
-  if (!isServing(holder.beat)) return 'HolderLeaving'
+  if (cannotBeHeard(contest, linkOwner)) return undefined
+  if (!isServing(linkOwner.beat)) return 'HolderLeaving'
   if (standsInFor !== undefined) return undefined // No client uses the stand-in's node, and it judges the absent one itself.
-  if (cannotForwardYet(contest, holder)) return undefined
-  if (relieves(contest, holder)) return 'HolderUnhealthy'
-  if (staysForHealth(contest, holder)) return undefined
-  if (isUnwanted(contest, holder)) return entry.terminating?.includes(holder.node) ? 'PodsTerminating' : 'HolderUnfit'
-  if (hasWorseLink(contest, holder)) return 'WorseLink'
-  if (isFailback(contest, holder)) return 'BetterCandidate'
+  if (cannotForwardYet(contest, linkOwner)) return undefined
+  if (relieves(contest, linkOwner)) return 'HolderUnhealthy'
+  if (staysForHealth(contest, linkOwner)) return undefined
+  if (isUnwanted(contest, linkOwner)) return entry.terminating?.includes(linkOwner.node) ? 'PodsTerminating' : 'HolderUnfit'
+  if (hasWorseLink(contest, linkOwner)) return 'WorseLink'
+  if (isFailback(contest, linkOwner)) return 'BetterCandidate'
   return undefined
 }
 
@@ -72,11 +72,12 @@ function settleStandIn(contest: Contest, absent: NodeId | undefined): Step | und
 }
 
 /** Whether clients may go on sending to the node of an absent holder. They do not send there if it is a stand-in itself. */
-export function mayStandIn(contest: Contest, holder: LinkMember): boolean {
+export function mayStandIn(contest: Contest, linkOwner: LinkMember): boolean {
   const { entry, link, options } = contest
-  const { declined, standsInFor } = holder.holds.get(entry.address) ?? {}
-  const isFit = tierIfWell(contest, holder.beat) === 0 && !relieves(contest, holder) && !declined && standsInFor === undefined
-  return options.standsIn === true && isFit && link.mayStandInFor(holder)
+  const { declined, standsInFor } = linkOwner.holds.get(entry.address) ?? {}
+  const isFit =
+    tierIfWell(contest, linkOwner.beat) === 0 && !relieves(contest, linkOwner) && !declined && standsInFor === undefined
+  return options.standsIn === true && isFit && link.mayStandInFor(linkOwner)
 }
 
 /**
@@ -172,7 +173,7 @@ export function declines(contest: Contest): boolean {
 export function winnerOf(contest: Contest): LinkMember | undefined {
   const { entry, link } = contest
   let winner: LinkMember | undefined
-  for (const member of link.holdersOf(entry.address)) {
+  for (const member of link.linkOwnersOf(entry.address)) {
     if (!link.lives(member)) continue
     if (winner === undefined || isBefore(contest, holdOf(member, entry.address), holdOf(winner, entry.address))) winner = member
   }

@@ -159,14 +159,14 @@ export const AWAIT_SUCCESSOR_INTERVALS = 10
 /** The ports of a switch return one by one. We wait for an address's former holder this long after our port or any member is back. */
 export const AWAIT_PORTS_INTERVALS = 7
 /** The former holder is back, and needs this time to listen and to take its addresses. */
-export const AWAIT_FORMER_HOLDER_INTERVALS = 10
+export const AWAIT_FORMER_OWNER_INTERVALS = 10
 /** A node whose kube-proxy is not ready lets others go first for this long. A leaving holder answers for a second. */
 export const AWAIT_PROXY_MS = 500
 /** A link that the replies to clients do not leave by lets others go first for this long. */
 export const AWAIT_ROUTE_MS = 700
 /** A former holder that was without a carrier for this long may have missed a move, so it waits for a newer one. */
 export const FORMER_HOLD_LASTS_MS = 10_000
-export const AWAIT_NEWER_HOLDER_INTERVALS = 3
+export const AWAIT_NEWER_OWNER_INTERVALS = 3
 /** A holder that must give an address up waits this long for a successor whose heartbeats it does not hear. */
 export const HAND_OVER_MS = 2_000
 /** The announcement of a successor may be heard this long before gossip gives the reason for it. */

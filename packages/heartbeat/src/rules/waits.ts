@@ -15,8 +15,8 @@ import type { LinkMember } from './member.ts'
 import { betterCandidatesMs, lacksRoute } from './ranking.ts'
 import type { Reception } from './reception.ts'
 import {
-  AWAIT_FORMER_HOLDER_INTERVALS,
-  AWAIT_NEWER_HOLDER_INTERVALS,
+  AWAIT_FORMER_OWNER_INTERVALS,
+  AWAIT_NEWER_OWNER_INTERVALS,
   AWAIT_PORTS_INTERVALS,
   AWAIT_PROXY_MS,
   AWAIT_ROUTE_MS,
@@ -50,7 +50,7 @@ export class Waits {
   /** Until when each address that a member has given up waits for a successor that we may not hear. */
   readonly #successorUntil = new Map<Ip, number>()
   /** The holders from before the carrier went, mostly with its whole switch, and the time of that. */
-  readonly #formerHolders = new Map<Ip, NodeId>()
+  readonly #formerLinkOwners = new Map<Ip, NodeId>()
   #cutAt = LONG_AGO
   /** The nodes that were heard since the carrier came back, and the time at which the last port came back. */
   readonly #backAt = new Map<NodeId, number>()
@@ -71,7 +71,7 @@ export class Waits {
     const delays = listDelays(contest, step).filter(([, ms]) => ms > 0)
     const sum = { at: delays.reduce((at, [, ms]) => at + ms, since), because: delays.at(-1)?.[0] }
     if (step.why !== 'Vacant' && step.why !== 'HolderLost') return sum
-    const former = this.#formerHolders.get(address)
+    const former = this.#formerLinkOwners.get(address)
     const waits: readonly Wait[] = [
       { at: since, because: undefined },
       ...(former === me.node ? [] : [sum]),
@@ -82,7 +82,7 @@ export class Waits {
   }
 
   /** The node that held the address when the carrier went, for as long as the address waits for it. */
-  formerHolderOf = (address: Ip): NodeId | undefined => this.#formerHolders.get(address)
+  formerLinkOwnerOf = (address: Ip): NodeId | undefined => this.#formerLinkOwners.get(address)
 
   /** The addresses that may still be corrected. */
   listNew = (): Iterable<Ip> => this.#newUntil.keys()
@@ -113,19 +113,24 @@ export class Waits {
   }
 
   /** A link that flaps keeps its former holders. They are as old as the first cut, unless the link has held addresses since. */
-  noteCarrierLost(addresses: Iterable<Ip>, holderOf: (address: Ip) => NodeId | undefined, hasHolds: boolean, now: number): void {
-    if (hasHolds || this.#formerHolders.size === 0) this.#cutAt = now
+  noteCarrierLost(
+    addresses: Iterable<Ip>,
+    linkOwnerOf: (address: Ip) => NodeId | undefined,
+    hasHolds: boolean,
+    now: number,
+  ): void {
+    if (hasHolds || this.#formerLinkOwners.size === 0) this.#cutAt = now
     this.#backAt.clear()
     for (const address of addresses) {
-      const holder = holderOf(address)
-      if (holder === undefined) this.#formerHolders.delete(address)
-      else this.#formerHolders.set(address, holder)
+      const linkOwner = linkOwnerOf(address)
+      if (linkOwner === undefined) this.#formerLinkOwners.delete(address)
+      else this.#formerLinkOwners.set(address, linkOwner)
     }
   }
 
   /** A member that pauses soon after its return must listen again, so it gets that time once more. */
   noteHeard({ node, arrivesSince }: LinkMember, at: number): void {
-    if (this.#formerHolders.size === 0) return
+    if (this.#formerLinkOwners.size === 0) return
     const backAt = this.#backAt.get(node)
     if (backAt === undefined) this.#lastBackAt = Math.max(this.#lastBackAt, at)
     if (at < this.#lastBackAt + doubtMs(this.#link.intervalMs)) this.#backAt.set(node, Math.max(backAt ?? at, arrivesSince))
@@ -136,8 +141,9 @@ export class Waits {
     const { intervalMs, reception } = this.#link
     const ownPortAt = Math.min(reception.listeningUntil - SILENT_AFTER_INTERVALS * intervalMs, now)
     this.#lastBackAt = Math.max(this.#lastBackAt, reception.carrierSince, ownPortAt)
-    const isOver = (backAt: number) => now > backAt + AWAIT_FORMER_HOLDER_INTERVALS * unhurried(intervalMs)
-    if (this.#formerHolders.size > 0 && [this.#lastBackAt, ...this.#backAt.values()].every(isOver)) this.#formerHolders.clear()
+    const isOver = (backAt: number) => now > backAt + AWAIT_FORMER_OWNER_INTERVALS * unhurried(intervalMs)
+    if (this.#formerLinkOwners.size > 0 && [this.#lastBackAt, ...this.#backAt.values()].every(isOver))
+      this.#formerLinkOwners.clear()
     for (const [address, until] of this.#newUntil) {
       if (until > now) return
       this.#newUntil.delete(address)
@@ -160,11 +166,11 @@ export class Waits {
   #awaitFormer(former: NodeId, self: NodeId, since: number): number {
     const intervalMs = unhurried(this.#link.intervalMs)
     if (former === self)
-      return since + (since - this.#cutAt < FORMER_HOLD_LASTS_MS ? 0 : AWAIT_NEWER_HOLDER_INTERVALS * intervalMs)
+      return since + (since - this.#cutAt < FORMER_HOLD_LASTS_MS ? 0 : AWAIT_NEWER_OWNER_INTERVALS * intervalMs)
     const backAt = this.#backAt.get(former)
     return backAt === undefined
       ? this.#lastBackAt + AWAIT_PORTS_INTERVALS * intervalMs
-      : backAt + AWAIT_FORMER_HOLDER_INTERVALS * intervalMs
+      : backAt + AWAIT_FORMER_OWNER_INTERVALS * intervalMs
   }
 }
 

@@ -120,7 +120,7 @@ export class LanStage {
   /** Another node holds the address. */
   hearHolder(address: Ip, node: string): void {
     this.#targets.set(address, node)
-    this.lan.reviewHolders(address, this.now)
+    this.lan.reviewLinkOwners(address, this.now)
   }
 
   stateOf = (address: Ip): string => this.lan.silences.of(address, LINK)[0]?.why ?? 'Answers'

@@ -178,10 +178,13 @@ describe('the answers of a speaker', () => {
 
   test('the answering node on each link, if they differ', () => {
     const { observed, state } = stage()
-    const holders = new Map([['eth0', 'a']])
-    observed.take({ type: 'owners', changes: [change(VIP, 'a', { before: 'b', because: 'MemberLost', member: 'b', holders })] })
+    const linkOwners = new Map([['eth0', 'a']])
+    observed.take({
+      type: 'owners',
+      changes: [change(VIP, 'a', { before: 'b', because: 'MemberLost', member: 'b', linkOwners })],
+    })
     expect(state.service('shop/web')?.addresses[0]).not.toHaveProperty('holders')
-    holders.set('eth1', 'b')
+    linkOwners.set('eth1', 'b')
     expect(state.service('shop/web')?.addresses[0]?.holders).toEqual([
       { interface: 'eth0', node: 'a' },
       { interface: 'eth1', node: 'b' },

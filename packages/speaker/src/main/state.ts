@@ -134,15 +134,15 @@ export function describeLinks(observed: Observed): Some<LinkState> {
 
 /** The worker reports the answering links a moment after the owner. Until then they are the links on which this node holds the address. */
 export function describeAddress(owned: Owned, node: string, observed: Observed): AddressState {
-  const { service, address, silent, holders = [] } = owned
+  const { service, address, silent, linkOwners = [] } = owned
   const answering = observed.interfaces(address)
   const isAwaited = answering.length === 0 && silent === undefined
-  const interfaces = isAwaited ? [...holders].flatMap(([link, holder]) => (holder === node ? link : [])) : answering
+  const interfaces = isAwaited ? [...linkOwners].flatMap(([link, linkOwner]) => (linkOwner === node ? link : [])) : answering
   return { ...ownerState(owned, observed.links().counting), service, interfaces }
 }
 
 const ownerState = (
-  { address, owner, since, because, member, standsInFor, holders = new Map() }: Owned,
+  { address, owner, since, because, member, standsInFor, linkOwners = new Map() }: Owned,
   links: readonly Link[],
 ): OwnerState => ({
   address,
@@ -152,7 +152,9 @@ const ownerState = (
   member: member ?? null,
   standsInFor,
   inSubnet: findInSubnet(address, links),
-  ...(new Set(holders.values()).size > 1 && { holders: Array.from(holders, ([name, node]) => ({ interface: name, node })) }),
+  ...(new Set(linkOwners.values()).size > 1 && {
+    holders: Array.from(linkOwners, ([name, node]) => ({ interface: name, node })),
+  }),
 })
 
 /** A card without an address, or without IPv6, may be on the address's LAN, so it leaves the question open. */

@@ -133,11 +133,11 @@ describe('another machine answers', () => {
     expect([on.take(VIP), on.pass(9_000)]).toEqual([true, ['5000 probe 1', `5200 withdraw ${VIP}`]])
   })
   test('yield: the next holder learns of it, and checks the LAN before it announces', () => {
-    const [holder, next] = [stage('yield'), stage('yield')]
-    for (const on of [holder, next]) on.add([VIP], OLD)
-    holder.take(VIP)
-    holder.pass(6_000)
-    const heartbeat = holder.lan.addParts(LINK, BEAT)
+    const [linkOwner, next] = [stage('yield'), stage('yield')]
+    for (const on of [linkOwner, next]) on.add([VIP], OLD)
+    linkOwner.take(VIP)
+    linkOwner.pass(6_000)
+    const heartbeat = linkOwner.lan.addParts(LINK, BEAT)
     expect(heartbeat.left).toEqual([{ address: VIP, mac: PRINTER }])
     next.lan.hearHeartbeat(LINK, heartbeat, 0)
     expect(next.take(VIP, { mayBeNew: false, mayHaveMissed: false })).toBe(false)
@@ -339,7 +339,7 @@ describe('a host that may give its address up', () => {
     const on = stage('yield')
     on.heard.delete('b')
     on.add([VIP], OLD)
-    for (const holder of ['b', 'c']) on.hearHolder(VIP, holder)
+    for (const linkOwner of ['b', 'c']) on.hearHolder(VIP, linkOwner)
     on.lan.hearHeartbeat(LINK, { ...BEAT, left }, on.now)
     on.pass(10_000)
     expect(aims(on, 'verification')).toHaveLength(times)

@@ -94,7 +94,7 @@ export type LanEffect =
   | {
       readonly do: 'report-ignored'
       readonly address: Ip
-      readonly holder: string
+      readonly linkOwner: string
       readonly mac: Mac
       readonly link: number
       readonly times: number

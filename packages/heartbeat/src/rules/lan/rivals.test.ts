@@ -81,7 +81,7 @@ test('when the rival leaves, the address is answered at once, although the rival
   expect(on.watch(2_000).at(-1)).toBe('OtherSpeakerAnswers')
   on.leaving.add('b')
   on.members.clear()
-  on.lan.reviewHolders(VIP, on.now)
+  on.lan.reviewLinkOwners(VIP, on.now)
   expect(on.watch(1_000)).toEqual(['Answers'])
 })
 

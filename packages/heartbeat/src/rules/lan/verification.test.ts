@@ -14,8 +14,8 @@ function takenOver(...answerersOfAll: readonly Mac[]) {
 
 test('no check follows without a takeover, nor for this speaker’s own takeovers', () => {
   const on = new LanStage()
-  for (const holder of ['b', 'b', 'a']) {
-    on.hearHolder(VIP, holder)
+  for (const linkOwner of ['b', 'b', 'a']) {
+    on.hearHolder(VIP, linkOwner)
     expect(on.pass(10_000)).toEqual([])
   }
 })
@@ -27,7 +27,7 @@ test('each takeover is verified by one speaker, and all of them take part', () =
     const on = Object.assign(new LanStage(self), { answerersOfAll: [NODE_B] })
     on.nodes.set(NODE_B, 'b')
     for (const node of nodes) if (node !== self) on.heard.add(node)
-    for (const holder of ['x', 'b']) for (const address of addresses) on.hearHolder(address, holder)
+    for (const linkOwner of ['x', 'b']) for (const address of addresses) on.hearHolder(address, linkOwner)
     on.pass(60_000)
     return on.sent.flatMap((probe) => probe.addresses)
   })
@@ -46,7 +46,9 @@ describe('the answer', () => {
     const ignored = { address: VIP, mac: PRINTER, times: 1 }
     expect([on.lan.addParts(LINK, BEAT), on.lan.addParts(LINK, BEAT)]).toEqual([{ ...BEAT, ignored: [ignored] }, BEAT])
     on.pass(60_000)
-    expect(on.reported).toEqual([1, 2, 3].map((times) => ({ do: 'report-ignored', ...ignored, times, holder: 'b', link: LINK })))
+    expect(on.reported).toEqual(
+      [1, 2, 3].map((times) => ({ do: 'report-ignored', ...ignored, times, linkOwner: 'b', link: LINK })),
+    )
   })
   test('that does not come is waited for three times, and causes no report', () => {
     const on = takenOver()
@@ -74,7 +76,7 @@ describe('a heartbeat reports another answer', () => {
     expect([on.pass(0), on.reported]).toEqual([[], []])
     for (const times of [1, 2, 3]) hear(on, PRINTER, times)
     expect(on.pass(0)).toEqual(Array(3).fill(`0 again ${VIP}`))
-    expect(on.reported).toMatchObject([{ do: 'report-ignored', holder: 'a', mac: PRINTER, times: 3 }])
+    expect(on.reported).toMatchObject([{ do: 'report-ignored', linkOwner: 'a', mac: PRINTER, times: 3 }])
   })
   test('a speaker that does not hold the address does nothing', () => {
     const on = new LanStage()

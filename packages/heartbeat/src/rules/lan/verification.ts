@@ -19,7 +19,7 @@ const AT_ONCE = 500
 const MAX_UNSAID = 200
 
 interface Takeover {
-  readonly holder: NodeId
+  readonly linkOwner: NodeId
   readonly at: number
   readonly checks: number
   readonly ignored: number
@@ -29,7 +29,7 @@ export class TakeoverCheck {
   readonly #link: number
   readonly #deps: LanDeps
   readonly #self: NodeId
-  readonly #holders = new Map<Ip, NodeId>()
+  readonly #linkOwners = new Map<Ip, NodeId>()
   /** These takeovers wait for their time, in its order, and for their answers. */
   readonly #waiting = new Map<Ip, Takeover>()
   readonly #probed = new Map<Ip, Takeover>()
@@ -42,17 +42,17 @@ export class TakeoverCheck {
   }
 
   /** Clients should send to this node. The first known holder is no takeover. */
-  noteHolder(address: Ip, holder: NodeId, now: number): void {
-    const before = this.#holders.get(address)
-    if (before === holder) return
+  noteLinkOwner(address: Ip, linkOwner: NodeId, now: number): void {
+    const before = this.#linkOwners.get(address)
+    if (before === linkOwner) return
     this.forget(address)
-    this.#holders.set(address, holder)
-    if (before === undefined || holder === this.#self) return
-    this.#waiting.set(address, { holder, at: now + VERIFY_AFTER_MS, checks: 0, ignored: 0 })
+    this.#linkOwners.set(address, linkOwner)
+    if (before === undefined || linkOwner === this.#self) return
+    this.#waiting.set(address, { linkOwner, at: now + VERIFY_AFTER_MS, checks: 0, ignored: 0 })
   }
 
   forget(address: Ip): void {
-    for (const known of [this.#holders, this.#waiting, this.#probed]) known.delete(address)
+    for (const known of [this.#linkOwners, this.#waiting, this.#probed]) known.delete(address)
     this.#deps.probes.cancel(['verification'], this.#link, address)
   }
 
@@ -68,7 +68,7 @@ export class TakeoverCheck {
     for (const [address, takeover] of this.#waiting.entries().take(AT_ONCE)) {
       if (takeover.at > now) return
       this.#waiting.delete(address)
-      const others = nodes.filter((node) => node !== takeover.holder)
+      const others = nodes.filter((node) => node !== takeover.linkOwner)
       if (others[sumOf(address) % others.length] !== this.#self) continue
       if (left.machineOf(address, this.#link, now) !== undefined) continue // Its holder announces nothing.
       this.#probed.set(address, takeover)
@@ -82,15 +82,15 @@ export class TakeoverCheck {
     for (const address of addresses) {
       const takeover = this.#probed.get(address)
       this.#probed.delete(address)
-      if (takeover === undefined || !heard.has(takeover.holder)) continue
-      const holder = ids.nameOf(takeover.holder)
+      if (takeover === undefined || !heard.has(takeover.linkOwner)) continue
+      const linkOwner = ids.nameOf(takeover.linkOwner)
       const all = answerers.identifyAll(address, answers, now)
-      const other = all.find(({ node }) => node !== holder)
+      const other = all.find(({ node }) => node !== linkOwner)
       const [checks, ignored] = [takeover.checks + 1, takeover.ignored + (other === undefined ? 0 : 1)]
       const isClear = all.length > 0 && other === undefined
       if (!isClear && checks < MAX_CHECKS) this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
       const isLeft = left.machineOf(address, this.#link, now) !== undefined
-      if (other !== undefined && !isLeft) this.#report({ address, mac: other.mac, times: ignored }, holder)
+      if (other !== undefined && !isLeft) this.#report({ address, mac: other.mac, times: ignored }, linkOwner)
     }
   }
 
@@ -107,12 +107,12 @@ export class TakeoverCheck {
     const isAnswered = election.holdsOn(address).includes(link) && silences.of(address, link).length === 0
     if (!isAnswered || answerers.identify(address, mac, link, now).kind === 'Own') return
     repeats.correct(address, link, 'all')
-    if (times >= MAX_CHECKS) emit({ do: 'report-ignored', address, holder: node, mac, link, times })
+    if (times >= MAX_CHECKS) emit({ do: 'report-ignored', address, linkOwner: node, mac, link, times })
   }
 
-  #report(ignored: IgnoredAnnouncement, holder: string): void {
+  #report(ignored: IgnoredAnnouncement, linkOwner: string): void {
     if (this.#unsaid.length < MAX_UNSAID) this.#unsaid.push(ignored)
-    this.#deps.emit({ do: 'report-ignored', ...ignored, holder, link: this.#link })
+    this.#deps.emit({ do: 'report-ignored', ...ignored, linkOwner, link: this.#link })
   }
 }
 

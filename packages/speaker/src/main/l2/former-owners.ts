@@ -35,9 +35,9 @@ export class FormerOwners {
   }
 
   /** Clients still use the node for which this one stands in, and a node that answers on another link is no former owner. */
-  noteTakeover({ address, owner, before, member, standsInFor, holders }: OwnerChange): void {
+  noteTakeover({ address, owner, before, member, standsInFor, linkOwners }: OwnerChange): void {
     if (standsInFor !== undefined) return
-    const answering = new Set([owner, ...(holders?.values() ?? [])])
+    const answering = new Set([owner, ...(linkOwners?.values() ?? [])])
     this.note(
       address,
       [before, member].flatMap((node) => (node === undefined || answering.has(node) ? [] : node)),

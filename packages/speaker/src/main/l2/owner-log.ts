@@ -27,11 +27,11 @@ export function logEndOfStandIn(log: Log, { address: ip, service, because, membe
 
 /** Logs a change with which this node neither begins nor ends to answer. */
 export function logOtherChange(log: Log, node: string, change: OwnerChange): void {
-  const { address: ip, service, owner, before, silent, because: reason, member, link, holders = [] } = change
+  const { address: ip, service, owner, before, silent, because: reason, member, link, linkOwners = [] } = change
   if (silent !== undefined) log.debug('not announced', { op: 'announce', ip, service, reason: silent })
   else if (owner !== before) log.debug('owner changed', { ip, service, owner, before, reason })
   else {
-    const fields = { op: 'announce', ip, service, reason, member, interface: link, holders: Object.fromEntries(holders) }
+    const fields = { op: 'announce', ip, service, reason, member, interface: link, holders: Object.fromEntries(linkOwners) }
     log[owner === node ? 'info' : 'debug']('announced on other interfaces', fields)
   }
 }

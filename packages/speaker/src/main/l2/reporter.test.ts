@@ -181,8 +181,8 @@ test('an ignored announcement is an event at its holder, and a count at the spea
   const { decide, owners, owner, other, done } = reporter(log)
   decide('shop/http', [VIP])
   owners([owner('shop/http', 'a')])
-  for (const holder of ['a', 'b'])
-    other({ type: 'announcement-ignored', address: VIP, holder, mac: ETH0.mac, link: 'eth0', times: 3 })
+  for (const linkOwner of ['a', 'b'])
+    other({ type: 'announcement-ignored', address: VIP, linkOwner, mac: ETH0.mac, link: 'eth0', times: 3 })
   expect([done().slice(1), log.warned[0]]).toEqual([['announcementIgnored shop/http', 'counted'], 'announcement ignored'])
 })
 
@@ -247,7 +247,7 @@ describe('the statuses of other nodes', () => {
   })
 
   test('stay if that node answers on another link', () =>
-    expect(begin()({ before: 'b', holders: new Map(Object.entries({ eth0: 'a', eth1: 'b' })) })).toEqual([]))
+    expect(begin()({ before: 'b', linkOwners: new Map(Object.entries({ eth0: 'a', eth1: 'b' })) })).toEqual([]))
 
   test('stay if the address has gone back meanwhile', () =>
     expect(begin()({ before: 'b' }, { owner: 'b', before: 'a' })).toEqual([]))

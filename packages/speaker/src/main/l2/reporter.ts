@@ -105,10 +105,10 @@ export class Reporter {
   }
 
   /** The speaker that asked counts it. The holder records an event after enough announcements without an effect. */
-  #warnOfIgnoredAnnouncement({ address, holder, mac, times }: Extract<FromWorker, { type: 'announcement-ignored' }>): void {
+  #warnOfIgnoredAnnouncement({ address, linkOwner, mac, times }: Extract<FromWorker, { type: 'announcement-ignored' }>): void {
     const { node, metrics, here } = this.#options
     const message = `another machine (${mac}) still answers for "${address}" after ${times} announcements from node "${node}"`
-    if (holder === node) this.#warn(here.sharing(address), 'announcementIgnored', message)
+    if (linkOwner === node) this.#warn(here.sharing(address), 'announcementIgnored', message)
     else metrics.announcementIgnored()
   }
 

@@ -84,8 +84,8 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
         lasting.warn('another node claims our address', { ip: message.address, mac: message.mac, interface: message.link })
         return
       case 'announcement-ignored': {
-        const { address: ip, holder, mac, link, times } = message
-        lasting.warn('announcement ignored', { ip, holder, mac, interface: link, times })
+        const { address: ip, linkOwner, mac, link, times } = message
+        lasting.warn('announcement ignored', { ip, holder: linkOwner, mac, interface: link, times })
         return
       }
       case 'counters':

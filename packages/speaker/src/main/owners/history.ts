@@ -11,7 +11,7 @@ const PLACED_WITHIN_MS = 5_000
 /** To a speaker that has just started, every address looks new. */
 const LEARNS_ADDRESSES_WITHIN_MS = 10_000
 /** With these reasons, the member of a change is the former holder. */
-const NAMES_HOLDER: ReadonlySet<Because> = new Set([
+const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'MemberLost',
   'MemberLeft',
   'HolderUnfit',
@@ -118,7 +118,7 @@ export class History {
     if (before !== undefined) return before
     const vacated = this.#vacated.get(address)
     if (vacated?.service === service) return vacated.from
-    return NAMES_HOLDER.has(because) ? member : undefined
+    return NAMES_LINK_OWNER.has(because) ? member : undefined
   }
 
   #addOutage(address: Ip, ms: number): KeptMove | undefined {

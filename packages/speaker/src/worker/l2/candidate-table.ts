@@ -43,8 +43,8 @@ export class CandidateTable {
     const { address, candidates, lasting = candidates } = delta.entry
     const before = this.entries.get(address)
     this.entries.set(address, delta.entry)
-    const holders = Array.from(before ? rules.targetsOf(address) : [], ([, id]) => ids.nameOf(id))
-    return before && holders.length > 0 && isDistantCordon(before, delta.entry, holders, node)
+    const linkOwners = Array.from(before ? rules.targetsOf(address) : [], ([, id]) => ids.nameOf(id))
+    return before && linkOwners.length > 0 && isDistantCordon(before, delta.entry, linkOwners, node)
       ? { do: 'distant-cordon', address, wanted: ids.among(lasting) }
       : { do: 'set', entry: this.#translate(delta.entry) }
   }

@@ -40,7 +40,7 @@ export function performLanEffect(effect: Exclude<LanEffect, { readonly do: 'prob
   } else if (effect.do === 'report-proxy') {
     report({ type: 'arp-proxy', mac: effect.mac, link: links.nameOf(effect.link), addresses: effect.addresses })
   } else {
-    const { address, holder, mac, link, times } = effect
-    report({ type: 'announcement-ignored', address, holder, mac, link: links.nameOf(link), times })
+    const { address, linkOwner, mac, link, times } = effect
+    report({ type: 'announcement-ignored', address, linkOwner, mac, link: links.nameOf(link), times })
   }
 }

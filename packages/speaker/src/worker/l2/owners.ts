@@ -21,13 +21,13 @@ export interface OwnersDeps {
   readonly clock: Clock
   readonly links: Links
   readonly speakers: Pick<Speakers, 'nodeOf'>
-  readonly election: Pick<Election, 'table' | 'holderOn' | 'standsInFor' | 'ownerByGossip' | 'rules' | 'lan'>
+  readonly election: Pick<Election, 'table' | 'linkOwnerOn' | 'standsInFor' | 'ownerByGossip' | 'rules' | 'lan'>
   readonly report: (message: FromWorker) => void
 }
 
 /** The last report about an address. Lists are joined, because there are thousands. */
 interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 'standsInFor'> {
-  readonly holders: string
+  readonly linkOwners: string
   readonly answering: string
 }
 
@@ -65,15 +65,15 @@ export class Owners {
     const isAnswered = answers.some(({ answer }) => answer.why === 'Answers')
     if (!isAnswered && answers.some(isUndecided)) return
     const [entry, before] = [election.table.get(address), this.#reported.get(address)]
-    const holders = this.#holdersOf(address, answers)
-    const owner = this.#ownerAmong(address, [...holders.values()], answers)
+    const linkOwners = this.#linkOwnersOf(address, answers)
+    const owner = this.#ownerAmong(address, [...linkOwners.values()], answers)
     const silent = owner === node && !isAnswered ? faultOf(answers) : undefined
     const answering = all.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
     const service = entry?.service ?? before?.service ?? ''
     const [standsInFor] = answers.flatMap(
-      ({ link }) => (holders.get(link.name) === owner && election.standsInFor(link.index, address)) || [],
+      ({ link }) => (linkOwners.get(link.name) === owner && election.standsInFor(link.index, address)) || [],
     )
-    const now = { service, owner, silent, standsInFor, holders: [...holders].join(), answering: answering.join() }
+    const now = { service, owner, silent, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
     const cause = this.#causes.get(address) ?? event ?? { because: owner === node ? 'Vacant' : 'AnotherHolds' }
     this.#causes.delete(address)
     this.#reportMissing(address, entry, owner)
@@ -81,7 +81,7 @@ export class Owners {
     if (owner === undefined) this.#reported.delete(address)
     else this.#reported.set(address, now)
     const last = before?.owner ?? (cause.because === 'MemberLost' && owner === node ? cause.member : undefined)
-    this.#queueChange({ member: undefined, ...cause, address, service, owner, before: last, silent, standsInFor, holders })
+    this.#queueChange({ member: undefined, ...cause, address, service, owner, before: last, silent, standsInFor, linkOwners })
     if (now.answering !== (before?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
@@ -104,37 +104,37 @@ export class Owners {
     return election.ownerByGossip(address) === undefined && all.some(isLan) ? all.filter(isLan) : all
   }
 
-  #holdersOf(address: Ip, answers: readonly LinkAnswer[]): ReadonlyMap<string, string> {
-    const holders = new Map<string, string>()
+  #linkOwnersOf(address: Ip, answers: readonly LinkAnswer[]): ReadonlyMap<string, string> {
+    const linkOwners = new Map<string, string>()
     for (const one of answers) {
-      const holder = this.#holderOf(address, one)
-      if (holder !== undefined) holders.set(one.link.name, holder)
+      const linkOwner = this.#linkOwnerOf(address, one)
+      if (linkOwner !== undefined) linkOwners.set(one.link.name, linkOwner)
     }
-    return holders
+    return linkOwners
   }
 
   /** A holder that leaves the address to another speaker does not count: that speaker does. */
-  #holderOf(address: Ip, one: LinkAnswer): string | undefined {
+  #linkOwnerOf(address: Ip, one: LinkAnswer): string | undefined {
     const { election, speakers } = this.#deps
     const { link, answer } = one
     if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#deps.node ? undefined : answer.node
     if (answer.why === 'LinksCut' || isUndecided(one)) return undefined
     const leftTo =
       answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#deps.clock.now()) : undefined
-    const holder = (leftTo && speakers.nodeOf(leftTo)) ?? election.holderOn(link.index, address)
-    return answer.why === 'NotOwner' && holder === this.#deps.node ? undefined : holder // the other card of this node speaks for itself
+    const linkOwner = (leftTo && speakers.nodeOf(leftTo)) ?? election.linkOwnerOn(link.index, address)
+    return answer.why === 'NotOwner' && linkOwner === this.#deps.node ? undefined : linkOwner // the other card of this node speaks for itself
   }
 
   /**
    * This node, if it is the holder on any link; else the owner by MetalLB's rule, or the holder on the first link. MetalLB's
    * rule also names this node when it has no link for the address.
    */
-  #ownerAmong(address: Ip, holders: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
+  #ownerAmong(address: Ip, linkOwners: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
     const { node, election, links } = this.#deps
-    if (holders.includes(node)) return node
+    if (linkOwners.includes(node)) return node
     const byGossip = links.hasCarrier ? election.ownerByGossip(address) : undefined
     const lacksLink = answers.every(({ answer }) => answer.why === 'LinksCut')
-    return byGossip === node && !lacksLink ? holders[0] : (byGossip ?? holders[0])
+    return byGossip === node && !lacksLink ? linkOwners[0] : (byGossip ?? linkOwners[0])
   }
 
   /** The owner reports each change, or the first candidate if there is no owner. */
@@ -184,7 +184,7 @@ function isSame(now: Reported, before: Reported | undefined): boolean {
     now.owner === before.owner &&
     now.silent === before.silent &&
     now.standsInFor === before.standsInFor &&
-    now.holders === before.holders &&
+    now.linkOwners === before.linkOwners &&
     now.answering === before.answering
   )
 }

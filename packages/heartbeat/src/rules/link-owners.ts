@@ -3,7 +3,7 @@ import type { Ip } from '@clarion/inet'
 import type { LinkMember } from './member.ts'
 import { HighestTerms } from './standing.ts'
 
-export class Holders {
+export class LinkOwners {
   readonly terms: HighestTerms
   readonly #byAddress = new Map<Ip, Set<LinkMember>>()
 
@@ -29,7 +29,7 @@ export class Holders {
   }
 
   #remove(member: LinkMember, address: Ip): void {
-    const holders = this.#byAddress.get(address)
-    if (holders?.delete(member) && holders.size === 0) this.#byAddress.delete(address)
+    const linkOwners = this.#byAddress.get(address)
+    if (linkOwners?.delete(member) && linkOwners.size === 0) this.#byAddress.delete(address)
   }
 }
