@@ -71,7 +71,7 @@ describe('labels are no request', () => {
     await stage.apply(SIX.map(labelled('wep')), 3_000)
     await stage.apply(SIX.slice(1).map(labelled('web')))
     expect([listIps(stage), readSummary(stage)]).toEqual([before, expect.stringContaining('1 of the Services')])
-    expect(decideAll(stage.facts, undefined).hold?.token).toBe(findToken(stage))
+    expect(decideAll(stage.facts, undefined).releaseHold?.token).toBe(findToken(stage))
     expect(stage.plan([labelled('web')('new')])).toMatchObject({ hold: null, changes: [{ service: 'shop/new' }] })
   })
 })
@@ -89,7 +89,10 @@ describe('the record of a request', () => {
     const { stage, before } = await start(LAN, ...SIX.map((name) => service(name)))
     await stage.apply([team('192.0.2.0/29'), ...SIX.map(ofTeam)])
     await stage.apply([team('192.0.2.8/29')])
-    expect([listIps(stage), findToken(stage)]).toEqual([before, decideAll(stage.facts, undefined).hold?.token ?? 'a token'])
+    expect([listIps(stage), findToken(stage)]).toEqual([
+      before,
+      decideAll(stage.facts, undefined).releaseHold?.token ?? 'a token',
+    ])
   })
 
   test('outlasts a reservation that is deleted and comes back with another range', async () => {

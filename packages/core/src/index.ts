@@ -41,8 +41,8 @@ export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export {
   CONFIRM_RELEASE,
-  holdSentence,
   type ReleaseHold,
+  releaseHoldSentence,
 } from './allocate/evaluate-losses.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'

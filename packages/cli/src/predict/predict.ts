@@ -30,13 +30,13 @@ const MAX_GROUPS = 8
 export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const edits = findEdits(scene)
   const { rehearsal, standing, ending } = rehearseReportedOrder(scene, edits)
-  if (ending.hold !== undefined) rehearsal.confirmRelease()
-  const confirmed = ending.hold && rehearseGroups(rehearsal, [])
+  if (ending.releaseHold !== undefined) rehearsal.confirmRelease()
+  const confirmed = ending.releaseHold && rehearseGroups(rehearsal, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
   for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(maxOrders)) {
-    mayBeHeld ||= ending.hold === undefined && other.hold?.lost.keys().some(hasAddress) === true
+    mayBeHeld ||= ending.releaseHold === undefined && other.releaseHold?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
       const known = alternatives.get(key) ?? []
@@ -65,15 +65,15 @@ function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed 
     return { rehearsal, standing: findUnmatched(rehearsal.index), ending: rehearseGroups(rehearsal, groups) }
   }
   const together = rehearse(edits)
-  const isOfHeldService = ({ name }: Edit) => together.ending.hold?.lost.has(name)
+  const isOfHeldService = ({ name }: Edit) => together.ending.releaseHold?.lost.has(name)
   const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
   if (held === undefined) return together
   const ownersFirst = rehearse(held, others)
-  if (ownersFirst.ending.hold === undefined) return ownersFirst
+  if (ownersFirst.ending.releaseHold === undefined) return ownersFirst
   const existing = copyObjects(scene.before)
   const { added = [], rest = [] } = Object.groupBy(others, ({ kind, name }) => (existing[kind].has(name) ? 'rest' : 'added'))
   const afterAdditions = added.length === 0 ? together : rehearse(added, held, rest)
-  return afterAdditions.ending.hold === undefined ? afterAdditions : together
+  return afterAdditions.ending.releaseHold === undefined ? afterAdditions : together
 }
 
 export const addressesOf = (decision: Decision | undefined): readonly Ip[] => (decision && 'ips' in decision ? decision.ips : [])

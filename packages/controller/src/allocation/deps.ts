@@ -85,7 +85,7 @@ export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; re
     losses,
     foreign,
     reserving: createReserving({ ...shared, chose: markWaiting, expired: markAll }),
-    cooldowns: createCooldownTimer({ ...shared, isHeld: () => guard.state.hold !== undefined }),
+    cooldowns: createCooldownTimer({ ...shared, isHeld: () => guard.state.releaseHold !== undefined }),
     completion: createClaimCompletion({ ...shared, claims: facts.claims, record: (event) => void perform(event) }),
     overwritten: createOverwritten({
       ...shared,

@@ -37,7 +37,7 @@ async function stage(leadsAtFirst: boolean) {
       undone: () => {},
       faults: () => {},
       counted: () => void counts.push(leads),
-      holdChanged: (hold) => held.push(hold?.lost.size),
+      releaseHoldChanged: (hold) => held.push(hold?.lost.size),
       others: () => {},
       reserving: () => {},
       unreserved: () => {},

@@ -7,7 +7,7 @@ import type { ConfigInForce } from '../configuration/in-force.ts'
 
 export interface GuardReport {
   /** The hold has begun or changed. Undefined says that it has ended. */
-  holdChanged(now: ReleaseHold | undefined): void
+  releaseHoldChanged(now: ReleaseHold | undefined): void
 }
 
 export interface LossWatchOptions {
@@ -43,15 +43,16 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     services: facts.services,
     nodes: facts.nodes,
     lossContext: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
-    onEvaluated({ hold, delayed }, before) {
+    onEvaluated({ releaseHold, delayed }, before) {
       cancelWait?.()
       const until = Math.min(...delayed.values().map((one) => one.until))
       if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
-      const isOtherHold = hold?.token !== before.hold?.token || hold?.because !== before.hold?.because
-      if (isOtherHold) report.holdChanged(hold)
+      const isOtherReleaseHold =
+        releaseHold?.token !== before.releaseHold?.token || releaseHold?.because !== before.releaseHold?.because
+      if (isOtherReleaseHold) report.releaseHoldChanged(releaseHold)
       // A delayed release becomes a held one if further pools go.
-      config.noteHeldRelease(hold !== undefined || delayed.size > 0)
-      if (isOtherHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
+      config.noteHeldRelease(releaseHold !== undefined || delayed.size > 0)
+      if (isOtherReleaseHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
     },
   })
   return {
@@ -61,8 +62,8 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const losesClaim = view !== undefined && Boolean(guard.findLoss(view)?.claims.length)
       // Any Service can change a hold, by taking or freeing an address in the reservation of a held one. After a confirmation, the recount
       // keeps it from covering the next loss of a Service that has stayed.
-      const { hold, confirmed } = guard.state
-      if (!losesClaim && hold === undefined && confirmed.size === 0) return
+      const { releaseHold, confirmed } = guard.state
+      if (!losesClaim && releaseHold === undefined && confirmed.size === 0) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
         guard.evaluateLosses()

@@ -8,7 +8,7 @@ function holdOf(count: number) {
   const lost = new Map(services.map((held) => [held.key, held]))
   const effects: Effect[] = []
   const warnings = new HoldWarnings((effect) => effects.push(effect))
-  warnings.noteHold({ lost } as unknown as ReleaseHold)
+  warnings.noteReleaseHold({ lost } as unknown as ReleaseHold)
   const decideAll = (why: string) => {
     for (const { key } of services) warnings.noteDecision(key, { decision: 'Refused', refusal: { why } } as Decision)
   }

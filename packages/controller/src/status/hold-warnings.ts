@@ -7,21 +7,21 @@ const MAX_WARNINGS_PER_HOLD = 500
 export class HoldWarnings {
   readonly #perform: (effect: Effect) => void
   readonly #warnedUids = new Set<string>()
-  #hold: ReleaseHold | undefined
+  #releaseHold: ReleaseHold | undefined
 
   constructor(perform: (effect: Effect) => void) {
     this.#perform = perform
   }
 
-  noteHold(hold: ReleaseHold | undefined): void {
-    this.#hold = hold
-    if (hold === undefined) this.#warnedUids.clear()
+  noteReleaseHold(releaseHold: ReleaseHold | undefined): void {
+    this.#releaseHold = releaseHold
+    if (releaseHold === undefined) this.#warnedUids.clear()
   }
 
   /** Records one Warning for a held Service. If its condition already shows the hold, a former leader has recorded it. */
   noteDecision(key: ServiceKey, decision: Decision): void {
     if (decision.decision !== 'Refused' || decision.refusal.why !== 'MassReleaseHeld') return
-    const service = this.#hold?.lost.get(key)
+    const service = this.#releaseHold?.lost.get(key)
     if (service === undefined || isSaidToBeHeld(service)) return
     if (this.#warnedUids.has(service.uid) || this.#warnedUids.size >= MAX_WARNINGS_PER_HOLD) return
     this.#warnedUids.add(service.uid)

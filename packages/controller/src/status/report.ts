@@ -6,12 +6,12 @@ import {
   type ConfigFault,
   type Decision,
   type Effect,
-  holdSentence,
   type KeptConfig,
   keptSentence,
   type Others,
   othersSentence,
   type ReleaseHold,
+  releaseHoldSentence,
   type ServiceKey,
   sentence,
 } from '@clarion/core'
@@ -50,7 +50,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   const poolStatus = createPoolStatus(clock, leads, perform)
   const holdWarnings = new HoldWarnings(perform)
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
-  let hold: ReleaseHold | undefined
+  let releaseHold: ReleaseHold | undefined
   let others: Others | undefined
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
@@ -66,7 +66,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
   const publish = () => {
     if (!leads() || verdict === undefined) return
-    const held = hold === undefined ? [] : [`MassReleaseHeld: ${holdSentence(hold, { isLasting: true })}`]
+    const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldSentence(releaseHold, { isLasting: true })}`]
     const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersSentence(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
@@ -127,13 +127,13 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       }
       publish()
     },
-    holdChanged(now) {
-      const before = hold
-      hold = now
-      holdWarnings.noteHold(now)
+    releaseHoldChanged(now) {
+      const before = releaseHold
+      releaseHold = now
+      holdWarnings.noteReleaseHold(now)
       metrics.massReleaseHeld.set(now?.lost.size ?? 0)
       if (now !== undefined) {
-        const message = holdSentence(now)
+        const message = releaseHoldSentence(now)
         log.error('mass release held', {
           event: 'MassReleaseHeld',
           reason: now.why,

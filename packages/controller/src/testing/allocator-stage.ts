@@ -53,7 +53,7 @@ export function stage(
       undone: (effect, why) => undone.push(`${effect.do} ${why}`),
       faults: () => {},
       counted: () => {},
-      holdChanged: () => {},
+      releaseHoldChanged: () => {},
       others: () => {},
       reserving: () => {},
       unreserved: () => {},

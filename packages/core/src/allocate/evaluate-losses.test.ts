@@ -4,9 +4,9 @@ import type { PoolView, ServiceView } from '../facts.ts'
 import {
   evaluateLosses,
   type GuardState,
-  holdSentence,
   INITIAL_GUARD_STATE,
   type LossContext,
+  releaseHoldSentence,
   whyKept,
 } from './evaluate-losses.ts'
 import { findLosses, type Losses } from './losses.ts'
@@ -96,7 +96,7 @@ describe('a configuration that takes addresses', () => {
 describe('held back', () => {
   /** The first `lost` of `count` assigned Services lose their addresses. */
   const held = (lost: number, count: number, before: GuardState = INITIAL_GUARD_STATE, more: Partial<LossContext> = {}) =>
-    evaluateLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).hold
+    evaluateLosses(before, losses(many(count), [pool('web', [`198.51.100.${lost + 1}-198.51.100.254`])]), at(0, more)).releaseHold
 
   test.each([
     [4, 4, false],
@@ -111,8 +111,8 @@ describe('held back', () => {
   })
 
   test('all of it if no pool is left, even one address', () => {
-    const hold = evaluateLosses(INITIAL_GUARD_STATE, losses(many(1), []), at(0, { noPools: true })).hold
-    expect([hold?.why, hold?.lost.size]).toEqual(['NoPools', 1])
+    const releaseHold = evaluateLosses(INITIAL_GUARD_STATE, losses(many(1), []), at(0, { noPools: true })).releaseHold
+    expect([releaseHold?.why, releaseHold?.lost.size]).toEqual(['NoPools', 1])
   })
 
   /** Ten seconds after these addresses lost their pool. */
@@ -122,12 +122,12 @@ describe('held back', () => {
     const services = many(40)
     const without = (first: number) => losses(services, [pool('web', [`198.51.100.${first}-198.51.100.254`])])
     const once = released(without(4))
-    expect([once.hold, once.allowed.size]).toEqual([undefined, 3])
-    expect(evaluateLosses(once, without(4), at(10)).hold).toBeUndefined() // the same ones, not yet carried out
+    expect([once.releaseHold, once.allowed.size]).toEqual([undefined, 3])
+    expect(evaluateLosses(once, without(4), at(10)).releaseHold).toBeUndefined() // the same ones, not yet carried out
     const cooldown = services.slice(3)
     const next = losses(cooldown, [pool('web', ['198.51.100.7-198.51.100.254'])])
-    expect(evaluateLosses(once, next, at(10)).hold?.lost.size).toBe(3)
-    expect(evaluateLosses(once, next, at(60_000)).hold).toBeUndefined()
+    expect(evaluateLosses(once, next, at(10)).releaseHold?.lost.size).toBe(3)
+    expect(evaluateLosses(once, next, at(60_000)).releaseHold).toBeUndefined()
   })
 
   test.each([
@@ -139,7 +139,7 @@ describe('held back', () => {
     if (one === undefined) throw new Error('none')
     const without = losses([one, ...rest], [left])
     const first = evaluateLosses(INITIAL_GUARD_STATE, without, at(0))
-    expect([first.hold, whyKept(first, lossOf(one))]).toEqual([undefined, { why: 'PoolJustGone', because: 'so' }])
+    expect([first.releaseHold, whyKept(first, lossOf(one))]).toEqual([undefined, { why: 'PoolJustGone', because: 'so' }])
     expect(whyKept(evaluateLosses(first, without, at(9_999)), lossOf(one))).toEqual({ why: 'PoolJustGone', because: 'so' })
     const patient = evaluateLosses(INITIAL_GUARD_STATE, without, at(0, { delayMs: 900_000 }))
     expect([899_999, 900_000].map((now) => whyKept(evaluateLosses(patient, without, at(now)), lossOf(one))?.why)).toEqual([
@@ -147,7 +147,7 @@ describe('held back', () => {
       undefined,
     ])
     const gone = evaluateLosses(first, losses([one, ...rest], []), at(5_000, { noPools: true }))
-    expect([gone.hold?.lost.size, whyKept(gone, lossOf(one))?.why]).toEqual([3, 'MassReleaseHeld'])
+    expect([gone.releaseHold?.lost.size, whyKept(gone, lossOf(one))?.why]).toEqual([3, 'MassReleaseHeld'])
     const meant = evaluateLosses(first, without, at(10_000))
     expect(whyKept(meant, lossOf(one))).toBeUndefined()
     expect(whyKept(evaluateLosses(meant, without, at(10_001)), lossOf(one))).toBeUndefined() // not carried out yet
@@ -159,7 +159,7 @@ describe('held back', () => {
     const without = (first: number) => [pool('web', [`198.51.100.${first}-198.51.100.254`])]
     const once = evaluateLosses(INITIAL_GUARD_STATE, losses(many(50), without(4)), at(90_000, { delayMs: 0 }))
     const next = [6, 7].map((first) => evaluateLosses(once, losses(many(50).slice(3), without(first)), at(149_999)))
-    expect(next.map(({ hold }) => hold?.lost.size)).toEqual([undefined, 3])
+    expect(next.map(({ releaseHold }) => releaseHold?.lost.size)).toEqual([undefined, 3])
   })
 
   test('a partial undo keeps the rest if any of it has been held for two seconds', () => {
@@ -172,25 +172,25 @@ describe('held back', () => {
       ])
     const old = evaluateLosses(INITIAL_GUARD_STATE, keeping('8/29', '16/29'), at(0))
     const grown = evaluateLosses(old, keeping('8/29', '16/30'), at(20_000))
-    expect(evaluateLosses(grown, keeping('2-198.51.100.19'), at(20_001)).hold?.lost.size).toBe(2)
-    expect(evaluateLosses(grown, keeping('1-198.51.100.19'), at(20_001)).hold).toBeUndefined()
+    expect(evaluateLosses(grown, keeping('2-198.51.100.19'), at(20_001)).releaseHold?.lost.size).toBe(2)
+    expect(evaluateLosses(grown, keeping('1-198.51.100.19'), at(20_001)).releaseHold).toBeUndefined()
   })
 
   test('pools that are restored one by one keep a large release held', () => {
     const all = evaluateLosses(INITIAL_GUARD_STATE, losses(many(9), []), at(0, { noPools: true }))
     const max = losses(many(9), [pool('web', ['198.51.100.3-198.51.100.254'])])
-    expect(evaluateLosses(all, max, at(20_000)).hold?.lost.size).toBe(2)
+    expect(evaluateLosses(all, max, at(20_000)).releaseHold?.lost.size).toBe(2)
   })
 
   test('an unused token confirms no other edit that takes the same addresses', () => {
-    const { token } = evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), [other]), at(0)).hold ?? {}
+    const { token } = evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), [other]), at(0)).releaseHold ?? {}
     expect(
-      evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), []), at(0, { noPools: true, confirmed: token })).hold,
+      evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), []), at(0, { noPools: true, confirmed: token })).releaseHold,
     ).toBeDefined()
   })
 
   test('nothing is held without pools if no Service has an address', () => {
-    expect(evaluateLosses(INITIAL_GUARD_STATE, losses([], []), at(0, { noPools: true })).hold).toBeUndefined()
+    expect(evaluateLosses(INITIAL_GUARD_STATE, losses([], []), at(0, { noPools: true })).releaseHold).toBeUndefined()
   })
 
   test('no Service waits if only the final state matters', () => {
@@ -203,8 +203,8 @@ describe('held back', () => {
       evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), [web]), at(0)),
       losses(many(20), few),
       at(10),
-    ).hold
-    const after = evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), few), at(1e6)).hold
+    ).releaseHold
+    const after = evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), few), at(1e6)).releaseHold
     expect(before?.lost.size).toBe(10)
     expect([after?.token, after?.lost.size]).toEqual([before?.token, 10])
   })
@@ -213,10 +213,10 @@ describe('held back', () => {
     const once = released(losses(many(40), [pool('web', ['198.51.100.5-198.51.100.254'])]))
     expect(once.allowed.size).toBe(4)
     const cooldown = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
-    expect(evaluateLosses(once, cooldown, at(10)).hold?.lost.size).toBe(4) // had it gone on
-    expect(evaluateLosses(INITIAL_GUARD_STATE, cooldown, at(10)).hold).toBeUndefined()
+    expect(evaluateLosses(once, cooldown, at(10)).releaseHold?.lost.size).toBe(4) // had it gone on
+    expect(evaluateLosses(INITIAL_GUARD_STATE, cooldown, at(10)).releaseHold).toBeUndefined()
     const more = losses(many(40).slice(4), [pool('web', ['198.51.100.10-198.51.100.254'])])
-    expect(evaluateLosses(INITIAL_GUARD_STATE, more, at(10)).hold?.lost.size).toBe(5)
+    expect(evaluateLosses(INITIAL_GUARD_STATE, more, at(10)).releaseHold?.lost.size).toBe(5)
   })
 
   test('until exactly that release is confirmed', () => {
@@ -229,20 +229,23 @@ describe('held back', () => {
 
   test('a confirmed release goes on when it is judged again before it is done; more Services are held', () => {
     const lost = losses(many(20), [other])
-    const { token } = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0)).hold ?? {}
+    const { token } = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0)).releaseHold ?? {}
     const confirmed = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0, { confirmed: token }))
     const left = { ...lost, lost: lost.lost.slice(8) }
-    expect(evaluateLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({ hold: undefined, delayed: new Map() })
+    expect(evaluateLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({
+      releaseHold: undefined,
+      delayed: new Map(),
+    })
     const more = losses(many(30).slice(8), [other])
-    expect(evaluateLosses(confirmed, more, at(1, { confirmed: token })).hold?.lost.size).toBe(10)
+    expect(evaluateLosses(confirmed, more, at(1, { confirmed: token })).releaseHold?.lost.size).toBe(10)
   })
 
   test('a token is valid once: new claims give another token', () => {
     const services = many(5)
     const again = losses(services, [other])
     const anew = { ...again, lost: again.lost.map((loss) => ({ ...loss, claims: ['made anew'] })) }
-    expect(evaluateLosses(INITIAL_GUARD_STATE, again, at(0)).hold?.token).not.toBe(
-      evaluateLosses(INITIAL_GUARD_STATE, anew, at(0)).hold?.token,
+    expect(evaluateLosses(INITIAL_GUARD_STATE, again, at(0)).releaseHold?.token).not.toBe(
+      evaluateLosses(INITIAL_GUARD_STATE, anew, at(0)).releaseHold?.token,
     )
   })
 
@@ -259,18 +262,18 @@ describe('held back', () => {
   test('also if only a few of its Services are left, unless all pools were gone and others are there', () => {
     const [max, four] = [losses(many(20), [pool('web', ['198.51.100.6/32'])]), losses(many(4), [other])]
     const some = evaluateLosses(INITIAL_GUARD_STATE, max, at(0))
-    expect(evaluateLosses(some, four, at(2_000)).hold?.lost.size).toBe(4)
+    expect(evaluateLosses(some, four, at(2_000)).releaseHold?.lost.size).toBe(4)
     const restored = losses(many(20), [pool('web', ['198.51.100.5-198.51.100.254'])])
-    expect(evaluateLosses(evaluateLosses(some, max, at(5_000)), restored, at(10_000)).hold?.lost.size).toBe(4)
-    expect(evaluateLosses(some, restored, at(1_999)).hold).toBeUndefined() // It was a step of a small edit.
-    expect(evaluateLosses(INITIAL_GUARD_STATE, four, at(1)).hold).toBeUndefined()
+    expect(evaluateLosses(evaluateLosses(some, max, at(5_000)), restored, at(10_000)).releaseHold?.lost.size).toBe(4)
+    expect(evaluateLosses(some, restored, at(1_999)).releaseHold).toBeUndefined() // It was a step of a small edit.
+    expect(evaluateLosses(INITIAL_GUARD_STATE, four, at(1)).releaseHold).toBeUndefined()
     const all = evaluateLosses(INITIAL_GUARD_STATE, losses(many(4), []), at(0, { noPools: true }))
-    expect(evaluateLosses(all, four, at(10_000)).hold).toBeUndefined()
+    expect(evaluateLosses(all, four, at(10_000)).releaseHold).toBeUndefined()
   })
 
   test('over when the pools are back', () => {
     const guard = evaluateLosses(INITIAL_GUARD_STATE, losses(many(9), []), at(0, { noPools: true }))
-    expect(evaluateLosses(guard, losses(many(9), [web]), at(1)).hold).toBeUndefined()
+    expect(evaluateLosses(guard, losses(many(9), [web]), at(1)).releaseHold).toBeUndefined()
   })
 })
 
@@ -282,7 +285,7 @@ describe('a Service in a hold', () => {
     expect(one && whyKept(guard, lossOf(one))).toEqual({
       why: 'MassReleaseHeld',
       count: 9,
-      token: guard.hold?.token,
+      token: guard.releaseHold?.token,
       because: 'so',
     })
   })
@@ -294,11 +297,15 @@ describe('a Service in a hold', () => {
     expect(changed && whyKept(guard, lossOf(changed))).toBeUndefined()
   })
   test('a lasting sentence names the cause, and no total', () => {
-    const sentence = guard.hold && holdSentence(guard.hold, { isLasting: true })
+    const sentence = guard.releaseHold && releaseHoldSentence(guard.releaseHold, { isLasting: true })
     expect(sentence).toContain('9 of the Services would lose their addresses at once, because there is no address pool')
   })
   test('the sentence has the count and the token', () => {
-    expect(guard.hold && holdSentence(guard.hold)).toContain(`9 of 9 Services would lose their addresses at once`)
-    expect(guard.hold && holdSentence(guard.hold)).toContain(`clarion.dev/confirm-release: ${guard.hold?.token}`)
+    expect(guard.releaseHold && releaseHoldSentence(guard.releaseHold)).toContain(
+      `9 of 9 Services would lose their addresses at once`,
+    )
+    expect(guard.releaseHold && releaseHoldSentence(guard.releaseHold)).toContain(
+      `clarion.dev/confirm-release: ${guard.releaseHold?.token}`,
+    )
   })
 })

@@ -37,7 +37,7 @@ export interface ReleaseHold {
 }
 
 export interface GuardState {
-  readonly hold: ReleaseHold | undefined
+  readonly releaseHold: ReleaseHold | undefined
   /** Services that lost addresses to a configuration without being held, and when. */
   readonly allowed: ReadonlyMap<string, number>
   /** Services with a small loss, and until when they keep their addresses. */
@@ -51,7 +51,12 @@ interface Delay {
   readonly until: number
 }
 
-export const INITIAL_GUARD_STATE: GuardState = { hold: undefined, allowed: new Map(), delayed: new Map(), confirmed: new Set() }
+export const INITIAL_GUARD_STATE: GuardState = {
+  releaseHold: undefined,
+  allowed: new Map(),
+  delayed: new Map(),
+  confirmed: new Set(),
+}
 
 /** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
 export function evaluateLosses(
@@ -61,13 +66,13 @@ export function evaluateLosses(
 ): GuardState {
   const recent = new Map([...before.allowed].filter(([, at]) => now - at < TOGETHER_MS))
   const leaving = new Set(all.map(textOf).filter((text) => before.confirmed.has(text)))
-  const state: GuardState = { hold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
+  const state: GuardState = { releaseHold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
   const lost = all.filter((loss) => !leaving.has(textOf(loss)))
   if (lost.length === 0) return state
   const ids = new Set(lost.map(idOf))
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
-  const joinedAt = (id: string) => before.hold?.since.get(id) ?? now
+  const joinedAt = (id: string) => before.releaseHold?.since.get(id) ?? now
   const isLasting = (loss: Loss) => (isStart ? !noPools && isSaidToBeHeld(loss.view) : now - joinedAt(idOf(loss)) >= STEP_MS)
   const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || lost.some(isLasting)
   if (noPools || isLarge) {
@@ -76,7 +81,7 @@ export function evaluateLosses(
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     const since = new Map(isLarge ? ids.values().map((id) => [id, isStart ? Number.NEGATIVE_INFINITY : joinedAt(id)]) : [])
     const because = [...new Set(lost.map(({ because }) => because))].sort().join(', or ')
-    return { ...state, hold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
+    return { ...state, releaseHold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
   }
   const delayed = findDelays({ ...before, allowed: recent }, lost, now, delayMs)
   for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(idOf(loss), now)
@@ -128,16 +133,16 @@ export function isAllowed({ allowed, confirmed }: GuardState, loss: Loss, now: n
 }
 
 /** Why a Service keeps addresses that it would lose; undefined if it may lose them. */
-export function whyKept({ hold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
-  const then = hold?.lost.get(view.key) ?? delayed.get(view.key)?.view
+export function whyKept({ releaseHold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
+  const then = releaseHold?.lost.get(view.key) ?? delayed.get(view.key)?.view
   if (then?.uid !== view.uid) return undefined
-  return hold === undefined
+  return releaseHold === undefined
     ? { why: 'PoolJustGone', because }
-    : { why: 'MassReleaseHeld', count: hold.lost.size, token: hold.token, because }
+    : { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
 }
 
 /** For the operator. A report that lasts leaves out the total, which is counted only when the release is judged. */
-export function holdSentence({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
+export function releaseHoldSentence({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
   const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${because}`
   const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
   return `${release}. They keep them until that change is undone, ${confirm}`

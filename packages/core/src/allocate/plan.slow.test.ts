@@ -50,7 +50,7 @@ describe.each(PROFILES)('plan: $name', (profile) => {
         const world = lived(profile, history)
         world.cooldown()
         const { facts } = new Controller(world.store, world.pools)
-        if (world.controllers.some(({ judged }) => judged.hold !== undefined)) return // held by the guard, not by the plan
+        if (world.controllers.some(({ judged }) => judged.releaseHold !== undefined)) return // held by the guard, not by the plan
         const before = new Map([...facts.services].map(([key, { ips }]) => [key, ips]))
         // As after MetalLB: statuses without claims.
         const fresh = { ...facts, claims: new Map() }

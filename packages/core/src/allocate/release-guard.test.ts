@@ -56,7 +56,7 @@ function startGuard(
     },
     countHeld() {
       guard.evaluateLosses()
-      return guard.state.hold?.lost.size ?? 0
+      return guard.state.releaseHold?.lost.size ?? 0
     },
     whyKept: (view: ServiceView) =>
       guard.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
@@ -88,17 +88,19 @@ describe('a held release', () => {
   })
 
   test('has the same token in any order of the Services', () => {
-    const [one, other] = [six(), six().reverse()].map((views) => startGuard(views, { pools: [dmz] }).guard.state.hold?.token)
+    const [one, other] = [six(), six().reverse()].map(
+      (views) => startGuard(views, { pools: [dmz] }).guard.state.releaseHold?.token,
+    )
     expect([one, one]).toEqual([expect.stringMatching(/^[0-9a-f]{8}$/), other])
   })
 
   test('has another token if an address was claimed anew', () => {
     const { guard, index } = startGuard(six(), { pools: [dmz] })
-    const before = guard.state.hold?.token
+    const before = guard.state.releaseHold?.token
     const anew = claim('192.0.2.1', at(1), { pool: 'lan', uid: 'anew' })
     index.noteClaim(anew.address, anew)
     guard.evaluateLosses()
-    expect([before, undefined]).not.toContain(guard.state.hold?.token)
+    expect([before, undefined]).not.toContain(guard.state.releaseHold?.token)
   })
 
   test('has another token if the Services would move to other addresses', () => {
@@ -106,7 +108,7 @@ describe('a held release', () => {
       [
         startGuard(six(), { pools: [pool('lan', [range])] }),
         startGuard(six({ askReservation: 'door' }), { reserved: [reserve('door', range)] }),
-      ].flatMap(({ guard }) => guard.state.hold?.token ?? []),
+      ].flatMap(({ guard }) => guard.state.releaseHold?.token ?? []),
     )
     expect(new Set(tokens).size).toBe(4)
   })
@@ -116,7 +118,7 @@ describe('a held release', () => {
     'other words (MassReleaseHeld)',
   ])('of one Service outlasts a restart if its condition says: %s', (message) => {
     const held = { ...at(1), assignedCondition: { status: 'True', reason: 'Assigned', message } } as const
-    const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.state.hold?.why)
+    const holds = [held, at(1)].map((view) => startGuard([view], { pools: [dmz] }).guard.state.releaseHold?.why)
     expect(holds).toEqual(['OutsidePools', undefined])
   })
 
@@ -138,7 +140,7 @@ describe('a held release', () => {
   test('is not judged again for each Service, neither before nor after its confirmation', () => {
     const { guard, state, whyKept } = startGuard(six(), { pools: [dmz] })
     expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
-    state.confirmed = guard.state.hold?.token
+    state.confirmed = guard.state.releaseHold?.token
     guard.evaluateLosses()
     expect([six().filter(whyKept), state.judgements]).toEqual([[], 2])
   })
@@ -210,7 +212,7 @@ describe('a hold names its cause', () => {
       'no pool offers the address any more, or the requested reservation no longer has the address',
     ],
   ])('%j with %#', (request, options, because) => {
-    expect(startGuard(six(request), options).guard.state.hold?.because).toBe(because)
+    expect(startGuard(six(request), options).guard.state.releaseHold?.because).toBe(because)
   })
 })
 
@@ -280,10 +282,10 @@ describe('Services that wait for room in their edited reservation', () => {
     const { guard, index, state, countHeld } = startGuard([last, ...queued, leaving], { reserved: [...before, hatch] })
     index.useReservations([...after, hatch])
     expect(countHeld()).toBe(7)
-    state.confirmed = guard.state.hold?.token
+    state.confirmed = guard.state.releaseHold?.token
     index.useReservations([...after, reserve('hatch', '192.0.2.1')])
     expect(countHeld()).toBe(8)
-    state.confirmed = guard.state.hold?.token
+    state.confirmed = guard.state.releaseHold?.token
     expect(countHeld()).toBe(0)
   })
 
@@ -300,6 +302,6 @@ describe('Services that wait for room in their edited reservation', () => {
     const command = startGuard([...queued, leaving, at(20)], { reserved: after })
     for (const one of [controller, command]) one.editService(at(20, { askReservation: 'door' }))
     expect([controller.countHeld(), command.countHeld()]).toEqual([7, 7])
-    expect(command.guard.state.hold?.token).toBe(controller.guard.state.hold?.token)
+    expect(command.guard.state.releaseHold?.token).toBe(controller.guard.state.releaseHold?.token)
   })
 })

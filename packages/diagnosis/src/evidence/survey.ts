@@ -35,7 +35,7 @@ export interface ClusterSurvey {
 }
 
 /** The result of the controller's rules. */
-export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'warnings' | 'hold'> {
+export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFaults' | 'warnings' | 'releaseHold'> {
   /** A kind that the rules need cannot be read, so their decisions would be wrong. */
   readonly isBlind: boolean
   /** The Services of Clarion's class. */
@@ -46,7 +46,7 @@ export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFau
 
 export function listAssignments(connection: ClusterConnection, decided: Decided): Assignments {
   const { facts, unread, namespace } = connection
-  const { config, faults, bgpFaults, warnings, hold, decisions } = decided
+  const { config, faults, bgpFaults, warnings, releaseHold, decisions } = decided
   const unshared = findUnshared(facts, decided)
   const refusals = new Map<string, Reason>()
   for (const [key, decision] of decisions) {
@@ -59,7 +59,17 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
   }
   const services = [...facts.services.values()].filter((view) => isHandled(view, connection))
   const isBlind = NEEDED.some((kind) => unread.has(kind))
-  return { config, faults, bgpFaults, warnings, hold, isBlind, services, unmatched: findUnmatched(decided.index), refusals }
+  return {
+    config,
+    faults,
+    bgpFaults,
+    warnings,
+    releaseHold,
+    isBlind,
+    services,
+    unmatched: findUnmatched(decided.index),
+    refusals,
+  }
 }
 
 /** `waiting` has no address. `idle` has no ready pod, which is no fault of the load balancer. */

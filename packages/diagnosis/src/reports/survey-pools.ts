@@ -21,7 +21,7 @@ export interface PoolSurvey {
 export function surveyPools(
   { facts, unknownNames, namespace, settings: { lbClass } }: ClusterConnection,
   names: readonly string[] = [],
-  { config, faults, hold }: Pick<Decided, 'config' | 'faults' | 'hold'> = decideAll(facts, lbClass),
+  { config, faults, releaseHold }: Pick<Decided, 'config' | 'faults' | 'releaseHold'> = decideAll(facts, lbClass),
 ): PoolSurvey {
   if (config === undefined)
     throw new CommandRefused(`The configuration has faults, so its pools cannot be counted: ${faults[0]?.message}.`)
@@ -34,7 +34,7 @@ export function surveyPools(
   return {
     plan: names.length === 0 ? plan : { pools: plan.pools.filter(({ view }) => names.includes(view.name)), outside: [] },
     index,
-    held: hold === undefined || awaitsFirstPool(facts) ? null : describeHeldRelease(hold, namespace),
+    held: releaseHold === undefined || awaitsFirstPool(facts) ? null : describeHeldRelease(releaseHold, namespace),
     notes: [...facts.faults.map(({ where, message }) => `${where}: ${message}`), ...unknownNames],
   }
 }

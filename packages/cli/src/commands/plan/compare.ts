@@ -7,10 +7,10 @@ import {
   type ConfigFault,
   type Decision,
   exclusionWarnings,
-  holdSentence,
   isOurs,
   nameNodes,
   readConfig,
+  releaseHoldSentence,
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
@@ -40,16 +40,17 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const then = predict(scene, options.maxOrders)
   // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
-  const said = then.hold === undefined || lacksPools ? null : holdSentence(then.hold)
-  const isStanding = said !== null && isStandingHold(then, scene)
-  const hold = isStanding ? null : said
+  const said = then.releaseHold === undefined || lacksPools ? null : releaseHoldSentence(then.releaseHold)
+  const isStanding = said !== null && isStandingReleaseHold(then, scene)
+  const releaseHold = isStanding ? null : said
   const context = { namespace, nodes: after.nodes }
   const { facts, announcements, widenings, changes: found, ...counts } = compareServices(before, after, then, options)
   const noPools = reasonOf({ why: 'NoPools' }, context)
   const caused = found.filter(({ change }) => !isStanding || change !== 'Held')
   const changes = caused.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
   const unchanged = counts.unchanged + found.length - changes.length
-  const afterConfirmation = hold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
+  const afterConfirmation =
+    releaseHold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
   const dependsOnOrder = orderDependences(then, after)
   const warnings = [
     ...messagesOf(readConfig(checkableConfig(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
@@ -68,7 +69,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     warnings,
     changes,
     unchanged,
-    hold,
+    hold: releaseHold,
     ...(then.mayBeHeld && { mayBeHeld: true }),
     afterConfirmation,
     dependsOnOrder,
@@ -76,11 +77,11 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
 }
 
 /** Whether the edit changes only Services, and has no part in the hold. One team's hold must not stop the pipelines of the others. */
-function isStandingHold({ hold }: Ending, scene: Scene): boolean {
+function isStandingReleaseHold({ releaseHold }: Ending, scene: Scene): boolean {
   const edits = findEdits(scene)
-  if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || hold?.lost.has(name))) return false
-  const standing = decideAll(scene.before, scene.lbClass).hold
-  return hold?.lost.keys().every((key) => standing?.lost.has(key)) === true
+  if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || releaseHold?.lost.has(name))) return false
+  const standing = decideAll(scene.before, scene.lbClass).releaseHold
+  return releaseHold?.lost.keys().every((key) => standing?.lost.has(key)) === true
 }
 
 function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, ending: Ending, options: ComparisonOptions) {

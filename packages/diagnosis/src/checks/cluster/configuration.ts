@@ -10,10 +10,16 @@ import { type Finding, note, problem, skipped, warning } from '../finding.ts'
 
 const FAULTS_PAGE = 'docs/reference/configuration-faults.md'
 
-export function findHeldRelease({ connection, allocation: { isBlind, hold, config } }: Evidence): readonly Finding[] {
-  if (isBlind || hold === undefined || config === undefined) return []
-  const words = describeHeldRelease(hold, connection.namespace)
-  return Array.from(hold.lost.keys(), (name) => ({ level: 'problem', name, is: 'service', state: 'release held', ...words }))
+export function findHeldRelease({ connection, allocation: { isBlind, releaseHold, config } }: Evidence): readonly Finding[] {
+  if (isBlind || releaseHold === undefined || config === undefined) return []
+  const words = describeHeldRelease(releaseHold, connection.namespace)
+  return Array.from(releaseHold.lost.keys(), (name) => ({
+    level: 'problem',
+    name,
+    is: 'service',
+    state: 'release held',
+    ...words,
+  }))
 }
 
 export function findConfigurationFaults({ connection: { facts, unread }, allocation }: Evidence): readonly Finding[] {

@@ -34,7 +34,7 @@ export function checkRest(all: IdleCluster): void {
     if (kept !== made) throw new Error(`rest: the index kept by events says ${kept}, the facts ${made}`)
   }
   // The guard counts anew at a start, and a hold may have become small.
-  const isHolding = all.controllers.some(({ judged }) => judged.hold !== undefined)
+  const isHolding = all.controllers.some(({ judged }) => judged.releaseHold !== undefined)
   for (const controller of isHolding ? all.controllers : [...all.controllers, all.fresh()]) {
     const again = [...controller.planFor(allKeys(controller.facts)).effects.values()].flat()
     const [write] = again.filter((effect) => effect.do !== 'record-event')

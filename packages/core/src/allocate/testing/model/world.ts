@@ -58,7 +58,7 @@ export class ModelWorld extends Surroundings {
 
   /** An operator confirms a release that a controller reports as held. */
   confirm(who: number): void {
-    const token = this.controllers[who]?.judged.hold?.token
+    const token = this.controllers[who]?.judged.releaseHold?.token
     if (token === undefined) return
     this.store.confirm(token)
     this.ghost.confirmed()
