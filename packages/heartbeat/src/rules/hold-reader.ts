@@ -49,7 +49,7 @@ export class HoldReader {
       if (this.#link.holds.has(address) && standsInFor !== this.#deps.common.self.node) this.#announceAsWinner(address, now)
     for (const hold of beat.holds)
       if (hold.stopped && hold.standsInFor === undefined)
-        this.#deps.standIns.hearClaim(this.#link.index, hold.address, member.mac)
+        this.#deps.standIns.hearLanClaim(this.#link.index, hold.address, member.mac)
   }
 
   /** The successor of a leaving member may send no heartbeats. Another member may have given way to a node that only it has heard so far. */

@@ -187,7 +187,7 @@ export class LinkRules implements LinkView {
     if (!this.#common.table.has(address)) return
     this.#noticePause(now)
     this.announcements.heard(address, by, at)
-    this.#standIns.hearClaim(this.index, address, by)
+    this.#standIns.hearLanClaim(this.index, address, by)
     if (this.#common.self.leaving && this.holds.has(address)) this.#stop(address, 'SuccessorHeard', undefined)
     else if (this.#common.byGossip.has(address)) this.touch(address)
   }

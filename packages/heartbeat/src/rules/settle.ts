@@ -180,20 +180,20 @@ export function winnerOf(contest: Contest): LinkMember | undefined {
   return winner
 }
 
-interface Claim {
+interface Hold {
   readonly node: NodeId
   readonly linkIndex: number
   readonly term: number
 }
 
-const holdOf = ({ node, linkIndex, holds }: LinkMember, address: Ip): Claim => ({
+const holdOf = ({ node, linkIndex, holds }: LinkMember, address: Ip): Hold => ({
   node,
   linkIndex,
   term: holds.get(address)?.term ?? 0,
 })
 
 /** Of two holders the higher term wins, then the lower hash, then the better link. */
-function isBefore(contest: Contest, a: Claim, b: Claim): boolean {
+function isBefore(contest: Contest, a: Hold, b: Hold): boolean {
   const { me, entry, options } = contest
   if (a.term !== b.term) return a.term > b.term
   if (a.node !== b.node) return options.rank(a.node, entry.rankedBy) < options.rank(b.node, entry.rankedBy)

@@ -27,7 +27,7 @@ interface Card {
   readonly member: LinkMember
   /** This speaker answers for these addresses with the card's MAC. */
   readonly addresses: Set<Ip>
-  readonly claimed: Set<Ip>
+  readonly claimedOnLan: Set<Ip>
 }
 
 interface Absence {
@@ -95,10 +95,10 @@ export class StandIns {
   }
 
   /** Clients may send to this MAC. */
-  hearClaim(link: number, address: Ip, mac: Mac): void {
+  hearLanClaim(link: number, address: Ip, mac: Mac): void {
     const { card } = this.#find(link, address) ?? {}
     if (card === undefined || card.member.mac === mac) return
-    card.claimed.add(address)
+    card.claimedOnLan.add(address)
     this.#deps.onEnd(link, [address])
   }
 
@@ -124,7 +124,7 @@ export class StandIns {
 
   endOf(link: number, address: Ip): StandInEnd | undefined {
     const found = this.#find(link, address)
-    return found?.card.claimed.has(address) ? 'AddressClaimed' : found?.absence.end
+    return found?.card.claimedOnLan.has(address) ? 'AddressClaimed' : found?.absence.end
   }
 
   /** The time at which the absent node last answered on all of its cards. */
@@ -151,6 +151,6 @@ export class StandIns {
 /** Returns the card that gets the probes on the link: the first one that has named an address of its own there. */
 function watchCard({ boot, cards }: Absence, link: number, member: LinkMember): Card | undefined {
   if (member.kernel.address === undefined || member.boot !== boot) return undefined
-  if (!cards.has(link)) cards.set(link, { member, addresses: new Set(), claimed: new Set() })
+  if (!cards.has(link)) cards.set(link, { member, addresses: new Set(), claimedOnLan: new Set() })
   return cards.get(link)
 }

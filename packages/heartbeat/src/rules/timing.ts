@@ -219,7 +219,7 @@ export const LINK_CONCLUSION_LASTS_MS = 10_000
 /** An address is checked this long after a takeover: all announcements were sent by then, and the last holder has stopped. */
 export const CHECK_TAKEN_AFTER_MS = 5_000
 /** An address is checked this long after another machine has claimed it: in a planned move that is the next holder. */
-export const CHECK_CLAIMED_AFTER_MS = 1_000
+export const CHECK_LAN_CLAIM_AFTER_MS = 1_000
 /** A conflict is checked this often. It ends with the second probe without an answer. */
 export const CHECK_CONFLICT_EVERY_MS = 5_000
 /** A machine is judged anew when it has neither answered nor announced for this long. */

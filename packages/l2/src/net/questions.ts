@@ -4,7 +4,7 @@ import type { Clock } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { isHost } from '../rules/answer-arp.ts'
 import type { PortBudget } from '../rules/beacons.ts'
-import { type AddressClaimed, createForeignWatch, type Foreign } from '../rules/foreign.ts'
+import { createForeignWatch, type Foreign, type LanClaim } from '../rules/foreign.ts'
 import { questionOf, questionToHost, quietQuestionOf, quietQuestionTo, requestFrom } from '../rules/question.ts'
 import { PROBE_MS } from '../rules/router-requests.ts'
 import { Confirmations } from './confirmations.ts'
@@ -31,7 +31,7 @@ interface Terms {
   readonly waitMs: number
   readonly frameOf: (link: Link, address: Ip) => Uint8Array
   /** `isConfirmed`: the answer comes from the machine itself, and not from the cache of a switch. */
-  readonly counts: (answer: AddressClaimed, isConfirmed: boolean) => boolean
+  readonly counts: (answer: LanClaim, isConfirmed: boolean) => boolean
 }
 
 interface Question extends Terms {
@@ -106,31 +106,32 @@ export class Questions {
   listAsked = (): readonly Ip[] => Array.from(this.#open, ({ asked }) => [...asked]).flat()
 
   /** Returns the claim if it is to be reported now. An answer that may come from a switch's cache is reported when it is confirmed. */
-  hearClaim(claim: AddressClaimed, link: string, isFromOther: boolean): Foreign | undefined {
-    const { senderIp: address, senderMac: mac } = claim
-    const mayBeCached = claim.isAnswer === true && isFromOther && isHost(mac)
-    if (!mayBeCached) return this.#believeClaim(claim, link)
-    if (!this.#countAnswer(claim, link, false) && !this.#view.answersOn(link, address)) return undefined
+  hearLanClaim(lanClaim: LanClaim, link: string, isFromOther: boolean): Foreign | undefined {
+    const { senderIp: address, senderMac: mac } = lanClaim
+    const mayBeCached = lanClaim.isAnswer === true && isFromOther && isHost(mac)
+    if (!mayBeCached) return this.#believeLanClaim(lanClaim, link)
+    if (!this.#countAnswer(lanClaim, link, false) && !this.#view.answersOn(link, address)) return undefined
     this.#confirmations.hear({ link, address, mac }, () => {
-      const confirmed = this.#believeClaim(claim, link)
+      const confirmed = this.#believeLanClaim(lanClaim, link)
       if (confirmed !== undefined) this.#options.onForeign(confirmed)
     })
     return undefined
   }
 
-  #believeClaim(claim: AddressClaimed, link: string): Foreign | undefined {
-    if (claim.isAnswer) this.#countAnswer(claim, link, true)
-    return this.foreign.see(claim, link, this.#view.table, this.#view.ownMacs, this.#options.clock.now())
+  #believeLanClaim(lanClaim: LanClaim, link: string): Foreign | undefined {
+    if (lanClaim.isAnswer) this.#countAnswer(lanClaim, link, true)
+    return this.foreign.see(lanClaim, link, this.#view.table, this.#view.ownMacs, this.#options.clock.now())
   }
 
   /** Adds the answer to the open questions. Returns whether one of them would count it only if it were confirmed. */
-  #countAnswer(claim: AddressClaimed, on: string, isConfirmed: boolean): boolean {
-    const { senderIp, senderMac } = claim
+  #countAnswer(lanClaim: LanClaim, on: string, isConfirmed: boolean): boolean {
+    const { senderIp, senderMac } = lanClaim
     let needsConfirmation = false
     for (const { asked, link = on, counts, answers } of this.#open) {
       if (!asked.has(senderIp) || link !== on) continue
-      if (counts(claim, isConfirmed)) answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
-      else needsConfirmation ||= counts(claim, true)
+      if (counts(lanClaim, isConfirmed))
+        answers.set(senderIp, (answers.get(senderIp) ?? new Map<Mac, string>()).set(senderMac, on))
+      else needsConfirmation ||= counts(lanClaim, true)
     }
     return needsConfirmation
   }

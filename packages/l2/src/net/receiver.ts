@@ -5,7 +5,7 @@ import type { FrameDrop } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
 import { type AnswerDrop, answerArp } from '../rules/answer-arp.ts'
 import { answerNdp, type NdpAnswerDrop } from '../rules/answer-ndp.ts'
-import type { AddressClaimed, Foreign } from '../rules/foreign.ts'
+import type { Foreign, LanClaim } from '../rules/foreign.ts'
 import { ownAddress, signatureOf } from '../rules/question.ts'
 import { ARP_REPLY } from '../wire/arp.ts'
 import { type ArpFrame, type ArpFrameDrop, decodeArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'
@@ -58,10 +58,10 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
   let delayed = 0
 
   /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
-  const hearClaim = (claim: AddressClaimed, link: string): Foreign | undefined => {
-    const isFromOther = !state.ownMacs.has(claim.senderMac) && claim.isProxy !== true
-    if (isFromOther && state.answersOn(link, claim.senderIp)) announcements.beacons.claimed(link, claim.senderIp)
-    return questions.hearClaim(claim, link, isFromOther)
+  const hearLanClaim = (lanClaim: LanClaim, link: string): Foreign | undefined => {
+    const isFromOther = !state.ownMacs.has(lanClaim.senderMac) && lanClaim.isProxy !== true
+    if (isFromOther && state.answersOn(link, lanClaim.senderIp)) announcements.beacons.noteLanClaim(link, lanClaim.senderIp)
+    return questions.hearLanClaim(lanClaim, link, isFromOther)
   }
 
   /** `reply` decides at its own time, because the address may be gone after a delay. */
@@ -109,7 +109,7 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     const { op, senderIp, senderMac, targetIp, targetMac } = query.arp
     const isReplyToUs = op === ARP_REPLY && (targetMac === link.mac || state.portMacs.has(targetMac))
     if (isReplyToUs && announcements.acknowledge(link.name, senderIp, targetIp)) return
-    const claim = hearClaim({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
+    const lanClaim = hearLanClaim({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
     const signature = signatureOf(query)
     const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
     replyWhenDue(socket, targetIp, (on) => {
@@ -120,7 +120,7 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
       else onDrop('arp-answer-not-sent', 1)
     })
     if (signature !== undefined) options.onSigned?.(targetIp, senderMac, signature)
-    if (claim !== undefined) onForeign(claim)
+    if (lanClaim !== undefined) onForeign(lanClaim)
   }
 
   const receiveNdp = (socket: LinkSocket, bytes: Uint8Array): void => {
@@ -133,7 +133,7 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     const { target } = query
     if (query.kind === 'advertisement' && query.solicited && announcements.acknowledge(link.name, target, query.destination))
       return
-    const claim = query.kind === 'advertisement' ? hearClaim(claimOf(query, link), link.name) : undefined
+    const lanClaim = query.kind === 'advertisement' ? hearLanClaim(lanClaimOf(query, link), link.name) : undefined
     replyWhenDue(socket, target, (on) => {
       const answer = on.link.carrier ? answerNdp(query, on.link, table, !state.isQuiet) : drop('ndp-link-without-carrier')
       if (isDrop(answer)) onDrop(answer.drop, 1)
@@ -141,14 +141,11 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
       else onDrop('ndp-answer-not-sent', 1)
     })
     if (query.kind === 'solicitation' && query.nonce !== undefined) options.onSigned?.(target, query.sourceMac, query.nonce)
-    if (claim !== undefined) onForeign(claim)
+    if (lanClaim !== undefined) onForeign(lanClaim)
   }
 
   /** A link without an IPv6 address can only send probes, and their answers look like announcements. */
-  const claimOf = (
-    { target, sourceMac, linkMac = sourceMac, override, solicited }: Advertisement,
-    link: Link,
-  ): AddressClaimed => {
+  const lanClaimOf = ({ target, sourceMac, linkMac = sourceMac, override, solicited }: Advertisement, link: Link): LanClaim => {
     const isProbed = questions.isAsked(target) && ownAddress(link.addresses, target) === undefined
     return { senderIp: target, senderMac: linkMac, isProxy: !override, isAnswer: solicited || isProbed }
   }

@@ -26,7 +26,7 @@ function lan() {
       onDrop: () => {},
       onAnswered: () => {},
       onAnnounced: () => {},
-      onForeign: (claim) => foreign.push(claim),
+      onForeign: (lanClaim) => foreign.push(lanClaim),
       onFault: (_, why) => faults.push(why),
     })
     responder.setLinks([port.link])

@@ -126,12 +126,12 @@ describe('the first frames of many addresses', () => {
   test('begin with the addresses that another machine has claimed', () => {
     const beacons = begun()
     run(beacons, 0, 100)
-    beacons.claimed('eth0', last)
+    beacons.noteLanClaim('eth0', last)
     expect(turnOf(last, run(beacons, 101, 1_000))).toBe(0)
   })
   test('begin with them also when the claim came before', () => {
     const beacons = createBeacons()
-    beacons.claimed('eth0', last)
+    beacons.noteLanClaim('eth0', last)
     expect(beacons.wakeAt()).toBeUndefined()
     for (const address of all) beacons.start('eth0', address)
     expect(turnOf(last, run(beacons, 0, 1_000))).toBe(0)
@@ -180,7 +180,7 @@ describe('after any starts and stops', () => {
           if (verb === 'start') {
             beacons.start(link, address)
             sentSinceStart.set(`${link} ${address}`, [])
-          } else if (verb === 'claimed') beacons.claimed(link, address)
+          } else if (verb === 'claimed') beacons.noteLanClaim(link, address)
           else if (verb === 'stop') {
             beacons.stop(link, address)
             sentSinceStart.delete(`${link} ${address}`)

@@ -74,7 +74,7 @@ export interface Beacons {
   /** The same for an address that clients should know already. Its first frame may wait for the port's budget. */
   remind(link: string, address: Ip): void
   /** Another machine claims the address, so clients have a wrong entry: its next first frame goes before those of other addresses. */
-  claimed(link: string, address: Ip): void
+  noteLanClaim(link: string, address: Ip): void
   /** One round, soon; if the address is being announced anyway, its next one. An unanswered request to the router is repeated too. */
   refresh(link: string, address: Ip, now: number): void
   /** The same with the frames of a first round, because the router and other leaves may have a wrong entry too. */
@@ -107,7 +107,7 @@ export function createBeacons(
   return {
     start: (link, address) => on(link).start(address),
     remind: (link, address) => on(link).start(address, true),
-    claimed: (link, address) => on(link).claimed(address),
+    noteLanClaim: (link, address) => on(link).noteLanClaim(address),
     refresh: (link, address, now) => on(link).refresh(address, false, now),
     correct: (link, address, now) => on(link).refresh(address, true, now),
     acknowledge: (link, router, address, now) => links.get(link)?.requests.get(router)?.acknowledge(address, now) === true,
@@ -174,7 +174,7 @@ class LinkBeacons {
   readonly #takeoverRate: RateLimit
   readonly #otherRate: RateLimit
   readonly #running = new Map<Ip, Beacon>()
-  readonly #claimed = new Set<Ip>() // by another machine, since the last request of ours
+  readonly #claimedOnLan = new Set<Ip>() // by another machine, since the last request of ours
   // A beacon is in one queue at a time, and each queue is in the order of its due times.
   readonly #first = createQueue<Beacon>() // nothing sent yet
   readonly #urgent = createQueue<Beacon>() // the same, for claimed addresses
@@ -194,12 +194,12 @@ class LinkBeacons {
   start(address: Ip, isReminder = false): void {
     const waitsIn = this.#running.get(address)?.waitsIn
     const unclaimed = isReminder && waitsIn !== this.#first ? this.#reminders : this.#first
-    const queue = this.#claimed.has(address) ? this.#urgent : unclaimed
+    const queue = this.#claimedOnLan.has(address) ? this.#urgent : unclaimed
     if (waitsIn !== queue) queue.push(this.#replace(address, { round: 0, roundStart: 0, isNews: true, waitsIn: queue }))
   }
 
-  claimed(address: Ip): void {
-    this.#claimed.add(address)
+  noteLanClaim(address: Ip): void {
+    this.#claimedOnLan.add(address)
     if (this.#running.get(address)?.waitsIn !== undefined) this.start(address)
   }
 
@@ -214,13 +214,13 @@ class LinkBeacons {
 
   stop(address: Ip): void {
     this.#end(address)
-    this.#claimed.delete(address)
+    this.#claimedOnLan.delete(address)
     for (const requests of this.requests.values()) requests.stop(address)
   }
 
   stopAll(): void {
     for (const address of this.#running.keys()) this.#end(address)
-    this.#claimed.clear()
+    this.#claimedOnLan.clear()
     for (const requests of this.requests.values()) requests.stopAll()
   }
 
@@ -237,7 +237,7 @@ class LinkBeacons {
   isIdle(now: number): boolean {
     for (const [router, requests] of this.requests) if (requests.isIdle(now)) this.requests.delete(router)
     const isRested = this.#takeoverRate.forgottenAt() <= now && this.#otherRate.forgottenAt() <= now
-    return isRested && this.#running.size + this.#claimed.size + this.requests.size === 0
+    return isRested && this.#running.size + this.#claimedOnLan.size + this.requests.size === 0
   }
 
   sendDue(now: number, send: Send): void {
@@ -323,7 +323,7 @@ class LinkBeacons {
   #beginRound(beacon: Beacon, now: number): readonly AnnouncementForm[] {
     const { address, isNews, round } = beacon
     if (isNews) beacon.router = this.#tellRouter(address, now)
-    this.#claimed.delete(address)
+    this.#claimedOnLan.delete(address)
     beacon.round++
     beacon.roundStart = now
     beacon.isNews = false

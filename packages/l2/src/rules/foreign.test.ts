@@ -12,12 +12,12 @@ const table: Table = new Map<typeof VIP, Links>([
   [OTHER, new Set(['eth1'])],
 ])
 const ours = new Set([OURS, OURS_TOO])
-const claim = (address = VIP, from = FOREIGN) => announcement('request', address, from).arp
+const lanClaim = (address = VIP, from = FOREIGN) => announcement('request', address, from).arp
 
 describe('a foreign owner', () => {
   test('is reported for an announcement, an answer and a request', () => {
     for (const arp of [
-      claim(),
+      lanClaim(),
       announcement('reply', VIP, FOREIGN).arp,
       { op: 1, senderMac: FOREIGN, senderIp: VIP, targetMac: BROADCAST_MAC, targetIp: ip('192.0.2.9') },
     ]) {
@@ -28,7 +28,7 @@ describe('a foreign owner', () => {
     const watch = createForeignWatch()
     const both: Table = new Map([...table, [OTHER, 'all']])
     const times = [0, 1, 999, 1_000, 1_500, 1_999, 2_000]
-    expect(times.map((now) => watch.see(claim(), 'eth0', both, ours, now) !== undefined)).toEqual([
+    expect(times.map((now) => watch.see(lanClaim(), 'eth0', both, ours, now) !== undefined)).toEqual([
       true,
       false,
       false,
@@ -37,24 +37,24 @@ describe('a foreign owner', () => {
       false,
       true,
     ])
-    expect(watch.see(claim(OTHER), 'eth0', both, ours, 2_001)).toBeDefined()
+    expect(watch.see(lanClaim(OTHER), 'eth0', both, ours, 2_001)).toBeDefined()
   })
   test('is reported at once after the address was given up and taken again', () => {
     const watch = createForeignWatch()
-    watch.see(claim(), 'eth0', table, ours, 0)
+    watch.see(lanClaim(), 'eth0', table, ours, 0)
     watch.forget(VIP)
-    expect(watch.see(claim(), 'eth0', table, ours, 1)).toBeDefined()
+    expect(watch.see(lanClaim(), 'eth0', table, ours, 1)).toBeDefined()
   })
 })
 
 test('is neither this node nor its other link', () => {
   const watch = createForeignWatch()
-  expect(watch.see(claim(VIP, OURS), 'eth0', table, ours, 0)).toBeUndefined()
-  expect(watch.see(claim(VIP, OURS_TOO), 'eth0', table, ours, 0)).toBeUndefined()
+  expect(watch.see(lanClaim(VIP, OURS), 'eth0', table, ours, 0)).toBeUndefined()
+  expect(watch.see(lanClaim(VIP, OURS_TOO), 'eth0', table, ours, 0)).toBeUndefined()
 })
 
 test('of an address that is not announced here is not reported', () => {
   const watch = createForeignWatch()
-  expect(watch.see(claim(ip('192.0.2.9')), 'eth0', table, ours, 0)).toBeUndefined()
-  expect(watch.see(claim(OTHER), 'eth0', table, ours, 0)).toBeUndefined()
+  expect(watch.see(lanClaim(ip('192.0.2.9')), 'eth0', table, ours, 0)).toBeUndefined()
+  expect(watch.see(lanClaim(OTHER), 'eth0', table, ours, 0)).toBeUndefined()
 })

@@ -13,7 +13,7 @@ export interface Foreign {
 }
 
 /** A machine claims an address. */
-export interface AddressClaimed {
+export interface LanClaim {
   readonly senderIp: Ip
   readonly senderMac: Mac
   /** It answers for others: a neighbour advertisement that does not replace a known entry (RFC 4861 §7.2.8). */
@@ -25,7 +25,7 @@ export interface AddressClaimed {
 /** Notices foreign owners of announced addresses, and reports each address at most once a second on a link: answers apart from other claims. */
 export interface ForeignWatch {
   /** `ours`: the MACs of all our links, because two of them may be on one LAN. `now` in ms. */
-  see(claim: AddressClaimed, link: string, table: Table, ours: ReadonlySet<Mac>, now: number): Foreign | undefined
+  see(lanClaim: LanClaim, link: string, table: Table, ours: ReadonlySet<Mac>, now: number): Foreign | undefined
   /** No longer announced: forget it. */
   forget(address: Ip): void
 }

@@ -19,7 +19,7 @@ export function testResponder(over: Partial<ResponderOptions> = {}) {
     onDrop: (why, count) => drops.set(why, (drops.get(why) ?? 0) + count),
     onAnswered: (address, link) => answered.push([address, link]),
     onAnnounced: (address, link) => announced.push([clock.now(), address, link]),
-    onForeign: (claim) => foreign.push(claim),
+    onForeign: (lanClaim) => foreign.push(lanClaim),
     onFault: (link, why) => faults.push([link, why]),
     ...over,
   })

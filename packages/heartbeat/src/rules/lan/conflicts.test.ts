@@ -20,7 +20,7 @@ function mayRepeat(on: LanStage, address = VIP): boolean {
   return on.pass(0).length > 0
 }
 
-const claim = (on: LanStage, mac: Mac) => on.lan.hearClaim(VIP, LINK, mac, false, on.now)
+const claim = (on: LanStage, mac: Mac) => on.lan.hearLanClaim(VIP, LINK, mac, false, on.now)
 const timesOf = (did: readonly string[], word: string) =>
   did.flatMap((what) => (what.includes(word) ? Number.parseInt(what, 10) : []))
 

@@ -11,7 +11,7 @@
  * checks them before it announces.
  */
 import type { Ip, Mac } from '@clarion/inet'
-import { CHECK_CLAIMED_AFTER_MS, CHECK_CONFLICT_EVERY_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
+import { CHECK_CONFLICT_EVERY_MS, CHECK_LAN_CLAIM_AFTER_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
 import { AnsweredBefore } from './answered-before.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanDeps } from './deps.ts'
@@ -21,7 +21,7 @@ import type { Probe } from './probes.ts'
 const WAITS_MS = {
   new: 0,
   taken: CHECK_TAKEN_AFTER_MS,
-  claimed: CHECK_CLAIMED_AFTER_MS,
+  claimed: CHECK_LAN_CLAIM_AFTER_MS,
   conflict: CHECK_CONFLICT_EVERY_MS,
 } as const
 type Check = keyof typeof WAITS_MS
@@ -100,12 +100,12 @@ export class ConflictCheck {
     return reported.find((mac) => speakers.nodeOf(mac) === undefined)
   }
 
-  checkClaim(address: Ip, claimant: Answerer, isAnswer: boolean, now: number): void {
+  checkLanClaim(address: Ip, lanClaimant: Answerer, isAnswer: boolean, now: number): void {
     const { answerers, knowsSpeakers } = this.#deps
-    if (!isMachine(claimant)) return
-    if (!isAnswer) answerers.proxies.noteAnnouncement(claimant.mac, now)
+    if (!isMachine(lanClaimant)) return
+    if (!isAnswer) answerers.proxies.noteAnnouncement(lanClaimant.mac, now)
     if (this.#conflicts.has(address)) this.#defend(address, now)
-    else if (knowsSpeakers() && !answerers.proxies.has(claimant.mac, now)) this.#probe('claimed', address, now)
+    else if (knowsSpeakers() && !answerers.proxies.has(lanClaimant.mac, now)) this.#probe('claimed', address, now)
   }
 
   noteSent(probe: Probe): void {

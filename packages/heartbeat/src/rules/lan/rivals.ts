@@ -77,7 +77,7 @@ export class RivalPolicy {
   }
 
   /** A claim alone proves nothing: frames may pass in one direction only, and then our clients do not reach its sender. */
-  checkClaim(address: Ip, { kind, node }: Answerer, now: number): void {
+  checkLanClaim(address: Ip, { kind, node }: Answerer, now: number): void {
     if (node === undefined ? this.#mayHaveRival(address) : kind === 'Rival') this.#probe(address, now)
   }
 

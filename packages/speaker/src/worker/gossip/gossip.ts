@@ -315,12 +315,12 @@ export function successor(gone: HostAddress | undefined, here: readonly HostAddr
 /** Passes on a conflict only when it lasts: while a name moves, a few members still repeat its former address. */
 function patient(list: Memberlist, clock: Clock): Memberlist {
   const claims = new Map<string, { readonly since: number; readonly last: number }>()
-  const lasts = (claim: string): boolean => {
+  const lasts = (lanClaim: string): boolean => {
     const now = clock.now()
-    const before = claims.get(claim)
+    const before = claims.get(lanClaim)
     const since = before === undefined || now - before.last > CONFLICT_FORGOTTEN_MS ? now : before.since
     if (claims.size >= MAX_CONFLICTS) claims.clear() // names from outside are remembered
-    claims.set(claim, { since, last: now })
+    claims.set(lanClaim, { since, last: now })
     return now - since >= CONFLICT_MS
   }
   return {

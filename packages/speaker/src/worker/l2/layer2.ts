@@ -276,7 +276,7 @@ export class Layer2 implements Announcer<Layer2Message> {
       },
       onSigned: this.#hearSignature,
       onStandInRequest: this.#hearStandInRequest,
-      onForeign: this.#hearClaim,
+      onForeign: this.#hearLanClaim,
       onFault: (link, why) => this.#reopenSoon('LinkFault', link, why),
     }
   }
@@ -310,19 +310,19 @@ export class Layer2 implements Announcer<Layer2Message> {
   }
 
   /** Another machine claims an address that this node answers for. */
-  #hearClaim = (claim: Foreign): void => {
-    const { address, mac } = claim
+  #hearLanClaim = (lanClaim: Foreign): void => {
+    const { address, mac } = lanClaim
     const { pods, hasGossip } = this.#speakers
     const election = this.#election
-    const link = this.#links.named(claim.link)?.index
+    const link = this.#links.named(lanClaim.link)?.index
     if (link === undefined) return
     this.#heartbeats?.drain() // A waiting heartbeat may name the next holder.
-    if (!claim.isAnswer) election.hearAnnouncement(link, address, mac)
+    if (!lanClaim.isAnswer) election.hearAnnouncement(link, address, mac)
     if (!this.#lifecycle.isServing || pods.isReplaced() || !election.rules.holdsOn(address).includes(link)) return
     if (!hasGossip && pods.heard(election.betterCandidates(address))) election.applyMembers({ because: 'PodsChanged' })
     else {
-      election.checkClaim(link, claim)
-      this.#deps.report({ type: 'foreign', address, mac, link: claim.link })
+      election.checkLanClaim(link, lanClaim)
+      this.#deps.report({ type: 'foreign', address, mac, link: lanClaim.link })
     }
   }
 
