@@ -31,7 +31,7 @@ function start(...answers: readonly Outcome[]) {
   return { asked, said, reports, passMinutes }
 }
 
-const no = (why: 'AlreadyExists' | 'Unavailable' | 'Forbidden'): Outcome => ({ done: false, why, message: 'no' })
+const refusal = (why: 'AlreadyExists' | 'Unavailable' | 'Forbidden'): Outcome => ({ done: false, why, message: 'no' })
 
 describe('the gossip Secret', () => {
   test('is 16 bytes as base64 without padding, and owned by the Deployment', async () => {
@@ -44,7 +44,7 @@ describe('the gossip Secret', () => {
   })
 
   test('is requested again only while a speaker reports it missing', async () => {
-    const { asked, said, reports, passMinutes } = start(no('AlreadyExists'))
+    const { asked, said, reports, passMinutes } = start(refusal('AlreadyExists'))
     await passMinutes(3)
     expect([asked.length, said]).toEqual([1, []])
     reports.add('n1')
@@ -55,7 +55,7 @@ describe('the gossip Secret', () => {
   })
 
   test('is requested again for a speaker, also after a failure', async () => {
-    const { said, reports, passMinutes } = start(no('Unavailable'))
+    const { said, reports, passMinutes } = start(refusal('Unavailable'))
     reports.add('n1')
     await passMinutes(1)
     expect(said).toEqual(['write failed', 'gossip secret created'])

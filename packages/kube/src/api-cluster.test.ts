@@ -118,8 +118,8 @@ test.each<Effect>([
   const sent: string[] = []
   const client = {
     async request({ method, path, lastLook }: ApiRequest) {
-      const no = lastLook?.()
-      if (no !== undefined) return noAnswer('MayNotWrite', no)
+      const refusal = lastLook?.()
+      if (refusal !== undefined) return noAnswer('MayNotWrite', refusal)
       sent.push(`${method} ${path}`)
       return noAnswer('Unreachable', 'away')
     },

@@ -12,7 +12,7 @@ function stage() {
   const asked: string[] = []
   const serve = (request: LeaseRequest): LeaseAnswer => {
     if (request.do === 'read') return { lease: lease ?? 'absent' }
-    if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { no: 'refused' }
+    if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { failure: 'refused' }
     const version = String(++versions)
     if (request.do === 'release') lease = { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
     else if (request.do === 'object') lease = lease && { ...lease, alone: false, version }

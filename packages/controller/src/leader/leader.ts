@@ -96,7 +96,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
   /** A late answer counts as none: the Lease shows its effect. */
   const inTime = (request: LeaseRequest, within: number) =>
     new Promise<LeaseAnswer>((resolve) => {
-      const giveUp = clock.after(within, () => resolve({ no: 'lost' }))
+      const giveUp = clock.after(within, () => resolve({ failure: 'lost' }))
       void requestLease(request, within).then((answer) => {
         giveUp()
         resolve(answer)
@@ -128,7 +128,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
   async function release(request: LeaseRequest): Promise<void> {
     const within = askWithin(lead)
     const answer = await inTime(request, within)
-    if ('lease' in answer || answer.no === 'lost') return
+    if ('lease' in answer || answer.failure === 'lost') return
     const read = await inTime({ do: 'read' }, within)
     if ('lease' in read && read.lease !== 'absent' && read.lease.holder === me)
       await inTime({ do: 'release', version: read.lease.version }, within)

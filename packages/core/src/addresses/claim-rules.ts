@@ -43,7 +43,7 @@ export interface ClaimChange extends Pick<ClaimView, 'pool' | 'sharing' | 'holde
 export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
   const wakes = claim.phase === 'Resting' && edit.do === 'join-claim' && edit.wakes === true
   const completesCooldown = claim.phase === 'Resting' && edit.do === 'complete-claim'
-  if (claim.phase !== 'Assigned' && !wakes && !completesCooldown) return no(`the claim of ${claim.address} is ${claim.phase}`)
+  if (claim.phase !== 'Assigned' && !wakes && !completesCooldown) return refuse(`the claim of ${claim.address} is ${claim.phase}`)
   switch (edit.do) {
     case 'join-claim':
       return wakes ? wake(claim, edit) : join(claim, edit)
@@ -70,16 +70,16 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
   const ending = endsMove && claim.move?.to.has(service) ? claim.move : undefined
   const staying = claim.holders.filter(({ uid }) => uid !== onlyIfGone?.uid)
   const { mine, others } = apart({ ...claim, holders: staying }, serviceUid)
-  if (mine?.releasing !== undefined) return no(`${service} is leaving the claim of ${claim.address}`)
+  if (mine?.releasing !== undefined) return refuse(`${service} is leaving the claim of ${claim.address}`)
   const isSame = isSameSharing(claim.sharing, sharing)
   const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
   if (isThere && isSameRecord(mine.met, edit.met) && ending === undefined) return claim
   if (others.length > 0) {
-    if (sharing === undefined || !isSame) return no(`${claim.address} is shared by another key, or not at all`)
-    if (mine === undefined && others.length >= MAX_HOLDERS) return no(`${claim.address} has ${others.length} holders`)
+    if (sharing === undefined || !isSame) return refuse(`${claim.address} is shared by another key, or not at all`)
+    if (mine === undefined && others.length >= MAX_HOLDERS) return refuse(`${claim.address} has ${others.length} holders`)
     const taken = new Set(others.flatMap((holder) => holder.ports))
     const clash = ports.find((port) => taken.has(port))
-    if (clash !== undefined) return no(`port ${clash} is already in use on ${claim.address}`)
+    if (clash !== undefined) return refuse(`port ${clash} is already in use on ${claim.address}`)
   }
   const holder = holderFor(edit)
   const holders = mine === undefined ? [...others, holder] : staying.map((one) => (one === mine ? holder : one))
@@ -93,8 +93,8 @@ function withoutService(move: Move, key: ServiceKey): Move | null {
 
 function mark(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
   const { mine, others } = apart(claim, serviceUid)
-  if (claim.uid !== claimUid || mine === undefined) return no(`the claim of ${claim.address} is another one now`)
-  if (others.length === 0) return no(`nobody else holds ${claim.address} any more`)
+  if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
+  if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
   const releasing = onlyIfAt.resourceVersion
   return {
     pool: claim.pool,
@@ -105,10 +105,10 @@ function mark(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving)
 
 function leave(claim: ClaimView, { claimUid, serviceUid, since, onlyIfGone }: LeaveClaim): Edited {
   const { mine, others } = apart(claim, serviceUid)
-  if (claim.uid !== claimUid || mine === undefined) return no(`the claim of ${claim.address} is another one now`)
-  if (others.length === 0) return no(`nobody else holds ${claim.address} any more`)
+  if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
+  if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
   if (onlyIfGone === undefined && (since === undefined || mine.releasing !== since)) {
-    return no(`${mine.service} is not on its way out of ${claim.address}, or again`)
+    return refuse(`${mine.service} is not on its way out of ${claim.address}, or again`)
   }
   return { pool: claim.pool, sharing: claim.sharing, holders: others }
 }
@@ -151,6 +151,6 @@ export function isSameSharing(a: Sharing | undefined, b: Sharing | undefined): b
   return a?.key === b?.key && a?.backend === b?.backend
 }
 
-function no(message: string): Edited {
+function refuse(message: string): Edited {
   return { why: 'Conflict', message }
 }

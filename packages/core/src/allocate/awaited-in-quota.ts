@@ -13,21 +13,22 @@ import type { AwaitedAddress } from '../reserve/quotas.ts'
 import { compareIps } from '../sorted.ts'
 
 /** Adds to the refusal of a quota the address that gives way next, if the Service is served once such addresses have. */
-export function nameAwaitedAddress(no: Refusal, service: ServiceView, index: AddressIndex, now: number): Refusal {
-  if (no.why !== 'QuotaExceeded' || service.request.ips.some((ip) => index.whyNotHold(ip, service) !== undefined)) return no
+export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index: AddressIndex, now: number): Refusal {
+  if (refusal.why !== 'QuotaExceeded' || service.request.ips.some((ip) => index.whyNotHold(ip, service) !== undefined))
+    return refusal
   const { namespace } = service
   const awaited = index.awaitingClaims().flatMap((claim): readonly AwaitedAddress[] => {
     const ip = claim.address
     const pool = index.poolAt(ip)?.name
     const missing = listMissing(claim, index, now).filter((key) => namespaceOf(key) === namespace)
-    if (missing[0] === undefined || pool === undefined || familyOf(ip) !== no.family) return []
+    if (missing[0] === undefined || pool === undefined || familyOf(ip) !== refusal.family) return []
     const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
-    if (!index.restraints.counts.makesRoom({ ip, pool, keptBy }, no.quota, namespace)) return []
+    if (!index.restraints.counts.makesRoom({ ip, pool, keptBy }, refusal.quota, namespace)) return []
     const since = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
     return [{ ip, for: missing[0], until: endOfWait(since, CLAIM_WAITS_MS, now) }]
   })
   const [first] = awaited.toSorted(compareAwaited)
-  return first !== undefined && no.used - awaited.length < no.limit ? { ...no, awaited: first } : no
+  return first !== undefined && refusal.used - awaited.length < refusal.limit ? { ...refusal, awaited: first } : refusal
 }
 
 /** The order of names takes both addresses of a dual-stack Service from the same missing one. */

@@ -55,7 +55,7 @@ export function decide(service: ServiceView, index: AddressIndex, now: number): 
 function whyRestoredMustWait({ service, ips, now }: AllocationRequest, index: AddressIndex): Refusal | undefined {
   if (service.ips.length > 0 || ips.length > 0) return undefined
   const refusals = index.restoredFor(service, now).map((ip) => index.whyNotGain(ip, service, now))
-  return refusals.find((no) => no?.why === 'NetBoxAwaited')
+  return refusals.find((refusal) => refusal?.why === 'NetBoxAwaited')
 }
 
 /** The former addresses of a restored Service, or the wait that comes before other addresses. Undefined: it is treated as a new one. */

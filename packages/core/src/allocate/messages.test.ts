@@ -79,11 +79,11 @@ describe('another namespace is not named', () => {
     ['bank/vault', 'address 192.0.2.1 is already in use by another service'],
     ['shop/blog', 'address 192.0.2.1 is already in use by shop/blog'],
   ])('%s', (by, said) => {
-    const no = taken(by)
-    expect(sentenceFor(web, no)).toBe(said)
-    expect(messagesFor(web, refused(no)).condition).toMatchObject({ message: said })
-    expect(messagesFor(web, refused(no)).standing[0]?.message).toContain(said)
-    expect(sentence(no)).toContain(by) // for the log
+    const refusal = taken(by)
+    expect(sentenceFor(web, refusal)).toBe(said)
+    expect(messagesFor(web, refused(refusal)).condition).toMatchObject({ message: said })
+    expect(messagesFor(web, refused(refusal)).standing[0]?.message).toContain(said)
+    expect(sentence(refusal)).toContain(by) // for the log
   })
 })
 
@@ -109,8 +109,11 @@ describe('events that go with the status', () => {
     expect(effectsFor(shown, kept, TRUE, index(claim(IP, shown, { pool: 'gold' })), 0).effects).toEqual([])
   })
   test('a cleared status gets the reason, or no condition', () => {
-    const no = messagesFor(web, refused({ why: 'PoolsExhausted', wanted: 'ipv4' })).condition
-    expect(written({ ...shown, assignedCondition: TRUE }, cleared, no, index())).toMatchObject({ ips: [], condition: no })
+    const refusal = messagesFor(web, refused({ why: 'PoolsExhausted', wanted: 'ipv4' })).condition
+    expect(written({ ...shown, assignedCondition: TRUE }, cleared, refusal, index())).toMatchObject({
+      ips: [],
+      condition: refusal,
+    })
     expect(written({ ...shown, assignedCondition: TRUE }, cleared, undefined, index())).toMatchObject({ condition: null })
     expect(written(shown, cleared, undefined, index())).not.toHaveProperty('condition')
   })

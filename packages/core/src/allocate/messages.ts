@@ -66,26 +66,26 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
   }
 }
 
-function refusalEvents(view: ServiceView, no: Refusal, keeps: boolean): readonly ServiceEvent[] {
-  switch (no.why) {
+function refusalEvents(view: ServiceView, refusal: Refusal, keeps: boolean): readonly ServiceEvent[] {
+  switch (refusal.why) {
     case 'NoClusterIPs':
     case 'NamespaceUnknown': // its labels are read in a moment
     case 'ReservationChoosing': // the addresses are written in a moment
     case 'RestoreUnderWay':
       return []
     case 'NotEnoughClusterIPs':
-      return [warning('not enough clusterips', sentenceFor(view, no))]
+      return [warning('not enough clusterips', sentenceFor(view, refusal))]
     case 'AddressReleasing': // its own address comes back in a moment
-      return no.by === view.key ? [] : [allocationFailed(view, no)]
+      return refusal.by === view.key ? [] : [allocationFailed(view, refusal)]
     default:
       return keeps
-        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${sentenceFor(view, no)}`)]
-        : [allocationFailed(view, no)]
+        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${sentenceFor(view, refusal)}`)]
+        : [allocationFailed(view, refusal)]
   }
 }
 
-function allocationFailed(view: ServiceView, no: Refusal): ServiceEvent {
-  return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${sentenceFor(view, no)}`)
+function allocationFailed(view: ServiceView, refusal: Refusal): ServiceEvent {
+  return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${sentenceFor(view, refusal)}`)
 }
 
 /** The Warning for the owner of a held Service. `because` is the cause of its loss, as the end of a sentence. */
@@ -139,11 +139,11 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
       if (why === 'FactsIncomplete' || why === 'PoolJustGone' || (why === 'MassReleaseHeld' && ips.length === 0))
         return 'as-it-is'
       // Count and token change with every Service of the hold, and would have all their conditions written again.
-      const no = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : sentenceFor(view, refusal)
-      if (ips.length === 0) return unassignedBecause(view, why, no)
+      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : sentenceFor(view, refusal)
+      if (ips.length === 0) return unassignedBecause(view, why, reason)
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
-        : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${no}`)
+        : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${reason}`)
     }
     case 'Cleared':
       return undefined
@@ -192,8 +192,8 @@ function assignedBecause(message: string): ConditionView {
   return { status: 'True', reason: 'Assigned', message }
 }
 
-export function sentence(no: Refusal): string {
-  switch (no.why) {
+export function sentence(refusal: Refusal): string {
+  switch (refusal.why) {
     case 'PoolsUnknown':
       return 'the configuration of the address pools is refused, and there is no earlier one'
     case 'NoPools':
@@ -201,88 +201,88 @@ export function sentence(no: Refusal): string {
     case 'NoClusterIPs':
       return 'the service has no cluster IP yet'
     case 'NotEnoughClusterIPs':
-      return `Service requires dual stack but not enough clusterips [${no.has.join(' ')}]`
+      return `Service requires dual stack but not enough clusterips [${refusal.has.join(' ')}]`
     case 'RequestInvalid':
-      return no.message
+      return refusal.message
     case 'NoAddress':
       return 'no address'
     case 'TooManyAddresses':
-      return `more than two addresses ${quoted(no.ips)}`
+      return `more than two addresses ${quoted(refusal.ips)}`
     case 'SameFamilyTwice':
-      return `${quoted(no.ips)} has the same family`
+      return `${quoted(refusal.ips)} has the same family`
     case 'UnreadableAddresses':
-      return `not an address ${quoted(no.texts)}`
+      return `not an address ${quoted(refusal.texts)}`
     case 'FamilyMismatch':
-      return `requested loadBalancer IP(s) ${quoted(no.ips)} does not match the ipFamily of the service`
+      return `requested loadBalancer IP(s) ${quoted(refusal.ips)} does not match the ipFamily of the service`
     case 'FamiliesChanged':
-      return `${quoted(no.ips)} does not fit the ipFamily of the service, which is ${no.wanted}`
+      return `${quoted(refusal.ips)} does not fit the ipFamily of the service, which is ${refusal.wanted}`
     case 'UnknownPool':
-      return `unknown pool ${JSON.stringify(no.pool)}`
+      return `unknown pool ${JSON.stringify(refusal.pool)}`
     case 'PoolNotCompatible':
-      return `requested loadBalancer IP(s) ${quoted(no.ips)} is not compatible with requested address pool ${no.pool}`
+      return `requested loadBalancer IP(s) ${quoted(refusal.ips)} is not compatible with requested address pool ${refusal.pool}`
     case 'OutsideEveryPool':
     case 'NotInOnePool':
-      return `${quoted(no.ips)} is not allowed in config`
+      return `${quoted(refusal.ips)} is not allowed in config`
     case 'AddressTaken':
-      return `address ${no.ip} is already in use${no.by === undefined ? '' : ` by ${no.by}`}`
+      return `address ${refusal.ip} is already in use${refusal.by === undefined ? '' : ` by ${refusal.by}`}`
     case 'AddressReleasing':
-      return `address ${no.ip} is being released${no.by === undefined ? '' : ` by ${no.by}`}`
+      return `address ${refusal.ip} is being released${refusal.by === undefined ? '' : ` by ${refusal.by}`}`
     case 'AddressResting':
-      return 'ip' in no
-        ? `address ${no.ip} is kept for the service that had it, until ${dateText(no.until)}`
-        : `no available IPs in pool ${no.pool}: those not in use are kept for the services that had them`
+      return 'ip' in refusal
+        ? `address ${refusal.ip} is kept for the service that had it, until ${dateText(refusal.until)}`
+        : `no available IPs in pool ${refusal.pool}: those not in use are kept for the services that had them`
     case 'SharingDiffers':
-      return `can't change sharing key for ${JSON.stringify(no.service)}, address also in use by ${some(no.by)}${no.differs === undefined ? '' : `, whose ${no.differs} is another`}`
+      return `can't change sharing key for ${JSON.stringify(refusal.service)}, address also in use by ${some(refusal.by)}${refusal.differs === undefined ? '' : `, whose ${refusal.differs} is another`}`
     case 'PortInUse':
-      return `port ${no.port} is already in use on ${JSON.stringify(no.ip)}`
+      return `port ${refusal.port} is already in use on ${JSON.stringify(refusal.ip)}`
     case 'TooManySharers':
-      return `address ${no.ip} is shared by ${no.most} services, and by no more`
+      return `address ${refusal.ip} is shared by ${refusal.most} services, and by no more`
     case 'PoolExhausted':
-      return `no available IPs in pool ${no.pool}${no.wanted === 'dual' ? ' for dual IPFamily' : ''}`
+      return `no available IPs in pool ${refusal.pool}${refusal.wanted === 'dual' ? ' for dual IPFamily' : ''}`
     case 'PoolsExhausted':
       return 'no available IPs'
     case 'NotForNamespace':
-      return `pool ${no.pool} not compatible for ip assignment: it is not for this namespace`
+      return `pool ${refusal.pool} not compatible for ip assignment: it is not for this namespace`
     case 'NotForService':
-      return `pool ${no.pool} not compatible for ip assignment: it is not for services with these labels`
+      return `pool ${refusal.pool} not compatible for ip assignment: it is not for services with these labels`
     case 'NamespaceUnknown':
-      return `pool ${no.pool} selects namespaces by label, and this one has not been read yet`
+      return `pool ${refusal.pool} selects namespaces by label, and this one has not been read yet`
     case 'AddressReserved':
-      return `address ${no.ip} is reserved for others`
+      return `address ${refusal.ip} is reserved for others`
     case 'AddressExcluded':
-      return `address ${no.ip} is excluded: no service gets it`
+      return `address ${refusal.ip} is excluded: no service gets it`
     case 'ReservationUnknown':
-      return `there is no reservation ${JSON.stringify(no.reservation)}`
+      return `there is no reservation ${JSON.stringify(refusal.reservation)}`
     case 'ReservationDenied':
-      return `reservation ${JSON.stringify(no.reservation)} is not for this service`
+      return `reservation ${JSON.stringify(refusal.reservation)} is not for this service`
     case 'ReservationExpired':
-      return `reservation ${JSON.stringify(no.reservation)} has expired`
+      return `reservation ${JSON.stringify(refusal.reservation)} has expired`
     case 'ReservationChoosing':
-      return `reservation ${JSON.stringify(no.reservation)} is choosing its addresses`
+      return `reservation ${JSON.stringify(refusal.reservation)} is choosing its addresses`
     case 'ReservationExhausted':
-      return `no free address in reservation ${JSON.stringify(no.reservation)}${no.wanted === 'dual' ? ' for dual IPFamily' : ''}`
+      return `no free address in reservation ${JSON.stringify(refusal.reservation)}${refusal.wanted === 'dual' ? ' for dual IPFamily' : ''}`
     case 'RequestContradicts':
-      return `the service requests ${no.asked} and for reservation ${JSON.stringify(no.reservation)}, which has none of it`
+      return `the service requests ${refusal.asked} and for reservation ${JSON.stringify(refusal.reservation)}, which has none of it`
     case 'QuotaExceeded':
-      return `quota ${no.quota} allows ${no.limit} ${no.family === 'ipv4' ? 'IPv4' : 'IPv6'} addresses, ${no.used} are in use${describeAwaited(no.awaited)}`
+      return `quota ${refusal.quota} allows ${refusal.limit} ${refusal.family === 'ipv4' ? 'IPv4' : 'IPv6'} addresses, ${refusal.used} are in use${describeAwaited(refusal.awaited)}`
     case 'NetBoxAwaited':
-      return `pool ${no.pool} is shared with other clusters, and waits for a sync with NetBox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
+      return `pool ${refusal.pool} is shared with other clusters, and waits for a sync with NetBox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
     case 'PoolChanged':
-      return `the service requests pool ${no.to}, its address is of pool ${no.from}`
+      return `the service requests pool ${refusal.to}, its address is of pool ${refusal.from}`
     case 'RequestChanged':
-      return no.asked.length === 0
-        ? `the reservation that the service requests does not have ${quoted(no.ips)}`
-        : `the service requests ${quoted(no.asked)}, not for ${quoted(no.ips)}`
+      return refusal.asked.length === 0
+        ? `the reservation that the service requests does not have ${quoted(refusal.ips)}`
+        : `the service requests ${quoted(refusal.asked)}, not for ${quoted(refusal.ips)}`
     case 'RestoreUnderWay':
-      return no.isMoving
+      return refusal.isMoving
         ? 'clarion restore --move gives services the addresses that they had in a backup'
         : 'the service waits a few seconds so that other services get their former addresses first'
     case 'FactsIncomplete':
       return 'some objects cannot be read, so no address is released'
     case 'PoolJustGone':
-      return `it loses its address after the release delay, because ${no.because}`
+      return `it loses its address after the release delay, because ${refusal.because}`
     case 'MassReleaseHeld':
-      return `${no.count} Services would lose their addresses at once, which is not confirmed (${no.token}); here ${no.because}`
+      return `${refusal.count} Services would lose their addresses at once, which is not confirmed (${refusal.token}); here ${refusal.because}`
     case 'OtherAllocatorActive':
       return 'another controller assigns addresses to Services of this class'
   }
@@ -305,10 +305,14 @@ function some(keys: readonly ServiceKey[]): string {
 }
 
 /** The same for readers of the Service: it names no Service of another namespace. */
-export function sentenceFor({ namespace }: { readonly namespace: string }, no: Refusal): string {
-  if (!('by' in no) || no.by === undefined) return sentence(no)
+export function sentenceFor({ namespace }: { readonly namespace: string }, refusal: Refusal): string {
+  if (!('by' in refusal) || refusal.by === undefined) return sentence(refusal)
   const known = (by: ServiceKey): ServiceKey => (by.startsWith(`${namespace}/`) ? by : 'another service')
-  return sentence(no.why === 'SharingDiffers' ? { ...no, by: [...new Set(no.by.map(known))] } : { ...no, by: known(no.by) })
+  return sentence(
+    refusal.why === 'SharingDiffers'
+      ? { ...refusal, by: [...new Set(refusal.by.map(known))] }
+      : { ...refusal, by: known(refusal.by) },
+  )
 }
 
 /** As Go prints a slice of strings with %q. */

@@ -50,7 +50,9 @@ function findInQuota(decision: Decision, index: AddressIndex): Obstacle | undefi
 function findClash(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
   const lost = 'lost' in decision ? decision.lost : undefined
   const refusals = [lost, 'refusal' in decision ? decision.refusal : undefined]
-  const clash = refusals.find((no) => no?.why === 'SharingDiffers' || no?.why === 'PortInUse' || no?.why === 'AddressTaken')
+  const clash = refusals.find(
+    (refusal) => refusal?.why === 'SharingDiffers' || refusal?.why === 'PortInUse' || refusal?.why === 'AddressTaken',
+  )
   const claim = clash && index.claimAt(clash.ip)
   if (clash === undefined || claim === undefined) return undefined
   const isInUse = clash === lost

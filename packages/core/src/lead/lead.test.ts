@@ -163,7 +163,7 @@ describe('step by step', () => {
       type: 'answer',
       now: leads.due + 1,
       dice: 0,
-      answer: { no: 'refused' },
+      answer: { failure: 'refused' },
     })[0]
     const [reading, request] = stepLead(doubting, { type: 'tick', now: doubting.due, dice: 0 })
     expect(request).toEqual({ do: 'read' })

@@ -147,8 +147,8 @@ function hear(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead 
   if (asking === undefined) return lead
   const { request, sent } = asking
   const waiting = { ...lead, asking: undefined }
-  if ('no' in answer) {
-    const slow = answer.no === 'lost' && now - sent > lead.seconds * 1_000 * RENEW
+  if ('failure' in answer) {
+    const slow = answer.failure === 'lost' && now - sent > lead.seconds * 1_000 * RENEW
     return { ...(slow ? stretched(waiting, now) : waiting), doubt: true, due: now + retryAfter(lead, dice) }
   }
   const { lease } = answer

@@ -33,7 +33,7 @@ export type LeaseRequest =
  * The Lease as it is, also after a write that was done. Refused: a precondition failed or it is gone, so somebody else wrote. Lost: no
  * answer in time, or none that helps; what was sent may be done all the same.
  */
-export type LeaseAnswer = { readonly lease: LeaseView | 'absent' } | { readonly no: 'refused' | 'lost' }
+export type LeaseAnswer = { readonly lease: LeaseView | 'absent' } | { readonly failure: 'refused' | 'lost' }
 
 /**
  * Shares of a Lease's duration. A write is begun up to `MAY_WRITE` after the renewal that counts was sent, and has `REQUEST` to end: both

@@ -99,8 +99,8 @@ describe('counters kept by changes', () => {
               [...then].some(([name, now]) => now[side] > limit && now[side] > (before.get(name)?.[side] ?? 0))
             )
           })
-          const no = counts.against(ip, poolOf(ip), who, holders)
-          expect(no === undefined ? undefined : 'quota' in no && no.quota).toBe(passed[0]?.name)
+          const refusal = counts.against(ip, poolOf(ip), who, holders)
+          expect(refusal === undefined ? undefined : 'quota' in refusal && refusal.quota).toBe(passed[0]?.name)
         },
       ),
     )

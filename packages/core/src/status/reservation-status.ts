@@ -75,19 +75,24 @@ function rowOf({ written, span }: ReservedEntry, reservation: Reservation, facts
 }
 
 function ready(reservation: Reservation, { reserved, unchosen, isInPool, now }: ReservationFacts): NamedCondition {
-  const no = (reason: string, message: string): NamedCondition => ({ type: 'Ready', status: 'False', reason, message })
+  const falseCondition = (reason: string, message: string): NamedCondition => ({
+    type: 'Ready',
+    status: 'False',
+    reason,
+    message,
+  })
   const [fault] = reservation.faults
-  if (fault !== undefined) return no(fault.fault, reservation.faults.map(({ message }) => message).join('\n'))
+  if (fault !== undefined) return falseCondition(fault.fault, reservation.faults.map(({ message }) => message).join('\n'))
   const { fromPool, entries } = reservation
-  if (unchosen === 'PoolUnknown') return no(unchosen, `there is no pool ${fromPool?.pool}`)
-  if (unchosen === 'PoolExhausted') return no(unchosen, `pool ${fromPool?.pool} does not have enough free addresses`)
-  if (unchosen === 'NetBoxAwaited') return no(unchosen, `pool ${fromPool?.pool} waits for a sync with NetBox`)
+  if (unchosen === 'PoolUnknown') return falseCondition(unchosen, `there is no pool ${fromPool?.pool}`)
+  if (unchosen === 'PoolExhausted') return falseCondition(unchosen, `pool ${fromPool?.pool} does not have enough free addresses`)
+  if (unchosen === 'NetBoxAwaited') return falseCondition(unchosen, `pool ${fromPool?.pool} waits for a sync with NetBox`)
   if (entries.length > 0 && reserved.ownOf(reservation).length === 0) {
     const reason = clashReason(reserved.clashesOf(reservation))
-    return no(reason, `${reason === 'OlderReservation' ? 'older' : 'other'} reservations have all of its addresses`)
+    return falseCondition(reason, `${reason === 'OlderReservation' ? 'older' : 'other'} reservations have all of its addresses`)
   }
   if (isExpired(reservation, now))
-    return no('ReservationExpired', 'it has expired: Services keep its addresses, and no more are assigned')
+    return falseCondition('ReservationExpired', 'it has expired: Services keep its addresses, and no more are assigned')
   return { type: 'Ready', status: 'True', reason: 'InForce', message: whyReservationUnmatched(reservation, isInPool) ?? '' }
 }
 

@@ -69,18 +69,27 @@ function readDecision({ key, ips, allocatedFromPool, assignedCondition: said }: 
   const remedy = `correct what the Service requests, or ask an administrator of the cluster to run: clarion explain ${key}`
   const message =
     said?.reason === 'OutsideEveryPool' ? `no pool offers the requested IP (${said.message})` : (said?.message ?? '')
-  const no = said?.status === 'False' ? { why: said.reason, message, remedy } : null
+  const refusal = said?.status === 'False' ? { why: said.reason, message, remedy } : null
   const isForeign = ips.length > 0 && allocatedFromPool === undefined
-  const decision = no !== null || ips.length === 0 ? 'Refused' : isForeign ? 'NotOurs' : 'Kept'
-  return { decision, addresses: ips, pool: allocatedFromPool ?? null, how: null, no, lost: null, additional: null, pools: [] }
+  const decision = refusal !== null || ips.length === 0 ? 'Refused' : isForeign ? 'NotOurs' : 'Kept'
+  return {
+    decision,
+    addresses: ips,
+    pool: allocatedFromPool ?? null,
+    how: null,
+    no: refusal,
+    lost: null,
+    additional: null,
+    pools: [],
+  }
 }
 
 function readAnnouncement({ ips, announcedCondition: said }: ServiceView, at: string): AnnouncementPart {
-  const no = said?.status === 'False' ? readUnanswered(said.message) : undefined
+  const refusal = said?.status === 'False' ? readUnanswered(said.message) : undefined
   const nodes = nodesInCondition({ announcedCondition: said })
   const owners = ips.flatMap((address) =>
     nodes.map((node) => ({ address, node, interfaces: [], since: null, because: null, member: null })),
   )
-  const notes = said !== undefined && no === undefined && nodes.length === 0 ? [said.message] : []
-  return { from: said ? 'statuses' : 'unknown', at, no: no ?? null, advertisements: [], candidates: [], owners, notes }
+  const notes = said !== undefined && refusal === undefined && nodes.length === 0 ? [said.message] : []
+  return { from: said ? 'statuses' : 'unknown', at, no: refusal ?? null, advertisements: [], candidates: [], owners, notes }
 }

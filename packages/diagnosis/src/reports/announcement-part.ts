@@ -57,12 +57,12 @@ export function reportedPart(
   const silentOwner = states.some(({ node }) => node === owner)
     ? undefined
     : reports.find(({ node, interfaces }) => node === (owner ?? node) && interfaces === undefined)
-  const no = readUnanswered(silentOwner?.unanswered ?? '') ?? null
+  const refusal = readUnanswered(silentOwner?.unanswered ?? '') ?? null
   const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
     from: 'speakers',
     at,
-    no: best.unanswered ?? (best.refused === null ? no : { why: best.refused, ...unansweredBecause(best.refused) }),
+    no: best.unanswered ?? (best.refused === null ? refusal : { why: best.refused, ...unansweredBecause(best.refused) }),
     advertisements: best.advertisements,
     candidates: best.candidates.items.map(
       (one): CandidatePart => ({
@@ -180,8 +180,8 @@ export function computedPart(
   const running = [...facts.speakers.values()].map(({ node }) => node)
   const isAssumed = running.length === 0 && client === undefined
   const alive = new Set(isAssumed ? facts.nodes.keys() : running)
-  const no = unanswered(decided, alive) ?? reported
-  if ('why' in decided) return { ...part, no }
+  const refusal = unanswered(decided, alive) ?? reported
+  if ('why' in decided) return { ...part, no: refusal }
   const rankOf = new Map(decided.candidates.map((node, i) => [node, i + 1]))
   // The election says who should answer. The statuses say who does, as for `clarion owners`.
   const written = writtenOwners(key, facts)
@@ -193,7 +193,7 @@ export function computedPart(
   const expected = decided.ips.map((address) => ({ address, node: reported === null ? owner : null, ...unknown }))
   return {
     ...part,
-    no,
+    no: refusal,
     advertisements: decided.advertisements.map(({ name }) => name),
     candidates,
     ...(written.length > 0 ? { from: 'statuses', owners: written } : { owners: expected }),

@@ -76,8 +76,10 @@ function findStrayTraffic({ key, ips }: ServiceView, facts: AnnounceFacts): BgpP
 /** Many accounts may not list BGPPeers, because they can have passwords. The controller's verdict is in the Service. */
 function readCondition(view: ServiceView): BgpPart | undefined {
   const sentTo = peersInCondition(view)?.split(', ') ?? []
-  const no = whyUnsentInCondition(view) ?? null
-  return sentTo.length === 0 && no === null ? undefined : { sentTo, no, warning: null, advertisements: [], routes: [] }
+  const refusal = whyUnsentInCondition(view) ?? null
+  return sentTo.length === 0 && refusal === null
+    ? undefined
+    : { sentTo, no: refusal, warning: null, advertisements: [], routes: [] }
 }
 
 const noRoutes = ({ name }: NodeView, why: string): readonly RoutePart[] => [

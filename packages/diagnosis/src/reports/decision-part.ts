@@ -41,32 +41,32 @@ export function decisionPart(decision: Decision, view: ServiceView, index: Addre
   }
 }
 
-export function reasonOf(no: Refusal, { namespace, pools = [] }: ReasonContext): Reason {
-  const isUntried = no.why === 'PoolsExhausted' && no.untried
+export function reasonOf(refusal: Refusal, { namespace, pools = [] }: ReasonContext): Reason {
+  const isUntried = refusal.why === 'PoolsExhausted' && refusal.untried
   const onRequest = isUntried && pools.find(({ spec }) => !spec.autoAssign && spec.serviceAllocation === undefined)
   const request = onRequest ? `request pool ${onRequest.name} with the annotation metallb.io/address-pool, or ` : ''
-  return { why: no.why, message: describeRefusal(no, pools), remedy: request + remedyFor(no, namespace) }
+  return { why: refusal.why, message: describeRefusal(refusal, pools), remedy: request + remedyFor(refusal, namespace) }
 }
 
 /** Events keep MetalLB's texts, because people search for them. These replace the ones that are hard to understand. */
-export function describeRefusal(no: Refusal, pools: ConfigObjects['pools'] = []): string {
-  switch (no.why) {
+export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] = []): string {
+  switch (refusal.why) {
     case 'OutsideEveryPool': {
       const ranges = nameSome(pools.map(({ name, spec }) => `pool ${name} has ${nameSome(spec.addresses)}`))
-      return `no pool offers ${no.ips.join(' and ')}${ranges && ` (${ranges})`}`
+      return `no pool offers ${refusal.ips.join(' and ')}${ranges && ` (${ranges})`}`
     }
     case 'PoolsExhausted':
-      return no.untried ? 'no pool assigns IPs to it automatically' : sentence(no)
+      return refusal.untried ? 'no pool assigns IPs to it automatically' : sentence(refusal)
     case 'NotInOnePool':
-      return `${no.ips.join(' and ')} are in different pools`
+      return `${refusal.ips.join(' and ')} are in different pools`
     case 'SharingDiffers':
-      return `the IP is in use by ${nameSome(no.by)}, ${no.differs ? `whose ${no.differs} differs` : 'and the Services have no common sharing key'}`
+      return `the IP is in use by ${nameSome(refusal.by)}, ${refusal.differs ? `whose ${refusal.differs} differs` : 'and the Services have no common sharing key'}`
     case 'NotForNamespace':
-      return `pool ${no.pool} does not serve the namespace of the Service`
+      return `pool ${refusal.pool} does not serve the namespace of the Service`
     case 'NotForService':
-      return `pool ${no.pool} does not serve Services with these labels`
+      return `pool ${refusal.pool} does not serve Services with these labels`
     default:
-      return sentence(no)
+      return sentence(refusal)
   }
 }
 

@@ -156,8 +156,9 @@ export const usesLayer2 = ({ bgp, announcement }: Pick<Explanation, 'bgp' | 'ann
  * Whether a node's fix is worth showing. While a standby exists, the Service needs no further node, and the others are often left out on
  * purpose, as control planes are.
  */
-export function needsFix({ standing, rank }: CandidatePart, { no, candidates }: AnnouncementPart): boolean {
+export function needsFix({ standing, rank }: CandidatePart, { no: refusal, candidates }: AnnouncementPart): boolean {
   if (standing === 'NotOwner') return false
-  const hasStandby = no === null && candidates.some((other) => other.standing === 'NotOwner' || other.standing === 'Returning')
+  const hasStandby =
+    refusal === null && candidates.some((other) => other.standing === 'NotOwner' || other.standing === 'Returning')
   return rank !== null || !hasStandby
 }

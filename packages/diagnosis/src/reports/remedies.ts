@@ -7,7 +7,7 @@ import type { PoolAnswer, Refusal } from '@clarion/core'
 import { BITS, familyOf } from '@clarion/inet'
 import { locateRequestFault } from '@clarion/kinds'
 
-type Remedies = { readonly [W in Refusal['why']]: (no: Extract<Refusal, { readonly why: W }>, namespace: string) => string }
+type Remedies = { readonly [W in Refusal['why']]: (refusal: Extract<Refusal, { readonly why: W }>, namespace: string) => string }
 
 const SAME_STACK = 'request one address of each of its families, or remove the request'
 const ADDRESSES = { ipv4: 'IPv4 addresses', ipv6: 'IPv6 addresses', dual: 'addresses of both families' }
@@ -55,10 +55,10 @@ const REFUSALS: Remedies = {
   PortInUse: ({ port, by }) => `use another port than ${port}, which ${by} has, or request another address`,
   TooManySharers: () => 'request another address',
   AddressReleasing: () => 'wait a moment: its claim is being released',
-  AddressResting: (no) =>
-    'ip' in no
+  AddressResting: (refusal) =>
+    'ip' in refusal
       ? 'request another address, or wait until its cool-down ends'
-      : `add addresses to pool ${no.pool}, or remove ",strict" from its annotation clarion.dev/rest-released`,
+      : `add addresses to pool ${refusal.pool}, or remove ",strict" from its annotation clarion.dev/rest-released`,
   PoolExhausted: ({ pool, wanted }) => `add ${ADDRESSES[wanted]} to pool ${pool}, or request another pool`,
   PoolsExhausted: ({ wanted, untried }) => {
     if (untried)
@@ -123,9 +123,9 @@ const POOLS: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = 
 }
 
 /** `namespace`: Clarion's. */
-export function remedyFor(no: Refusal, namespace: string): string {
-  const remedy: (no: never, namespace: string) => string = REFUSALS[no.why]
-  return remedy(no as never, namespace)
+export function remedyFor(refusal: Refusal, namespace: string): string {
+  const remedy: (refusal: never, namespace: string) => string = REFUSALS[refusal.why]
+  return remedy(refusal as never, namespace)
 }
 
 /** Empty for a pool with free addresses. */

@@ -83,8 +83,8 @@ async function changeHolders(effect: ClaimEdit, on: Performing): Promise<Outcome
   const old = on.facts.claims.get(effect.address)
   const claim = old !== undefined && changes(old, effect) ? old : await readAnew(effect.address, on)
   if ('done' in claim) return claim
-  const no = await lookFirst(effect, on)
-  if (no !== undefined) return no
+  const refusal = await lookFirst(effect, on)
+  if (refusal !== undefined) return refusal
   const edited = editClaim(claim, effect)
   if ('why' in edited) return refuse(edited.why, edited.message)
   if (edited === claim) return DONE
@@ -109,8 +109,8 @@ function readAnew(address: Ip, on: Performing) {
 }
 
 async function markReleasing(effect: MarkReleasing, on: Performing): Promise<Outcome> {
-  const no = (await stillHeld(effect.onlyIfGone, on)) ?? (await changedSince(effect.onlyIfAt, on))
-  if (no !== undefined) return no
+  const refusal = (await stillHeld(effect.onlyIfGone, on)) ?? (await changedSince(effect.onlyIfAt, on))
+  if (refusal !== undefined) return refusal
   const claim = await suited(effect, (there) => whyNotMarked(there, effect), on)
   return 'done' in claim ? claim : patch(effect.address, releasingPatch(claim, effect, on.wallNow()), on)
 }
@@ -141,8 +141,8 @@ async function suited(
   on: Performing,
 ): Promise<ClaimView | Outcome> {
   const claim = on.facts.claims.get(address) ?? (await readClaim(address, on))
-  const no = 'done' in claim ? undefined : why(claim)
-  return no === undefined ? claim : refuse('Conflict', no)
+  const refusal = 'done' in claim ? undefined : why(claim)
+  return refusal === undefined ? claim : refuse('Conflict', refusal)
 }
 
 async function patch(address: Ip, body: PlainObject, on: Performing): Promise<Outcome> {

@@ -100,7 +100,7 @@ test('missing fields of other writers', async () => {
 test('an absent Lease; a failed precondition; a deleted Lease', async () => {
   const { ask, onTrouble } = stage(answered(404, {}, undefined), answered(409, {}, undefined), answered(404, {}, undefined))
   expect(await ask({ do: 'read' }, 1)).toEqual({ lease: 'absent' })
-  expect([await ask(write, 1), await ask(write, 1)]).toEqual([{ no: 'refused' }, { no: 'refused' }])
+  expect([await ask(write, 1), await ask(write, 1)]).toEqual([{ failure: 'refused' }, { failure: 'refused' }])
   expect(onTrouble).toEqual([])
 })
 
@@ -114,7 +114,7 @@ test('lost means no answer, no right, no namespace or nonsense; it is reported w
     noAnswer('TimedOut', 'too late'),
   )
   const create: LeaseRequest = { do: 'create', holder: 'me', seconds: 3 }
-  for (const request of [write, write, create, write]) expect(await ask(request, 1)).toEqual({ no: 'lost' })
+  for (const request of [write, write, create, write]) expect(await ask(request, 1)).toEqual({ failure: 'lost' })
   await ask(write, 1)
   await ask(write, 1)
   expect(onTrouble).toEqual(['no namespace', undefined])

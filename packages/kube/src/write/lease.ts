@@ -37,7 +37,7 @@ export function leasePort({ client, namespace, name, wallNow, onTrouble, onWrite
     const trouble = 'trouble' in read ? read.trouble : undefined
     noteRequest(trouble)
     if (request.do !== 'read') noteWrite(trouble)
-    return 'trouble' in read ? { no: 'lost' } : read
+    return 'trouble' in read ? { failure: 'lost' } : read
   }
 
   function httpOf(request: LeaseRequest): ApiRequest {
@@ -51,7 +51,7 @@ export function leasePort({ client, namespace, name, wallNow, onTrouble, onWrite
   function readAnswer(request: LeaseRequest, answer: ApiAnswer): LeaseAnswer | { readonly trouble: string } {
     if (!answer.ok) {
       if (answer.status === 404 && request.do === 'read') return { lease: 'absent' }
-      if (answer.status === 409 || (answer.status === 404 && request.do !== 'create')) return { no: 'refused' }
+      if (answer.status === 409 || (answer.status === 404 && request.do !== 'create')) return { failure: 'refused' }
       return { trouble: answer.message }
     }
     const parsed = parseAs(schema, answer.body)

@@ -53,9 +53,9 @@ export function createGate({ review, digest, clock }: GateOptions): (authorizati
     const token = /^Bearer +([\w.~+/=-]+) *$/i.exec(authorization ?? '')?.[1]
     if (token === undefined || token.length > LONGEST_TOKEN) return 'NoToken'
     const key = digest(token)
-    const no = refused.get(key)
+    const refusal = refused.get(key)
     if (young(allowed.get(key), ALLOWED_MS)) return 'Allowed'
-    if (no !== undefined && young(no, REFUSED_MS)) return no.review
+    if (refusal !== undefined && young(refusal, REFUSED_MS)) return refusal.review
     const asked = asking.get(key)
     if (asked !== undefined) return asked
     if (asking.size >= AT_ONCE) return young(allowed.get(key), KEPT_MS) ? 'Allowed' : 'TooMany'

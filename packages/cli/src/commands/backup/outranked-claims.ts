@@ -75,17 +75,17 @@ export function findOutranked(saved: readonly Saved[], facts: ClusterFacts, { lb
   )
 }
 
-export function describeOutranking(no: Refusal): { readonly message: string; readonly remedy: string } {
-  if ('node' in no) {
-    const remedy = `give node ${no.node} another address, and repeat the command. If both should have it, request it by the annotation metallb.io/loadBalancerIPs`
-    return { message: `node ${no.node} has the address`, remedy }
+export function describeOutranking(refusal: Refusal): { readonly message: string; readonly remedy: string } {
+  if ('node' in refusal) {
+    const remedy = `give node ${refusal.node} another address, and repeat the command. If both should have it, request it by the annotation metallb.io/loadBalancerIPs`
+    return { message: `node ${refusal.node} has the address`, remedy }
   }
-  if ('closedByNetBox' in no) {
+  if ('closedByNetBox' in refusal) {
     const remedy = 'make sure that no other machine uses it, correct NetBox, and repeat the command after the next sync'
-    return { message: `the address is unavailable in NetBox: ${no.closedByNetBox}`, remedy }
+    return { message: `the address is unavailable in NetBox: ${refusal.closedByNetBox}`, remedy }
   }
-  const reservation = `AddressReservation/${'reservation' in no ? no.reservation : ''}`
-  const verb = no.why === 'AddressReserved' ? 'reserved the address for others' : 'excluded the address'
+  const reservation = `AddressReservation/${'reservation' in refusal ? refusal.reservation : ''}`
+  const verb = refusal.why === 'AddressReserved' ? 'reserved the address for others' : 'excluded the address'
   return {
     message: `${reservation} has ${verb} since the backup`,
     remedy: `take it out of ${reservation}, and repeat the command`,

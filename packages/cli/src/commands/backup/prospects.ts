@@ -164,15 +164,16 @@ function describeLackOfRoom(
   { index, now, namespace }: Rehearsed,
 ): { readonly why: string; readonly remedy: string } {
   const user = index.serviceOf(by)
-  const no = user && whyNoWayOut(address, user, index, now)
+  const refusal = user && whyNoWayOut(address, user, index, now)
   const add = `add a free address for ${by} to`
-  if (no?.why === 'ReservationExhausted')
-    return { why: ', and its reservation has no other', remedy: `${add} AddressReservation ${no.reservation}` }
-  if (no?.why === 'NetBoxAwaited') return { why: ', and its pool has no spare', remedy: 'wait for the next sync with NetBox' }
-  if (no?.why === 'QuotaExceeded') return { why: `, and ${sentence(no)}`, remedy: remedyFor(no, namespace) }
+  if (refusal?.why === 'ReservationExhausted')
+    return { why: ', and its reservation has no other', remedy: `${add} AddressReservation ${refusal.reservation}` }
+  if (refusal?.why === 'NetBoxAwaited')
+    return { why: ', and its pool has no spare', remedy: 'wait for the next sync with NetBox' }
+  if (refusal?.why === 'QuotaExceeded') return { why: `, and ${sentence(refusal)}`, remedy: remedyFor(refusal, namespace) }
   const hasOtherPools = (index.pools?.size ?? 0) > 1
   return {
-    why: no !== undefined && hasOtherPools ? ', and would have to change its pool' : '',
+    why: refusal !== undefined && hasOtherPools ? ', and would have to change its pool' : '',
     remedy: `${add} the ${familyOf(address) === 'ipv4' ? 'IPv4' : 'IPv6'} range of pool ${index.poolAt(address)?.name}`,
   }
 }
@@ -194,17 +195,19 @@ function describeFailure({ address, holders }: ClaimView, rehearsed: Rehearsed, 
   if (by !== undefined && misfit === undefined && isOurs) return describeTaken(address, by, rehearsed, facts)
   if (decision === undefined || !('ips' in decision))
     return bad('NotOurs', 'it is no load balancer of this installation', 'correct its type or its loadBalancerClass')
-  const no = misfit ?? whyNotKeep(ips, view, index) ?? ('refusal' in decision ? decision.refusal : undefined)
-  const remedy = findRemedy(address, no, namespace)
-  const keepsOther = view.ips.length > 0 && !view.ips.includes(address) && no?.why !== 'OutsideEveryPool'
+  const refusal = misfit ?? whyNotKeep(ips, view, index) ?? ('refusal' in decision ? decision.refusal : undefined)
+  const remedy = findRemedy(address, refusal, namespace)
+  const keepsOther = view.ips.length > 0 && !view.ips.includes(address) && refusal?.why !== 'OutsideEveryPool'
   if (keepsOther) return bad('HasOther', `it keeps ${view.ips.join(' and ')}`, remedy)
-  return no === undefined ? bad('NotClaimed', 'no claim keeps the address for it', remedy) : bad(no.why, sentence(no), remedy)
+  return refusal === undefined
+    ? bad('NotClaimed', 'no claim keeps the address for it', remedy)
+    : bad(refusal.why, sentence(refusal), remedy)
 }
 
-function findRemedy(address: Ip, no: Refusal | undefined, namespace: string): string {
-  if (no === undefined) return REQUEST_IT
-  if ('by' in no && no.ip !== address) return `first free its other address ${no.ip}`
-  return REMEDIES[no.why] ?? remedyFor(no, namespace)
+function findRemedy(address: Ip, refusal: Refusal | undefined, namespace: string): string {
+  if (refusal === undefined) return REQUEST_IT
+  if ('by' in refusal && refusal.ip !== address) return `first free its other address ${refusal.ip}`
+  return REMEDIES[refusal.why] ?? remedyFor(refusal, namespace)
 }
 
 /** The labels of a missing Service are unknown, and they fitted its pool before. */

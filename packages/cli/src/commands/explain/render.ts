@@ -67,7 +67,10 @@ function renderFinding({ message, remedy }: Pick<Attempt, 'message' | 'remedy'>,
   return `  ${message}\n${remedy === null ? '' : `  ${paint.dim('Fix:')} ${remedy}\n`}`
 }
 
-function renderDecision({ decision, addresses, pool, how, no, lost, additional, pools }: DecisionPart, paint: Paint): string {
+function renderDecision(
+  { decision, addresses, pool, how, no: refusal, lost, additional, pools }: DecisionPart,
+  paint: Paint,
+): string {
   const at = `${addresses.join(', ')}${pool === null ? '' : ` of pool ${pool}`}`
   const said: Readonly<Record<string, string>> = {
     Kept: paint.good(`keeps ${at}`),
@@ -76,7 +79,7 @@ function renderDecision({ decision, addresses, pool, how, no, lost, additional, 
   }
   return [
     `  ${said[decision] ?? 'is not handled by Clarion'}\n`,
-    ...[no, lost].flatMap((one) => (one === null ? [] : renderReason(one, paint))),
+    ...[refusal, lost].flatMap((one) => (one === null ? [] : renderReason(one, paint))),
     additional === null ? '' : renderReason(additional, paint, 'no second address, '),
     pools.length === 0
       ? ''
@@ -109,10 +112,14 @@ function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Pa
 }
 
 function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
-  const { no, advertisements, candidates, owners, notes } = part
+  const { no: refusal, advertisements, candidates, owners, notes } = part
   return [
     ...owners.map((owner) => renderOwner(owner, part, paint)),
-    no === null ? '' : no.why === 'NoIPAllocated' ? `  ${no.why}: ${no.message}\n` : renderReason(no, paint), // its remedy is above
+    refusal === null
+      ? ''
+      : refusal.why === 'NoIPAllocated'
+        ? `  ${refusal.why}: ${refusal.message}\n`
+        : renderReason(refusal, paint), // its remedy is above
     ...(advertisements.length > 0 ? [`  advertised by L2Advertisement ${advertisements.join(', ')}\n`] : []),
     candidates.length === 0
       ? ''
@@ -130,7 +137,7 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
   ].join('')
 }
 
-function renderBgp({ sentTo, no, warning, advertisements, routes }: BgpPart, paint: Paint): string {
+function renderBgp({ sentTo, no: refusal, warning, advertisements, routes }: BgpPart, paint: Paint): string {
   // With two senders the Service needs no further node, and the others are often left out on purpose.
   const isRedundant = new Set(routes.flatMap(({ node, standing }) => (standing === 'Sent' ? node : []))).size > 1
   const rows = routes.map(({ node, peer, gateways, prefixes, standing, remedy }) => [
@@ -141,7 +148,7 @@ function renderBgp({ sentTo, no, warning, advertisements, routes }: BgpPart, pai
     isRedundant && peer === null ? '-' : remedy || '-',
   ])
   return [
-    no === null ? `  ${paint.good(`sent to ${sentTo.join(', ')}`)}\n` : renderReason(no, paint),
+    refusal === null ? `  ${paint.good(`sent to ${sentTo.join(', ')}`)}\n` : renderReason(refusal, paint),
     warning === null ? '' : renderReason(warning, paint),
     advertisements.length === 0 ? '' : `  under ${advertisements.join(', ')}\n`,
     rows.length === 0 ? '' : table(['NODE', 'PEER', 'ROUTES', 'STATE', 'FIX'], rows, '  '),

@@ -127,8 +127,10 @@ function warnOfUnmetRequests(
     const decision = decisions.get(key)
     if (decision?.decision !== 'Refused' || decision.ips.join() !== ips.join()) return []
     if (isDeepStrictEqual(request, after.services.get(key)?.request)) return []
-    const no = decisionReason(decision, context)
-    return no === null ? [] : `Service ${key} stays as it is, because its new request is refused (${no.why}): ${no.remedy}`
+    const refusal = decisionReason(decision, context)
+    return refusal === null
+      ? []
+      : `Service ${key} stays as it is, because its new request is refused (${refusal.why}): ${refusal.remedy}`
   })
 }
 
@@ -178,12 +180,12 @@ function changeOf(
   context: ReasonContext,
 ): ServiceChange | undefined {
   const [from, to] = [[...view.ips], [...addressesOf(decision)]]
-  const no = decisionReason(decision, context) ?? lossReason(decision, context)
+  const refusal = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
   const silenced = to.length > 0 && will !== undefined && will.no !== null && (isNew || was === undefined || was.no === null)
-  const change = changeWord({ from, to, no, node, silenced, isNew, isWidened })
+  const change = changeWord({ from, to, no: refusal, node, silenced, isNew, isWidened })
   if (change === undefined) return undefined
-  const why = silenced && (no === null || change === 'Silenced') ? will.no : no
+  const why = silenced && (refusal === null || change === 'Silenced') ? will.no : refusal
   const routed = { from: was?.routed === true, to: will?.routed === true }
   return { service: view.key, change, from, to, node, routed, no: why, problem: problemOf(change, decision, silenced, isWished) }
 }
@@ -194,8 +196,8 @@ interface Case extends Pick<ServiceChange, 'from' | 'to' | 'no' | 'node'> {
   readonly isWidened: boolean
 }
 
-function changeWord({ from, to, no, node, silenced, isNew, isWidened }: Case): ChangeWord | undefined {
-  if (no?.why === 'MassReleaseHeld') return 'Held'
+function changeWord({ from, to, no: refusal, node, silenced, isNew, isWidened }: Case): ChangeWord | undefined {
+  if (refusal?.why === 'MassReleaseHeld') return 'Held'
   if (from.length > 0 && to.length === 0) return 'Lost'
   if (from.length > 0 && from.some((ip) => !to.includes(ip))) return 'Moved'
   if (to.length > from.length) return 'Given'

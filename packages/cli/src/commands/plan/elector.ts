@@ -50,12 +50,12 @@ export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: InForce
   const health = believedHealth(cluster)
   return (key) => {
     const decided = announce(facts, key, rank)
-    const { node, no } = electOnLan(facts, decided, alive, health)
+    const { node, no: refusal } = electOnLan(facts, decided, alive, health)
     const onLan = { node, advertisements: 'why' in decided ? [] : decided.advertisements }
-    if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no }
+    if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: refusal }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
     if (why === undefined) return { ...onLan, routed: true, no: null }
-    return { ...onLan, routed: false, no: no?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : no }
+    return { ...onLan, routed: false, no: refusal?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : refusal }
   }
 }
 
@@ -66,10 +66,10 @@ function electOnLan(
   alive: ReadonlySet<string>,
   health: HealthByNode,
 ): Pick<Announced, 'node' | 'no'> {
-  const no = unanswered(decided, alive) ?? null
-  if ('why' in decided) return { node: null, no }
+  const refusal = unanswered(decided, alive) ?? null
+  if ('why' in decided) return { node: null, no: refusal }
   if (facts.nodes.size === 0) return { node: null, no: null }
-  if (decided.candidates.length === 0) return { node: null, no: no && { ...no, why: 'NoCandidate' } }
+  if (decided.candidates.length === 0) return { node: null, no: refusal && { ...refusal, why: 'NoCandidate' } }
   return { node: expectedOwner(decided, alive.size === 0 ? new Set(decided.candidates) : alive, health) ?? null, no: null }
 }
 

@@ -76,13 +76,13 @@ function countServices(changes: readonly ServiceChange[]): number {
 function renderChanges(changes: readonly ServiceChange[], paint: Paint): string {
   if (changes.length === 0) return ''
   const rows = changes.map((one) => {
-    const { service, change, from, to, node, routed, no, problem } = one
+    const { service, change, from, to, node, routed, no: refusal, problem } = one
     const word = problem === null ? change : paint.bad(change)
     const by = [node.to ?? [], routed.to ? 'BGP' : []].flat()
-    return [service, word, from.join(',') || '-', to.join(',') || '-', by.join(',') || '-', no?.why ?? handed(one)]
+    return [service, word, from.join(',') || '-', to.join(',') || '-', by.join(',') || '-', refusal?.why ?? handed(one)]
   })
-  const worse = changes.flatMap(({ no, problem }) => (no === null || problem === null ? [] : no))
-  const reasons = [...new Map(worse.map((no) => [`${no.message} ${no.remedy}`, no])).values()]
+  const worse = changes.flatMap(({ no: refusal, problem }) => (refusal === null || problem === null ? [] : refusal))
+  const reasons = [...new Map(worse.map((refusal) => [`${refusal.message} ${refusal.remedy}`, refusal])).values()]
   return [
     table(['SERVICE', 'CHANGE', 'FROM', 'TO', 'ANNOUNCED BY', 'WHY'], rows),
     '\n',

@@ -92,8 +92,8 @@ export class Store {
     if ('onlyIfGone' in effect && strict.onlyIfGone && this.#lives(effect.onlyIfGone)) return this.#refused('Conflict')
     if ('onlyIfAt' in effect && strict.onlyIfAt && !this.#isAt(effect.onlyIfAt)) return this.#refused('Conflict')
     if (effect.do === 'write-reservation-status') {
-      const no = this.reservations.look(effect)
-      return no && this.#refused(no)
+      const refusal = this.reservations.look(effect)
+      return refusal && this.#refused(refusal)
     }
     if (effect.do !== 'write-status') return undefined
     const { uid, onlyIfClaimed = [], unlessClaimed = [] } = effect
@@ -104,8 +104,8 @@ export class Store {
 
   /** The write itself, with the preconditions that are checked in the same moment. */
   write(effect: Effect): Outcome {
-    const no = this.#attempt(effect)
-    if (no !== undefined) return this.#refused(no)
+    const refusal = this.#attempt(effect)
+    if (refusal !== undefined) return this.#refused(refusal)
     if (effect.do === 'record-event') this.told.push(`${effect.service} ${effect.type} ${effect.reason}: ${effect.message}`)
     else this.writes++
     return DONE

@@ -105,12 +105,12 @@ export function hold(course: Course): readonly Reign[] {
         if (fate.lost === 'no') later(fate.back, who, () => answer(told))
       })
     }
-    later(GIVEN_UP, who, () => answer({ no: 'lost' }))
+    later(GIVEN_UP, who, () => answer({ failure: 'lost' }))
   }
 
   const serve = (request: LeaseRequest): LeaseAnswer => {
     if (request.do === 'read') return { lease: lease ?? 'absent' }
-    if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { no: 'refused' }
+    if (request.do === 'create' ? lease !== undefined : lease?.version !== request.version) return { failure: 'refused' }
     const version = String(++versions)
     if (request.do === 'release') lease = { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
     else if (request.do === 'object') lease = lease && { ...lease, alone: false, version }

@@ -37,8 +37,8 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
 
 /** An advertisement that is meant for the Service may have a wrong name or selector. */
 function whyNotAdvertised(view: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
-  const { no, advertisements } = computedPart(view.key, connection, decided, '')
-  if (no?.why !== 'NoMatchingAdvertisement' || bgpPart(view, connection, decided)?.no === null) return []
+  const { no: refusal, advertisements } = computedPart(view.key, connection, decided, '')
+  if (refusal?.why !== 'NoMatchingAdvertisement' || bgpPart(view, connection, decided)?.no === null) return []
   if (hasOtherAnnouncer(connection)) return ['there is no speaker and no advertisement, so another program must announce it']
   const pool = poolOfAll(view, decided.config?.pools ?? [])?.name
   const others = (decided.config?.l2Advertisements ?? []).filter(
