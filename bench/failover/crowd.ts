@@ -11,7 +11,7 @@ import type { Link } from '@clarion/link/rules'
 import { backgroundClock as clock } from '@clarion/program'
 import { gossipKey } from '@clarion/speaker'
 import { layCable, runIp } from '../../test/lan/link/cable.ts'
-import { cards, hearingOnly } from './cards.ts'
+import { cards, hearingOnly } from './nics.ts'
 
 const [count, secret = '', ...nodes] = process.argv.slice(2)
 const INTERVAL_MS = paced(100, Number(count) + nodes.length - 1)

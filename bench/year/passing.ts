@@ -30,7 +30,7 @@ export async function passNode({ admin, lan, gossipSecret }: Site, number: numbe
     bindAddress: ip,
     bindPort: 7946,
     secretKeys: [gossipKey(gossipSecret) ?? []].flat(),
-    meta: encodeMeta({ sendsHeartbeats: true, cards: [] }),
+    meta: encodeMeta({ sendsHeartbeats: true, nics: [] }),
   })
   const spec = { nodeName: name, containers: [{ name: 'speaker', image: 'none' }] }
   await admin.send('POST', PODS_AT, { metadata: { name, labels }, spec })

@@ -180,7 +180,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a stand-in does not probe on the gossip link',
     file: 'packages/heartbeat/src/rules/stand-ins.ts',
-    find: 'watchCard(absence, way.link, member)',
+    find: 'watchNic(absence, way.link, member)',
     replace: 'void member',
     tests: ['test/chaos/stand-in'],
   },

@@ -23,7 +23,7 @@ const MAX_REQUESTS = 3
 const MAX_REMEMBERED = 10_000
 
 /** The card of an absent node on one link. */
-interface Card {
+interface Nic {
   readonly member: LinkMember
   /** This speaker answers for these addresses with the card's MAC. */
   readonly addresses: Set<Ip>
@@ -34,7 +34,7 @@ interface Absence {
   readonly boot: BootId
   readonly until: number
   /** The cards by the index of our link. */
-  readonly cards: Map<number, Card>
+  readonly nics: Map<number, Nic>
   /** The times of the last requests, by link, address and client. */
   readonly requests: Map<string, readonly number[]>
   end: StandInEnd | undefined
@@ -63,29 +63,29 @@ export class StandIns {
     const isAbsent = verdict === 'Heard' ? beat.restart !== undefined : verdict === 'InGrace' && kernel.address !== undefined
     const known = this.#absences.get(node)
     if (!isAbsent || known === undefined) return isAbsent && this.#absences.size < MAX_ABSENT
-    return known.end === undefined && known.boot === boot && (known.cards.get(link)?.member ?? member) === member
+    return known.end === undefined && known.boot === boot && (known.nics.get(link)?.member ?? member) === member
   }
 
   begin(link: number, address: Ip, member: LinkMember, now: number): void {
     const { node, boot, beat } = member
     const until = now + (beat.restart === undefined ? UNDECLARED_STAND_IN_MS : STAND_IN_MS)
-    const absence = this.#absences.get(node) ?? { boot, until, cards: new Map(), requests: new Map(), end: undefined }
+    const absence = this.#absences.get(node) ?? { boot, until, nics: new Map(), requests: new Map(), end: undefined }
     this.#absences.set(node, absence)
-    watchCard(absence, link, member)?.addresses.add(address)
+    watchNic(absence, link, member)?.addresses.add(address)
   }
 
   release(link: number, address: Ip): void {
-    for (const [node, { cards }] of this.#absences) {
-      cards.get(link)?.addresses.delete(address)
-      if (cards.values().every(({ addresses }) => addresses.size === 0)) this.#absences.delete(node)
+    for (const [node, { nics }] of this.#absences) {
+      nics.get(link)?.addresses.delete(address)
+      if (nics.values().every(({ addresses }) => addresses.size === 0)) this.#absences.delete(node)
     }
   }
 
   // Frames
 
   hearRequest(link: number, address: Ip, client: Mac, now: number): void {
-    const { absence, card } = this.#find(link, address) ?? {}
-    if (absence === undefined || card?.member.verdict === 'InGrace') return // A client that polls must not shorten the grace.
+    const { absence, nic } = this.#find(link, address) ?? {}
+    if (absence === undefined || nic?.member.verdict === 'InGrace') return // A client that polls must not shorten the grace.
     const { requests } = absence
     const key = `${link} ${address} ${client}`
     const times = [...(requests.get(key) ?? []).filter((at) => now - at < REPEATED_WITHIN_MS), now]
@@ -96,9 +96,9 @@ export class StandIns {
 
   /** Clients may send to this MAC. */
   hearLanClaim(link: number, address: Ip, mac: Mac): void {
-    const { card } = this.#find(link, address) ?? {}
-    if (card === undefined || card.member.mac === mac) return
-    card.claimedOnLan.add(address)
+    const { nic } = this.#find(link, address) ?? {}
+    if (nic === undefined || nic.member.mac === mac) return
+    nic.claimedOnLan.add(address)
     this.#deps.onEnd(link, [address])
   }
 
@@ -107,36 +107,36 @@ export class StandIns {
   tick(now: number): void {
     for (const [node, absence] of this.#absences) {
       const way = this.#deps.wayTo(node)
-      if (way !== undefined) for (const member of way.members) watchCard(absence, way.link, member)
+      if (way !== undefined) for (const member of way.members) watchNic(absence, way.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
-      const isGone = ({ member }: Card): boolean =>
+      const isGone = ({ member }: Nic): boolean =>
         member.verdict === 'Lost' && (member.kernel.state === 'gone' || (member.beat.leaving && this.#deps.lacksIp(node)))
-      if (absence.cards.values().some(isGone)) this.#end(absence, 'HolderLost')
+      if (absence.nics.values().some(isGone)) this.#end(absence, 'HolderLost')
     }
   }
 
   // Results
 
   /** Whether a stand-in depends on this member's kernel. */
-  watches = (link: number, member: LinkMember): boolean => this.#absences.get(member.node)?.cards.get(link)?.member === member
+  watches = (link: number, member: LinkMember): boolean => this.#absences.get(member.node)?.nics.get(link)?.member === member
 
-  macOf = (link: number, address: Ip): Mac | undefined => this.#find(link, address)?.card.member.mac
+  macOf = (link: number, address: Ip): Mac | undefined => this.#find(link, address)?.nic.member.mac
 
   endOf(link: number, address: Ip): StandInEnd | undefined {
     const found = this.#find(link, address)
-    return found?.card.claimedOnLan.has(address) ? 'AddressClaimed' : found?.absence.end
+    return found?.nic.claimedOnLan.has(address) ? 'AddressClaimed' : found?.absence.end
   }
 
   /** The time at which the absent node last answered on all of its cards. */
   answeredAt(link: number, address: Ip): number | undefined {
-    const cards = this.#find(link, address)?.absence.cards
-    return cards && Math.min(...cards.values().map(({ member }) => Math.max(member.kernel.answeredAt, aliveAt(member))))
+    const nics = this.#find(link, address)?.absence.nics
+    return nics && Math.min(...nics.values().map(({ member }) => Math.max(member.kernel.answeredAt, aliveAt(member))))
   }
 
-  #find(link: number, address: Ip): { readonly absence: Absence; readonly card: Card } | undefined {
+  #find(link: number, address: Ip): { readonly absence: Absence; readonly nic: Nic } | undefined {
     for (const absence of this.#absences.values()) {
-      const card = absence.cards.get(link)
-      if (card?.addresses.has(address)) return { absence, card }
+      const nic = absence.nics.get(link)
+      if (nic?.addresses.has(address)) return { absence, nic }
     }
     return undefined
   }
@@ -144,13 +144,13 @@ export class StandIns {
   #end(absence: Absence, why: StandInEnd): void {
     if (absence.end !== undefined) return
     absence.end = why
-    for (const [link, { addresses }] of absence.cards) this.#deps.onEnd(link, addresses)
+    for (const [link, { addresses }] of absence.nics) this.#deps.onEnd(link, addresses)
   }
 }
 
 /** Returns the card that gets the probes on the link: the first one that has named an address of its own there. */
-function watchCard({ boot, cards }: Absence, link: number, member: LinkMember): Card | undefined {
+function watchNic({ boot, nics }: Absence, link: number, member: LinkMember): Nic | undefined {
   if (member.kernel.address === undefined || member.boot !== boot) return undefined
-  if (!cards.has(link)) cards.set(link, { member, addresses: new Set(), claimedOnLan: new Set() })
-  return cards.get(link)
+  if (!nics.has(link)) nics.set(link, { member, addresses: new Set(), claimedOnLan: new Set() })
+  return nics.get(link)
 }

@@ -133,7 +133,7 @@ export class SwitchCache {
   /** A spare card without an address cannot greet, so it counts only if its node has no other card here. */
   #listOthers(): readonly LinkMember[] {
     const hasIpv4 = ({ kernel: { address } }: LinkMember): boolean => address !== undefined && familyOf(address) === 'ipv4'
-    return [...this.#link.members.byOtherNode()].flatMap((cards) => (cards.some(hasIpv4) ? cards.filter(hasIpv4) : cards))
+    return [...this.#link.members.byOtherNode()].flatMap((nics) => (nics.some(hasIpv4) ? nics.filter(hasIpv4) : nics))
   }
 
   #hasGreeted(member: LinkMember, now: number): boolean {

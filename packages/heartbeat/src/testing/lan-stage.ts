@@ -57,7 +57,7 @@ export class LanStage {
       isAlive: (name: string) => members.has(name),
       isLeaving: (name: string) => this.leaving.has(name),
       sendsHeartbeats: (name: string) => members.get(name),
-      cardsOf: () => [],
+      nicsOf: () => [],
       others: () => this.pods,
     }
     this.lan = new Lan(

@@ -59,11 +59,11 @@ describe('answering', () => {
   })
   test('also reaches a client that refreshes its entry with the MAC of a card: a bond in balance-alb gives each client one of them', () => {
     const { responder, sockets, drops } = testResponder()
-    const card = link('eth1', 7, { master: eth0.index })
-    responder.setLinks([eth0], [card])
+    const nic = link('eth1', 7, { master: eth0.index })
+    responder.setLinks([eth0], [nic])
     responder.quiet()
     responder.announce(VIP, 'all')
-    for (const destination of [card.mac, mac('02:00:00:00:00:77')]) sockets.on('eth0').receive(request(VIP, destination))
+    for (const destination of [nic.mac, mac('02:00:00:00:00:77')]) sockets.on('eth0').receive(request(VIP, destination))
     expect(sockets.on('eth0').sent.map(read)).toEqual([answer(VIP, eth0.mac)])
     expect(drops).toEqual(new Map([['arp-not-sent-to-us', 1]]))
   })
@@ -217,12 +217,12 @@ describe('announcing', () => {
 describe('reports', () => {
   test('a foreign owner, once a second', () => {
     const { responder, sockets, clock, foreign, drops } = testResponder()
-    const card = link('eth7', 7, { mac: mac('02:00:00:00:00:77'), master: eth0.index })
-    responder.setLinks([eth0, eth1], [card])
+    const nic = link('eth7', 7, { mac: mac('02:00:00:00:00:77'), master: eth0.index })
+    responder.setLinks([eth0, eth1], [nic])
     responder.announce(VIP, 'all')
     const lanClaim = encodeArpFrame(announcement('reply', VIP, CLIENT.mac))
     sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, eth1.mac))) // our other link, on the same LAN
-    sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, card.mac))) // a card of our bond
+    sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, nic.mac))) // a card of our bond
     expect(foreign).toEqual([])
     for (let i = 0; i < 5; i++) sockets.on('eth0').receive(lanClaim)
     expect(foreign).toEqual([{ address: VIP, mac: CLIENT.mac, link: 'eth0' }])

@@ -28,11 +28,11 @@ export function answerArp(
   query: ArpFrame,
   link: AnsweringLink,
   table: Table,
-  cards: ReadonlySet<Mac> = NO_CARDS,
+  nics: ReadonlySet<Mac> = NO_NICS,
 ): ArpFrame | Drop<AnswerDrop> {
   const { destination, arp } = query
   if (arp.op !== ARP_REQUEST) return drop('arp-not-a-request')
-  const isToUs = destination === BROADCAST_MAC || destination === link.mac || cards.has(destination)
+  const isToUs = destination === BROADCAST_MAC || destination === link.mac || nics.has(destination)
   if (!isToUs) return drop('arp-not-sent-to-us')
   if (arp.senderMac === link.mac) return drop('arp-sent-by-us')
   if (!isHost(arp.senderMac)) return drop('arp-sender-not-a-host')
@@ -52,7 +52,7 @@ export function answerArp(
   }
 }
 
-const NO_CARDS: ReadonlySet<Mac> = new Set()
+const NO_NICS: ReadonlySet<Mac> = new Set()
 
 /** IEEE 802: the lowest bit of the first byte marks a group; its digit is the second of the text. */
 export const isGroup = (mac: Mac): boolean => !'02468ace'.includes(mac.charAt(1))

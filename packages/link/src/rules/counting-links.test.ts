@@ -72,12 +72,12 @@ describe('links that need their name in an advertisement', () => {
   })
 
   test('a card in a VRF counts by its name, and the port of a bridge never', () => {
-    const card = aLink({ master: 7 })
+    const nic = aLink({ master: 7 })
     const under = (kind: string, ...named: string[]) =>
-      countingLinks([card, aLink({ index: 7, name: 'red', kind, noArp: true })], DEFAULT_EXCLUDE, new Set(named))
-    expect(under('vrf').ignored[0]).toEqual({ link: card, why: 'LinkInVrf' })
-    expect(under('vrf', 'eth0')).toMatchObject({ counting: [card], onlyByName: new Set([2]) })
-    expect(under('bridge', 'eth0').ignored[0]).toEqual({ link: card, why: 'LinkEnslaved' })
+      countingLinks([nic, aLink({ index: 7, name: 'red', kind, noArp: true })], DEFAULT_EXCLUDE, new Set(named))
+    expect(under('vrf').ignored[0]).toEqual({ link: nic, why: 'LinkInVrf' })
+    expect(under('vrf', 'eth0')).toMatchObject({ counting: [nic], onlyByName: new Set([2]) })
+    expect(under('bridge', 'eth0').ignored[0]).toEqual({ link: nic, why: 'LinkEnslaved' })
   })
 
   test('a macvlan that counts only by its name takes no announcements from its parent', () => {
@@ -95,10 +95,10 @@ describe('links that need their name in an advertisement', () => {
     ['ipvlan', 'fe80::1', '192.0.2.21', 'child'],
     ['macvtap', 'fe80::1', '192.0.2.21', 'child'],
     ['vlan', 'fe80::1', '192.0.2.21', ''],
-  ])('a %s on a card with %s has %s: "%s" needs its name', (kind, ofCard, ofChild, expected) => {
+  ])('a %s on a card with %s has %s: "%s" needs its name', (kind, ofNic, ofChild, expected) => {
     const at = (text: string) => [{ ip: ip(text), prefixLength: 24 }]
     const links = [
-      aLink({ name: 'card', addresses: at(ofCard) }),
+      aLink({ name: 'card', addresses: at(ofNic) }),
       aLink({ index: 3, name: 'child', kind, parent: 2, addresses: at(ofChild) }),
     ]
     const { onlyByName } = countingLinks(links)

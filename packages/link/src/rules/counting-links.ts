@@ -117,11 +117,11 @@ const hasDefaultPatterns = (exclude: readonly NamePattern[]): boolean =>
  */
 function findSecondLinks(links: readonly Link[]): readonly Link[] {
   const childrenOf = Map.groupBy(links, ({ kind, parent }) => (CHILD_KINDS.has(kind) ? parent : undefined))
-  return links.flatMap((card) => {
-    const children = childrenOf.get(card.index)
+  return links.flatMap((nic) => {
+    const children = childrenOf.get(nic.index)
     if (children === undefined) return []
-    const able = [card, ...children.filter(({ kind }) => kind === 'macvlan')]
-    const first = able.find(hasIpv4) ?? able.find(hasAddress) ?? card
-    return [card, ...children].filter((link) => link !== first)
+    const able = [nic, ...children.filter(({ kind }) => kind === 'macvlan')]
+    const first = able.find(hasIpv4) ?? able.find(hasAddress) ?? nic
+    return [nic, ...children].filter((link) => link !== first)
   })
 }

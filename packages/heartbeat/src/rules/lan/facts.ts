@@ -22,7 +22,7 @@ export interface KnownSpeakers {
   isLeaving(node: string): boolean
   /** undefined: the node is no gossip member. */
   sendsHeartbeats(node: string): boolean | undefined
-  cardsOf(node: string): readonly { readonly mac: Mac; readonly lacksIpv6: boolean }[]
+  nicsOf(node: string): readonly { readonly mac: Mac; readonly lacksIpv6: boolean }[]
   /** The nodes by their addresses. The address stands for a node whose name is not known. */
   others(): ReadonlyMap<string, string>
 }

@@ -90,7 +90,7 @@ export class RivalPolicy {
   reviewSilence(address: Ip, now: number): void {
     const { silences, answerers, speakers } = this.#deps
     const silence = this.#silences.get(address)
-    const isNeedless = silence?.why === 'BeingChecked' && !this.#mayHaveRival(address) && !this.#isSpareCard(address)
+    const isNeedless = silence?.why === 'BeingChecked' && !this.#mayHaveRival(address) && !this.#isSpareNic(address)
     if (isNeedless) silences.end(address, this.#link)
     if (silence?.why !== 'OtherSpeakerAnswers') return
     const isStillRival = this.#isRival(address, answerers.identify(address, silence.mac, this.#link, now))
@@ -108,7 +108,7 @@ export class RivalPolicy {
   sample(now: number): void {
     const { probes } = this.#deps
     if (probes.backlogMs('sample', this.#link) > 0) return void this.#probeExpiring(now)
-    const held = this.#held.next(1).filter((address) => this.#mayHaveRival(address) || this.#isSpareCard(address))
+    const held = this.#held.next(1).filter((address) => this.#mayHaveRival(address) || this.#isSpareNic(address))
     for (const address of [...this.#silent.next(SILENT_PER_SAMPLE), ...held]) probes.want('sample', this.#link, address, now)
   }
 
@@ -158,7 +158,7 @@ export class RivalPolicy {
   }
 
   /** A better link may be on the same LAN, unless each hears other members. */
-  #isSpareCard(address: Ip): boolean {
+  #isSpareNic(address: Ip): boolean {
     const membersOn = (link: number): readonly string[] =>
       this.#deps.election.heardOn(link).map(({ node, linkIndex }) => `${node}/${linkIndex}`)
     return this.#betterLinks(address).some((link) => {
@@ -175,9 +175,9 @@ export class RivalPolicy {
   /** Names the only one of the two that can serve an IPv6 address. Gossip's metadata has that of the rival's card. */
   #onlyWithIpv6(address: Ip, { node, mac }: Answerer): 'we' | 'rival' | undefined {
     const { speakers, links } = this.#deps
-    const card = node === undefined ? undefined : speakers.cardsOf(node).find((one) => one.mac === mac)
-    if (familyOf(address) !== 'ipv6' || card === undefined || card.lacksIpv6 === links.lacksIpv6(this.#link)) return undefined
-    return card.lacksIpv6 ? 'we' : 'rival'
+    const nic = node === undefined ? undefined : speakers.nicsOf(node).find((one) => one.mac === mac)
+    if (familyOf(address) !== 'ipv6' || nic === undefined || nic.lacksIpv6 === links.lacksIpv6(this.#link)) return undefined
+    return nic.lacksIpv6 ? 'we' : 'rival'
   }
 
   /** Counts living members that come before this node and may be rivals. One that was heard here a moment ago has more likely failed. */

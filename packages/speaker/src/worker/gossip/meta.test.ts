@@ -1,36 +1,36 @@
 import { expect, test } from '@jest/globals'
 import { ip, mac } from '../../../../inet/src/testing/addresses.ts'
 import { aLink } from '../../../../link/src/testing/links.ts'
-import { cardsOf, decodeMeta, encodeMeta, subnetOf } from './meta.ts'
+import { decodeMeta, encodeMeta, nicsOf, subnetOf } from './meta.ts'
 
-const CARD = { mac: mac('02:00:00:00:00:11'), subnet: 0xf1020304, lacksIpv6: false }
-const withAddress = (text: string) => aLink({ mac: CARD.mac, addresses: [{ ip: ip(text), prefixLength: 24 }] })
+const NIC_BYTES = { mac: mac('02:00:00:00:00:11'), subnet: 0xf1020304, lacksIpv6: false }
+const withAddress = (text: string) => aLink({ mac: NIC_BYTES.mac, addresses: [{ ip: ip(text), prefixLength: 24 }] })
 
 test.each([
   ['MetalLB and release 0.1', '', false, []],
   ['release 0.2', '01', true, []],
   ['release 0.2 behind a filter', '00', false, []],
-  ['release 0.4', '0301020000000011f1020304', true, [CARD]],
-  ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [{ ...CARD, lacksIpv6: true }]],
+  ['release 0.4', '0301020000000011f1020304', true, [NIC_BYTES]],
+  ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [{ ...NIC_BYTES, lacksIpv6: true }]],
   ['a count without its cards', '01ff020000000011f102', true, []],
-])('reads the metadata of %s', (_, hex, sendsHeartbeats, cards) => {
+])('reads the metadata of %s', (_, hex, sendsHeartbeats, nics) => {
   expect(decodeMeta(Buffer.from(hex, 'hex'))).toEqual({
     sendsHeartbeats,
-    knowsPreferences: cards.length > 0,
+    knowsPreferences: nics.length > 0,
     knowsTerminating: hex.startsWith('07'),
-    cards,
+    nics,
   })
 })
 
 test('writes the lowest bit as release 0.2 reads it', () => {
-  const cards = [CARD, { ...CARD, lacksIpv6: true }]
-  const hex = Buffer.from(encodeMeta({ sendsHeartbeats: true, cards })).toString('hex')
+  const nics = [NIC_BYTES, { ...NIC_BYTES, lacksIpv6: true }]
+  const hex = Buffer.from(encodeMeta({ sendsHeartbeats: true, nics })).toString('hex')
   expect(hex).toBe('0702020000000011f1020304020000000011f10203040002')
 })
 
 test('a hundred devices of pods neither hide the card of the LAN nor exceed the 512 bytes of gossip', () => {
-  const cards = cardsOf([...Array.from({ length: 100 }, () => aLink({ addresses: [] })), withAddress('192.0.2.11')])
-  expect(cards[0]).toEqual({ mac: CARD.mac, subnet: subnetOf(withAddress('192.0.2.12')), lacksIpv6: true })
-  expect(cards[0]?.subnet).not.toBe(subnetOf(withAddress('198.51.100.12')))
-  expect(encodeMeta({ sendsHeartbeats: true, cards }).length).toBeLessThan(512)
+  const nics = nicsOf([...Array.from({ length: 100 }, () => aLink({ addresses: [] })), withAddress('192.0.2.11')])
+  expect(nics[0]).toEqual({ mac: NIC_BYTES.mac, subnet: subnetOf(withAddress('192.0.2.12')), lacksIpv6: true })
+  expect(nics[0]?.subnet).not.toBe(subnetOf(withAddress('198.51.100.12')))
+  expect(encodeMeta({ sendsHeartbeats: true, nics }).length).toBeLessThan(512)
 })

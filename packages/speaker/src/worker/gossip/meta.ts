@@ -13,9 +13,9 @@ const SENDS_HEARTBEATS = 1
 const KNOWS_PREFERENCES = 2
 const KNOWS_TERMINATING = 4
 const HEADER = 2
-const CARD = MAC_LENGTH + 4
+const NIC_BYTES = MAC_LENGTH + 4
 const BITS = 2
-const MAX_CARDS = 8 * BITS
+const MAX_NICS = 8 * BITS
 export const NO_SUBNET = 0
 
 export interface SpeakerMeta {
@@ -24,11 +24,11 @@ export interface SpeakerMeta {
   readonly knowsPreferences: boolean
   /** It prefers nodes with a ready pod while all members with heartbeats do. */
   readonly knowsTerminating: boolean
-  readonly cards: readonly Card[]
+  readonly nics: readonly Nic[]
 }
 
 /** A link on which the speaker may answer. */
-export interface Card {
+export interface Nic {
   readonly mac: Mac
   /** A hash of the network of its first address. */
   readonly subnet: number
@@ -36,36 +36,36 @@ export interface Card {
   readonly lacksIpv6: boolean
 }
 
-export function encodeMeta({ sendsHeartbeats, cards }: Pick<SpeakerMeta, 'sendsHeartbeats' | 'cards'>): Uint8Array {
-  const b = new Uint8Array(HEADER + cards.length * CARD + BITS)
-  b.set([KNOWS_PREFERENCES | KNOWS_TERMINATING | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), cards.length])
-  for (const [i, { mac, subnet }] of cards.entries()) {
-    b.set(macBytes(mac), HEADER + i * CARD)
-    putU32(b, HEADER + i * CARD + MAC_LENGTH, subnet)
+export function encodeMeta({ sendsHeartbeats, nics }: Pick<SpeakerMeta, 'sendsHeartbeats' | 'nics'>): Uint8Array {
+  const b = new Uint8Array(HEADER + nics.length * NIC_BYTES + BITS)
+  b.set([KNOWS_PREFERENCES | KNOWS_TERMINATING | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), nics.length])
+  for (const [i, { mac, subnet }] of nics.entries()) {
+    b.set(macBytes(mac), HEADER + i * NIC_BYTES)
+    putU32(b, HEADER + i * NIC_BYTES + MAC_LENGTH, subnet)
   }
-  const bits = cards.reduce((sum, card, i) => sum | (Number(card.lacksIpv6) << i), 0)
+  const bits = nics.reduce((sum, nic, i) => sum | (Number(nic.lacksIpv6) << i), 0)
   putU16(b, b.length - BITS, bits)
   return b
 }
 
 export function decodeMeta(b: Uint8Array): SpeakerMeta {
   const [flags = 0, count = 0] = b
-  const cards: Card[] = []
-  const bits = u16(b, HEADER + count * CARD)
-  for (let at = HEADER; cards.length < count && at + CARD <= b.length; at += CARD)
-    cards.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH), lacksIpv6: ((bits >> cards.length) & 1) === 1 })
+  const nics: Nic[] = []
+  const bits = u16(b, HEADER + count * NIC_BYTES)
+  for (let at = HEADER; nics.length < count && at + NIC_BYTES <= b.length; at += NIC_BYTES)
+    nics.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH), lacksIpv6: ((bits >> nics.length) & 1) === 1 })
   return {
     sendsHeartbeats: (flags & SENDS_HEARTBEATS) !== 0,
     knowsPreferences: (flags & KNOWS_PREFERENCES) !== 0,
     knowsTerminating: (flags & KNOWS_TERMINATING) !== 0,
-    cards,
+    nics,
   }
 }
 
 /** Links with an address come first: the others may be devices of pods, which come and go. */
-export function cardsOf(links: readonly Link[]): readonly Card[] {
-  const cards = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
-  return cards.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MAX_CARDS)
+export function nicsOf(links: readonly Link[]): readonly Nic[] {
+  const nics = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
+  return nics.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MAX_NICS)
 }
 
 export function subnetOf({ addresses }: Link): number {

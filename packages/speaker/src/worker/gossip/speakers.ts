@@ -2,7 +2,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { Member } from 'memberlist-ts'
-import { type Card, decodeMeta, type SpeakerMeta } from './meta.ts'
+import { decodeMeta, type Nic, type SpeakerMeta } from './meta.ts'
 import { createPodMembers, type PodMembers } from './pod-members.ts'
 
 /** A speaker answers for a second after its leave. */
@@ -40,7 +40,7 @@ export class Speakers {
   setMembers(members: readonly Member[]): void {
     const others = members.filter(({ name }) => name !== this.#self)
     this.#members = new Map(others.map(({ name, address, meta }) => [name, { address, ...decodeMeta(meta) }]))
-    for (const [name, { cards }] of this.#members) for (const { mac } of cards) this.learnMac(mac, name)
+    for (const [name, { nics }] of this.#members) for (const { mac } of nics) this.learnMac(mac, name)
   }
 
   learnMac(mac: Mac, node: string): void {
@@ -68,7 +68,7 @@ export class Speakers {
   /** undefined: the node is no gossip member. */
   sendsHeartbeats = (node: string): boolean | undefined => this.#members.get(node)?.sendsHeartbeats
 
-  cardsOf = (node: string): readonly Card[] => this.#members.get(node)?.cards ?? []
+  nicsOf = (node: string): readonly Nic[] => this.#members.get(node)?.nics ?? []
 
   get allSendHeartbeats(): boolean {
     return this.#members.values().every(({ sendsHeartbeats }) => sendsHeartbeats)

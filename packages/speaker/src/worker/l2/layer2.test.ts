@@ -9,7 +9,7 @@ import { expect, test } from '@jest/globals'
 import { type Member, type MemberEvent, type Memberlist, virtualClock } from 'memberlist-ts'
 import type { FromWorker, GossipOptions, HeartbeatOptions } from '../../protocol.ts'
 import type { Gossip } from '../gossip/gossip.ts'
-import { cardsOf, encodeMeta } from '../gossip/meta.ts'
+import { encodeMeta, nicsOf } from '../gossip/meta.ts'
 import { Layer2 } from './layer2.ts'
 
 const VIP = ip('192.0.2.40')
@@ -403,7 +403,7 @@ test('the only candidate has no successor to wait for', async () => {
 
 test('a better candidate that stops sending heartbeats has the address by MetalLBâ€™s rule', async () => {
   const { clock, fast, wire, gossip, carrier, did, rest, member } = stage(UNHEARD)
-  const sending = members('a', 'b').map((one) => ({ ...one, meta: encodeMeta({ sendsHeartbeats: true, cards: [] }) }))
+  const sending = members('a', 'b').map((one) => ({ ...one, meta: encodeMeta({ sendsHeartbeats: true, nics: [] }) }))
   gossip.members = sending
   carrier(true)
   fast.handle({ type: 'table', deltas: [{ do: 'set', entry: entry(VIP, 'b', 'a') }] })
@@ -449,7 +449,7 @@ test('preferred nodes answer only while every member knows of preferences', asyn
   did()
   fast.handle({ type: 'table', deltas: [{ do: 'set', entry: { ...entry(VIP, 'b', 'a'), preferred: ['a', 'b'] } }] })
   expect([did(), reports.at(-1)]).toMatchObject([[`withdraw ${VIP}`], { msg: 'preferredNodeSelectors ignored' }])
-  gossip.meta = encodeMeta({ sendsHeartbeats: false, cards: [] })
+  gossip.meta = encodeMeta({ sendsHeartbeats: false, nics: [] })
   member('update', 'b', 'alive', 'a', 'b')
   expect(did()).toEqual([`announce ${VIP}`])
 })
@@ -458,7 +458,7 @@ test('a stand-in tells the checks of speakers from the requests of clients', asy
   const { wire, gossip, member, serving } = stage()
   const [speaker, client] = [mac('02:00:00:00:00:02'), mac('02:00:00:00:00:99')]
   await serving()
-  gossip.meta = encodeMeta({ sendsHeartbeats: true, cards: [{ mac: speaker, subnet: 0, lacksIpv6: false }] })
+  gossip.meta = encodeMeta({ sendsHeartbeats: true, nics: [{ mac: speaker, subnet: 0, lacksIpv6: false }] })
   member('update', 'b', 'alive', 'a', 'b')
   expect([speaker, OUR_MAC, client].map((from) => wire.onStandInRequest(VIP, 'eth0', from))).toEqual([false, false, true])
 })
@@ -467,7 +467,7 @@ test('an address that a client has asked for may exceed the share of the routerâ
   const { fast, wire, gossip, link, member, serving } = stage()
   await serving()
   const [speaker, client] = [mac('02:00:00:00:00:0b'), mac('02:00:00:00:00:99')]
-  gossip.meta = encodeMeta({ sendsHeartbeats: false, cards: cardsOf([{ ...link('eth0', 2, true), mac: speaker }]) })
+  gossip.meta = encodeMeta({ sendsHeartbeats: false, nics: nicsOf([{ ...link('eth0', 2, true), mac: speaker }]) })
   member('update', 'b', 'alive', 'a', 'b')
   const others = Array.from({ length: 600 }, (_, i) => entry(ip(`10.0.${i >> 8}.${i & 255}`), 'b'))
   fast.handle({ type: 'table', deltas: others.map((one) => ({ do: 'set', entry: one })) })

@@ -16,7 +16,7 @@ import type { TransportFactory } from 'memberlist-ts'
 import type { Counters, FromWorker, Layer2Message, WorkerOptions } from '../../protocol.ts'
 import type { Announcer } from '../announcer.ts'
 import { createGossip, type Gossip } from '../gossip/gossip.ts'
-import { cardsOf, encodeMeta } from '../gossip/meta.ts'
+import { encodeMeta, nicsOf } from '../gossip/meta.ts'
 import { Speakers } from '../gossip/speakers.ts'
 import { Answers } from './answers.ts'
 import { Election } from './election.ts'
@@ -241,7 +241,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   }
 
   #setMeta(links: readonly Link[]): void {
-    this.gossip?.setMeta(encodeMeta({ sendsHeartbeats: this.#heartbeats !== undefined, cards: cardsOf(links) }))
+    this.gossip?.setMeta(encodeMeta({ sendsHeartbeats: this.#heartbeats !== undefined, nics: nicsOf(links) }))
   }
 
   // ARP and NDP. The responder knows links by their names, and the rules by their indexes.

@@ -21,7 +21,7 @@ function listReported(links: readonly Link[], text: string, interfaces: TableEnt
     speakers: {
       others: () => new Map([[2, 'n2']]),
       sendsHeartbeats: () => true,
-      cardsOf: () => links.map((link) => ({ subnet: subnetOf(link) })),
+      nicsOf: () => links.map((link) => ({ subnet: subnetOf(link) })),
     },
     election: {
       table: new Map([[address, { address, interfaces, candidates: ['n2'] }]]),

@@ -18,7 +18,7 @@ const ADDRESSES_LOOKED_AT = 200
 export interface UnheardDeps {
   readonly clock: Clock
   readonly links: Pick<Links, 'withHeartbeats'>
-  readonly speakers: Pick<Speakers, 'others' | 'sendsHeartbeats' | 'cardsOf'>
+  readonly speakers: Pick<Speakers, 'others' | 'sendsHeartbeats' | 'nicsOf'>
   readonly election: Pick<Election, 'table' | 'rules' | 'livesOn'>
 }
 
@@ -45,7 +45,7 @@ export class Unheard {
     const { links, speakers, election } = this.#deps
     const unheard = (node: string): boolean => speakers.sendsHeartbeats(node) === true && !election.livesOn(link.index, node)
     const isNear = (node: string): boolean =>
-      speakers.cardsOf(node).some(({ subnet }) => subnet !== NO_SUBNET && subnet === subnetOf(link))
+      speakers.nicsOf(node).some(({ subnet }) => subnet !== NO_SUBNET && subnet === subnetOf(link))
     const nodes = [...new Set(speakers.others().values())].filter((node) => unheard(node) && isNear(node))
     if (nodes.length === 0) return nodes
     const held = Iterator.from(election.rules.heldOn(link.index)).take(ADDRESSES_LOOKED_AT)
