@@ -1,9 +1,15 @@
-/** Sends the announcements that rules/beacons.ts and rules/refresh.ts make due, on one timer. */
+/** Sends the announcements that rules/announcement-schedule.ts and rules/refresh.ts make due, on one timer. */
 import { familyOf, type Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { encodeAnnouncement } from '../rules/announcement.ts'
-import type { BeaconBudget, Beacons, DueBeacon, IgnoredRequest, RouterFacts } from '../rules/beacons.ts'
-import { createBeacons, DEFAULT_BUDGET } from '../rules/beacons.ts'
+import type {
+  AnnouncementBudget,
+  AnnouncementSchedule,
+  DueAnnouncement,
+  IgnoredRequest,
+  RouterFacts,
+} from '../rules/announcement-schedule.ts'
+import { createAnnouncementSchedule, DEFAULT_BUDGET } from '../rules/announcement-schedule.ts'
 import { requestFrom } from '../rules/question.ts'
 import { createRefresh, type Refresh } from '../rules/refresh.ts'
 import { RouterPrefixes } from '../rules/router-prefixes.ts'
@@ -18,7 +24,7 @@ const REFRESH_FRAMES = 2
 const NOT_DUE = Number.POSITIVE_INFINITY
 
 export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'port'> {
-  readonly budget?: BeaconBudget
+  readonly budget?: AnnouncementBudget
   readonly maxRouterEntries?: RouterFacts['maxEntries']
   /** Each address is announced once more within this time. undefined: only after events. */
   readonly refreshMs?: number | undefined
@@ -32,7 +38,7 @@ export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'po
 }
 
 export class Announcements {
-  readonly beacons: Beacons
+  readonly schedule: AnnouncementSchedule
   cancelTimer = (): void => {}
   readonly #options: AnnouncementOptions
   readonly #view: ResponderView
@@ -50,24 +56,24 @@ export class Announcements {
       const link = view.sockets.get(name)?.ipv4.link
       return link && findRouter(link, address)
     }
-    this.beacons = createBeacons(budget, port, { routerOf, isPlain, maxEntries: maxRouterEntries })
+    this.schedule = createAnnouncementSchedule(budget, port, { routerOf, isPlain, maxEntries: maxRouterEntries })
     const perSecond = (budget.other * REFRESH_SHARE) / REFRESH_FRAMES
     this.#refresh = refreshMs === undefined ? undefined : createRefresh(view.table, { periodMs: refreshMs, perSecond })
   }
 
   start(link: string, address: Ip): void {
-    if (this.#mayAnnounce(link, address)) this.beacons.start(link, address)
+    if (this.#mayAnnounce(link, address)) this.schedule.start(link, address)
   }
 
   /** Announces the address again in all rounds, because clients may have a wrong entry. Without a link, it does so on all. */
   repeat(address: Ip, link?: string): void {
-    for (const name of this.#listLinks(address, link)) this.beacons.remind(name, address)
+    for (const name of this.#listLinks(address, link)) this.schedule.remind(name, address)
     this.sendSoon()
   }
 
   /** Announces it once more, except where it is being announced anyway. */
   repeatOnce(address: Ip, link?: string): void {
-    for (const name of this.#listLinks(address, link)) this.beacons.correct(name, address, this.#options.clock.now())
+    for (const name of this.#listLinks(address, link)) this.schedule.correct(name, address, this.#options.clock.now())
     this.sendSoon()
   }
 
@@ -76,28 +82,28 @@ export class Announcements {
     const withNew = { ...link, gateways: link.gateways.filter((gateway) => !known.includes(gateway)) }
     for (const address of addresses)
       if (findRouter(withNew, address) !== undefined && this.#mayAnnounce(link.name, address))
-        this.beacons.correct(link.name, address, this.#options.clock.now())
+        this.schedule.correct(link.name, address, this.#options.clock.now())
   }
 
   /** A machine has answered a request from the address. Returns whether it is the router, and has acknowledged an announcement. */
   acknowledge(link: string, router: Ip, address: Ip): boolean {
     this.#prefixes.hearAnswer(link, router, address)
-    const isAwaited = this.beacons.acknowledge(link, router, address, this.#options.clock.now())
+    const isAwaited = this.schedule.acknowledge(link, router, address, this.#options.clock.now())
     if (isAwaited) this.sendSoon()
     return isAwaited
   }
 
-  listIgnored = (): readonly IgnoredRequest[] => this.beacons.listIgnored().filter(this.#prefixes.isKnownToRouter)
+  listIgnored = (): readonly IgnoredRequest[] => this.schedule.listIgnored().filter(this.#prefixes.isKnownToRouter)
 
   /** Sends the due frames, and sleeps until the next ones. */
   sendDue = (): void => {
     const { clock, mayRepeat = () => true } = this.#options
     this.cancelTimer()
     for (const address of this.#refresh?.due(clock.now()) ?? [])
-      for (const link of this.#listLinks(address).filter(mayRepeat)) this.beacons.refresh(link, address, clock.now())
-    for (const due of this.beacons.due(clock.now(), mayRepeat)) this.#send(due)
+      for (const link of this.#listLinks(address).filter(mayRepeat)) this.schedule.refresh(link, address, clock.now())
+    for (const due of this.schedule.due(clock.now(), mayRepeat)) this.#send(due)
     const refreshAt = this.#view.isQuiet ? undefined : this.#refresh?.wakeAt()
-    this.#wakeAt = Math.min(this.beacons.wakeAt() ?? NOT_DUE, refreshAt ?? NOT_DUE)
+    this.#wakeAt = Math.min(this.schedule.wakeAt() ?? NOT_DUE, refreshAt ?? NOT_DUE)
     this.cancelTimer = this.#wakeAt === NOT_DUE ? () => {} : clock.after(Math.max(0, this.#wakeAt - clock.now()), this.sendDue)
   }
 
@@ -106,7 +112,7 @@ export class Announcements {
     if (this.#wakeAt > this.#options.clock.now() + 1) this.sendDue()
   }
 
-  #send(due: DueBeacon): void {
+  #send(due: DueAnnouncement): void {
     const { link, address } = due
     const socket = this.#view.sockets.get(link)?.[familyOf(address)]
     if (socket === undefined) return
@@ -118,10 +124,10 @@ export class Announcements {
     const sender = this.#options.answersDummy?.(link, router) ? DUMMY_IP : undefined
     const answers = await this.#questions.whoHas([router], link, sender)
     if (!answers.has(router)) return
-    this.beacons.hearRouter(link, router, this.#options.clock.now())
+    this.schedule.hearRouter(link, router, this.#options.clock.now())
     this.sendSoon()
     const terms = { link, waitMs: PROBE_MS, counts: () => false }
-    for (const source of this.#prefixes.listUnproven(link, router, this.beacons.listIgnored()))
+    for (const source of this.#prefixes.listUnproven(link, router, this.schedule.listIgnored()))
       void this.#questions.probe([router], { ...terms, frameOf: ({ mac }) => requestFrom(source, mac, router) })
   }
 

@@ -60,7 +60,7 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
   /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
   const hearLanClaim = (lanClaim: LanClaim, link: string): Foreign | undefined => {
     const isFromOther = !state.ownMacs.has(lanClaim.senderMac) && lanClaim.isProxy !== true
-    if (isFromOther && state.answersOn(link, lanClaim.senderIp)) announcements.beacons.noteLanClaim(link, lanClaim.senderIp)
+    if (isFromOther && state.answersOn(link, lanClaim.senderIp)) announcements.schedule.noteLanClaim(link, lanClaim.senderIp)
     return questions.hearLanClaim(lanClaim, link, isFromOther)
   }
 

@@ -1,4 +1,4 @@
-/** The frames that tell a LAN where an address is, and their order. beacons.ts decides when they are sent. */
+/** The frames that tell a LAN where an address is, and their order. announcement-schedule.ts decides when they are sent. */
 import { BROADCAST_MAC, type Family, familyOf, type Ip, type Mac } from '@clarion/inet'
 import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import { type ArpFrame, encodeArpFrame } from '../wire/arp-frame.ts'

@@ -1,7 +1,7 @@
 export * from './announcement.ts'
+export * from './announcement-schedule.ts'
 export * from './answer-arp.ts'
 export * from './answer-ndp.ts'
-export * from './beacons.ts'
 export * from './foreign.ts'
 export * from './refresh.ts'
 export { MAX_ROUTER_ENTRIES, shareRouterEntries } from './router-requests.ts'

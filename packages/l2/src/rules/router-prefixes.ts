@@ -4,7 +4,7 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
-import type { IgnoredRequest } from './beacons.ts'
+import type { IgnoredRequest } from './announcement-schedule.ts'
 import { ownAddress } from './question.ts'
 
 /** Links and their addresses come and go. */

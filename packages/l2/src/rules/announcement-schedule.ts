@@ -18,13 +18,13 @@ export const ROUND_INTERVAL_MS = 1_100
 const BURST_SECONDS = 0.05 // a timer late by 50 ms loses nothing
 
 /** Frames per second and link. */
-export interface BeaconBudget {
+export interface AnnouncementBudget {
   readonly takeover: number
   readonly other: number
 }
 
 /** Switches may limit ARP frames (network.md#switches). */
-export const DEFAULT_BUDGET: BeaconBudget = { takeover: 1_000, other: 100 }
+export const DEFAULT_BUDGET: AnnouncementBudget = { takeover: 1_000, other: 100 }
 
 /**
  * A reminder is the first frame for an address that was ours before, and that nobody has claimed. A follow-up is a request to the router or
@@ -58,7 +58,7 @@ type Frame =
   /** `address` is the router's, and the sender is the node's own. The answer goes to `hearRouter`. */
   | { readonly form: 'router-probe'; readonly address: Ip }
 
-export type DueBeacon = Frame & { readonly link: string }
+export type DueAnnouncement = Frame & { readonly link: string }
 
 /** The router answers the node's own probes on the link, but not the requests from this address. */
 export interface IgnoredRequest {
@@ -68,7 +68,7 @@ export interface IgnoredRequest {
 }
 
 /** `now` in ms, never going back. */
-export interface Beacons {
+export interface AnnouncementSchedule {
   /** Begins, or begins again: clients may have a wrong entry for the address. One that waits for its first frame keeps its place. */
   start(link: string, address: Ip): void
   /** The same for an address that clients should know already. Its first frame may wait for the port's budget. */
@@ -88,21 +88,21 @@ export interface Beacons {
   stop(link: string, address: Ip): void
   stopLink(link: string): void
   /** The frames to send now. They count as sent, and so do all but the first of an address on a link that may not repeat. */
-  due(now: number, mayRepeat?: (link: string) => boolean): readonly DueBeacon[]
+  due(now: number, mayRepeat?: (link: string) => boolean): readonly DueAnnouncement[]
   /** The time for the next call of `due`, possibly in the past; undefined: nothing is waiting. */
   wakeAt(): number | undefined
 }
 
-export function createBeacons(
-  budget: BeaconBudget = DEFAULT_BUDGET,
+export function createAnnouncementSchedule(
+  budget: AnnouncementBudget = DEFAULT_BUDGET,
   port: PortBudget = UNLIMITED_PORT,
   routers: RouterFacts = NO_ROUTERS,
-): Beacons {
-  const links = new Map<string, LinkBeacons>()
-  const on = (link: string): LinkBeacons => {
-    const beacons = links.get(link) ?? new LinkBeacons(link, budget, port, routers)
-    links.set(link, beacons)
-    return beacons
+): AnnouncementSchedule {
+  const links = new Map<string, LinkSchedule>()
+  const on = (link: string): LinkSchedule => {
+    const announcements = links.get(link) ?? new LinkSchedule(link, budget, port, routers)
+    links.set(link, announcements)
+    return announcements
   }
   return {
     start: (link, address) => on(link).start(address),
@@ -115,30 +115,30 @@ export function createBeacons(
     keepRouters(link, gateways) {
       for (const [router, requests] of links.get(link)?.requests ?? []) if (!gateways.includes(router)) requests.stopAll()
     },
-    listIgnored: () => [...links.values()].flatMap((beacons) => beacons.listIgnored()),
+    listIgnored: () => [...links.values()].flatMap((announcements) => announcements.listIgnored()),
     stop: (link, address) => links.get(link)?.stop(address),
     stopLink: (link) => links.get(link)?.stopAll(),
     due(now, mayRepeat = () => true) {
-      const due: DueBeacon[] = []
-      for (const [link, beacons] of links) {
-        beacons.sendDue(now, (frame, isRepetition) => {
+      const due: DueAnnouncement[] = []
+      for (const [link, announcements] of links) {
+        announcements.sendDue(now, (frame, isRepetition) => {
           if (isRepetition && !mayRepeat(link)) return false
           due.push({ link, ...frame })
-          if (beacons.sharesBudget(frame.address)) port.count(link, now)
+          if (announcements.sharesBudget(frame.address)) port.count(link, now)
           return true
         })
-        if (beacons.isIdle(now)) links.delete(link)
+        if (announcements.isIdle(now)) links.delete(link)
       }
       return due
     },
     wakeAt() {
-      const at = links.values().reduce((earliest, beacons) => Math.min(earliest, beacons.wakeAt()), NEVER)
+      const at = links.values().reduce((earliest, announcements) => Math.min(earliest, announcements.wakeAt()), NEVER)
       return at === NEVER ? undefined : at
     },
   }
 }
 
-interface Beacon {
+interface ScheduledAnnouncement {
   readonly address: Ip
   /** With a router it follows the routed schedule. */
   router: Ip | undefined
@@ -152,7 +152,7 @@ interface Beacon {
   /** Its first frame was sent. */
   isRepeated: boolean
   /** The queue in which it waits for its first frame. */
-  waitsIn: Queue<Beacon> | undefined
+  waitsIn: Queue<ScheduledAnnouncement> | undefined
   /** Removed from its queue when it reaches the front. */
   stopped: boolean
 }
@@ -166,24 +166,24 @@ interface Step {
   take(send: Send, now: number): void
 }
 
-class LinkBeacons {
+class LinkSchedule {
   readonly requests = new Map<Ip, RouterRequests>()
   readonly #link: string
   readonly #port: PortBudget
   readonly #routers: RouterFacts
   readonly #takeoverRate: RateLimit
   readonly #otherRate: RateLimit
-  readonly #running = new Map<Ip, Beacon>()
+  readonly #running = new Map<Ip, ScheduledAnnouncement>()
   readonly #claimedOnLan = new Set<Ip>() // by another machine, since the last request of ours
   // A beacon is in one queue at a time, and each queue is in the order of its due times.
-  readonly #first = createQueue<Beacon>() // nothing sent yet
-  readonly #urgent = createQueue<Beacon>() // the same, for claimed addresses
-  readonly #reminders = createQueue<Beacon>() // the same, for addresses that were ours before
-  readonly #updates = createQueue<Beacon>() // the first update is next
-  readonly #begun = createQueue<Beacon>() // another frame of this round is next
-  readonly #rounds = createQueue<Beacon>() // waits for its next round
+  readonly #first = createQueue<ScheduledAnnouncement>() // nothing sent yet
+  readonly #urgent = createQueue<ScheduledAnnouncement>() // the same, for claimed addresses
+  readonly #reminders = createQueue<ScheduledAnnouncement>() // the same, for addresses that were ours before
+  readonly #updates = createQueue<ScheduledAnnouncement>() // the first update is next
+  readonly #begun = createQueue<ScheduledAnnouncement>() // another frame of this round is next
+  readonly #rounds = createQueue<ScheduledAnnouncement>() // waits for its next round
 
-  constructor(link: string, budget: BeaconBudget, port: PortBudget, routers: RouterFacts) {
+  constructor(link: string, budget: AnnouncementBudget, port: PortBudget, routers: RouterFacts) {
     this.#link = link
     this.#port = port
     this.#routers = routers
@@ -266,9 +266,9 @@ class LinkBeacons {
   #listOtherSteps = (): readonly Step[] => {
     const requests = [...this.requests.values()]
     const limitedUntil = Math.max(...requests.map(({ limitsUntil }) => limitsUntil))
-    const stepAfter = (ms: number, queue: Queue<Beacon>, frame: WaitingFrame): readonly Step[] =>
+    const stepAfter = (ms: number, queue: Queue<ScheduledAnnouncement>, frame: WaitingFrame): readonly Step[] =>
       this.#stepOf(queue, ({ address, roundStart }) => this.#whenRoom(address, Math.max(limitedUntil, roundStart + ms), frame))
-    const startOf = (queue: Queue<Beacon>): number => head(queue)?.roundStart ?? NEVER
+    const startOf = (queue: Queue<ScheduledAnnouncement>): number => head(queue)?.roundStart ?? NEVER
     const isRoundOlder = startOf(this.#rounds) + ROUND_INTERVAL_MS < startOf(this.#begun) // In a tie, a round is finished first.
     return [
       ...requests.flatMap(this.#stepToRouter),
@@ -277,14 +277,14 @@ class LinkBeacons {
     ]
   }
 
-  #stepOf(queue: Queue<Beacon>, dueAt: (beacon: Beacon) => number): readonly Step[] {
-    const beacon = head(queue)
-    if (beacon === undefined) return []
+  #stepOf(queue: Queue<ScheduledAnnouncement>, dueAt: (announcement: ScheduledAnnouncement) => number): readonly Step[] {
+    const announcement = head(queue)
+    if (announcement === undefined) return []
     const take: Step['take'] = (send, now) => {
       queue.skip()
-      this.#sendNext(beacon, send, now)
+      this.#sendNext(announcement, send, now)
     }
-    return [{ at: dueAt(beacon), take }]
+    return [{ at: dueAt(announcement), take }]
   }
 
   #stepToRouter = (requests: RouterRequests): readonly Step[] => {
@@ -304,32 +304,33 @@ class LinkBeacons {
 
   // One beacon
 
-  #sendNext(beacon: Beacon, send: Send, now: number): void {
-    const beginsRound = beacon.forms.length === 0
-    const isNews = beginsRound && beacon.isNews
-    const [form = 'request', ...left] = beginsRound ? this.#beginRound(beacon, now) : beacon.forms
-    const { address, router, isRepeated } = beacon
+  #sendNext(announcement: ScheduledAnnouncement, send: Send, now: number): void {
+    const beginsRound = announcement.forms.length === 0
+    const isNews = beginsRound && announcement.isNews
+    const [form = 'request', ...left] = beginsRound ? this.#beginRound(announcement, now) : announcement.forms
+    const { address, router, isRepeated } = announcement
     if (form !== 'update') send({ form, address }, isRepeated || form === 'reply')
     else if (router !== undefined) send({ form, address, router }, true)
-    beacon.isRepeated ||= beginsRound
-    beacon.forms = left
-    if (isNews && left[0] === 'update') this.#updates.push(beacon)
-    else if (left.length > 0) this.#begun.push(beacon)
-    else if (beacon.round < ROUNDS || beacon.isNews) this.#rounds.push(beacon)
+    announcement.isRepeated ||= beginsRound
+    announcement.forms = left
+    if (isNews && left[0] === 'update') this.#updates.push(announcement)
+    else if (left.length > 0) this.#begun.push(announcement)
+    else if (announcement.round < ROUNDS || announcement.isNews) this.#rounds.push(announcement)
     else this.#running.delete(address)
   }
 
   /** Returns the frames of the round. */
-  #beginRound(beacon: Beacon, now: number): readonly AnnouncementForm[] {
-    const { address, isNews, round } = beacon
-    if (isNews) beacon.router = this.#tellRouter(address, now)
+  #beginRound(announcement: ScheduledAnnouncement, now: number): readonly AnnouncementForm[] {
+    const { address, isNews, round } = announcement
+    if (isNews) announcement.router = this.#tellRouter(address, now)
     this.#claimedOnLan.delete(address)
-    beacon.round++
-    beacon.roundStart = now
-    beacon.isNews = false
-    beacon.waitsIn = undefined
+    announcement.round++
+    announcement.roundStart = now
+    announcement.isNews = false
+    announcement.waitsIn = undefined
     // Nodes behind one leaf cannot tell that IPv4 clients behind another one need updates. In IPv6 only the nodes' own leaves learn from them.
-    const isPlain = beacon.router === undefined || (familyOf(address) === 'ipv6' && this.#routers.isPlain?.(this.#link) === true)
+    const isPlain =
+      announcement.router === undefined || (familyOf(address) === 'ipv6' && this.#routers.isPlain?.(this.#link) === true)
     const schedules = isPlain ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
     return schedules[familyOf(address)][isNews ? 0 : round] ?? []
   }
@@ -344,26 +345,29 @@ class LinkBeacons {
     return hasRoom || familyOf(address) === 'ipv4' ? router : undefined
   }
 
-  #replace(address: Ip, start: Pick<Beacon, 'round' | 'roundStart' | 'isNews' | 'waitsIn'>): Beacon {
+  #replace(
+    address: Ip,
+    start: Pick<ScheduledAnnouncement, 'round' | 'roundStart' | 'isNews' | 'waitsIn'>,
+  ): ScheduledAnnouncement {
     this.#end(address)
-    const beacon = { address, router: undefined, forms: [], isRepeated: false, stopped: false, ...start }
-    this.#running.set(address, beacon)
-    return beacon
+    const announcement = { address, router: undefined, forms: [], isRepeated: false, stopped: false, ...start }
+    this.#running.set(address, announcement)
+    return announcement
   }
 
   #end(address: Ip): void {
-    const beacon = this.#running.get(address)
-    if (beacon !== undefined) beacon.stopped = true
+    const announcement = this.#running.get(address)
+    if (announcement !== undefined) announcement.stopped = true
     this.#running.delete(address)
   }
 }
 
 /** The first that was not stopped. */
-function head(queue: Queue<Beacon>): Beacon | undefined {
-  let beacon = queue.peek()
-  while (beacon?.stopped) {
+function head(queue: Queue<ScheduledAnnouncement>): ScheduledAnnouncement | undefined {
+  let announcement = queue.peek()
+  while (announcement?.stopped) {
     queue.skip()
-    beacon = queue.peek()
+    announcement = queue.peek()
   }
-  return beacon
+  return announcement
 }

@@ -2,20 +2,25 @@ import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
-import { type BeaconBudget, type Beacons, createBeacons, type DueBeacon } from './beacons.ts'
+import {
+  type AnnouncementBudget,
+  type AnnouncementSchedule,
+  createAnnouncementSchedule,
+  type DueAnnouncement,
+} from './announcement-schedule.ts'
 
 const VIP = ip('192.0.2.40')
 const addresses = (n: number): readonly Ip[] => Array.from({ length: n }, (_, i) => ip(`10.0.${i >> 8}.${i & 255}`))
 
-type Sent = DueBeacon & { readonly at: number }
+type Sent = DueAnnouncement & { readonly at: number }
 
 /** Calls `due` at each requested time, up to a moment. */
-function run(beacons: Beacons, from: number, until: number): Sent[] {
+function run(schedule: AnnouncementSchedule, from: number, until: number): Sent[] {
   const sent: Sent[] = []
   for (let at: number | undefined = from; at !== undefined && at <= until; ) {
     const now: number = at
-    for (const due of beacons.due(now)) sent.push({ ...due, at: now })
-    const next = beacons.wakeAt()
+    for (const due of schedule.due(now)) sent.push({ ...due, at: now })
+    const next = schedule.wakeAt()
     if (next !== undefined) expect(next).toBeGreaterThan(now) // no due frame is left
     at = next
   }
@@ -24,54 +29,54 @@ function run(beacons: Beacons, from: number, until: number): Sent[] {
 
 describe('one address', () => {
   test('is announced five times in both forms, 1.1 s apart', () => {
-    const beacons = createBeacons()
-    beacons.start('eth0', VIP)
-    const sent = run(beacons, 0, 60_000)
+    const schedule = createAnnouncementSchedule()
+    schedule.start('eth0', VIP)
+    const sent = run(schedule, 0, 60_000)
     expect(sent.map((s) => [s.at, s.form])).toEqual(
       [0, 1_100, 2_200, 3_300, 4_400].flatMap((at) => [
         [at, 'request'],
         [at, 'reply'],
       ]),
     )
-    expect(beacons.wakeAt()).toBeUndefined()
+    expect(schedule.wakeAt()).toBeUndefined()
   })
   test('begins again when it is started again', () => {
-    const beacons = createBeacons()
-    beacons.start('eth0', VIP)
-    run(beacons, 0, 3_000)
-    beacons.start('eth0', VIP)
-    expect(run(beacons, 3_000, 60_000).map((s) => s.at)).toEqual(
+    const schedule = createAnnouncementSchedule()
+    schedule.start('eth0', VIP)
+    run(schedule, 0, 3_000)
+    schedule.start('eth0', VIP)
+    expect(run(schedule, 3_000, 60_000).map((s) => s.at)).toEqual(
       [0, 1_100, 2_200, 3_300, 4_400].flatMap((t) => [3_000 + t, 3_000 + t]),
     )
   })
   test('stops at once when it is given up', () => {
-    const beacons = createBeacons()
-    beacons.start('eth0', VIP)
-    run(beacons, 0, 1_200)
-    beacons.stop('eth0', VIP)
-    expect(beacons.wakeAt()).toBeUndefined()
-    expect(run(beacons, 2_200, 60_000)).toEqual([])
+    const schedule = createAnnouncementSchedule()
+    schedule.start('eth0', VIP)
+    run(schedule, 0, 1_200)
+    schedule.stop('eth0', VIP)
+    expect(schedule.wakeAt()).toBeUndefined()
+    expect(run(schedule, 2_200, 60_000)).toEqual([])
   })
   test('is announced on each link by itself', () => {
-    const beacons = createBeacons()
-    beacons.start('eth0', VIP)
-    beacons.start('eth1', VIP)
-    run(beacons, 0, 1_000)
-    beacons.stopLink('eth0')
-    expect(new Set(run(beacons, 1_100, 60_000).map((s) => s.link))).toEqual(new Set(['eth1']))
+    const schedule = createAnnouncementSchedule()
+    schedule.start('eth0', VIP)
+    schedule.start('eth1', VIP)
+    run(schedule, 0, 1_000)
+    schedule.stopLink('eth0')
+    expect(new Set(run(schedule, 1_100, 60_000).map((s) => s.link))).toEqual(new Set(['eth1']))
   })
   test('that was never started can be stopped', () => {
-    const beacons = createBeacons()
-    beacons.stop('eth0', VIP)
-    beacons.stopLink('eth0')
-    expect(beacons.wakeAt()).toBeUndefined()
+    const schedule = createAnnouncementSchedule()
+    schedule.stop('eth0', VIP)
+    schedule.stopLink('eth0')
+    expect(schedule.wakeAt()).toBeUndefined()
   })
 })
 
 describe('a thousand addresses at once', () => {
-  const beacons = createBeacons()
-  for (const address of addresses(1_000)) beacons.start('eth0', address)
-  const sent = run(beacons, 0, 200_000)
+  const schedule = createAnnouncementSchedule()
+  for (const address of addresses(1_000)) schedule.start('eth0', address)
+  const sent = run(schedule, 0, 200_000)
   const first = new Map<string, Sent>()
   for (const frame of sent) if (!first.has(frame.address)) first.set(frame.address, frame)
 
@@ -110,44 +115,44 @@ describe('the first frames of many addresses', () => {
   const all = addresses(1_000)
   const last = all[999] ?? VIP
   const begun = () => {
-    const beacons = createBeacons()
-    for (const address of all) beacons.start('eth0', address)
-    return beacons
+    const schedule = createAnnouncementSchedule()
+    for (const address of all) schedule.start('eth0', address)
+    return schedule
   }
   const turnOf = (address: Ip, sent: readonly Sent[]) => sent.findIndex((frame) => frame.address === address)
 
   test('keep their order when they are requested again', () => {
-    const beacons = begun()
-    const sent = run(beacons, 0, 500)
-    for (const address of all) beacons.start('eth0', address)
-    sent.push(...run(beacons, 501, 1_000))
+    const schedule = begun()
+    const sent = run(schedule, 0, 500)
+    for (const address of all) schedule.start('eth0', address)
+    sent.push(...run(schedule, 501, 1_000))
     expect(new Set(sent.map(({ address }) => address)).size).toBe(1_000)
   })
   test('begin with the addresses that another machine has claimed', () => {
-    const beacons = begun()
-    run(beacons, 0, 100)
-    beacons.noteLanClaim('eth0', last)
-    expect(turnOf(last, run(beacons, 101, 1_000))).toBe(0)
+    const schedule = begun()
+    run(schedule, 0, 100)
+    schedule.noteLanClaim('eth0', last)
+    expect(turnOf(last, run(schedule, 101, 1_000))).toBe(0)
   })
   test('begin with them also when the claim came before', () => {
-    const beacons = createBeacons()
-    beacons.noteLanClaim('eth0', last)
-    expect(beacons.wakeAt()).toBeUndefined()
-    for (const address of all) beacons.start('eth0', address)
-    expect(turnOf(last, run(beacons, 0, 1_000))).toBe(0)
-    for (const address of all) beacons.start('eth0', address) // it was corrected
-    expect(turnOf(last, run(beacons, 1_001, 3_000))).toBeGreaterThan(900)
+    const schedule = createAnnouncementSchedule()
+    schedule.noteLanClaim('eth0', last)
+    expect(schedule.wakeAt()).toBeUndefined()
+    for (const address of all) schedule.start('eth0', address)
+    expect(turnOf(last, run(schedule, 0, 1_000))).toBe(0)
+    for (const address of all) schedule.start('eth0', address) // it was corrected
+    expect(turnOf(last, run(schedule, 1_001, 3_000))).toBeGreaterThan(900)
   })
 })
 
 test('a link that flaps gets no new budget', () => {
-  const beacons = createBeacons()
+  const schedule = createAnnouncementSchedule()
   let sent = 0
   for (let now = 0; now < 1_000; now += 10) {
-    beacons.stopLink('eth0')
-    sent += beacons.due(now).length
-    for (const address of addresses(500)) beacons.start('eth0', address)
-    sent += beacons.due(now).length
+    schedule.stopLink('eth0')
+    sent += schedule.due(now).length
+    for (const address of addresses(500)) schedule.start('eth0', address)
+    sent += schedule.due(now).length
   }
   expect(sent).toBeLessThanOrEqual(1_000 + 50 + 100 + 5)
 })
@@ -159,16 +164,16 @@ describe('after any starts and stops', () => {
     link: fc.constantFrom('eth0', 'eth1'),
     address: fc.constantFrom(...addresses(4)),
   })
-  const budget: BeaconBudget = { takeover: 10, other: 10 } // ARP inspection: both classes wait
+  const budget: AnnouncementBudget = { takeover: 10, other: 10 } // ARP inspection: both classes wait
 
   test('only running addresses are announced, in rounds 1.1 s apart, first by request, never more than ten frames', () =>
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.boolean(), (steps, tight) => {
-        const beacons = tight ? createBeacons(budget) : createBeacons()
+        const schedule = tight ? createAnnouncementSchedule(budget) : createAnnouncementSchedule()
         const sentSinceStart = new Map<string, Sent[]>() // keys: running addresses
         let now = 0
         const advance = (until: number): void => {
-          for (const frame of run(beacons, now, until)) {
+          for (const frame of run(schedule, now, until)) {
             const frames = sentSinceStart.get(`${frame.link} ${frame.address}`)
             expect(frames).toBeDefined()
             frames?.push(frame)
@@ -178,19 +183,19 @@ describe('after any starts and stops', () => {
         for (const { wait, do: verb, link, address } of steps) {
           advance(now + wait)
           if (verb === 'start') {
-            beacons.start(link, address)
+            schedule.start(link, address)
             sentSinceStart.set(`${link} ${address}`, [])
-          } else if (verb === 'claimed') beacons.noteLanClaim(link, address)
+          } else if (verb === 'claimed') schedule.noteLanClaim(link, address)
           else if (verb === 'stop') {
-            beacons.stop(link, address)
+            schedule.stop(link, address)
             sentSinceStart.delete(`${link} ${address}`)
           } else {
-            beacons.stopLink(link)
+            schedule.stopLink(link)
             for (const key of sentSinceStart.keys()) if (key.startsWith(`${link} `)) sentSinceStart.delete(key)
           }
         }
         advance(now + 120_000)
-        expect(beacons.wakeAt()).toBeUndefined()
+        expect(schedule.wakeAt()).toBeUndefined()
         for (const frames of sentSinceStart.values()) {
           expect(frames.map((f) => f.form)).toEqual(Array.from({ length: 10 }, (_, i) => (i % 2 === 0 ? 'request' : 'reply')))
           const requests = frames.filter((f) => f.form === 'request').map((f) => f.at)
