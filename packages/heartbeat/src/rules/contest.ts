@@ -105,7 +105,7 @@ export interface ElectionOptions {
   /** This node forwards nothing, because the agent of its CNI has not been ready since the boot. This state has no deadline. */
   readonly lacksCniAgent?: (() => boolean) | undefined
   /** This node is known to reach the pods of another node than that one. Gossip tells two nodes at different times that they are apart. */
-  readonly hasWayBeside?: ((node: NodeId) => boolean) | undefined
+  readonly hasNodeLinkBeside?: ((node: NodeId) => boolean) | undefined
   /** The cluster has no other speaker, dead or alive. */
   readonly isOnlySpeaker?: (() => boolean) | undefined
   /** This speaker stands in for absent ones. */

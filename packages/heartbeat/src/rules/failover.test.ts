@@ -123,8 +123,8 @@ function besideHolder({ isolated = false, candidates = ['b', 'a'], awaitsProxy =
     rank: (node) => node,
     awaitsProxy,
   })
-  const way = { index: WAY, carrier: !isolated }
-  rules.setLinks([{ index: LINK, carrier: true }, ...(isolated ? [way] : [])], isolated ? WAY : undefined, 0)
+  const nodeLink = { index: WAY, carrier: !isolated }
+  rules.setLinks([{ index: LINK, carrier: true }, ...(isolated ? [nodeLink] : [])], isolated ? WAY : undefined, 0)
   rules.setSpeaker({ ready: true, revision: 2n })
   rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)
   rules.heartbeat(LINK, beat(1, [HELD]), MAC, 0, 0)

@@ -17,22 +17,24 @@ export interface IsolationContext {
   readonly gossip: GossipMembers
   readonly links: ReadonlyMap<number, LinkRules>
   /** The link of the gossip address, if it carries heartbeats. */
-  readonly way: LinkRules | undefined
+  readonly nodeLink: LinkRules | undefined
 }
 
 /** Whether this node is isolated. */
 export function isIsolated(context: IsolationContext, now: number): boolean {
-  const { gossip, way } = context
-  if (way?.hasCarrier === false) return true
-  const isCutOff = way === undefined ? gossip.isCutOff?.() === true : way.reception.isIsland(now)
+  const { gossip, nodeLink } = context
+  if (nodeLink?.hasCarrier === false) return true
+  const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.isIsland(now)
   if (isCutOff) return listStaying(context, now).length > 0
   if (gossip.isAlone?.() !== true) return false
-  return listStaying(context, now).some((member) => isKnownForLong(member, now) && (way === undefined || member.beat.gossips))
+  return listStaying(context, now).some(
+    (member) => isKnownForLong(member, now) && (nodeLink === undefined || member.beat.gossips),
+  )
 }
 
 /** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */
-export function hasWayBeside({ gossip, way }: IsolationContext, node: NodeId): boolean {
-  return (way !== undefined && way.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
+export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: NodeId): boolean {
+  return (nodeLink !== undefined && nodeLink.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
 }
 
 /**

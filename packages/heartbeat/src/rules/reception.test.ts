@@ -15,7 +15,7 @@ const BEAT: Heartbeat = {
 }
 
 /** Frames arrive on the first link all the time. The returned function passes time, and says whether that link is sure. */
-function stage(way = WAY.index) {
+function stage(nodeLink = WAY.index) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: String })
   const [address, candidates] = ['192.0.2.40' as Ip, ['a', 'b']]
@@ -24,7 +24,7 @@ function stage(way = WAY.index) {
   rules.applyTable([{ do: 'set', entry }], 0)
   let now = 0
   return (ms: number, links: readonly FailoverLink[], ...heard: readonly ('b' | 'c' | 'gateway')[]) => {
-    rules.setLinks(links, way, now)
+    rules.setLinks(links, nodeLink, now)
     for (const until = now + ms; now < until; now += 100) {
       rules.on(WAY.index)?.reception.arrived(now, now)
       if (heard.includes('b')) rules.heartbeat(WAY.index, BEAT, '02:00:00:00:00:02' as Mac, now, now)

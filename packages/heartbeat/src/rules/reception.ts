@@ -133,10 +133,10 @@ export class Reception implements OwnLink {
 
   /**
    * Clients are known to reach this link. Without another node or the gateway, arriving frames show that only if one node at most is missing.
-   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isWay`. Nor do they while
+   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isNodeLink`. Nor do they while
    * this node `lacksNetwork`: the missing node may serve the clients there.
    */
-  isSure({ isWay, lacksNetwork }: Readonly<Record<'isWay' | 'lacksNetwork', boolean>>, now: number): boolean {
+  isSure({ isNodeLink, lacksNetwork }: Readonly<Record<'isNodeLink' | 'lacksNetwork', boolean>>, now: number): boolean {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false
@@ -145,7 +145,7 @@ export class Reception implements OwnLink {
     if (!this.isIsland(now)) return true
     const [missing = [], ...further] = members.byOtherNode()
     const mayBeMute = missing.some((member) => arrives(member, now))
-    return !mayBeMute && !lacksNetwork && further.length === 0 && (isWay || members.heardAt !== LONG_AGO)
+    return !mayBeMute && !lacksNetwork && further.length === 0 && (isNodeLink || members.heardAt !== LONG_AGO)
   }
 
   // Events

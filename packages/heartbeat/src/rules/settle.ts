@@ -136,7 +136,7 @@ function isUnwanted(contest: Contest, { node, beat, holds }: LinkMember): boolea
 function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): boolean {
   const { me, entry, link, options } = contest
   if (node === me.node) return compareLinks(contest, link.index, linkIndex) < 0
-  const isolated = me.isolated || (beat.isolated && options.hasWayBeside?.(node) === false)
+  const isolated = me.isolated || (beat.isolated && options.hasNodeLinkBeside?.(node) === false)
   return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
 }
 

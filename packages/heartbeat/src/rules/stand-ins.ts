@@ -42,7 +42,7 @@ interface Absence {
 
 export interface StandInDeps {
   /** The link of the gossip address, and the node's members there. */
-  readonly wayTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
+  readonly findPathTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
   /** Gossip works here, and has lost the node without its leave. */
   readonly lacksIp: (node: NodeId) => boolean
   /** `endOf` has a result for these addresses now. */
@@ -106,8 +106,8 @@ export class StandIns {
 
   tick(now: number): void {
     for (const [node, absence] of this.#absences) {
-      const way = this.#deps.wayTo(node)
-      if (way !== undefined) for (const member of way.members) watchNic(absence, way.link, member)
+      const path = this.#deps.findPathTo(node)
+      if (path !== undefined) for (const member of path.members) watchNic(absence, path.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
       const isGone = ({ member }: Nic): boolean =>
         member.verdict === 'Lost' && (member.kernel.state === 'gone' || (member.beat.leaving && this.#deps.lacksIp(node)))

@@ -40,7 +40,7 @@ export class Links {
   announcing: readonly Link[] = []
   withHeartbeats: readonly Link[] = []
   /** The link of the gossip address: the way to the pods of other nodes. */
-  way: Link | undefined
+  nodeLink: Link | undefined
   #byIndex: ReadonlyMap<number, Link> = new Map()
   #unrestricted: ReadonlySet<number> = new Set()
   #ports: readonly Link[] = []
@@ -56,21 +56,21 @@ export class Links {
     const links = this.isReachable || isHeartbeatsOnly ? counting : counting.map((link) => ({ ...link, carrier: false }))
     const unrestricted = new Set(links.flatMap(({ index }) => (onlyByName?.has(index) ? [] : index)))
     const isReassigned = ({ index, name }: Link): boolean =>
-      (this.#byIndex.has(index) || index === this.way?.index) &&
+      (this.#byIndex.has(index) || index === this.nodeLink?.index) &&
       (this.at(index)?.name !== name || this.#unrestricted.has(index) !== unrestricted.has(index))
     const change = {
       returned: returned(links, this.announcing),
       wasCut: !this.hasCarrier,
       isPortBack: returned(ports, this.#ports).length > 0,
       isReassigned:
-        links.some(isReassigned) || ignored.some(({ index }) => index === this.way?.index && this.#byIndex.has(index)),
+        links.some(isReassigned) || ignored.some(({ index }) => index === this.nodeLink?.index && this.#byIndex.has(index)),
     }
     this.announcing = links
     this.#routes.clear()
     this.#byIndex = new Map(links.map((link) => [link.index, link]))
     this.#unrestricted = unrestricted
     this.#ports = ports
-    this.way = [...links, ...ignored].find(({ addresses }) => addresses.some(({ ip }) => ip === gossipAddress))
+    this.nodeLink = [...links, ...ignored].find(({ addresses }) => addresses.some(({ ip }) => ip === gossipAddress))
     this.withHeartbeats = this.#findHeartbeatLinks()
     return change
   }
@@ -103,7 +103,7 @@ export class Links {
   named = (name: string): Link | undefined => this.announcing.find((link) => link.name === name)
   /** No link has the index 0. */
   indexOf = (name: string): number => this.named(name)?.index ?? 0
-  nameOf = (index: number): string => (this.at(index) ?? (index === this.way?.index ? this.way : undefined))?.name ?? ''
+  nameOf = (index: number): string => (this.at(index) ?? (index === this.nodeLink?.index ? this.nodeLink : undefined))?.name ?? ''
 
   /** Whether an address with these interfaces may be answered on the link. */
   permits = (interfaces: TableEntry['interfaces'], index: number): boolean =>
@@ -166,7 +166,8 @@ export class Links {
   /** The selected links, the way, and the links to routers. A node without the first two sends on all links, so that the others still know it. */
   #findHeartbeatLinks(): readonly Link[] {
     const selected = this.announcing.filter(({ name }) => this.#selectsAll || this.#named.has(name))
-    const links = this.way === undefined || !isEthernet(this.way) ? selected : [...new Set([...selected, this.way])]
+    const links =
+      this.nodeLink === undefined || !isEthernet(this.nodeLink) ? selected : [...new Set([...selected, this.nodeLink])]
     const toRouters = this.announcing.filter(({ name }) => this.#toRouters.has(name))
     return links.length > 0 ? [...new Set([...links, ...toRouters])] : this.announcing
   }

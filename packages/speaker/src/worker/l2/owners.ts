@@ -98,7 +98,7 @@ export class Owners {
     const isLan = ({ link, answer }: LinkAnswer): boolean =>
       election.rules.on(link.index)?.isShared() ||
       this.#withClients.has(link.index) ||
-      link === links.way ||
+      link === links.nodeLink ||
       answer.why === 'OtherSpeakerAnswers' ||
       isInSubnet(link, address)
     return election.ownerByGossip(address) === undefined && all.some(isLan) ? all.filter(isLan) : all
