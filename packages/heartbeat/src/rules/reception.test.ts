@@ -32,7 +32,7 @@ function stage(nodeLink = WAY.index) {
       const isProbed = rules.tick(now).some((effect) => effect.do === 'probe-gateway')
       if (isProbed && heard.includes('gateway')) rules.on(WAY.index)?.reception.gatewayAnswered(now, now)
     }
-    return rules.sureLinks(now).includes(WAY.index)
+    return rules.linksReachingClients(now).includes(WAY.index)
   }
 }
 
@@ -58,8 +58,8 @@ test.each([
   [[], false],
   [['b'], true],
   [['b', 'c'], false],
-] as const)('a link that is not the way to the pods has lost the nodes %j; it is sure: %s', (nodes, isSure) => {
+] as const)('a link that is not the way to the pods has lost the nodes %j; it is sure: %s', (nodes, reachesClients) => {
   const isSureAfter = stage(OTHER.index)
   isSureAfter(5_000, [WAY, OTHER], ...nodes)
-  expect(isSureAfter(5_000, [WAY, OTHER])).toBe(isSure)
+  expect(isSureAfter(5_000, [WAY, OTHER])).toBe(reachesClients)
 })

@@ -136,7 +136,7 @@ export class Reception implements OwnLink {
    * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isNodeLink`. Nor do they while
    * this node `lacksNetwork`: the missing node may serve the clients there.
    */
-  isSure({ isNodeLink, lacksNetwork }: Readonly<Record<'isNodeLink' | 'lacksNetwork', boolean>>, now: number): boolean {
+  reachesClients({ isNodeLink, lacksNetwork }: Readonly<Record<'isNodeLink' | 'lacksNetwork', boolean>>, now: number): boolean {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false

@@ -54,14 +54,16 @@ export class FormerOwners {
   }
 
   /** The worker sends these facts every second. All due addresses share one effect, however many nodes are absent. */
-  deleteDue({ heardNodes = [], sureInterfaces }: Pick<Counters, 'heardNodes' | 'sureInterfaces'>): void {
+  deleteDue({ heardNodes = [], interfacesReachingClients }: Pick<Counters, 'heardNodes' | 'interfacesReachingClients'>): void {
     const { clock, servicesAt, interfaces, isAlone, absentNodes, perform } = this.#options
-    const isSure = (address: Ip): boolean =>
-      sureInterfaces === undefined ? !isAlone() : interfaces(address).some((name) => sureInterfaces.includes(name))
+    const reachesClients = (address: Ip): boolean =>
+      interfacesReachingClients === undefined
+        ? !isAlone()
+        : interfaces(address).some((name) => interfacesReachingClients.includes(name))
     const [services, former] = [new Set<ServiceKey>(), new Set<string>()]
     for (const [address, { nodes, at }] of this.#due) {
       const answered = [...servicesAt(address)]
-      if (answered.length > 0 && (clock.now() < at || !isSure(address))) continue
+      if (answered.length > 0 && (clock.now() < at || !reachesClients(address))) continue
       this.#due.delete(address)
       for (const service of answered) services.add(service)
       for (const node of answered.length > 0 ? nodes : []) former.add(node)

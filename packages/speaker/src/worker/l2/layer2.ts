@@ -347,7 +347,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     return {
       heardNodes: heardNodes(),
       slowInterfaces: rules.slowLinks().map(({ link, ms, why }) => ({ interface: nameOf(link), intervalMs: ms, why })),
-      sureInterfaces: rules.sureLinks(this.#deps.clock.now()).map(nameOf),
+      interfacesReachingClients: rules.linksReachingClients(this.#deps.clock.now()).map(nameOf),
       unheard: this.#unheard.read(),
       timerLateMs: heartbeats.timerLateMs(),
     }
