@@ -121,8 +121,8 @@ export class AddressIndex {
   usePools(config: Configuration | undefined): ReadonlySet<ServiceKey> {
     this.forgetHidden()
     this.#config = config
-    const touched = this.#usePools()
-    return new Set([...touched.flatMap((ip) => [...this.concerned(ip)]), ...this.#waiting.all])
+    const dirty = this.#usePools()
+    return new Set([...dirty.flatMap((ip) => [...this.concerned(ip)]), ...this.#waiting.all])
   }
 
   /** Addresses whose claims could not be read are tried again. All Services must be planned then. O(addresses in use) */
@@ -142,10 +142,10 @@ export class AddressIndex {
   }
 
   #usePools(): readonly Ip[] {
-    const touched = this.#records.usePools(this.#config, this.restraints.reserved)
+    const dirty = this.#records.usePools(this.#config, this.restraints.reserved)
     this.#namespaces.usePools(this.#records.pools)
     this.restraints.forgetCounts()
-    return touched
+    return dirty
   }
 
   /** Labels undefined: the namespace is gone. Its Services must be planned then. */

@@ -31,14 +31,14 @@ export class LiveTable {
   /** The changes of the table: each address once, and only if its entry differs. */
   change({ decided, decisions, self, isAllOther }: TableChange): readonly TableDelta[] {
     const showing = new Map<Ip, Set<ServiceKey>>()
-    const touch = (ip: Ip) => {
+    const markDirty = (ip: Ip) => {
       const services = showing.get(ip) ?? new Set(this.#showing(ip))
       showing.set(ip, services)
       return services
     }
     for (const { now, before } of decided) {
-      for (const ip of shownBy(before)) touch(ip).delete(now.service)
-      for (const ip of shownBy(now)) touch(ip).add(now.service)
+      for (const ip of shownBy(before)) markDirty(ip).delete(now.service)
+      for (const ip of shownBy(now)) markDirty(ip).add(now.service)
     }
     const untouched = isAllOther ? [...this.#table.values()].filter(({ address }) => !showing.has(address)) : []
     for (const [ip, services] of showing) {

@@ -43,10 +43,10 @@ export class RouteTable {
   /** Replaces offers, and returns the routes that differ afterwards. */
   change(removed: ReadonlySet<Offer>, added: readonly Offer[]): readonly RouteChange[] {
     const addedAt = Map.groupBy(added, ({ prefix }) => prefix)
-    const touched = new Set([...addedAt.keys(), ...Array.from(removed, ({ prefix }) => prefix), ...this.#inherited])
+    const dirty = new Set([...addedAt.keys(), ...Array.from(removed, ({ prefix }) => prefix), ...this.#inherited])
     this.#inherited = []
     const shared = new Map<string, Route>()
-    return [...touched].flatMap((prefix) => {
+    return [...dirty].flatMap((prefix) => {
       const staying = (this.#offers.get(prefix) ?? []).filter((offer) => !removed.has(offer))
       return this.#setOffers(prefix, staying.concat(addedAt.get(prefix) ?? []), shared) ?? []
     })

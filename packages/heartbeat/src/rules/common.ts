@@ -56,6 +56,6 @@ export interface Common {
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
   /** The address may have another holder. */
-  readonly touched: (address: Ip) => void
+  readonly markDirty: (address: Ip) => void
   readonly emit: (effect: HeartbeatEffect) => void
 }

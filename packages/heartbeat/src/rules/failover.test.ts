@@ -214,7 +214,7 @@ test.each([false, true])(
     const taken: Ip[] = []
     for (let now = 1_050; now < 4_000; now += 10) {
       rules.on(LINK)?.reception.arrived(now, now)
-      if (hasBacklog) rules.touch(holds.map(({ address }) => address))
+      if (hasBacklog) rules.markDirty(holds.map(({ address }) => address))
       for (const effect of rules.tick(now)) if (effect.do === 'take') taken.push(effect.address)
     }
     expect(taken.filter((address) => address !== VIP)).toHaveLength(300)

@@ -18,7 +18,7 @@ interface ReadingLink extends Pick<LinkView, 'index' | 'holds' | 'heardOf'> {
   readonly members: Members
   readonly announcements: Announcements
   readonly reception: Reception
-  touch(address: Ip): void
+  markDirty(address: Ip): void
 }
 
 interface ReaderDeps {
@@ -90,8 +90,8 @@ export class HoldReader {
   #learn(member: LinkMember, changed: Iterable<Ip>): void {
     for (const address of changed) {
       this.#deps.linkOwners.update(member, address)
-      this.#link.touch(address)
-      this.#deps.common.touched(address)
+      this.#link.markDirty(address)
+      this.#deps.common.markDirty(address)
     }
   }
 }

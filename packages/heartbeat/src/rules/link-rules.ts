@@ -135,7 +135,7 @@ export class LinkRules implements LinkView {
     this.#agenda.waits.clear()
     if (facts.carrier) {
       this.reception.noteCarrier(now)
-      this.touchAll()
+      this.markAllDirty()
     } else {
       this.reception.noteCarrierLost(now)
       this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedLinkOwnerOf, this.holds.size > 0, now)
@@ -167,7 +167,7 @@ export class LinkRules implements LinkView {
     this.#waits.noteHeard(heard.member, at)
     for (const address of beat.requested ?? []) this.requested.add(address)
     if (heard.change !== undefined) this.#followVerdict(heard.change)
-    else if (before !== undefined && !isSameState(before, heard.member.beat)) this.#touchHoldsOf(heard.member)
+    else if (before !== undefined && !isSameState(before, heard.member.beat)) this.#markHoldsDirty(heard.member)
     if (this.hasCarrier && this.#common.electsByHeartbeat) this.#outbox.beatIfLate(now)
   }
 
@@ -189,7 +189,7 @@ export class LinkRules implements LinkView {
     this.announcements.heard(address, by, at)
     this.#standIns.hearLanClaim(this.index, address, by)
     if (this.#common.self.leaving && this.holds.has(address)) this.#stop(address, 'SuccessorHeard', undefined)
-    else if (this.#common.byGossip.has(address)) this.touch(address)
+    else if (this.#common.byGossip.has(address)) this.markDirty(address)
   }
 
   /**
@@ -221,28 +221,28 @@ export class LinkRules implements LinkView {
   /** Another link of this node is gone, or has no carrier. */
   lost(linkIndex: number): void {
     const member = this.members.lose(linkIndex)
-    if (member !== undefined) this.#touchHoldsOf(member)
+    if (member !== undefined) this.#markHoldsDirty(member)
   }
 
   /** The facts about the address changed. A held one is decided at once: two nodes must not answer the next request. */
-  touch(address: Ip): void {
+  markDirty(address: Ip): void {
     const { table, byGossip, electsByHeartbeat } = this.#common
     if (this.holds.has(address) || byGossip.has(address) || !electsByHeartbeat || !table.has(address))
       this.#settle(address, false)
     else this.#agenda.due.add(address)
   }
 
-  touchSoon(addresses: Iterable<Ip>): void {
+  markDirtySoon(addresses: Iterable<Ip>): void {
     for (const address of addresses) this.#agenda.due.add(address)
   }
 
   /** Only older facts may have kept this speaker from correcting a new address. */
-  touchNew = (): void => this.touchSoon(this.#waits.listNew())
+  markNewDirty = (): void => this.markDirtySoon(this.#waits.listNew())
 
   /** This speaker has become ready, or the link has its carrier. What MetalLB's rule gives it now may have a holder that it has not heard of. */
-  touchAll(): void {
+  markAllDirty(): void {
     this.#isJustBack = true
-    for (const address of this.#common.table.keys()) this.touch(address)
+    for (const address of this.#common.table.keys()) this.markDirty(address)
     this.#isJustBack = false
   }
 
@@ -423,7 +423,7 @@ export class LinkRules implements LinkView {
     this.#updateHold(this.#nameTake(address, last, needsCheck), address, news)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
-    this.#common.touched(address)
+    this.#common.markDirty(address)
   }
 
   /** Whether another speaker may still answer. A holder whose kernel answered to the end may live behind a filter of heartbeats. */
@@ -449,7 +449,7 @@ export class LinkRules implements LinkView {
     this.#standIns.release(this.index, address)
     if (why === 'AnotherHolds') this.#waits.noteLost(address, this.#now)
     this.#common.emit({ do: 'stop', link: this.index, address, why, to })
-    this.#common.touched(address)
+    this.#common.markDirty(address)
     this.#agenda.due.add(address)
   }
 
@@ -457,7 +457,7 @@ export class LinkRules implements LinkView {
   #followVerdict({ member, verdict: seen, silentMs }: MemberChange): void {
     const { node, beat } = member
     if (member.verdict === 'InGrace' || member.verdict === 'MissesUs' || member.verdict === 'Lost' || seen !== undefined)
-      this.#touchHoldsOf(member)
+      this.#markHoldsDirty(member)
     this.#common.emit({ do: 'state', link: this.index, node, state: member.verdict })
     if (seen === undefined) return
     const verdict = seen === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : seen // The silence was on this side.
@@ -466,9 +466,9 @@ export class LinkRules implements LinkView {
     if (verdict !== 'lost') this.announcements.announceAll(this.#now) // its clients may have another entry
   }
 
-  #touchHoldsOf(member: LinkMember): void {
+  #markHoldsDirty(member: LinkMember): void {
     for (const address of this.requested.first(member.holds.addresses())) {
-      this.touch(address)
+      this.markDirty(address)
       if (this.requested.has(address)) this.#agenda.hurry(address)
     }
   }

@@ -59,7 +59,7 @@ export interface Announcer<Kept, Message = FromWorker> {
   end(): Promise<void>
 }
 
-export const touches = (changes: readonly Change[] | undefined, kind: Change['kind']): boolean =>
+export const hasChangeOf = (changes: readonly Change[] | undefined, kind: Change['kind']): boolean =>
   changes === undefined || changes.some((change) => change.kind === kind)
 
 export const changedServices = (changes: readonly Change[]): ReadonlySet<ServiceKey> =>

@@ -10,7 +10,7 @@ import { createConfigKeeper } from '@clarion/kube'
 import { lastingLog, standingFaults } from '@clarion/program'
 import type { FromBgpWorker, PeerStatus } from '../bgp-protocol.ts'
 import type { FromWorker } from '../protocol.ts'
-import { type AnnouncerHost, changedServices, touches } from './announcer.ts'
+import { type AnnouncerHost, changedServices, hasChangeOf } from './announcer.ts'
 import { BgpAnnouncer } from './bgp/bgp-announcer.ts'
 import { createConfigInForce } from './config-in-force.ts'
 import { gossipKey } from './gossip-key.ts'
@@ -126,12 +126,12 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
     const isConfigNew =
-      keeper.look(changes) || changes === undefined || (touches(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
+      keeper.look(changes) || changes === undefined || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
     const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
     for (const announcer of announcers) announcer.pass(changes, isConfigNew)
     reportWait()
     if (verdict !== undefined) config.report(verdict, keeper.now)
-    if (touches(changes, 'faults')) reportFaults(cluster.facts.faults)
+    if (hasChangeOf(changes, 'faults')) reportFaults(cluster.facts.faults)
   }
 
   /** Gives the worker all keys of the secret, and returns Clarion's own. */

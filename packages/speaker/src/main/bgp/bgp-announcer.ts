@@ -18,7 +18,7 @@ import {
 } from '@clarion/core'
 import { type Family, familyOf } from '@clarion/inet'
 import type { FromBgpWorker, PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
-import { type Announcer, type AnnouncerHost, type AnnouncerOptions, changedServices, touches } from '../announcer.ts'
+import { type Announcer, type AnnouncerHost, type AnnouncerOptions, changedServices, hasChangeOf } from '../announcer.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import type { AnsweredFor } from '../metrics.ts'
 import type { NodeReport } from '../node-report.ts'
@@ -124,7 +124,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     if (config?.bgp !== undefined && self !== undefined) {
       const affectsAll = changes === undefined || isConfigNew || self !== this.#self || this.#dependsOnOthers(self, changes)
       this.#self = self
-      if (affectsAll || touches(changes, 'passwords')) this.#resolvePeers(config.bgp, self)
+      if (affectsAll || hasChangeOf(changes, 'passwords')) this.#resolvePeers(config.bgp, self)
       if (affectsAll) this.#decideAll(config, config.bgp, self)
       else this.#decide(changedServices(changes))
     }
@@ -202,7 +202,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
 
   /** Other nodes matter only while this one leaves its routes to them. */
   #dependsOnOthers(self: NodeView, changes: readonly Change[]): boolean {
-    return self.networkUnavailable && touches(changes, 'node')
+    return self.networkUnavailable && hasChangeOf(changes, 'node')
   }
 
   #resolvePeers(bgp: BgpConfig, self: NodeView): void {

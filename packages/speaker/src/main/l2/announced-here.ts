@@ -26,7 +26,7 @@ export class AnnouncedHere {
   /** The same by address. */
   readonly #sharers = new Map<Ip, readonly ServiceKey[]>()
   readonly #all = new Map<ServiceKey, readonly Ip[]>()
-  readonly #touched = new Set<ServiceKey>()
+  readonly #dirty = new Set<ServiceKey>()
 
   constructor(node: string) {
     this.#node = node
@@ -52,7 +52,7 @@ export class AnnouncedHere {
   hold(ip: Ip, isHeld: boolean): void {
     if (isHeld) this.#held.add(ip)
     else this.#held.delete(ip)
-    for (const key of this.letting(ip)) this.#touched.add(key)
+    for (const key of this.letting(ip)) this.#dirty.add(key)
   }
 
   note(decision: AnnouncementDecision): void {
@@ -62,14 +62,14 @@ export class AnnouncedHere {
     for (const ip of lets) this.#sharers.set(ip, this.letting(ip).concat(service))
     if (lets.length === 0) this.#lets.delete(service)
     else this.#lets.set(service, lets)
-    this.#touched.add(service)
+    this.#dirty.add(service)
   }
 
   /** The changes since the last call. */
   news(): readonly AnnouncedNews[] {
-    const touched = [...this.#touched]
-    this.#touched.clear()
-    return touched.flatMap((service) => {
+    const dirty = [...this.#dirty]
+    this.#dirty.clear()
+    return dirty.flatMap((service) => {
       const before = this.#all.get(service) ?? NONE
       const now = this.#heldOf(this.#lets.get(service) ?? NONE)
       if (now.length === 0) this.#all.delete(service)

@@ -5,7 +5,7 @@ import { coverage, type Rank, type ServiceKey, type TableDelta, type Unanswered 
 import type { Ip } from '@clarion/inet'
 import type { Log } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
-import { type Announcer, type AnnouncerHost, type AnnouncerOptions, touches } from '../announcer.ts'
+import { type Announcer, type AnnouncerHost, type AnnouncerOptions, hasChangeOf } from '../announcer.ts'
 import { GossipKeys } from '../gossip-key.ts'
 import type { KeptFacts } from '../kept-facts.ts'
 import type { NodeReport } from '../node-report.ts'
@@ -45,7 +45,7 @@ const REVISIONS_AFTER_CHANGE = { everyMs: 500, forMs: 2_000 }
 const AWAIT_POD_MS = 300
 
 /** Messages that may start or end the answers for an address. */
-const TOUCHES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'owners', 'answering', 'links'])
+const DIRTYING_MESSAGES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'owners', 'answering', 'links'])
 
 export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeReport: NodeReport): L2Announcer {
   const { node, ownAddresses, join, lbClass, ignoreExcludeLB, rank, cluster, clock, log, metrics, observed, send } = options
@@ -128,14 +128,14 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     staleKinds(cluster).some(({ kind, why }) => kind === 'Pod' && why === 'Forbidden')
 
   const sendGossipFacts = (changes: readonly Change[] | undefined) => {
-    if (touches(changes, 'gossip-secret') && facts.gossipSecret !== undefined) keys.setSecret(facts.gossipSecret)
-    if (touches(changes, 'speakers') || touches(changes, 'health')) keys.setMetalLB(mayHaveMetalLB())
-    if (touches(changes, 'speakers')) {
+    if (hasChangeOf(changes, 'gossip-secret') && facts.gossipSecret !== undefined) keys.setSecret(facts.gossipSecret)
+    if (hasChangeOf(changes, 'speakers') || hasChangeOf(changes, 'health')) keys.setMetalLB(mayHaveMetalLB())
+    if (hasChangeOf(changes, 'speakers')) {
       const pods = [...facts.speakers.values()].filter(({ state }) => state !== 'terminating')
       state.hasPod = pods.some((pod) => pod.node === node)
       send({ type: 'pods', nodes: new Map(pods.map(({ node, state }) => [node, state === 'ready'])) })
     }
-    if (touches(changes, 'speakers') && ownAddresses !== undefined) {
+    if (hasChangeOf(changes, 'speakers') && ownAddresses !== undefined) {
       const { addresses, nodes, own } = peersOf(facts.speakers.values(), join, { node, ownAddresses })
       peers = addresses
       host.keepSoon()
@@ -150,7 +150,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
       if (message.type === 'joined') state.joined = true
       if (message.type === 'other-key') state.otherKey = message.addresses
       if (message.type === 'counters') reportRouters(message.counters.ignoredRequests ?? [])
-      if (state.joined && TOUCHES.has(message.type)) unanswered.touch()
+      if (state.joined && DIRTYING_MESSAGES.has(message.type)) unanswered.markDirty()
       if (message.type === 'conflict' || message.type === 'arp-proxy') reportConflict(message)
       reporter.receive(message)
     },
@@ -178,7 +178,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
       }
       reporter.noteDecisions(pass.decided.map(({ now }) => now))
       logDecisions(pass.decided, log)
-      if (pass.decided.length > 0 || isConfigNew) unanswered.touch()
+      if (pass.decided.length > 0 || isConfigNew) unanswered.markDirty()
       if (state.serves) sendGossipFacts(changes)
     },
     serve(secretKey) {

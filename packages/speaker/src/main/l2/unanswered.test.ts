@@ -62,7 +62,7 @@ function speakers(...nodes: readonly string[]) {
     texts: () => all.flatMap((one) => one.text(VIEW.key)?.split(':')[0] ?? []),
     is(now: Partial<typeof world>, ms = 10_000) {
       Object.assign(world, now)
-      for (const one of all) one.touch()
+      for (const one of all) one.markDirty()
       clock.advance(ms)
     },
   }

@@ -48,7 +48,7 @@ export interface UnansweredOptions {
 
 export interface UnansweredServices {
   /** The reasons may have changed: checks soon. */
-  touch(): void
+  markDirty(): void
   /** Why no node answers for a Service with this decision. */
   why(decision: AnnouncementDecision): Unanswered | undefined
   /** The same as a sentence, if this speaker must report it. */
@@ -64,7 +64,7 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
   let isDue = false
   let changed = (_: ServiceKey): void => {}
 
-  const touch = () => {
+  const markDirty = () => {
     if (isDue) return
     isDue = true
     clock.after(LOOK_MS, look)
@@ -134,7 +134,7 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
       if (now.size === MAX_UNANSWERED) break
       if (text === said.get(service)) continue
       if (text !== seen.get(service)) {
-        touch()
+        markDirty()
         continue
       }
       said.set(service, text)
@@ -158,5 +158,5 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     return decision && why(decision) && said.get(service)
   }
 
-  return { touch, why, text, onChange: (listener) => (changed = listener) }
+  return { markDirty, why, text, onChange: (listener) => (changed = listener) }
 }

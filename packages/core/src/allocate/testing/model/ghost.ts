@@ -18,7 +18,7 @@ export class Ghost {
   /** `uid address`: in the status by a write of ours, or claimed. An address from a foreign write is not, until its claim is made. */
   readonly #rightful = new Set<string>()
   /** uids of Services that were edited, or whose address a person gave to another one. */
-  readonly #touched = new Set<string>()
+  readonly #dirty = new Set<string>()
   /** Addresses whose claim a stranger deleted: a status that was decided before may still come. */
   readonly #robbed = new Set<Ip>()
   /** `uid address`: assigned when everything was at rest, which every controller knows. */
@@ -40,7 +40,7 @@ export class Ghost {
 
   /** Everything was at rest: each later change has a later reason, except for holds. */
   rested(held: (view: ServiceView) => boolean): void {
-    for (const view of this.#store.services.values()) if (!held(view)) this.#touched.delete(view.uid)
+    for (const view of this.#store.services.values()) if (!held(view)) this.#dirty.delete(view.uid)
     this.#robbed.clear()
     this.#pools = this.#pools.slice(-1)
     this.#longAgo = false
@@ -74,10 +74,10 @@ export class Ghost {
   }
 
   /** A stranger wrote a Service. Another Service that shows the same address without a claim may lose it now. */
-  touched(view: ServiceView): void {
-    this.#touched.add(view.uid)
+  dirty(view: ServiceView): void {
+    this.#dirty.add(view.uid)
     for (const other of this.#store.services.values()) {
-      if (other.ips.some((ip) => view.ips.includes(ip) && !this.#isClaimed(ip, other))) this.#touched.add(other.uid)
+      if (other.ips.some((ip) => view.ips.includes(ip) && !this.#isClaimed(ip, other))) this.#dirty.add(other.uid)
     }
     this.#update()
   }
@@ -87,7 +87,7 @@ export class Ghost {
     this.#robbed.add(claim.address)
     for (const view of this.#store.services.values()) {
       if (!view.ips.includes(claim.address) && !claim.holders.some(({ uid }) => uid === view.uid)) continue
-      this.#touched.add(view.uid)
+      this.#dirty.add(view.uid)
       this.#rightful.delete(`${view.uid} ${claim.address}`)
     }
   }
@@ -166,7 +166,7 @@ export class Ghost {
 
   /** A valid assignment: claimed and shown, changed by no user, and in no pool that may lose it. */
   #isValid(ip: Ip, view: ServiceView): boolean {
-    if (this.#longAgo || this.#confirmed || this.#touched.has(view.uid) || !this.#isClaimed(ip, view)) return false
+    if (this.#longAgo || this.#confirmed || this.#dirty.has(view.uid) || !this.#isClaimed(ip, view)) return false
     const isSettled = this.#settled.has(`${view.uid} ${ip}`)
     const reserved = this.#reservedSince()
     // A controller may see first that Services were deleted, and then the pools: they take fewer addresses from its view.

@@ -106,6 +106,6 @@ export class Surroundings {
 
   #edit(view: ServiceView): void {
     this.store.put(view)
-    this.ghost.touched(view)
+    this.ghost.dirty(view)
   }
 }
