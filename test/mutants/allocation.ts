@@ -82,14 +82,14 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a prediction does not plan waiting Services again',
-    file: 'packages/cli/src/predict/rehearsal.ts',
+    file: 'packages/cli/src/predict/simulation.ts',
     find: 'if (this.#isAddressFreed) this.#mark(this.#index.waiting)',
     replace: '',
     tests: ['test/plan/prediction'],
   },
   {
     name: 'a plan sees the externalIPs of all edits from its start',
-    file: 'packages/cli/src/predict/rehearsal.ts',
+    file: 'packages/cli/src/predict/simulation.ts',
     find: '{ ...this.#scene.after, services }',
     replace: 'this.#scene.after',
     tests: ['test/plan/prediction'],

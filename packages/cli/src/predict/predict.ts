@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Decision, findUnmatched, isSameSet, type ServiceKey, type Unmatched } from '@clarion/core'
 import { sha256 } from '@clarion/diagnosis'
 import type { Ip } from '@clarion/inet'
-import { copyObjects, type Edit, type Ending, Rehearsal, type Scene } from './rehearsal.ts'
+import { copyObjects, type Edit, type Ending, type Scene, Simulation } from './simulation.ts'
 
 export interface Prediction extends Ending {
   /** If a release is held, this is the ending after its confirmation. */
@@ -23,19 +23,19 @@ const ORDERS_OF_ONE_EDIT = 12
 const MAX_ORDERS = 200
 const FEWEST_ORDERS = 2
 /** Large clusters get fewer orders: this bounds the product of orders and Services. */
-const MAX_REHEARSED_SERVICES = 10_000
+const MAX_SIMULATED_SERVICES = 10_000
 /** Many edits arrive in at most so many groups, because a group may make the controller look at every Service. */
 const MAX_GROUPS = 8
 
 export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const edits = findEdits(scene)
-  const { rehearsal, standing, ending } = rehearseReportedOrder(scene, edits)
-  if (ending.releaseHold !== undefined) rehearsal.confirmRelease()
-  const confirmed = ending.releaseHold && rehearseGroups(rehearsal, [])
+  const { simulation, standing, ending } = simulateReportedOrder(scene, edits)
+  if (ending.releaseHold !== undefined) simulation.confirmRelease()
+  const confirmed = ending.releaseHold && simulateGroups(simulation, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
-  for (const other of edits.length === 0 ? [] : rehearseOtherOrders(scene, edits).take(maxOrders)) {
+  for (const other of edits.length === 0 ? [] : simulateOtherOrders(scene, edits).take(maxOrders)) {
     mayBeHeld ||= ending.releaseHold === undefined && other.releaseHold?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
@@ -48,8 +48,8 @@ export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   return { ...ending, confirmed, alternatives, mayBeHeld, unmatched }
 }
 
-interface Rehearsed {
-  readonly rehearsal: Rehearsal
+interface Simulated {
+  readonly simulation: Simulation
   /** The reservations and quotas that had no pool before the edits. */
   readonly standing: readonly Unmatched[]
   readonly ending: Ending
@@ -59,20 +59,20 @@ interface Rehearsed {
  * An operator relies on a predicted hold. But edited Services can give up their addresses and leave too few for it, if they arrive first or
  * right after a new pool that they request. Then the prediction is for that order, in which the others lose their addresses.
  */
-function rehearseReportedOrder(scene: Scene, edits: readonly Edit[]): Rehearsed {
-  const rehearse = (...groups: readonly (readonly Edit[])[]): Rehearsed => {
-    const rehearsal = new Rehearsal(scene)
-    return { rehearsal, standing: findUnmatched(rehearsal.index), ending: rehearseGroups(rehearsal, groups) }
+function simulateReportedOrder(scene: Scene, edits: readonly Edit[]): Simulated {
+  const simulate = (...groups: readonly (readonly Edit[])[]): Simulated => {
+    const simulation = new Simulation(scene)
+    return { simulation, standing: findUnmatched(simulation.index), ending: simulateGroups(simulation, groups) }
   }
-  const together = rehearse(edits)
+  const together = simulate(edits)
   const isOfHeldService = ({ name }: Edit) => together.ending.releaseHold?.lost.has(name)
   const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
   if (held === undefined) return together
-  const ownersFirst = rehearse(held, others)
+  const ownersFirst = simulate(held, others)
   if (ownersFirst.ending.releaseHold === undefined) return ownersFirst
   const existing = copyObjects(scene.before)
   const { added = [], rest = [] } = Object.groupBy(others, ({ kind, name }) => (existing[kind].has(name) ? 'rest' : 'added'))
-  const afterAdditions = added.length === 0 ? together : rehearse(added, held, rest)
+  const afterAdditions = added.length === 0 ? together : simulate(added, held, rest)
   return afterAdditions.ending.releaseHold === undefined ? afterAdditions : together
 }
 
@@ -94,11 +94,11 @@ function withoutHistory(object: object | undefined): object | undefined {
     : { ...object, created: 0, generation: 0, statusWriter: '', otherWriter: '' }
 }
 
-function* rehearseOtherOrders(scene: Scene, edits: readonly Edit[]): Generator<Ending> {
-  yield rehearseGroups(new Rehearsal(scene), splitEdits(edits))
-  yield rehearseGroups(new Rehearsal(scene), splitEdits(edits.toReversed()))
-  const orders = Math.min(ORDERS_OF_ONE_EDIT * edits.length ** 2, MAX_REHEARSED_SERVICES / scene.after.services.size)
-  for (let seed = FEWEST_ORDERS; seed < orders; seed++) yield rehearseAtRandom(scene, edits, seededRandom(seed))
+function* simulateOtherOrders(scene: Scene, edits: readonly Edit[]): Generator<Ending> {
+  yield simulateGroups(new Simulation(scene), splitEdits(edits))
+  yield simulateGroups(new Simulation(scene), splitEdits(edits.toReversed()))
+  const orders = Math.min(ORDERS_OF_ONE_EDIT * edits.length ** 2, MAX_SIMULATED_SERVICES / scene.after.services.size)
+  for (let seed = FEWEST_ORDERS; seed < orders; seed++) yield simulateAtRandom(scene, edits, seededRandom(seed))
 }
 
 function splitEdits(edits: readonly Edit[]): readonly (readonly Edit[])[] {
@@ -106,40 +106,40 @@ function splitEdits(edits: readonly Edit[]): readonly (readonly Edit[])[] {
 }
 
 /** The controller finishes each group of edits before the next one arrives, and its writes are done in turns. */
-export function rehearseGroups(rehearsal: Rehearsal, groups: readonly (readonly Edit[])[]): Ending {
+export function simulateGroups(simulation: Simulation, groups: readonly (readonly Edit[])[]): Ending {
   const write = () => {
-    for (const key of rehearsal.writers) rehearsal.writeNext(key)
+    for (const key of simulation.writers) simulation.writeNext(key)
   }
   for (const group of groups) {
-    rehearsal.applyEdits(group)
-    rehearsal.chooseReserved()
-    rehearsal.settle(write)
+    simulation.applyEdits(group)
+    simulation.chooseReserved()
+    simulation.settle(write)
   }
-  return rehearsal.finish(write)
+  return simulation.finish(write)
 }
 
 /** Edits arrive in any order and at any moment, and the writes of each Service have their own pace. */
-function rehearseAtRandom(scene: Scene, edits: readonly Edit[], random: () => number): Ending {
-  const rehearsal = new Rehearsal(scene)
+function simulateAtRandom(scene: Scene, edits: readonly Edit[], random: () => number): Ending {
+  const simulation = new Simulation(scene)
   const write = () => {
     const writesInARow = 1 + Math.floor(random() * 4)
-    for (const key of shuffle(rehearsal.writers, random).filter((_, i) => i === 0 || random() < 0.5))
-      for (let i = 0; i < writesInARow; i++) rehearsal.writeNext(key)
+    for (const key of shuffle(simulation.writers, random).filter((_, i) => i === 0 || random() < 0.5))
+      for (let i = 0; i < writesInARow; i++) simulation.writeNext(key)
   }
   const haste = random()
   let created = scene.now
   for (const group of splitEdits(shuffle(edits, random))) {
     created += Math.round(random()) // objects that are created within a second have the same age
-    rehearsal.applyEdits(group, created)
-    if (group.some(({ kind }) => kind === 'reservations')) rehearsal.chooseReserved()
-    if (random() > haste) rehearsal.settle(write)
+    simulation.applyEdits(group, created)
+    if (group.some(({ kind }) => kind === 'reservations')) simulation.chooseReserved()
+    if (random() > haste) simulation.settle(write)
     else
       while (random() < 0.4) {
-        rehearsal.planMarked()
+        simulation.planMarked()
         write()
       }
   }
-  return rehearsal.finish(write)
+  return simulation.finish(write)
 }
 
 function shuffle<T>(items: readonly T[], random: () => number): readonly T[] {

@@ -7,7 +7,7 @@ import type { ApiClient } from '@clarion/kube'
 import { writeMove } from '@clarion/kube/backup'
 import { CommandRefused } from '@clarion/program'
 import { type MovePlan, planMoves } from './plan-moves.ts'
-import { type Backup, type Prospect, rehearseRestore } from './prospects.ts'
+import { type AddressPrediction, type Backup, simulateRestore } from './predict-restore.ts'
 import { indexFacts, type RestoreContext } from './restored-facts.ts'
 import { findSideEffects } from './side-effects.ts'
 import { type Interruption, planWithdrawal } from './withdraw-moves.ts'
@@ -30,18 +30,18 @@ const REPLAN_MS = 10_000
 /** This long without progress covers a change of the leader, and the next sync with NetBox. */
 const PATIENCE_MS = 90_000
 
-export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'prospects'> {
+export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'predictions'> {
   readonly interruption: Interruption | null
 }
 
 export async function makeMoves(first: MovePlan, backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
   const { stop } = cluster
   const plans: MovePlan[] = []
-  const carryOut = async (plan: MovePlan, present: ClusterFacts): Promise<readonly Prospect[]> => {
+  const carryOut = async (plan: MovePlan, present: ClusterFacts): Promise<readonly AddressPrediction[]> => {
     await cluster.announce(plan)
     plans.push(plan)
     await writeOrders(plan.orders, present, cluster, stop)
-    return plan.prospects.filter(({ result }) => result === 'Gets')
+    return plan.predictions.filter(({ result }) => result === 'Gets')
   }
   let { facts } = cluster
   let expected = await carryOut(first, facts)
@@ -54,11 +54,11 @@ export async function makeMoves(first: MovePlan, backup: Backup, cluster: Moving
     fewest = Math.min(fewest, pending)
   }
   if (stop.aborted && fewest > 0) return withdrawMoves(plans, backup, cluster)
-  const { prospects } = rehearseRestore(backup, facts, cluster)
-  const isExpected = ({ service }: Prospect) => fewest > 0 && expected.some((one) => one.service === service)
+  const { predictions } = simulateRestore(backup, facts, cluster)
+  const isExpected = ({ service }: AddressPrediction) => fewest > 0 && expected.some((one) => one.service === service)
   return {
     ...listMade(plans, cluster, facts),
-    prospects: prospects.map((one) => (isExpected(one) && one.result !== 'Has' ? { ...one, ...NOT_MOVED } : one)),
+    predictions: predictions.map((one) => (isExpected(one) && one.result !== 'Has' ? { ...one, ...NOT_MOVED } : one)),
     interruption: null,
   }
 }
@@ -70,10 +70,10 @@ async function withdrawMoves(plans: readonly MovePlan[], backup: Backup, cluster
   await writeOrders(planWithdrawal(ordered, cluster.facts, present).orders, present, cluster)
   const facts = await cluster.readAfter(POLL_MS)
   const { withdrawn, unfinished } = planWithdrawal(ordered, cluster.facts, facts)
-  const prospects = rehearseRestore(backup, facts, cluster).prospects.map((one) =>
+  const predictions = simulateRestore(backup, facts, cluster).predictions.map((one) =>
     withdrawn.includes(one.service) && one.result !== 'Has' ? { ...one, ...WITHDRAWN } : one,
   )
-  return { ...listMade(plans, cluster, facts), prospects, interruption: { withdrawn, unfinished } }
+  return { ...listMade(plans, cluster, facts), predictions, interruption: { withdrawn, unfinished } }
 }
 
 function listMade(

@@ -6,7 +6,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, type ClaimView, isSameSet, type Move, type ServiceKey, withMove } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { type Backup, type Outlook, type Prospect, rehearseRestore } from './prospects.ts'
+import { type AddressPrediction, type Backup, type SimulatedRestore, simulateRestore } from './predict-restore.ts'
 import { factsAfter, indexFacts, type RestoreContext } from './restored-facts.ts'
 import { findSideEffects, type SideEffect } from './side-effects.ts'
 
@@ -20,8 +20,8 @@ export interface ServiceMove {
 
 export interface MovePlan {
   /** The prospects without these moves, and with them. */
-  readonly without: readonly Prospect[]
-  readonly prospects: readonly Prospect[]
+  readonly without: readonly AddressPrediction[]
+  readonly predictions: readonly AddressPrediction[]
   readonly moves: readonly ServiceMove[]
   readonly sideEffects: readonly SideEffect[]
   /** The claims with the moves that they must have. A claim without a move must lose its present one. */
@@ -32,34 +32,34 @@ export interface MovePlan {
 type Returning = ReadonlyMap<ServiceKey, readonly Ip[]>
 
 export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreContext): MovePlan {
-  const baseline = rehearseRestore(backup, facts, context)
+  const baseline = simulateRestore(backup, facts, context)
   const index = indexFacts(facts, context.lbClass)
-  const returning = new Map(findCandidates(baseline.prospects, index))
+  const returning = new Map(findCandidates(baseline.predictions, index))
   for (;;) {
     const orders = orderMoves(backup, returning, index, context.now)
     const claims = new Map([...facts.claims, ...orders.map((claim) => [claim.address, claim] as const)])
-    const outlook = orders.length === 0 ? baseline : rehearseRestore(backup, { ...factsAfter(facts, [], 0), claims }, context)
-    const hopeless = findHopeless(outlook, returning)
+    const simulated = orders.length === 0 ? baseline : simulateRestore(backup, { ...factsAfter(facts, [], 0), claims }, context)
+    const hopeless = findHopeless(simulated, returning)
     for (const key of hopeless) returning.delete(key)
     if (hopeless.length > 0) continue
-    const moves = listMoves(returning, orders, facts, outlook)
+    const moves = listMoves(returning, orders, facts, simulated)
     const moved = new Set(moves.map(({ service }) => service))
-    const sideEffects = findSideEffects(facts.services.keys(), moved, baseline.index, outlook.index)
-    return { without: baseline.prospects, prospects: outlook.prospects, moves, sideEffects, orders }
+    const sideEffects = findSideEffects(facts.services.keys(), moved, baseline.index, simulated.index)
+    return { without: baseline.predictions, predictions: simulated.predictions, moves, sideEffects, orders }
   }
 }
 
 /** The Services that miss an address, or that an earlier run has sent on their way. */
-function findCandidates(prospects: readonly Prospect[], index: AddressIndex): Returning {
-  const byAddress = Map.groupBy(prospects, ({ address }) => address)
+function findCandidates(predictions: readonly AddressPrediction[], index: AddressIndex): Returning {
+  const byAddress = Map.groupBy(predictions, ({ address }) => address)
   const requesters = [...index.requesters].flatMap((key) => index.serviceOf(key) ?? [])
-  const isRequested = ({ address }: Prospect) =>
+  const isRequested = ({ address }: AddressPrediction) =>
     requesters.some(
       ({ key, request }) => request.ips.includes(address) && !byAddress.get(address)?.some((one) => one.service === key),
     )
-  const needsMove = ({ service, address, result, remedy }: Prospect) =>
+  const needsMove = ({ service, address, result, remedy }: AddressPrediction) =>
     remedy !== null || (result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true)
-  const byService = [...Map.groupBy(prospects, ({ service }) => service)]
+  const byService = [...Map.groupBy(predictions, ({ service }) => service)]
   const candidates = byService.filter(([, its]) => its.some(needsMove) && !its.some(isRequested))
   return new Map(candidates.map(([key, its]) => [key, its.map(({ address }) => address)]))
 }
@@ -99,8 +99,8 @@ function withoutHolders(claim: ClaimView): ClaimView {
  * A Service that only waits for another failing one gets a second try, because that one may then be evicted. HasOther may hide such a wait
  * for the other address of a dual-stack Service.
  */
-function findHopeless({ prospects }: Outlook, returning: Returning): readonly ServiceKey[] {
-  const failing = prospects.filter(({ service, remedy }) => remedy !== null && returning.has(service))
+function findHopeless({ predictions }: SimulatedRestore, returning: Returning): readonly ServiceKey[] {
+  const failing = predictions.filter(({ service, remedy }) => remedy !== null && returning.has(service))
   const causes = failing.filter(({ by }) => by === null || !returning.has(by))
   const evident = causes.filter(({ result }) => result !== 'HasOther')
   return ([evident, causes].find((some) => some.length > 0) ?? failing).map(({ service }) => service)
@@ -110,7 +110,7 @@ function listMoves(
   returning: Returning,
   orders: readonly ClaimView[],
   { services }: ClusterFacts,
-  { index }: Outlook,
+  { index }: SimulatedRestore,
 ): readonly ServiceMove[] {
   const evicted = orders.flatMap(({ move }) => move?.evicts ?? [])
   return [...new Set([...returning.keys(), ...evicted])].sort().flatMap((service): readonly ServiceMove[] => {

@@ -3,7 +3,7 @@
 import { nameSome } from '@clarion/diagnosis'
 import { table } from '../../output/table.ts'
 import type { MovePlan, ServiceMove } from './plan-moves.ts'
-import type { Prospect } from './prospects.ts'
+import type { AddressPrediction } from './predict-restore.ts'
 import type { SideEffect } from './side-effects.ts'
 import type { Interruption } from './withdraw-moves.ts'
 
@@ -23,7 +23,7 @@ export interface RestoredObject {
 export interface RestoreReport {
   readonly dryRun: boolean
   readonly objects: readonly RestoredObject[]
-  readonly addresses: readonly Prospect[]
+  readonly addresses: readonly AddressPrediction[]
   /** The moves that were made, or that `moveCommand` would make. */
   readonly moves: readonly ServiceMove[]
   readonly sideEffects: readonly SideEffect[]
@@ -110,7 +110,10 @@ function describeMoves(report: RestoreReport): readonly string[] {
   return ['', 'These moves would give Services their addresses back:', listed, advice, `  ${moveCommand}`]
 }
 
-function describeRemedies(addresses: readonly Prospect[], { interruption, withdrawCommand }: RestoreReport): readonly string[] {
+function describeRemedies(
+  addresses: readonly AddressPrediction[],
+  { interruption, withdrawCommand }: RestoreReport,
+): readonly string[] {
   if (interruption !== null) return []
   const { stalled = [], others = [] } = Object.groupBy(addresses, ({ result }) => (result === 'NotMoved' ? 'stalled' : 'others'))
   const withdrawal = `The moves stay ordered for a day. To withdraw them, run: ${withdrawCommand}`

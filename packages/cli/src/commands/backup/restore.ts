@@ -15,7 +15,7 @@ import { catchCtrlC, pause } from './ctrl-c.ts'
 import { type MovingCluster, makeMoves } from './make-moves.ts'
 import { describeOutranking, findOutranked, noteOverrides, type Outranked } from './outranked-claims.ts'
 import { type MovePlan, planMoves } from './plan-moves.ts'
-import type { Backup } from './prospects.ts'
+import type { Backup } from './predict-restore.ts'
 import { idOf, type RestoredObject, type RestoreReport, renderIntent } from './restore-report.ts'
 import { factsAfter, findHarmful, withSaved } from './restored-facts.ts'
 
@@ -84,11 +84,11 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
   const { objects, backup, plan } = await createAndPlan(saved, target, (one) => create(one, target), intent)
   const mayMove = target.move && !objects.some(({ kind, result }) => result === 'Refused' && GUARDS.includes(kind))
   const made = mayMove && !dryRun ? await makeMoves(plan, backup, { ...target, announce }) : undefined
-  const { moves, sideEffects, prospects } = made ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
+  const { moves, sideEffects, predictions } = made ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
   return {
     dryRun,
     objects,
-    addresses: prospects,
+    addresses: predictions,
     moves,
     sideEffects,
     interruption: made?.interruption ?? null,
@@ -137,17 +137,17 @@ function createAnnouncer({
 
 /** The command becomes the remedy wherever it helps. Other Services learn what would still be in their way. */
 function offerMoves(
-  { without, prospects, moves, sideEffects }: MovePlan,
+  { without, predictions, moves, sideEffects }: MovePlan,
   command: string,
-): Pick<MovePlan, 'moves' | 'sideEffects' | 'prospects'> {
+): Pick<MovePlan, 'moves' | 'sideEffects' | 'predictions'> {
   const remedy = `run ${command}`
   const offered = without.map((one, i) => {
-    const after = prospects[i] ?? one
+    const after = predictions[i] ?? one
     if (one.remedy === null) return one
     return after.remedy === null ? { ...one, remedy } : after
   })
   const helps = offered.some((one) => one.remedy === remedy)
-  return helps ? { prospects: offered, moves, sideEffects } : { prospects: offered, moves: [], sideEffects: [] }
+  return helps ? { predictions: offered, moves, sideEffects } : { predictions: offered, moves: [], sideEffects: [] }
 }
 
 type Outcome = Omit<RestoredObject, 'kind' | 'name'>

@@ -16,7 +16,7 @@ import {
 } from '@clarion/core'
 import { checkableConfig, decideAll, decisionReason, lossReason, type ReasonContext, reasonOf } from '@clarion/diagnosis'
 import { addressesOf, findEdits, type Prediction, predict } from '../../predict/predict.ts'
-import type { Ending, Scene } from '../../predict/rehearsal.ts'
+import type { Ending, Scene } from '../../predict/simulation.ts'
 import { type AnnouncedPair, compareAnnouncements, warnOfLostProtocols } from './announcements.ts'
 import type { ComparisonOptions } from './comparison-options.ts'
 import type { ChangeWord, OrderDependence, PlanReport, Problem, ServiceChange } from './report.ts'

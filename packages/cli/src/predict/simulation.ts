@@ -62,7 +62,7 @@ export interface Ending {
 /** A cluster comes to rest in a few passes, or in a few for each Service if they move one after the other. The bound keeps a bug from hanging the command. */
 const MAX_PASSES = 100_000
 
-export class Rehearsal {
+export class Simulation {
   readonly #scene: Scene
   readonly #objects
   readonly #edited

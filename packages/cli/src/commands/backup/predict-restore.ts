@@ -22,12 +22,12 @@ import {
 } from '@clarion/core'
 import { remedyFor, timeText } from '@clarion/diagnosis'
 import { familyOf, type Ip } from '@clarion/inet'
-import { addressesOf, findEdits, rehearseGroups } from '../../predict/predict.ts'
-import { Rehearsal } from '../../predict/rehearsal.ts'
+import { addressesOf, findEdits, simulateGroups } from '../../predict/predict.ts'
+import { Simulation } from '../../predict/simulation.ts'
 import { describeOutranking, type Outranked } from './outranked-claims.ts'
 import { factsAfter, type RestoreContext, standInFor } from './restored-facts.ts'
 
-export interface Prospect {
+export interface AddressPrediction {
   readonly service: ServiceKey
   readonly address: Ip
   readonly result: 'Has' | 'Gets' | 'Awaited' | 'HasOther' | 'NotClaimed' | 'NotMoved' | 'NotOurs' | Refusal['why']
@@ -43,14 +43,14 @@ export interface Backup {
   readonly outranked: Outranked
 }
 
-export interface Outlook {
-  readonly prospects: readonly Prospect[]
+export interface SimulatedRestore {
+  readonly predictions: readonly AddressPrediction[]
   /** The addresses at the end of the rehearsal. */
   readonly index: AddressIndex
 }
 
 /** One Service of the backup at the end of the rehearsal. */
-interface Rehearsed extends RestoreContext {
+interface Simulated extends RestoreContext {
   readonly view: ServiceView
   /** Its addresses in the backup. */
   readonly ips: readonly Ip[]
@@ -59,7 +59,7 @@ interface Rehearsed extends RestoreContext {
   readonly index: AddressIndex
 }
 
-type Verdict = Omit<Prospect, 'service' | 'address'>
+type Verdict = Omit<AddressPrediction, 'service' | 'address'>
 
 const REQUEST_IT = 'request this address by the annotation metallb.io/loadBalancerIPs'
 
@@ -72,7 +72,11 @@ const REMEDIES: Partial<Record<Refusal['why'], string>> = {
 }
 
 /** `facts` are those after the restore. */
-export function rehearseRestore({ claims: saved, outranked }: Backup, facts: ClusterFacts, context: RestoreContext): Outlook {
+export function simulateRestore(
+  { claims: saved, outranked }: Backup,
+  facts: ClusterFacts,
+  context: RestoreContext,
+): SimulatedRestore {
   const { lbClass, now } = context
   const holdings = saved.flatMap((claim) => claim.holders.map(({ service }) => ({ service, claim })))
   const byService = Map.groupBy(holdings, ({ service }) => service)
@@ -81,30 +85,30 @@ export function rehearseRestore({ claims: saved, outranked }: Backup, facts: Clu
   const services = new Map([...facts.services, ...byService.keys().map((key) => [key, viewOf(key)] as const)])
   const after = { ...factsAfter(facts, [], now), services, config: withoutServiceSelectors(facts.config) }
   const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
-  const rehearsal = new Rehearsal(scene)
-  const prospects: Prospect[] = []
+  const simulation = new Simulation(scene)
+  const predictions: AddressPrediction[] = []
   for (const exists of [true, false]) {
-    const { decisions } = rehearseGroups(rehearsal, [exists ? [] : findEdits(scene)])
+    const { decisions } = simulateGroups(simulation, [exists ? [] : findEdits(scene)])
     for (const [i, { service, claim }] of holdings.entries()) {
       if (facts.services.has(service) !== exists) continue
       const ips = claimsOf(service).map(({ address }) => address)
-      const rehearsed = {
+      const simulated = {
         ...context,
         outranked,
         view: viewOf(service),
         ips,
         decision: decisions.get(service),
-        index: rehearsal.index,
+        index: simulation.index,
       }
-      const verdict = describeSuccess(claim.address, rehearsed, facts) ?? describeFailure(claim, rehearsed, facts)
-      prospects[i] = { service, address: claim.address, ...verdict }
+      const verdict = describeSuccess(claim.address, simulated, facts) ?? describeFailure(claim, simulated, facts)
+      predictions[i] = { service, address: claim.address, ...verdict }
     }
   }
-  return { prospects, index: rehearsal.index }
+  return { predictions, index: simulation.index }
 }
 
-function describeSuccess(address: Ip, rehearsed: Rehearsed, facts: ClusterFacts): Verdict | undefined {
-  const { view, decision, index, now, outranked } = rehearsed
+function describeSuccess(address: Ip, simulated: Simulated, facts: ClusterFacts): Verdict | undefined {
+  const { view, decision, index, now, outranked } = simulated
   const good = (result: Verdict['result'], message: string): Verdict => ({ result, by: null, message, remedy: null })
   const gets = addressesOf(decision).includes(address)
   const moves = decision !== undefined && 'lost' in decision && decision.lost !== undefined
@@ -118,10 +122,10 @@ function describeSuccess(address: Ip, rehearsed: Rehearsed, facts: ClusterFacts)
   const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {}) // The stand-in got it only by its request.
   if (until === undefined || isOfNode) return undefined
   const when = until === now + RESTORED_COOLDOWN_MS ? 'within a day' : `before ${timeText(until)}`
-  return good('Awaited', `it gets the address if you create it ${when}${although}${describeFullQuota(address, rehearsed)}`)
+  return good('Awaited', `it gets the address if you create it ${when}${although}${describeFullQuota(address, simulated)}`)
 }
 
-function describeFullQuota(address: Ip, { view: { namespace }, index }: Rehearsed): string {
+function describeFullQuota(address: Ip, { view: { namespace }, index }: Simulated): string {
   const full = index.restraints.counts.againstAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (full?.why !== 'QuotaExceeded') return ''
   return `. Its claim counts in the full quota ${full.quota}, but blocks other Services of ${namespace} for only five minutes`
@@ -139,8 +143,8 @@ function describeCaveat(address: Ip, index: AddressIndex): string {
 }
 
 /** The remedy applies if no move helps. */
-function describeTaken(address: Ip, by: ServiceKey, rehearsed: Rehearsed, { services }: ClusterFacts): Verdict {
-  const { view } = rehearsed
+function describeTaken(address: Ip, by: ServiceKey, simulated: Simulated, { services }: ClusterFacts): Verdict {
+  const { view } = simulated
   const user = services.get(by)
   const taken = (message: string, first: string): Verdict => ({
     result: 'AddressTaken',
@@ -153,7 +157,7 @@ function describeTaken(address: Ip, by: ServiceKey, rehearsed: Rehearsed, { serv
     ? `${by} has the address`
     : `the address is kept for ${by}, or that Service takes it after five minutes`
   if (!services.has(view.key)) return taken(message, `create ${view.key}`)
-  const { why, remedy } = describeLackOfRoom(address, by, rehearsed)
+  const { why, remedy } = describeLackOfRoom(address, by, simulated)
   return taken(message + why, remedy)
 }
 
@@ -161,7 +165,7 @@ function describeTaken(address: Ip, by: ServiceKey, rehearsed: Rehearsed, { serv
 function describeLackOfRoom(
   address: Ip,
   by: ServiceKey,
-  { index, now, namespace }: Rehearsed,
+  { index, now, namespace }: Simulated,
 ): { readonly why: string; readonly remedy: string } {
   const user = index.serviceOf(by)
   const refusal = user && whyNoWayOut(address, user, index, now)
@@ -178,8 +182,8 @@ function describeLackOfRoom(
   }
 }
 
-function describeFailure({ address, holders }: ClaimView, rehearsed: Rehearsed, facts: ClusterFacts): Verdict {
-  const { view, ips, decision, index, namespace, outranked } = rehearsed
+function describeFailure({ address, holders }: ClaimView, simulated: Simulated, facts: ClusterFacts): Verdict {
+  const { view, ips, decision, index, namespace, outranked } = simulated
   const bad = (result: Verdict['result'], message: string, remedy: string): Verdict => ({ result, by: null, message, remedy })
   const outranking = outranked.get(address)?.get(view.key)
   if (outranking !== undefined) return { result: outranking.why, by: null, ...describeOutranking(outranking) }
@@ -192,7 +196,7 @@ function describeFailure({ address, holders }: ClaimView, rehearsed: Rehearsed, 
   const by = rivals.find((key) => !holders.some(({ service }) => service === key))
   const misfit = whyNotKeep(ips, view, index, { ignoresHolders: true })
   const isOurs = index.serviceOf(view.key) !== undefined
-  if (by !== undefined && misfit === undefined && isOurs) return describeTaken(address, by, rehearsed, facts)
+  if (by !== undefined && misfit === undefined && isOurs) return describeTaken(address, by, simulated, facts)
   if (decision === undefined || !('ips' in decision))
     return bad('NotOurs', 'it is no load balancer of this installation', 'correct its type or its loadBalancerClass')
   const refusal = misfit ?? whyNotKeep(ips, view, index) ?? ('refusal' in decision ? decision.refusal : undefined)
