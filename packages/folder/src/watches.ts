@@ -7,13 +7,13 @@ import type { FolderLog } from './folder-options.ts'
 /** Waits until some paths have been quiet for `quiet`, but not longer than `patience`, then reports all at once. In ms. */
 export interface Pace {
   readonly quiet: number
-  readonly patience: number
+  readonly maxDelay: number
 }
 
 /** An editor writes a manifest in pieces; a half-written one could lack objects and still be YAML. */
-export const MANIFESTS: Pace = { quiet: 50, patience: 500 }
+export const MANIFESTS: Pace = { quiet: 50, maxDelay: 500 }
 /** State files appear whole. */
-export const STATE_FILES: Pace = { quiet: 5, patience: 50 }
+export const STATE_FILES: Pace = { quiet: 5, maxDelay: 50 }
 
 export class Gathering {
   readonly #clock: Clock
@@ -34,7 +34,7 @@ export class Gathering {
     if (this.#paths.size === 0) this.#since = now
     this.#paths.add(path)
     this.#cancel?.()
-    this.#cancel = this.#clock.after(Math.max(0, Math.min(this.#pace.quiet, this.#since + this.#pace.patience - now)), () => {
+    this.#cancel = this.#clock.after(Math.max(0, Math.min(this.#pace.quiet, this.#since + this.#pace.maxDelay - now)), () => {
       const paths = this.#paths
       this.#paths = new Set()
       this.#tell(paths)

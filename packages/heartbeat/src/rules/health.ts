@@ -9,10 +9,10 @@
 import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
 import {
   BETTER_NODE_COUNTS_MS,
-  FORWARDING_PATIENCE_MS,
+  FORWARDING_FAILURE_DELAY_MS,
   LATE_REPORT_MS,
   LONG_AGO,
-  PROXY_PATIENCE_MS,
+  PROXY_FAILURE_DELAY_MS,
   PROXY_RESTART_MS,
 } from './timing.ts'
 
@@ -34,7 +34,7 @@ export interface CheckResults {
 interface CheckRow {
   readonly check: Check
   readonly reason: HealthVerdict['reason']
-  readonly patienceMs: number
+  readonly delayMs: number
   /** A failure weighs more than all lighter ones together. With 0 it moves nothing. */
   readonly weight: number
 }
@@ -47,10 +47,10 @@ interface CheckRow {
  * only pod runs there. This node would take it again, and one fault would move it four times.
  */
 const CHECKS: readonly CheckRow[] = [
-  { check: 'ForwardingOff', reason: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, weight: 4 },
-  { check: 'ProxyUnhealthy', reason: 'ProxyUnhealthy', patienceMs: PROXY_PATIENCE_MS, weight: 2 },
-  { check: 'OtherFamilyOff', reason: 'ForwardingOff', patienceMs: FORWARDING_PATIENCE_MS, weight: 1 },
-  { check: 'ClusterViewStale', reason: 'ClusterViewStale', patienceMs: PROXY_PATIENCE_MS, weight: 0 },
+  { check: 'ForwardingOff', reason: 'ForwardingOff', delayMs: FORWARDING_FAILURE_DELAY_MS, weight: 4 },
+  { check: 'ProxyUnhealthy', reason: 'ProxyUnhealthy', delayMs: PROXY_FAILURE_DELAY_MS, weight: 2 },
+  { check: 'OtherFamilyOff', reason: 'ForwardingOff', delayMs: FORWARDING_FAILURE_DELAY_MS, weight: 1 },
+  { check: 'ClusterViewStale', reason: 'ClusterViewStale', delayMs: PROXY_FAILURE_DELAY_MS, weight: 0 },
 ]
 const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) => bits | CHECK_BITS[check], 0)
 
@@ -104,9 +104,9 @@ export class Health {
     this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
     this.#expected |= this.passes
     for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
-    for (const { check, patienceMs } of CHECKS) {
+    for (const { check, delayMs } of CHECKS) {
       if (!failed.includes(check) || this.#failures.has(check)) continue
-      const sickAfterMs = check === 'ProxyUnhealthy' && !lacksRules ? PROXY_RESTART_MS : patienceMs
+      const sickAfterMs = check === 'ProxyUnhealthy' && !lacksRules ? PROXY_RESTART_MS : delayMs
       this.#failures.set(check, { sickAfterMs, since: now, worse: undefined, betterHeardAt: LONG_AGO })
     }
   }
@@ -142,13 +142,13 @@ export class Health {
 
   #evaluateChecks(now: number): HealthVerdict[] {
     const verdicts: HealthVerdict[] = []
-    for (const { check, reason, patienceMs, weight } of CHECKS) {
+    for (const { check, reason, delayMs, weight } of CHECKS) {
       const failure = this.#failures.get(check)
       if (failure === undefined) continue
       const worse = weight > 0 ? presentWorse(failure, now) : undefined
-      const isNews = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= patienceMs + LATE_REPORT_MS
+      const isNews = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= delayMs + LATE_REPORT_MS
       const isSick = this.#mayMove && hasLasted(worse, failure.sickAfterMs)
-      if (hasLasted(worse, patienceMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
+      if (hasLasted(worse, delayMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
       else if (isNews) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
     }
     return verdicts
@@ -164,7 +164,7 @@ const hasLasted = (worse: Failure['worse'], ms: number): boolean => worse !== un
  */
 function presentWorse({ worse, sickAfterMs, betterHeardAt }: Failure, now: number): Failure['worse'] {
   if (worse === undefined) return undefined
-  const speakerMs = hasLasted(worse, Math.min(sickAfterMs, PROXY_PATIENCE_MS)) ? PROXY_PATIENCE_MS : 0
+  const speakerMs = hasLasted(worse, Math.min(sickAfterMs, PROXY_FAILURE_DELAY_MS)) ? PROXY_FAILURE_DELAY_MS : 0
   const proxyMs = hasLasted(worse, sickAfterMs) ? PROXY_RESTART_MS : speakerMs
   const endsAt = Math.min(betterHeardAt + speakerMs, worse.until + proxyMs) + BETTER_NODE_COUNTS_MS
   return now < endsAt ? worse : undefined

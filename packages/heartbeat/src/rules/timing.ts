@@ -92,9 +92,9 @@ export const CONFIRMED_AFTER_INTERVALS = 15
 // Health
 
 /** Forwarding is read every 2 s. So after a fault of all nodes, each has noticed it before the first one is sick. */
-export const FORWARDING_PATIENCE_MS = 6_000
+export const FORWARDING_FAILURE_DELAY_MS = 6_000
 /** A failing proxy or a stale view is reported after this time. A booted node whose proxy has written no rules then ranks last. */
-export const PROXY_PATIENCE_MS = 30_000
+export const PROXY_FAILURE_DELAY_MS = 30_000
 /**
  * The kernel keeps the rules of a proxy that has worked, and they serve through a restart, an image pull or an upgrade. This patience still
  * ends before Kubernetes evicts the pods of an unready node, which it does after 300 s.
@@ -210,7 +210,7 @@ export const AFTER_CUT_CHECK_MS = 10_000
 /** While nothing happens, a few addresses get a probe in turn this often. */
 export const SAMPLE_EVERY_MS = 500
 /** A rival needs less than this to notice us and to become silent. */
-export const PATIENCE_STEP_MS = 700
+export const FAILURE_DELAY_STEP_MS = 700
 /** Conclusions about a link last this long: that it has rivals, and which MAC a node's address has. */
 export const LINK_CONCLUSION_LASTS_MS = 10_000
 

@@ -11,7 +11,7 @@ export interface Recorder {
   mark(mark: number): Promise<readonly (number | string)[]>
 }
 
-const PATIENCE_MS = 5_000
+const MOVE_TIMEOUT_MS = 5_000
 
 /** `turn` lets a simulated world continue; a real one continues by itself. */
 export function recorder(turn: () => void, of: Partial<PacketSocketOptions> = {}): Recorder {
@@ -24,7 +24,7 @@ export function recorder(turn: () => void, of: Partial<PacketSocketOptions> = {}
   }
   const until = async (isDone: () => boolean, what: string) => {
     turn()
-    const late = AbortSignal.timeout(PATIENCE_MS)
+    const late = AbortSignal.timeout(MOVE_TIMEOUT_MS)
     while (!isDone()) {
       await new Promise<void>((resolve, reject) => {
         wake = resolve

@@ -3,7 +3,7 @@ import { GossipCluster } from '../testing/cluster.ts'
 import { sealingOf } from '../testing/node-aead.ts'
 import { seeded } from '../testing/one-node.ts'
 import { encodeStream, type StreamMessage } from '../wire/index.ts'
-import { exchange, type Patience, type StreamAnswer } from './exchange.ts'
+import { type ExchangeTimeout, exchange, type StreamAnswer } from './exchange.ts'
 import { memoryNetwork } from './memory-network.ts'
 import { memoryTransport } from './memory-transport.ts'
 import { virtualClock } from './virtual-clock.ts'
@@ -19,7 +19,7 @@ const PING: StreamMessage = {
 }
 
 /** Sends a request to a peer that answers after a while with these bytes; a peer that cannot be dialled has none. Connecting takes a second. */
-async function ask(patience: Patience, peer: { readonly answerAfter?: number; readonly bytes?: Uint8Array } | undefined) {
+async function ask(timeout: ExchangeTimeout, peer: { readonly answerAfter?: number; readonly bytes?: Uint8Array } | undefined) {
   const clock = virtualClock()
   const lan = memoryTransport(memoryNetwork({ clock, random: seeded(1), latencyMs: 1000 }))
   const here = await lan({ address: '10.0.0.1', port: 1 })
@@ -42,7 +42,7 @@ async function ask(patience: Patience, peer: { readonly answerAfter?: number; re
     compress: false,
     safely: (_: string, run: () => void) => run(),
   }
-  const cancel = exchange(settings, THERE, PING, patience, (answer) => answers.push([clock.now(), answer]))
+  const cancel = exchange(settings, THERE, PING, timeout, (answer) => answers.push([clock.now(), answer]))
   return { clock, answers, cancel }
 }
 
@@ -55,8 +55,8 @@ test.each([
   ['silence, with new patience for the answer', { ms: 1500, renewed: true }, {}, [2500, { failed: 'no answer in time' }]],
   ['silence, with one patience for all', { ms: 1500, renewed: false }, {}, [1500, { failed: 'no answer in time' }]],
   ['nonsense', { ms: 5000, renewed: false }, { bytes: Uint8Array.of(99) }, [2000, { failed: 'gossip-type-unknown' }]],
-] as const)('%s', async (_, patience, peer, expected) => {
-  const { clock, answers } = await ask(patience, peer)
+] as const)('%s', async (_, timeout, peer, expected) => {
+  const { clock, answers } = await ask(timeout, peer)
   clock.advance(20_000)
   expect(answers).toEqual([expected])
 })

@@ -13,7 +13,7 @@ export interface StreamSettings {
   readonly safely: (what: string, run: () => void) => void
 }
 
-export interface Patience {
+export interface ExchangeTimeout {
   readonly ms: number
   /** Whether the wait for the answer is as long again as that for the connection. */
   readonly renewed: boolean
@@ -31,7 +31,7 @@ export function exchange(
   { transport, clock, sealing, compress, safely }: StreamSettings,
   to: SocketAddress,
   message: StreamMessage,
-  patience: Patience,
+  timeout: ExchangeTimeout,
   done: (answer: StreamAnswer) => void,
 ): () => void {
   let stream: Stream | undefined
@@ -45,18 +45,18 @@ export function exchange(
     if (answer !== undefined) done(answer)
   }
   const late = () => finish({ failed: 'no answer in time' })
-  let stopWaiting = clock.after(patience.ms, late)
+  let stopWaiting = clock.after(timeout.ms, late)
   let stopDialling = () => {}
   const cancelDial = transport.dial(to, {
     failed: (reason) => finish({ failed: reason }),
     open(opened) {
       stream = opened
       stopDialling = () => {}
-      if (patience.renewed) {
+      if (timeout.renewed) {
         stopWaiting()
-        stopWaiting = clock.after(patience.ms, late)
+        stopWaiting = clock.after(timeout.ms, late)
       }
-      if (patience.onConnected !== undefined) safely('onConnected', patience.onConnected)
+      if (timeout.onConnected !== undefined) safely('onConnected', timeout.onConnected)
       const reader = new StreamReader(sealing, false)
       opened.listen({
         data: (bytes) =>

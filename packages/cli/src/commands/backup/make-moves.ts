@@ -28,7 +28,7 @@ const POLL_MS = 1_000
 /** The cluster may have changed under the plan: a new Service can take an address before its move is ordered. */
 const REPLAN_MS = 10_000
 /** This long without progress covers a change of the leader, and the next sync with NetBox. */
-const PATIENCE_MS = 90_000
+const MOVE_TIMEOUT_MS = 90_000
 
 export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'predictions'> {
   readonly interruption: Interruption | null
@@ -46,7 +46,7 @@ export async function makeMoves(first: MovePlan, backup: Backup, cluster: Moving
   let { facts } = cluster
   let expected = await carryOut(first, facts)
   let fewest = Number.POSITIVE_INFINITY
-  for (let idleMs = 0; fewest > 0 && idleMs < PATIENCE_MS && !stop.aborted; ) {
+  for (let idleMs = 0; fewest > 0 && idleMs < MOVE_TIMEOUT_MS && !stop.aborted; ) {
     if (idleMs > 0 && idleMs % REPLAN_MS === 0) expected = await carryOut(planMoves(backup, facts, cluster), facts)
     facts = await cluster.readAfter(POLL_MS, stop)
     const pending = expected.filter(({ service, address }) => !facts.services.get(service)?.ips.includes(address)).length
@@ -101,7 +101,7 @@ const WITHDRAWN = { result: 'NotMoved', by: null, message: 'its move is withdraw
 
 const NOT_MOVED = {
   result: 'NotMoved',
-  message: `the controller has made no move for ${PATIENCE_MS / 1_000} s`,
+  message: `the controller has made no move for ${MOVE_TIMEOUT_MS / 1_000} s`,
   remedy:
     'check with clarion doctor that a controller of 0.7 or later leads, and that NetBox syncs if you use it. Then repeat the command',
 } as const

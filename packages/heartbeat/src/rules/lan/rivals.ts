@@ -14,9 +14,9 @@
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {
   CHECK_MS,
+  FAILURE_DELAY_STEP_MS,
   LINK_CONCLUSION_LASTS_MS,
   LONG_AGO,
-  PATIENCE_STEP_MS,
   PROBE_SPACING_MS,
   SAMPLE_EVERY_MS,
   SILENCE_SLACK_MS,
@@ -37,7 +37,7 @@ const SAMPLE_SLOWDOWN = 3
  * The steps of PATIENCE_STEP_MS for which this node answers beside a better and beside a worse candidate. The two must come to different
  * times. The better one gives way too in the end, because its rival may have other facts, or be MetalLB's speaker.
  */
-const PATIENCE = {
+const VERDICT_DELAY_MS = {
   /** Gossip connects the two, so the order of the candidates decides. */
   member: { besideBetter: 0, besideWorse: 4 },
   /** Gossip leaves this node alone. It may have no way to the pods, so it gives way first. */
@@ -189,7 +189,7 @@ export class RivalPolicy {
   }
 
   /** Returns how long this node answers beside the rival. */
-  #patienceMs(address: Ip, rival: Answerer): number {
+  #verdictDelayMs(address: Ip, rival: Answerer): number {
     const { speakers, election, links, table, ids } = this.#deps
     const { kind, mac, node } = rival
     if (kind === 'Own') return 0
@@ -199,8 +199,8 @@ export class RivalPolicy {
     const isBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
     const isMember = node !== undefined && speakers.isAlive(node)
-    const { besideBetter, besideWorse } = PATIENCE[isMember ? 'member' : speakers.isAlone ? 'alone' : 'stranger']
-    return (isBetter ? besideBetter : besideWorse) * (PATIENCE_STEP_MS + this.#backlogMs)
+    const { besideBetter, besideWorse } = VERDICT_DELAY_MS[isMember ? 'member' : speakers.isAlone ? 'alone' : 'stranger']
+    return (isBetter ? besideBetter : besideWorse) * (FAILURE_DELAY_STEP_MS + this.#backlogMs)
   }
 
   /** The clients are with the rival. Only a cordon, the end of its pods, or a sign that it has no way to the pods, is worth their connections. */
@@ -256,8 +256,8 @@ export class RivalPolicy {
     const { random, silences, repeats, table } = this.#deps
     const wasAnswered = !this.#silences.has(address)
     this.#noteRivals(wasAnswered, now)
-    const since = this.#contestedSince.get(address) ?? now - (random() * PATIENCE_STEP_MS) / 3
-    const winner = rivals.find((rival) => now - since >= this.#patienceMs(address, rival))
+    const since = this.#contestedSince.get(address) ?? now - (random() * FAILURE_DELAY_STEP_MS) / 3
+    const winner = rivals.find((rival) => now - since >= this.#verdictDelayMs(address, rival))
     this.#contestedSince.set(address, since)
     if (winner !== undefined) {
       // Another speaker corrects the clients when it hears our claim. Another link of this node hears no claim.
@@ -270,7 +270,7 @@ export class RivalPolicy {
     }
     silences.end(address, this.#link)
     repeats.correct(address, this.#link, 'one')
-    if (rivals.some((rival) => Number.isFinite(this.#patienceMs(address, rival)))) this.#probe(address, now)
+    if (rivals.some((rival) => Number.isFinite(this.#verdictDelayMs(address, rival)))) this.#probe(address, now)
   }
 
   /**

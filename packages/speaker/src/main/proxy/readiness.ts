@@ -39,16 +39,16 @@ export interface ProxyReadinessOptions {
 /** A wait has ended for these Services. Without a list, it was the wait after the boot. */
 type Listener = (services: readonly ServiceKey[] | undefined) => void
 
-interface Patience {
+interface Polling {
   readonly everyMs: number
   readonly timeoutMs: number
 }
 
 /** The kernel keeps the proxy's rules, so a node that has been up for longer has them, even while its proxy restarts. */
 export const JUST_BOOTED_MS = 300_000
-const AFTER_BOOT: Patience = { everyMs: 250, timeoutMs: 30_000 }
+const AFTER_BOOT: Polling = { everyMs: 250, timeoutMs: 30_000 }
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). */
-const FOR_ENDPOINT: Patience = { everyMs: 100, timeoutMs: 2_000 }
+const FOR_ENDPOINT: Polling = { everyMs: 100, timeoutMs: 2_000 }
 /** Cilium's operator sets its taint when the kubelet has reported the boot, which can be after the speaker's first facts. */
 const TAINT_COMES_WITHIN_MS = 30_000
 /** Further Services are announced without a wait. */
@@ -169,7 +169,7 @@ export class ProxyReadiness {
 /** Repeats the check until it passes or the time is over. Returns a function that cancels it. */
 function pollUntil(
   check: () => Promise<boolean>,
-  patience: Patience,
+  polling: Polling,
   clock: Clock,
   onEnd: (hasPassed: boolean) => void,
 ): () => void {
@@ -184,12 +184,12 @@ function pollUntil(
     cancel()
     onEnd(hasPassed)
   }
-  const cancelDeadline = clock.after(patience.timeoutMs, () => end(false))
+  const cancelDeadline = clock.after(polling.timeoutMs, () => end(false))
   const poll = async () => {
     const hasPassed = await check()
     if (isOver) return
     if (hasPassed) end(true)
-    else cancelPause = clock.after(patience.everyMs, poll)
+    else cancelPause = clock.after(polling.everyMs, poll)
   }
   void poll()
   return cancel

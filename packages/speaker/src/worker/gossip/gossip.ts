@@ -124,10 +124,10 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
 
   /** The others miss us: one probe, then at least the time of a suspicion. No node takes over from a node that is alone. */
   const startCut = () => {
-    const patience = (1 + config.suspicionMult) * config.probeInterval
-    if (cancelCut !== undefined || !isReachable || patience === 0 || (list?.members().length ?? 0) < 2) return
+    const timeoutMs = (1 + config.suspicionMult) * config.probeInterval
+    if (cancelCut !== undefined || !isReachable || timeoutMs === 0 || (list?.members().length ?? 0) < 2) return
     report({ type: 'log', level: 'warn', msg: 'gossip address gone', fields: { address: home?.ip } })
-    cancelCut = clock.after(patience, () => setReachable(false))
+    cancelCut = clock.after(timeoutMs, () => setReachable(false))
   }
 
   const reportMove = (from: string | undefined, to: string) =>
