@@ -42,7 +42,7 @@ export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export {
   CONFIRM_RELEASE,
   type ReleaseHold,
-  releaseHoldSentence,
+  releaseHoldMessage,
 } from './allocate/evaluate-losses.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
@@ -52,9 +52,9 @@ export {
   heldEvent,
   isSaidToBeHeld,
   isSaidToBeRestored,
-  refusedWriteSentence,
+  refusalMessage,
+  refusedWriteMessage,
   refusedWriteStep,
-  sentence,
 } from './allocate/messages.ts'
 export { whyNoWayOut } from './allocate/move-back.ts'
 export {
@@ -63,7 +63,7 @@ export {
   NO_OTHERS,
   noteForeign,
   type Others,
-  othersSentence,
+  othersMessage,
   QUIET_MS,
   type WrittenStatus,
 } from './allocate/other-allocator.ts'
@@ -129,8 +129,8 @@ export type { ClusterNetworks } from './config/cluster-networks.ts'
 export { DELIBERATE_MS } from './config/deletion.ts'
 export { parseDuration } from './config/duration.ts'
 export { type ConfigFault, type ConfigFaultWord, faultWithoutObject, nameNodes } from './config/fault.ts'
-export { type KeptConfig, type KeptKind, keepConfig, keepsObjects, keptSentence, NOTHING_KEPT } from './config/keep-config.ts'
-export { passwordSentence, stateSentence } from './config/metallb-sentences.ts'
+export { type KeptConfig, type KeptKind, keepConfig, keepsObjects, keptMessage, NOTHING_KEPT } from './config/keep-config.ts'
+export { passwordMessage, stateMessage } from './config/metallb-messages.ts'
 export type {
   BFDProfileSpec,
   BGPAdvertisementSpec,

@@ -85,10 +85,10 @@ test.each([
     `{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {${theirs}: x}}, spec: {type: LoadBalancer}}`,
     `Service/a: annotation ${theirs} has no effect: Clarion reads ${ours}`,
   ]),
-])('%s', (text, sentence) => {
+])('%s', (text, message) => {
   const [only, ...more] = unknownIn(parse(text))
-  expect(only).toContain(sentence)
-  expect(only).toMatch(sentence.includes('did you mean') ? /\?$/ : /[^?]$/)
+  expect(only).toContain(message)
+  expect(only).toMatch(message.includes('did you mean') ? /\?$/ : /[^?]$/)
   expect(more).toEqual([])
 })
 
@@ -121,11 +121,11 @@ test.each([
   ['spec: {', 'spec: {annotations: {a: b}, ', 'spec.annotations is unknown and has no effect: it belongs into metadata'],
   ['spec: {', 'loadBalancerIP: 192.0.2.1, spec: {', 'it belongs into the spec of a Service'],
   ['port: 80', 'port: 80, type: LoadBalancer', 'spec.ports[0].type is unknown and has no effect: it belongs into the spec'],
-])('a Service is named if %s becomes %s', (right, wrong, sentence) => {
+])('a Service is named if %s becomes %s', (right, wrong, message) => {
   const text =
     '{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {metallb.io/address-pool: b}}, spec: {ports: [{port: 80}]}}'
   expect(unknownIn(parse(text))).toEqual([])
-  expect(unknownIn(parse(text.replace(right, wrong)))).toEqual([expect.stringContaining(sentence)])
+  expect(unknownIn(parse(text.replace(right, wrong)))).toEqual([expect.stringContaining(message)])
 })
 
 test('a passwordSecret causes a warning only if it names another namespace than that of its peer', () => {

@@ -74,8 +74,8 @@ test('its faults make the configuration stale until they are fixed, and stop no 
   expect([states.at(-1)?.result, await stale()]).toEqual(['Valid', 0])
   lines.length = 0
   write(BAD)
-  const sentence = 'BGPAdvertisement/a, spec.communities[0]: no Community defines "red"'
-  expect(states.at(-1)).toMatchObject({ result: 'Valid', warnings: expect.arrayContaining([sentence]) })
+  const message = 'BGPAdvertisement/a, spec.communities[0]: no Community defines "red"'
+  expect(states.at(-1)).toMatchObject({ result: 'Valid', warnings: expect.arrayContaining([message]) })
   expect(await stale()).toBe(1)
 
   write(BAD, poolsOf(['198.51.100.0/30']))
@@ -84,7 +84,7 @@ test('its faults make the configuration stale until they are fixed, and stop no 
   cluster.tell({ kind: 'service', key: web.key })
   await clock.pass(0)
   expect(decisions().get(web.key)).toMatchObject({ decision: 'Granted', ips: ['198.51.100.0'] })
-  expect(lines).toEqual([`configuration refused: ${sentence}`]) // reported once, not each time it is read
+  expect(lines).toEqual([`configuration refused: ${message}`]) // reported once, not each time it is read
 
   write(GOOD) // the earlier one is in force again: MetalLB stays stale here
   expect([states.at(-1)?.result, await stale()]).toEqual(['Valid', 0])

@@ -4,7 +4,7 @@
  */
 
 import type { Cluster } from '@clarion/cluster'
-import { refusedWriteSentence, type ServiceKey } from '@clarion/core'
+import { refusedWriteMessage, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
 const GATHER_MS = 1_000
@@ -67,7 +67,7 @@ export class RefusedWrites {
     const uid = this.#cluster.facts.services.get(service)?.uid
     const reason = this.#reasons.get(service)
     if (uid === undefined || reason === undefined) return
-    const message = refusedWriteSentence(reason)
+    const message = refusedWriteMessage(reason)
     void this.#cluster.perform({ do: 'record-event', service, uid, type: 'Warning', reason: 'WriteRefused', message })
   }
 }

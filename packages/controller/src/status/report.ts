@@ -7,13 +7,13 @@ import {
   type Decision,
   type Effect,
   type KeptConfig,
-  keptSentence,
+  keptMessage,
   type Others,
-  othersSentence,
+  othersMessage,
   type ReleaseHold,
-  releaseHoldSentence,
+  refusalMessage,
+  releaseHoldMessage,
   type ServiceKey,
-  sentence,
 } from '@clarion/core'
 import { type Clock, type Log, standingFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/deps.ts'
@@ -66,8 +66,8 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
   const publish = () => {
     if (!leads() || verdict === undefined) return
-    const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldSentence(releaseHold, { isLasting: true })}`]
-    const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersSentence(others)}`]
+    const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldMessage(releaseHold, { isLasting: true })}`]
+    const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersMessage(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
     const result = errors.length > 0 ? 'Invalid' : 'Valid'
@@ -92,7 +92,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
         event: 'allocationFailed',
         service,
         reason: refusal.why,
-        error: sentence(refusal),
+        error: refusalMessage(refusal),
         ...('reservation' in refusal && { reservation: refusal.reservation }), // tenants do not see it
         keeps: ips,
       })
@@ -133,7 +133,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       holdWarnings.noteReleaseHold(now)
       metrics.massReleaseHeld.set(now?.lost.size ?? 0)
       if (now !== undefined) {
-        const message = releaseHoldSentence(now)
+        const message = releaseHoldMessage(now)
         log.error('mass release held', {
           event: 'MassReleaseHeld',
           reason: now.why,
@@ -152,7 +152,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       others = now
       metrics.otherAllocatorActive.set(now === undefined ? 0 : 1)
       if (now !== undefined) {
-        const message = othersSentence(now)
+        const message = othersMessage(now)
         log.error('another allocator is active', { event: 'OtherAllocatorActive', error: message })
         recordEvent('Warning', 'OtherAllocatorActive', message)
       } else {
@@ -164,7 +164,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     kept(now) {
       const kinds = now.kept.filter((kind) => kind !== 'IPAddressPool') // `held` reports the addresses without pools
       const before = kept
-      kept = kinds.length > 0 ? keptSentence({ ...now, kept: kinds }) : undefined
+      kept = kinds.length > 0 ? keptMessage({ ...now, kept: kinds }) : undefined
       metrics.kept(now.kept)
       if (kept === before) return
       if (kept !== undefined) log.error('configuration is gone', { event: 'configKept', kinds, error: kept })

@@ -29,7 +29,7 @@ function ofReservation(
   if ('invalid' in read) return [read.invalid]
   if (object === undefined) return releaseWarnings(read, context)
   const losses = allocator === undefined ? [] : warnOfReservationChange(read, context.pools, allocator)
-  return [...losses.map((sentence) => `AddressReservation/${read.name}: ${sentence}`), ...reservationWarnings(read, context)]
+  return [...losses.map((message) => `AddressReservation/${read.name}: ${message}`), ...reservationWarnings(read, context)]
 }
 
 /** A deleted quota only allows more, and needs no warning. */

@@ -6,7 +6,7 @@ import {
   type GuardState,
   INITIAL_GUARD_STATE,
   type LossContext,
-  releaseHoldSentence,
+  releaseHoldMessage,
   whyKept,
 } from './evaluate-losses.ts'
 import { findLosses, type Losses } from './losses.ts'
@@ -297,14 +297,14 @@ describe('a Service in a hold', () => {
     expect(changed && whyKept(guard, lossOf(changed))).toBeUndefined()
   })
   test('a lasting sentence names the cause, and no total', () => {
-    const sentence = guard.releaseHold && releaseHoldSentence(guard.releaseHold, { isLasting: true })
-    expect(sentence).toContain('9 of the Services would lose their addresses at once, because there is no address pool')
+    const message = guard.releaseHold && releaseHoldMessage(guard.releaseHold, { isLasting: true })
+    expect(message).toContain('9 of the Services would lose their addresses at once, because there is no address pool')
   })
   test('the sentence has the count and the token', () => {
-    expect(guard.releaseHold && releaseHoldSentence(guard.releaseHold)).toContain(
+    expect(guard.releaseHold && releaseHoldMessage(guard.releaseHold)).toContain(
       `9 of 9 Services would lose their addresses at once`,
     )
-    expect(guard.releaseHold && releaseHoldSentence(guard.releaseHold)).toContain(
+    expect(guard.releaseHold && releaseHoldMessage(guard.releaseHold)).toContain(
       `clarion.dev/confirm-release: ${guard.releaseHold?.token}`,
     )
   })

@@ -142,7 +142,7 @@ export function whyKept({ releaseHold, delayed }: GuardState, { view, because }:
 }
 
 /** For the operator. A report that lasts leaves out the total, which is counted only when the release is judged. */
-export function releaseHoldSentence({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
+export function releaseHoldMessage({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
   const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${because}`
   const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
   return `${release}. They keep them until that change is undone, ${confirm}`

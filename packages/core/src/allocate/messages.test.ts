@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import type { Decision, Refusal } from '../addresses/decision.ts'
 import type { ClaimView } from '../facts.ts'
 import { effectsFor } from './effects.ts'
-import { type AssignedCondition, assignedStep, messagesFor, sentence, sentenceFor } from './messages.ts'
+import { type AssignedCondition, assignedStep, messagesFor, refusalMessage, refusalMessageFor } from './messages.ts'
 import { claim, service } from './testing/views.ts'
 
 const web = service({ name: 'web', namespace: 'shop' })
@@ -80,10 +80,10 @@ describe('another namespace is not named', () => {
     ['shop/blog', 'address 192.0.2.1 is already in use by shop/blog'],
   ])('%s', (by, said) => {
     const refusal = taken(by)
-    expect(sentenceFor(web, refusal)).toBe(said)
+    expect(refusalMessageFor(web, refusal)).toBe(said)
     expect(messagesFor(web, refused(refusal)).condition).toMatchObject({ message: said })
     expect(messagesFor(web, refused(refusal)).standing[0]?.message).toContain(said)
-    expect(sentence(refusal)).toContain(by) // for the log
+    expect(refusalMessage(refusal)).toContain(by) // for the log
   })
 })
 

@@ -30,10 +30,10 @@ export function messagesFor(service: ServiceView, decision: Decision): Messages 
     const message = isSecond ? `Assigned additional IP ${second.join(' ')}` : `Assigned IP ${quoted(decision.ips)}`
     ofWrite.push(normal('IPAllocated', message))
   }
-  const standing = (service.unknownAnnotations ?? []).map((sentence) => warning('unknownAnnotation', `Service: ${sentence}`))
+  const standing = (service.unknownAnnotations ?? []).map((message) => warning('unknownAnnotation', `Service: ${message}`))
   if (decision.decision === 'Refused') standing.push(...refusalEvents(service, decision.refusal, decision.ips.length > 0))
   else if ('additional' in decision && decision.additional !== undefined) {
-    const why = sentenceFor(service, decision.additional)
+    const why = refusalMessageFor(service, decision.additional)
     standing.push(normal('AdditionalAssignFailed', `cannot assign additional IP in PreferDualStack: ${why}`))
   }
   return { condition: assignedCondition(service, decision), ofWrite, standing }
@@ -45,7 +45,10 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
     case 'SameFamilyTwice':
     case 'UnreadableAddresses':
       return [
-        warning('nolbIPsIPFamily', `cannot tell the IP family of the service's load balancer IPs: ${sentenceFor(view, lost)}`),
+        warning(
+          'nolbIPsIPFamily',
+          `cannot tell the IP family of the service's load balancer IPs: ${refusalMessageFor(view, lost)}`,
+        ),
       ]
     case 'OutsideEveryPool':
     case 'NotInOnePool':
@@ -57,10 +60,10 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
     case 'NotForService':
     case 'AddressReleasing': {
       const why = `current IP for ${JSON.stringify(view.key)} not allowed by config, will attempt for new IP assignment`
-      return [normal('ClearAssignment', `${why}: ${sentenceFor(view, lost)}`)]
+      return [normal('ClearAssignment', `${why}: ${refusalMessageFor(view, lost)}`)]
     }
     case 'RestoreUnderWay':
-      return [normal('ClearAssignment', `the service leaves ${quoted(view.ips)}: ${sentence(lost)}`)]
+      return [normal('ClearAssignment', `the service leaves ${quoted(view.ips)}: ${refusalMessage(lost)}`)]
     default:
       return []
   }
@@ -74,18 +77,18 @@ function refusalEvents(view: ServiceView, refusal: Refusal, keeps: boolean): rea
     case 'RestoreUnderWay':
       return []
     case 'NotEnoughClusterIPs':
-      return [warning('not enough clusterips', sentenceFor(view, refusal))]
+      return [warning('not enough clusterips', refusalMessageFor(view, refusal))]
     case 'AddressReleasing': // its own address comes back in a moment
       return refusal.by === view.key ? [] : [allocationFailed(view, refusal)]
     default:
       return keeps
-        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${sentenceFor(view, refusal)}`)]
+        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${refusalMessageFor(view, refusal)}`)]
         : [allocationFailed(view, refusal)]
   }
 }
 
 function allocationFailed(view: ServiceView, refusal: Refusal): ServiceEvent {
-  return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${sentenceFor(view, refusal)}`)
+  return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${refusalMessageFor(view, refusal)}`)
 }
 
 /** The Warning for the owner of a held Service. `because` is the cause of its loss, as the end of a sentence. */
@@ -129,7 +132,7 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
     case 'Kept':
     case 'Granted': {
       const { additional } = decision
-      const missing = additional === undefined ? '' : `; no second address: ${sentenceFor(view, additional)}`
+      const missing = additional === undefined ? '' : `; no second address: ${refusalMessageFor(view, additional)}`
       return assignedBecause(`${decision.ips.join(', ')} of pool ${decision.pool}${missing}`)
     }
     case 'Refused': {
@@ -139,7 +142,7 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
       if (why === 'FactsIncomplete' || why === 'PoolJustGone' || (why === 'MassReleaseHeld' && ips.length === 0))
         return 'as-it-is'
       // Count and token change with every Service of the hold, and would have all their conditions written again.
-      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : sentenceFor(view, refusal)
+      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(view, refusal)
       if (ips.length === 0) return unassignedBecause(view, why, reason)
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
@@ -173,14 +176,14 @@ export function assignedStep(
   return isSaid(shown, wanted) ? undefined : step
 }
 
-export function refusedWriteSentence(reason: string): string {
+export function refusedWriteMessage(reason: string): string {
   return `the cluster refuses a write of the controller: ${reason}`
 }
 
 /** The write of the condition that says why a Service without an address stays so; undefined where it says that. */
 export function refusedWriteStep(view: ServiceView, reason: string): WriteCondition | undefined {
   const { key: service, uid, assignedCondition: shown } = view
-  const wanted = unassignedBecause(view, 'WriteRefused', refusedWriteSentence(reason))
+  const wanted = unassignedBecause(view, 'WriteRefused', refusedWriteMessage(reason))
   return isSaid(shown, wanted) ? undefined : { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
 }
 
@@ -192,7 +195,7 @@ function assignedBecause(message: string): ConditionView {
   return { status: 'True', reason: 'Assigned', message }
 }
 
-export function sentence(refusal: Refusal): string {
+export function refusalMessage(refusal: Refusal): string {
   switch (refusal.why) {
     case 'PoolsUnknown':
       return 'the configuration of the address pools is refused, and there is no earlier one'
@@ -305,10 +308,10 @@ function some(keys: readonly ServiceKey[]): string {
 }
 
 /** The same for readers of the Service: it names no Service of another namespace. */
-export function sentenceFor({ namespace }: { readonly namespace: string }, refusal: Refusal): string {
-  if (!('by' in refusal) || refusal.by === undefined) return sentence(refusal)
+export function refusalMessageFor({ namespace }: { readonly namespace: string }, refusal: Refusal): string {
+  if (!('by' in refusal) || refusal.by === undefined) return refusalMessage(refusal)
   const known = (by: ServiceKey): ServiceKey => (by.startsWith(`${namespace}/`) ? by : 'another service')
-  return sentence(
+  return refusalMessage(
     refusal.why === 'SharingDiffers'
       ? { ...refusal, by: [...new Set(refusal.by.map(known))] }
       : { ...refusal, by: known(refusal.by) },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
-import { afterQuiet, looksForeign, NO_OTHERS, noteForeign, type Others, othersSentence, QUIET_MS } from './other-allocator.ts'
+import { afterQuiet, looksForeign, NO_OTHERS, noteForeign, type Others, othersMessage, QUIET_MS } from './other-allocator.ts'
 import { claim, pool, type ServiceFields, service } from './testing/views.ts'
 
 const facts = (...claims: readonly ReturnType<typeof claim>[]) => ({
@@ -52,7 +52,7 @@ describe('believed', () => {
     expect(after(['a', 0], ['b', 1], ['a', 2], ['b', 3]).active).toBe(false)
     expect(after(['a', 0], ['b', 1], ['c', 599_999]).active).toBe(true)
     expect(after(['a', 0], ['b', 1], ['c', 600_000]).active).toBe(false)
-    expect(othersSentence(after(['a', 0], ['b', 1], ['c', 2]))).toContain('shop/a, shop/b, shop/c')
+    expect(othersMessage(after(['a', 0], ['b', 1], ['c', 2]))).toContain('shop/a, shop/b, shop/c')
   })
 
   test('until no such write comes for a time, and again with the next one', () => {

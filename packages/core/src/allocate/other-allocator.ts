@@ -51,7 +51,7 @@ export function afterQuiet(others: Others): Others {
   return { ...others, active: false }
 }
 
-export function othersSentence({ seen }: Others): string {
+export function othersMessage({ seen }: Others): string {
   const some = [...seen.keys()].slice(-3).join(', ')
   return `another controller assigns addresses to Services of this class (last: ${some}). Clarion assigns none until it has been quiet for ${QUIET_MS / 1_000} s`
 }

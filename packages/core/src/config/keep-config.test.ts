@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { DELIBERATE_MS, type Signs } from './deletion.ts'
-import { type KeptConfig, keepConfig, keptSentence, NOTHING_KEPT } from './keep-config.ts'
+import { type KeptConfig, keepConfig, keptMessage, NOTHING_KEPT } from './keep-config.ts'
 import type { ConfigObjects } from './objects.ts'
 import {
   advertisementObject as advertisement,
@@ -41,7 +41,7 @@ describe('pools', () => {
   test('the last ones stay, without a limit of time', () => {
     const kept = after([WHOLE, signs(0)], [config([], [all]), signs(1)], [config([], [all]), signs(1e9)])
     expect(kept).toEqual({ objects: WHOLE, kept: ['IPAddressPool'], openUntil: undefined })
-    expect(keptSentence(kept)).toBe(
+    expect(keptMessage(kept)).toBe(
       'there is no IPAddressPool any more; the last ones (1 of kind IPAddressPool) stay in force until there are new ones',
     )
   })
@@ -103,7 +103,7 @@ describe('advertisements', () => {
   test('both kinds gone: both stay, and the sentence names both', () => {
     const kept = after([WHOLE, signs(0)], [EMPTY, signs(1)])
     expect(kept).toMatchObject({ objects: WHOLE, kept: ['IPAddressPool', 'L2Advertisement'], openUntil: undefined })
-    expect(keptSentence(kept)).toMatch(/no IPAddressPool and no L2Advertisement any more/)
+    expect(keptMessage(kept)).toMatch(/no IPAddressPool and no L2Advertisement any more/)
   })
 })
 

@@ -112,7 +112,7 @@ function keepLayer2(before: KeptConfig, read: ConfigObjects, { gone, stale, now 
 }
 
 /** For the operator. */
-export function keptSentence({ objects, kept, keptL2, keptBgp }: KeptConfig): string {
+export function keptMessage({ objects, kept, keptL2, keptBgp }: KeptConfig): string {
   const counts = {
     IPAddressPool: objects.pools.length,
     L2Advertisement: (keptL2?.asWritten ?? objects.l2Advertisements).length,

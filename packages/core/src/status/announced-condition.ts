@@ -22,7 +22,7 @@ import { describeUnserved, findIpsWithoutEndpoints } from './unserved-ips.ts'
 
 const SENT_BY_BGP = 'sent by BGP to '
 
-// The command line of one release reads the sentences of another. announced-sentences.test.ts has those that were released.
+// The command line of one release reads the sentences of another. announced-messages.test.ts has those that were released.
 type Shown = Pick<ServiceView, 'announcedCondition'>
 
 /** The peers that get the routes of a Service, as its condition names them. It serves readers who may not list BGPPeers. */

@@ -45,6 +45,6 @@ export function unservedInCondition({
   announcedCondition: shown,
 }: Pick<ServiceView, 'ips' | 'announcedCondition'>): readonly UnservedIp[] {
   if (ips.length < 2 || shown?.status !== 'True') return []
-  const sentences = [...shown.message.matchAll(/(\w+): (\S+) serves no client/g)]
-  return sentences.flatMap(([, why = '', named]) => ips.filter((ip) => ip === named).map((ip) => ({ ip, why })))
+  const messages = [...shown.message.matchAll(/(\w+): (\S+) serves no client/g)]
+  return messages.flatMap(([, why = '', named]) => ips.filter((ip) => ip === named).map((ip) => ({ ip, why })))
 }

@@ -36,9 +36,9 @@ test.each([
   [401, 'The API server does not know you: no.'],
   [403, undefined],
   [404, undefined],
-])('after the status %s the server is away: %s', async (status, sentence) => {
+])('after the status %s the server is away: %s', async (status, message) => {
   const { away } = await follow(() => ({ ok: false, status, reason: '', message: 'no', retryAfter: undefined, fields: [] }))
-  expect(away).toBe(sentence)
+  expect(away).toBe(message)
 })
 
 test('a request that never ends makes the server away, and its late answer is a return', async () => {

@@ -38,7 +38,7 @@ export const isWorse = (a: Outage, b: Outage): boolean => a.seconds > b.seconds 
 
 export function describeOutage({ outcome, seconds, share }: Outage): string {
   const failing = share < 1 ? `${Math.max(1, Math.round(100 * share))}% fail` : 'down'
-  const sentences: Readonly<Record<Outcome, string>> = {
+  const messages: Readonly<Record<Outcome, string>> = {
     NotAnnounced: 'down already',
     Unaffected: 'no outage',
     BackWithinSecond: 'back within 1 s',
@@ -53,5 +53,5 @@ export function describeOutage({ outcome, seconds, share }: Outage): string {
     NoOtherNode: 'down until the node is back',
     CannotTell: 'cannot tell',
   }
-  return sentences[outcome]
+  return messages[outcome]
 }

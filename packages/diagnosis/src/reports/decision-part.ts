@@ -4,8 +4,8 @@ import {
   type Decision,
   explainPools,
   type Refusal,
+  refusalMessage,
   type ServiceView,
-  sentence,
 } from '@clarion/core'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import type { DecisionPart, Reason } from './explanation.ts'
@@ -56,7 +56,7 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
       return `no pool offers ${refusal.ips.join(' and ')}${ranges && ` (${ranges})`}`
     }
     case 'PoolsExhausted':
-      return refusal.untried ? 'no pool assigns IPs to it automatically' : sentence(refusal)
+      return refusal.untried ? 'no pool assigns IPs to it automatically' : refusalMessage(refusal)
     case 'NotInOnePool':
       return `${refusal.ips.join(' and ')} are in different pools`
     case 'SharingDiffers':
@@ -66,7 +66,7 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
     case 'NotForService':
       return `pool ${refusal.pool} does not serve Services with these labels`
     default:
-      return sentence(refusal)
+      return refusalMessage(refusal)
   }
 }
 

@@ -29,8 +29,8 @@ test.each([
   [{ code: 'EPROTO', message: openssl('wrong version number') }, 'the server does not speak TLS there'],
   [{ code: 'EPROTO', message: openssl('tlsv1 alert unknown ca') }, /^TLS failed: tlsv1 alert unknown ca$/],
   [{ code: 'ECONNREFUSED', message: 'connect ECONNREFUSED 192.0.2.1:6443' }, /^connect ECONNREFUSED 192\.0\.2\.1:6443$/],
-])('%j', (error, sentence) => {
-  expect(connectionFault(error)).toMatch(sentence)
+])('%j', (error, message) => {
+  expect(connectionFault(error)).toMatch(message)
 })
 
 test('a refused client learns that its certificate has expired', () => {

@@ -34,8 +34,8 @@ describe('flags', () => {
     ['--ignore-exclude-lb=maybe', 'speaker: flag --ignore-exclude-lb: must be true or false, not "maybe"'],
     ['--prot=1', "speaker: unknown option '--prot=1'\n(Did you mean --port?)"],
     ['stray', 'speaker: too many arguments. Expected 0 arguments but got 1: stray.'],
-  ])('%s is refused with one sentence and exit code 2', (arg, sentence) => {
-    expect(parse([arg])).toEqual({ exit: 2, text: sentence })
+  ])('%s is refused with one sentence and exit code 2', (arg, message) => {
+    expect(parse([arg])).toEqual({ exit: 2, text: message })
   })
 
   test('an invalid environment variable is named', () => {

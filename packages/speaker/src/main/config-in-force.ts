@@ -7,12 +7,12 @@ import {
   type Configuration,
   FormerPools,
   type KeptConfig,
-  keptSentence,
+  keptMessage,
   NO_BGP,
   type NodeView,
   readConfig,
   type ServiceKey,
-  stateSentence,
+  stateMessage,
 } from '@clarion/core'
 import { type Log, standingFaults } from '@clarion/program'
 import type { SpeakerMetrics } from './metrics.ts'
@@ -77,7 +77,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
 
   const report = (read: ConfigVerdict, kept: KeptConfig) => {
     const isRefused = read.faults.length > 0
-    const gone = kept.kept.length > 0 ? [{ message: `ConfigurationKept: ${keptSentence(kept)}`, kinds: kept.kept }] : []
+    const gone = kept.kept.length > 0 ? [{ message: `ConfigurationKept: ${keptMessage(kept)}`, kinds: kept.kept }] : []
     const refused = [...read.faults, ...bgpFaults]
     metrics.configStale.set(refused.length + gone.length > 0 ? 1 : 0)
     metrics.configLoaded.set(config === undefined ? 0 : 1)
@@ -86,9 +86,9 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
     warnings(read.warnings)
     missing(gone)
     if (!isRefused) log.info('config loaded', { event: 'configLoaded', pools: kept.objects.pools.map((p) => p.name) })
-    const errors = [...refused.map(stateSentence), ...gone.map(({ message }) => message)]
-    const sentences = read.warnings.map(({ message }) => message)
-    nodeReport.setVerdict(errors, sentences)
+    const errors = [...refused.map(stateMessage), ...gone.map(({ message }) => message)]
+    const messages = read.warnings.map(({ message }) => message)
+    nodeReport.setVerdict(errors, messages)
   }
 
   return {

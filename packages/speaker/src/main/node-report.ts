@@ -29,9 +29,9 @@ export class NodeReport {
   }
 
   /** Says which Secrets of BGP passwords cannot be used. */
-  setSecretFaults(sentences: readonly string[]): void {
-    if (isDeepStrictEqual(sentences, this.#secretFaults)) return
-    this.#secretFaults = sentences
+  setSecretFaults(messages: readonly string[]): void {
+    if (isDeepStrictEqual(messages, this.#secretFaults)) return
+    this.#secretFaults = messages
     if (this.#configErrors !== undefined) void this.write()
   }
 

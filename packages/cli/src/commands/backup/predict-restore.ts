@@ -12,9 +12,9 @@ import {
   type Decision,
   RESTORED_COOLDOWN_MS,
   type Refusal,
+  refusalMessage,
   type ServiceKey,
   type ServiceView,
-  sentence,
   spanOf,
   whyNetBoxClosed,
   whyNotKeep,
@@ -174,7 +174,7 @@ function describeLackOfRoom(
     return { why: ', and its reservation has no other', remedy: `${add} AddressReservation ${refusal.reservation}` }
   if (refusal?.why === 'NetBoxAwaited')
     return { why: ', and its pool has no spare', remedy: 'wait for the next sync with NetBox' }
-  if (refusal?.why === 'QuotaExceeded') return { why: `, and ${sentence(refusal)}`, remedy: remedyFor(refusal, namespace) }
+  if (refusal?.why === 'QuotaExceeded') return { why: `, and ${refusalMessage(refusal)}`, remedy: remedyFor(refusal, namespace) }
   const hasOtherPools = (index.pools?.size ?? 0) > 1
   return {
     why: refusal !== undefined && hasOtherPools ? ', and would have to change its pool' : '',
@@ -205,7 +205,7 @@ function describeFailure({ address, holders }: ClaimView, simulated: Simulated, 
   if (keepsOther) return bad('HasOther', `it keeps ${view.ips.join(' and ')}`, remedy)
   return refusal === undefined
     ? bad('NotClaimed', 'no claim keeps the address for it', remedy)
-    : bad(refusal.why, sentence(refusal), remedy)
+    : bad(refusal.why, refusalMessage(refusal), remedy)
 }
 
 function findRemedy(address: Ip, refusal: Refusal | undefined, namespace: string): string {

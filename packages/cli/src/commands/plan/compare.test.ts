@@ -183,13 +183,13 @@ The addresses of these Services depend on the order of events: shop/next
     const peer = (name: string, spec: string) =>
       `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: ${name}, namespace: metallb-system}, spec: {${spec}}}\n`
     const wrong = peer('tor', 'myASN: 0, peerASN: 64512, peerAddress: 192.0.2.1')
-    const sentence = expect.stringMatching(/^BGPPeer\/tor, spec\.myASN: /)
+    const message = expect.stringMatching(/^BGPPeer\/tor, spec\.myASN: /)
 
     test('are reported separately, and change nothing else', async () => {
       const report = await planned(LIVE, wrong)
-      expect(report).toMatchObject({ faults: [], bgpFaults: [sentence], changes: [], unchanged: 1 })
+      expect(report).toMatchObject({ faults: [], bgpFaults: [message], changes: [], unchanged: 1 })
       expect(renderPlan(report, PLAIN)).toMatch(/^The BGP objects would be refused.*\n {2}BGPPeer\/tor/)
-      expect((await offline(LAN + ALL + wrong)).bgpFaults).toEqual([sentence])
+      expect((await offline(LAN + ALL + wrong)).bgpFaults).toEqual([message])
     })
 
     test('with a fault that exists already, or is fixed, are no problem of the folder', async () => {
@@ -205,7 +205,7 @@ The addresses of these Services depend on the order of events: shop/next
       const live = LIVE + inRack('n3')
       expect((await planned(live, ofRack)).bgpFaults).toEqual([expect.stringMatching(/\(this affects only n3\)$/)])
       expect((await planned(live + ofRack, ofRack)).bgpFaults).toEqual([])
-      expect((await planned(live + ofRack, wrong)).bgpFaults).toEqual([sentence])
+      expect((await planned(live + ofRack, wrong)).bgpFaults).toEqual([message])
     })
 
     test('are checked beside those of the cluster, and not at all if these may not be read', async () => {

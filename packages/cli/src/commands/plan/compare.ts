@@ -10,7 +10,7 @@ import {
   isOurs,
   nameNodes,
   readConfig,
-  releaseHoldSentence,
+  releaseHoldMessage,
   type ServiceKey,
   type ServiceView,
 } from '@clarion/core'
@@ -40,7 +40,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const then = predict(scene, options.maxOrders)
   // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
   const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
-  const said = then.releaseHold === undefined || lacksPools ? null : releaseHoldSentence(then.releaseHold)
+  const said = then.releaseHold === undefined || lacksPools ? null : releaseHoldMessage(then.releaseHold)
   const isStanding = said !== null && isStandingReleaseHold(then, scene)
   const releaseHold = isStanding ? null : said
   const context = { namespace, nodes: after.nodes }

@@ -77,7 +77,7 @@ describe('-f', () => {
     ['true', 1, '1: Service shop/web: metadata.annotations.metallb.io/allow-shared-ip: is not text: put the value in quotes'],
     ['1', 1, '1: Service shop/web: metadata.annotations.metallb.io/allow-shared-ip: is not text: put the value in quotes'],
     ["'yes'", 0, undefined],
-  ])('names an annotation that is no text for kubectl: %s', async (value, code, sentence) => {
+  ])('names an annotation that is no text for kubectl: %s', async (value, code, message) => {
     const text = `apiVersion: v1
 kind: Service
 metadata:
@@ -91,8 +91,8 @@ spec: {type: LoadBalancer, ports: [{port: 80}]}
     const web = write('web.yaml', text)
     const answer = await plan('-f', write('pool.yaml', POOL), '-f', web)
     expect(answer.code).toBe(code)
-    if (sentence === undefined) expect(answer.said).not.toContain('quotes')
-    else expect(answer.said).toContain(`${web}:${sentence}`)
+    if (message === undefined) expect(answer.said).not.toContain('quotes')
+    else expect(answer.said).toContain(`${web}:${message}`)
   })
 
   test('refuses input without an object, because a pipe has failed then', async () => {

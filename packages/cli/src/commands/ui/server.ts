@@ -88,8 +88,8 @@ function send(response: ServerResponse, status: number, { type, text }: PageFile
 const sendJson = (response: ServerResponse, value: unknown): void =>
   send(response, 200, { type: 'application/json', text: JSON.stringify(value) })
 
-const refuse = (response: ServerResponse, status: number, sentence: string): void =>
-  send(response, status, { type: 'text/plain', text: `${sentence}\n` })
+const refuse = (response: ServerResponse, status: number, message: string): void =>
+  send(response, status, { type: 'text/plain', text: `${message}\n` })
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
 const isSameSecret = (given: string, secret: string): boolean => timingSafeEqual(digest(given), digest(secret))

@@ -149,12 +149,12 @@ test('the answer is the parser’s: two accepted pools never overlap, unless the
 
 describe('elsewhere', () => {
   const stray = { ...create(pool('a', '192.0.2.0/24')), namespace: 'default' }
-  const sentence = 'resource must be created in metallb-system namespace'
+  const message = 'resource must be created in metallb-system namespace'
   test('cannot be created', () => {
-    expect(admit(stray, context(NO_LISTS))).toEqual({ refused: { code: 403, message: sentence }, warnings: [] })
+    expect(admit(stray, context(NO_LISTS))).toEqual({ refused: { code: 403, message: message }, warnings: [] })
   })
   test('an existing one may change, with a warning, and be deleted', () => {
-    expect(admit({ ...stray, operation: 'UPDATE' }, context(NO_LISTS))).toEqual({ warnings: [`it has no effect: ${sentence}`] })
+    expect(admit({ ...stray, operation: 'UPDATE' }, context(NO_LISTS))).toEqual({ warnings: [`it has no effect: ${message}`] })
     expect(admit({ ...stray, operation: 'DELETE' }, context(NO_LISTS))).toEqual({ warnings: [] })
   })
 })
@@ -296,7 +296,7 @@ describe('an edit that leaves a Service without an advertisement', () => {
       { kind, operation: 'UPDATE', namespace: HOME, name, item: edited, old },
       context(lists, { allocator: allocatorOf(views) }),
     )
-    expect([refused, warnings]).toEqual([undefined, expected.map((sentence) => `${kind}/${name}: ${sentence}`)])
+    expect([refused, warnings]).toEqual([undefined, expected.map((message) => `${kind}/${name}: ${message}`)])
   })
 })
 

@@ -144,7 +144,7 @@ function warnOfServices<K extends ConfigKind>(
   // Hundreds of pools may be created at once, and a new one takes addresses only from Services that request it.
   if (old === undefined && !allocator.facts.services.values().some(({ request }) => request.pool === name)) return []
   const poolsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one)).pools
-  return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
+  return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
 }
 
 const SELECTING: readonly ConfigKind[] = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement']
@@ -156,7 +156,7 @@ function warnOfSilenced<K extends ConfigKind>(
 ): readonly string[] {
   if (!SELECTING.includes(kind) || old === undefined || allocator === undefined) return []
   const objectsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one))
-  return warnOfSilence(objectsWith(old), objectsWith(item), allocator).map((sentence) => `${kind}/${name}: ${sentence}`)
+  return warnOfSilence(objectsWith(old), objectsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
 }
 
 function textsOf(faults: Verdict['faults']): readonly string[] {

@@ -1,4 +1,4 @@
-import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteSentence } from '@clarion/core'
+import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteMessage } from '@clarion/core'
 import { type ControllerState, leaderOf } from '../../cluster/ask-controllers.ts'
 import { ifRead, isUnread } from '../../cluster/reading.ts'
 import { type Evidence, WEBHOOK_SECONDS } from '../../evidence/evidence.ts'
@@ -15,8 +15,7 @@ export function findControllerFaults({ connection, controllers }: Evidence): rea
   const { lease, facts } = connection
   const { pod: name = '', missing = [] } = ifRead(controllers)?.find(({ pod }) => pod === leaderOf(lease)) ?? {}
   // The reasons differ in the name of the Service, and would each become a line.
-  const describeRefusal = (key: string, reason: string) =>
-    refusedWriteSentence(reason.replaceAll(`"${key.split('/')[1]}"`, '"…"'))
+  const describeRefusal = (key: string, reason: string) => refusedWriteMessage(reason.replaceAll(`"${key.split('/')[1]}"`, '"…"'))
   const refusal = {
     level: 'problem',
     is: 'service',

@@ -157,10 +157,10 @@ describe('a login plugin', () => {
     ["echo '{}'", '', 'login wrote no ExecCredential'],
     [`echo '{"status": {}}'`, '', 'login returned neither a token nor a certificate'],
     ['', ', interactiveMode: Always', 'login needs a terminal'],
-  ])('that fails is named without its arguments and its output: %s', async (text, more, sentence) => {
+  ])('that fails is named without its arguments and its output: %s', async (text, more, message) => {
     await login(text)
     const refused = of(exec(`, args: [secret]${more}`)).read()
-    await expect(refused).rejects.toThrow(sentence)
+    await expect(refused).rejects.toThrow(message)
     await expect(refused).rejects.not.toThrow('secret')
   })
 
@@ -191,6 +191,6 @@ test.each([
   [oidc(jwt(1e9)), 'the OIDC token has expired'],
   ['auth-provider: {name: gcp}', 'no auth-provider gcp'],
   ['client-certificate: nowhere', "ENOENT: no such file or directory, open '"],
-])('an unsupported method is refused with a sentence: %s', async (user, sentence) => {
-  await expect(of(user).read()).rejects.toThrow(sentence)
+])('an unsupported method is refused with a sentence: %s', async (user, message) => {
+  await expect(of(user).read()).rejects.toThrow(message)
 })

@@ -75,8 +75,8 @@ describe('a kubeconfig', () => {
     [CONFIG.replace('certificate-authority: ca.crt', 'proxy-url: ftp://p'), 'proxy-url: is not an http, https or socks5 URL'],
     [CONFIG.replace('tokenFile: token', 'token: [secret]'), 'user "u1": token: expected string, received array'],
     [CONFIG.replace('tokenFile: token', 'token: 12345'), 'user "u1": token: expected string, received number'],
-  ])('with a fault is refused with a sentence and a path: %#', (text, sentence) => {
-    expect(() => readKubeconfig([file(text)], undefined)).toThrow(sentence)
+  ])('with a fault is refused with a sentence and a path: %#', (text, message) => {
+    expect(() => readKubeconfig([file(text)], undefined)).toThrow(message)
     expect(() => readKubeconfig([file(text)], undefined)).toThrow('/home/me/.kube/config')
   })
 

@@ -1,5 +1,5 @@
 /** Decides which peers of this node the worker dials, and gives each its password and BFD profile. */
-import { type BfdProfileView, type BgpPeerView, type BgpReason, passwordSentence } from '@clarion/core'
+import { type BfdProfileView, type BgpPeerView, type BgpReason, passwordMessage } from '@clarion/core'
 import type { PasswordRead } from '@clarion/kinds'
 import type { ResolvedPeer } from '../../bgp-protocol.ts'
 import type { Dormancy } from './dormancy.ts'
@@ -50,8 +50,8 @@ export function describeSecretFaults(
   return views.flatMap(({ name, passwordSecret }) => {
     if (passwordSecret === undefined) return []
     const read = passwords?.get(passwordSecret)
-    if (read === undefined) return passwordSentence(name, namespace, passwordSecret, 'missing')
+    if (read === undefined) return passwordMessage(name, namespace, passwordSecret, 'missing')
     if ('password' in read || read.fault === 'SecretNotRead') return []
-    return passwordSentence(name, namespace, passwordSecret, 'lacks' in read ? read.lacks : 'right')
+    return passwordMessage(name, namespace, passwordSecret, 'lacks' in read ? read.lacks : 'right')
   })
 }

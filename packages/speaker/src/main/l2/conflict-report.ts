@@ -57,9 +57,9 @@ export function createConflictReport(options: ConflictReportOptions): (message: 
       other === undefined
         ? `another machine (${mac}) answers for "${address}" on interface "${link}" of node "${node}"`
         : `node "${other}" (${mac}) answers for "${address}" beside node "${node}" on interface "${link}"`
-    const sentence = `${what}: ${WHAT_FOLLOWS[policy]}`
+    const text = `${what}: ${WHAT_FOLLOWS[policy]}`
     for (const service of having(address))
-      recordEvent(options, { service, type: 'Warning', reason: 'addressConflict', message: sentence })
+      recordEvent(options, { service, type: 'Warning', reason: 'addressConflict', message: text })
   }
 }
 

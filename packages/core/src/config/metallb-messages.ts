@@ -4,7 +4,7 @@
  */
 import type { ConfigFault } from './fault.ts'
 
-export function stateSentence({ fault, object, entry, message }: ConfigFault): string {
+export function stateMessage({ fault, object, entry, message }: ConfigFault): string {
   const name = object.slice(object.indexOf('/') + 1)
   if (fault === 'ProfileUnknown') return `peer ${name} referencing non existing bfd profile ${entry}`
   if (fault === 'CommunityUnknown')
@@ -16,7 +16,7 @@ export function stateSentence({ fault, object, entry, message }: ConfigFault): s
 
 type SecretLack = 'missing' | 'type' | 'password' | 'right'
 
-export function passwordSentence(peer: string, namespace: string, secret: string, lack: SecretLack): string {
+export function passwordMessage(peer: string, namespace: string, secret: string, lack: SecretLack): string {
   const cause = {
     missing: `secret ref not found for peer config "${namespace}"/"${peer}"`,
     type: `secret type mismatch on "${namespace}"/"${secret}", type "kubernetes.io/basic-auth" is expected `,
