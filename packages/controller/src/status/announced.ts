@@ -94,7 +94,7 @@ class ServiceConditions implements AnnouncedConditions {
     const writer = this.#writer
     if (changes.some(({ kind }) => OF_ALL_ROUTES.includes(kind)) && this.#reaches.renew()) writer.markAll()
     for (const change of changes) {
-      if (change.kind === 'announced') writer.markAnew(change.key)
+      if (change.kind === 'announced') writer.markChanged(change.key)
       else if (change.kind === 'endpoints') writer.mark(change.key)
       else if (change.kind === 'node' || change.kind === 'readiness') this.#noteReadiness(change.name)
       else if (change.kind === 'speakers') this.#noteSpeakers()
@@ -110,7 +110,7 @@ class ServiceConditions implements AnnouncedConditions {
 
   use(config: Configuration, formerOf?: FormerConfigOf): void {
     if (this.#reaches.renew(config, formerOf)) this.#writer.markAll()
-    for (const key of this.#coverages.use(config, formerOf)) this.#writer.markAnew(key)
+    for (const key of this.#coverages.use(config, formerOf)) this.#writer.markChanged(key)
   }
 
   lead(): void {
@@ -148,7 +148,7 @@ class ServiceConditions implements AnnouncedConditions {
   }
 
   #markReportedBy(name: string): void {
-    for (const [key, by] of this.#facts.announced) if (by.some(({ node }) => node === name)) this.#writer.markAnew(key)
+    for (const [key, by] of this.#facts.announced) if (by.some(({ node }) => node === name)) this.#writer.markChanged(key)
   }
 
   // The writer and the gauges ask for the present state.

@@ -78,7 +78,7 @@ export class ConditionWriter {
   }
 
   /** The Service has a new state, which must last from now on. */
-  markAnew(key: ServiceKey): void {
+  markChanged(key: ServiceKey): void {
     this.mark(key, this.#options.clock.now())
   }
 

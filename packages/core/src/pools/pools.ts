@@ -22,7 +22,7 @@ export class Pools {
   /** With autoAssign, pinned; in the order they are asked: lower priorities first, 0 last, then by name. */
   readonly pinned: readonly Pool[]
   readonly #reserved: Reserved
-  readonly #pinnedAnew = new Set<Pool>()
+  readonly #pinnedAgain = new Set<Pool>()
   readonly #ipv4: Spans<number>
   readonly #ipv6: Spans<bigint>
 
@@ -37,7 +37,7 @@ export class Pools {
     const indexes = sorted.map((view) => {
       const old = known?.get(view.name)
       if (old === undefined || !hasSameAddresses(old.view, view)) return new Pool(view, reserved)
-      if (!isForSame(old.view.allocation, view.allocation)) this.#pinnedAnew.add(old)
+      if (!isForSame(old.view.allocation, view.allocation)) this.#pinnedAgain.add(old)
       old.view = view
       return old
     })
@@ -57,7 +57,7 @@ export class Pools {
 
   /** It has the addresses it had before, for others. */
   isForOthersNow(pool: Pool): boolean {
-    return this.#pinnedAnew.has(pool)
+    return this.#pinnedAgain.has(pool)
   }
 
   get size(): number {

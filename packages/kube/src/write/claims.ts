@@ -81,7 +81,7 @@ async function claimAddress(effect: ClaimAddress, on: Performing): Promise<Outco
  */
 async function changeHolders(effect: ClaimEdit, on: Performing): Promise<Outcome> {
   const old = on.facts.claims.get(effect.address)
-  const claim = old !== undefined && changes(old, effect) ? old : await readAnew(effect.address, on)
+  const claim = old !== undefined && changes(old, effect) ? old : await readAgain(effect.address, on)
   if ('done' in claim) return claim
   const refusal = await lookFirst(effect, on)
   if (refusal !== undefined) return refusal
@@ -89,7 +89,7 @@ async function changeHolders(effect: ClaimEdit, on: Performing): Promise<Outcome
   if ('why' in edited) return refuse(edited.why, edited.message)
   if (edited === claim) return DONE
   const outcome = await patch(effect.address, holdersPatch(claim, edited, on.wallNow()), on)
-  if (!outcome.done && outcome.why === 'Conflict') await readAnew(effect.address, on) // the claim in the way is known at once
+  if (!outcome.done && outcome.why === 'Conflict') await readAgain(effect.address, on) // the claim in the way is known at once
   return outcome
 }
 
@@ -103,7 +103,7 @@ function changes(claim: ClaimView, effect: ClaimEdit): boolean {
   return !('why' in edited) && edited !== claim
 }
 
-function readAnew(address: Ip, on: Performing) {
+function readAgain(address: Ip, on: Performing) {
   const store = on.facts.stores.AddressClaim
   return store.duringLookUp(() => readClaim(address, on, (object) => store.put(object)))
 }

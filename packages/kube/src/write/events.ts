@@ -165,12 +165,12 @@ export class EventRecorder {
           })
     // 409: an earlier request had no answer, and made the object
     if (answer.ok || (written === 0 && answer.status === 409)) entry.written = count
-    else if (written > 0 && answer.status === 404) this.#anew(entry)
+    else if (written > 0 && answer.status === 404) this.#restartCount(entry)
     else failed(answer)
   }
 
   /** The server deletes events after an hour: a later occurrence is a first one again. */
-  #anew(entry: EventEntry): void {
+  #restartCount(entry: EventEntry): void {
     entry.count -= entry.written
     entry.written = 0
     entry.lastWrite = Number.NEGATIVE_INFINITY

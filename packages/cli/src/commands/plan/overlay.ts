@@ -22,7 +22,7 @@ export function overlay(
   const isDualStack = families.length > 1 || [...services.values()].some(({ clusterFamilies }) => clusterFamilies.length > 1)
   for (const [key, view] of folder.services) {
     const there = cluster.services.get(key)
-    if (there === undefined) services.set(key, { ...anew(view, newest), ...newFamilies(view, written.get(key), families) })
+    if (there === undefined) services.set(key, { ...recreate(view, newest), ...newFamilies(view, written.get(key), families) })
     else services.set(key, onTop(there, view, written.get(key), isDualStack))
   }
   return {
@@ -60,7 +60,7 @@ function reserved(cluster: ClusterFacts, view: ReservationView, newest: number):
   return [view.name, { ...view, uid, created, chosen }]
 }
 
-function anew(view: ServiceView, newest: number): ServiceView {
+function recreate(view: ServiceView, newest: number): ServiceView {
   return { ...view, created: newest + 1 + view.created, ips: [], unreadableIps: [], allocatedFromPool: undefined }
 }
 
