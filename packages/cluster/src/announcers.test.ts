@@ -53,10 +53,10 @@ describe('announcers', () => {
       ),
     })
     fc.assert(
-      fc.property(fc.array(object), (news) => {
+      fc.property(fc.array(object), (changes) => {
         const all = new Announcers()
         const there = new Map<string, L2StatusView>()
-        for (const { id, view } of news) {
+        for (const { id, view } of changes) {
           all.set(id, view)
           there.delete(id)
           if (view !== undefined) there.set(id, view)

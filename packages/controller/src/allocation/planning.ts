@@ -106,7 +106,7 @@ export class WorkQueue {
   readonly #order: (a: ServiceKey, b: ServiceKey) => number
   readonly #pending = new Set<ServiceKey>()
   /** Waiting, and not sorted in yet. */
-  #news: ServiceKey[] = []
+  #unsorted: ServiceKey[] = []
   #sorted: readonly ServiceKey[] = []
   #at = 0
 
@@ -122,12 +122,12 @@ export class WorkQueue {
   add(key: ServiceKey): void {
     if (this.#pending.has(key)) return
     this.#pending.add(key)
-    this.#news.push(key)
+    this.#unsorted.push(key)
   }
 
   /** Removes and returns the first ones. */
   take(max: number): readonly ServiceKey[] {
-    if (this.#news.length > 0) this.#sortIn()
+    if (this.#unsorted.length > 0) this.#sortIn()
     const keys = this.#sorted.slice(this.#at, this.#at + max)
     this.#at += keys.length
     for (const key of keys) this.#pending.delete(key)
@@ -136,15 +136,15 @@ export class WorkQueue {
 
   /** O(n) for the waiting ones, n log n for the new ones only. */
   #sortIn(): void {
-    const news = this.#news.sort(this.#order)
+    const added = this.#unsorted.sort(this.#order)
     const merged: ServiceKey[] = []
     let next = 0
     for (const key of this.#sorted.slice(this.#at)) {
-      for (let one = news[next]; one !== undefined && this.#order(one, key) < 0; one = news[++next]) merged.push(one)
+      for (let one = added[next]; one !== undefined && this.#order(one, key) < 0; one = added[++next]) merged.push(one)
       merged.push(key)
     }
-    this.#sorted = merged.concat(news.slice(next))
+    this.#sorted = merged.concat(added.slice(next))
     this.#at = 0
-    this.#news = []
+    this.#unsorted = []
   }
 }

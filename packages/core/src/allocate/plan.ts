@@ -188,8 +188,8 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   if (withheld !== undefined) return stay(key, withheld, { ips: service.ips, pool }, index)
 
   const unplanned = index.notePlanned(key, [...unclaimed, ...findFreedHalf(service, decision, facts)])
-  const isNews = index.noteDecided(key, textOf(standing), waits)
-  const events = [...(writesStatus ? ofWrite : []), ...(isNews ? standing : [])]
+  const hasChanged = index.noteDecided(key, textOf(standing), waits)
+  const events = [...(writesStatus ? ofWrite : []), ...(hasChanged ? standing : [])]
   return {
     decision,
     effects: [
@@ -232,8 +232,8 @@ function poolsUnknown(service: ServiceView, decision: Refused, index: AddressInd
   const { key, uid, ips } = service
   const { standing } = messagesFor(service, decision)
   const events = ips.length === 0 && index.claimsOf(key).length === 0 ? standing : []
-  const isNews = index.noteDecided(key, textOf(events), 'Pools')
-  const effects = isNews ? events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const) : []
+  const hasChanged = index.noteDecided(key, textOf(events), 'Pools')
+  const effects = hasChanged ? events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const) : []
   return { decision, effects, frees: false, unplanned: false }
 }
 

@@ -132,18 +132,18 @@ export class FollowedSpeaker {
       for (const one of line.addresses ?? []) addresses.set(one.address, { ...one, since: toOurTime(one.since) })
       for (const address of line.dropped ?? []) addresses.delete(address)
       for (const move of line.moves ?? []) onMove(`${move.address} ${move.to} ${move.at}`, { ...move, at: toOurTime(move.at) })
-      const hasNews = (line.speaker ?? line.addresses ?? line.dropped ?? line.moves) !== undefined
-      if (speaker !== undefined && line.more !== true) this.#noteHeard({ speaker, addresses }, hasNews)
+      const hasChanges = (line.speaker ?? line.addresses ?? line.dropped ?? line.moves) !== undefined
+      if (speaker !== undefined && line.more !== true) this.#noteHeard({ speaker, addresses }, hasChanges)
     }
   }
 
-  #noteHeard(said: Omit<Testimony, 'heardAt'>, hasNews: boolean): void {
+  #noteHeard(said: Omit<Testimony, 'heardAt'>, hasChanges: boolean): void {
     const { wallNow, onChange, onPing } = this.#following
     const before = this.heardAt ?? 0
     this.heardAt = wallNow()
     this.testimony = { ...said, heardAt: this.heardAt }
     this.failure = undefined
-    if (hasNews) onChange()
+    if (hasChanges) onChange()
     else onPing(before)
   }
 

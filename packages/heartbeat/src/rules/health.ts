@@ -146,10 +146,10 @@ export class Health {
       const failure = this.#failures.get(check)
       if (failure === undefined) continue
       const worse = weight > 0 ? presentWorse(failure, now) : undefined
-      const isNews = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= delayMs + LATE_REPORT_MS
+      const hasChanged = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= delayMs + LATE_REPORT_MS
       const isSick = this.#mayMove && hasLasted(worse, failure.sickAfterMs)
       if (hasLasted(worse, delayMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
-      else if (isNews) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
+      else if (hasChanged) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
     }
     return verdicts
   }

@@ -19,7 +19,7 @@ function listen(acts: readonly { n: number; term: number; hears: boolean }[], ad
     const holds = own.named(now)
     if (hears) heard.take(said(own, holds), now)
   }
-  while (own.hasNews) beat(true)
+  while (own.hasChanges) beat(true)
   for (const { n, term, hears } of acts) {
     if (term === 0) own.stop(ip(n), now + 350)
     else own.set(ip(n), { term, declined: false })

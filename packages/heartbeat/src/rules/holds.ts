@@ -71,7 +71,7 @@ export class OwnHolds extends HoldSet {
   /** Former holds, and the time until which heartbeats name them. */
   readonly #stopped = new Map<Ip, { readonly held: Kept; readonly until: number }>()
   /** The number of further heartbeats that name a change. */
-  readonly #news = new Map<Ip, number>()
+  readonly #changes = new Map<Ip, number>()
   #unsent = 0
 
   override set(address: Ip, kept: Kept): boolean {
@@ -90,17 +90,17 @@ export class OwnHolds extends HoldSet {
   }
 
   /** Changes that no heartbeat has named: the next one is due at once. */
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     return this.#unsent > 0
   }
 
-  isUnsent = (address: Ip): boolean => this.#news.get(address) === TIMES
+  isUnsent = (address: Ip): boolean => this.#changes.get(address) === TIMES
 
   /** For the next heartbeat to all; each change is named a few times. */
   named(now: number): readonly Hold[] {
     for (const [address, { until }] of this.#stopped) if (now >= until) this.#stopped.delete(address)
     if (this.size + this.#stopped.size > NAMED) return this.#changed()
-    if (this.#news.size > 0) this.#news.clear() // V8 allocates a new table even for an empty map.
+    if (this.#changes.size > 0) this.#changes.clear() // V8 allocates a new table even for an empty map.
     this.#unsent = 0
     return this.#list([...this.#stopped.keys(), ...this.addresses()])
   }
@@ -117,18 +117,18 @@ export class OwnHolds extends HoldSet {
   }
 
   #change(address: Ip): void {
-    if (this.#news.get(address) !== TIMES) this.#unsent++
-    this.#news.delete(address) // to the end: the one that has waited longest goes first
-    this.#news.set(address, TIMES)
+    if (this.#changes.get(address) !== TIMES) this.#unsent++
+    this.#changes.delete(address) // to the end: the one that has waited longest goes first
+    this.#changes.set(address, TIMES)
   }
 
   #changed(): readonly Hold[] {
-    const addresses = [...this.#news.keys().take(NAMED)]
+    const addresses = [...this.#changes.keys().take(NAMED)]
     for (const address of addresses) {
-      const left = this.#news.get(address) ?? 0
-      this.#news.delete(address)
+      const left = this.#changes.get(address) ?? 0
+      this.#changes.delete(address)
       if (left === TIMES) this.#unsent--
-      if (left > 1) this.#news.set(address, left - 1)
+      if (left > 1) this.#changes.set(address, left - 1)
     }
     return this.#list(addresses)
   }

@@ -76,21 +76,21 @@ export class Kernels {
   /** Updates the state of each kernel, and sends the due probes. True: the next heartbeat has news of a kernel. */
   tick(now: number): boolean {
     const watched: LinkMember[] = []
-    let isNews = this.#hasNewAnswer
+    let hasChanged = this.#hasNewAnswer
     this.#hasNewAnswer = false
     for (const member of this.#link.members.all()) {
       const { kernel } = member
       const state = this.#isWatched(member, now) ? this.#conclude(member, now) : undefined
-      isNews ||= (state === 'answers') !== (kernel.state === 'answers') && member.verdict !== 'Lost'
+      hasChanged ||= (state === 'answers') !== (kernel.state === 'answers') && member.verdict !== 'Lost'
       kernel.state = state
       if (state !== undefined) watched.push(member)
     }
     this.wakeAt = Number.POSITIVE_INFINITY
-    if (!this.#common.needsProbes('verdict')) return isNews // The verdicts then come at the end of the grace.
+    if (!this.#common.needsProbes('verdict')) return hasChanged // The verdicts then come at the end of the grace.
     const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
     const max = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, share))
     for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, max, now)
-    return isNews
+    return hasChanged
   }
 
   #isWatched(member: LinkMember, now: number): boolean {

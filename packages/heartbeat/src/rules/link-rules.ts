@@ -311,10 +311,10 @@ export class LinkRules implements LinkView {
   }
 
   /** Applies an event to our hold of the address. Nothing else writes terms. */
-  #updateHold(event: HoldEvent | undefined, address: Ip, news?: Omit<Kept, 'term'>): void {
+  #updateHold(event: HoldEvent | undefined, address: Ip, change?: Omit<Kept, 'term'>): void {
     const held = this.holds.get(address)
     const term = event === undefined ? held?.term : this.#linkOwners.terms.after(event, address, held?.term)
-    if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...news, term })
+    if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...change, term })
   }
 
   /** The node that clients use, as far as this one knows. They have not followed a blind takeover, and they have left a node that is surely lost. */
@@ -419,8 +419,8 @@ export class LinkRules implements LinkView {
     const standsIn = last !== undefined && mayStandIn(contest, last)
     if (standsIn) this.#standIns.begin(link, address, last, now)
     const needsCheck = this.#needsRivalCheck(address, cause, last, silentMs)
-    const news = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
-    this.#updateHold(this.#nameTake(address, last, needsCheck), address, news)
+    const change = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
+    this.#updateHold(this.#nameTake(address, last, needsCheck), address, change)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
     this.#common.markDirty(address)

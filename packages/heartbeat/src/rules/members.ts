@@ -260,9 +260,9 @@ export class Members {
     if (verdict === member.verdict) return undefined
     member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'
     member.verdict = verdict
-    const isNews = verdict === 'Lost' && member.lostSince === undefined
-    if (isNews) member.lostSince = aliveAt(member)
-    return { member, verdict: isNews ? 'lost' : undefined, silentMs: now - aliveAt(member) }
+    const isNew = verdict === 'Lost' && member.lostSince === undefined
+    if (isNew) member.lostSince = aliveAt(member)
+    return { member, verdict: isNew ? 'lost' : undefined, silentMs: now - aliveAt(member) }
   }
 
   #isFirstWitness(a: LinkMember, b: LinkMember, heard: readonly LinkMember[]): boolean {

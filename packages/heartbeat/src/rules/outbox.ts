@@ -52,7 +52,7 @@ export class Outbox {
   wakeAt(now: number): number {
     if (this.isAsked) return now
     const regular = this.#beatAt + this.#link.interval.sendsEveryMs
-    return this.#link.holds.hasNews || this.#lists.length > 0 ? Math.min(regular, Math.max(now, this.#pausedUntil)) : regular
+    return this.#link.holds.hasChanges || this.#lists.length > 0 ? Math.min(regular, Math.max(now, this.#pausedUntil)) : regular
   }
 
   /** Between the heartbeats of others: reading hundreds of them takes longer than the others may wait. */
@@ -69,7 +69,7 @@ export class Outbox {
     if (isDue) for (const { to, of } of members.apart(now)) this.queueList(to.mac, of)
     if (now < this.#pausedUntil) return
     let left = AT_ONCE
-    for (; holds.hasNews && left > 0; left--) this.#beat(now)
+    for (; holds.hasChanges && left > 0; left--) this.#beat(now)
     for (; this.#lists.length > 0 && left > 0; left--) this.#sendPiece(now)
     if (left === 0) this.#pausedUntil = now + BETWEEN_BURSTS_MS
   }

@@ -185,9 +185,9 @@ describe('a store', () => {
   })
 
   test('for any order of versions, the newest stays', () => {
-    const news = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { minLength: 1 })
+    const changes = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { minLength: 1 })
     fc.assert(
-      fc.property(news, (versions) => {
+      fc.property(changes, (versions) => {
         const { one, views } = store()
         for (const version of versions) one.put(object('a', version, `v${version}`))
         expect([...views]).toEqual([['x/a', `v${Math.max(...versions)}`]])

@@ -148,7 +148,7 @@ interface ScheduledAnnouncement {
   /** The frames that are left of this round. */
   forms: readonly AnnouncementForm[]
   /** Clients may have a wrong entry, so the next round has the frames of a first one. */
-  isNews: boolean
+  isNew: boolean
   /** Its first frame was sent. */
   isRepeated: boolean
   /** The queue in which it waits for its first frame. */
@@ -195,7 +195,7 @@ class LinkSchedule {
     const waitsIn = this.#running.get(address)?.waitsIn
     const unclaimed = isReminder && waitsIn !== this.#first ? this.#reminders : this.#first
     const queue = this.#claimedOnLan.has(address) ? this.#urgent : unclaimed
-    if (waitsIn !== queue) queue.push(this.#replace(address, { round: 0, roundStart: 0, isNews: true, waitsIn: queue }))
+    if (waitsIn !== queue) queue.push(this.#replace(address, { round: 0, roundStart: 0, isNew: true, waitsIn: queue }))
   }
 
   noteLanClaim(address: Ip): void {
@@ -203,13 +203,13 @@ class LinkSchedule {
     if (this.#running.get(address)?.waitsIn !== undefined) this.start(address)
   }
 
-  refresh(address: Ip, isNews: boolean, now: number): void {
-    if (!isNews) for (const requests of this.requests.values()) requests.repeat(address, now)
+  refresh(address: Ip, isNew: boolean, now: number): void {
+    if (!isNew) for (const requests of this.requests.values()) requests.repeat(address, now)
     const known = this.#running.get(address)
     if (known !== undefined) {
       known.isRepeated = false
-      known.isNews ||= isNews
-    } else this.#rounds.push(this.#replace(address, { round: ROUNDS - 1, roundStart: now, isNews, waitsIn: undefined }))
+      known.isNew ||= isNew
+    } else this.#rounds.push(this.#replace(address, { round: ROUNDS - 1, roundStart: now, isNew, waitsIn: undefined }))
   }
 
   stop(address: Ip): void {
@@ -306,33 +306,33 @@ class LinkSchedule {
 
   #sendNext(announcement: ScheduledAnnouncement, send: Send, now: number): void {
     const beginsRound = announcement.forms.length === 0
-    const isNews = beginsRound && announcement.isNews
+    const isNew = beginsRound && announcement.isNew
     const [form = 'request', ...left] = beginsRound ? this.#beginRound(announcement, now) : announcement.forms
     const { address, router, isRepeated } = announcement
     if (form !== 'update') send({ form, address }, isRepeated || form === 'reply')
     else if (router !== undefined) send({ form, address, router }, true)
     announcement.isRepeated ||= beginsRound
     announcement.forms = left
-    if (isNews && left[0] === 'update') this.#updates.push(announcement)
+    if (isNew && left[0] === 'update') this.#updates.push(announcement)
     else if (left.length > 0) this.#begun.push(announcement)
-    else if (announcement.round < ROUNDS || announcement.isNews) this.#rounds.push(announcement)
+    else if (announcement.round < ROUNDS || announcement.isNew) this.#rounds.push(announcement)
     else this.#running.delete(address)
   }
 
   /** Returns the frames of the round. */
   #beginRound(announcement: ScheduledAnnouncement, now: number): readonly AnnouncementForm[] {
-    const { address, isNews, round } = announcement
-    if (isNews) announcement.router = this.#tellRouter(address, now)
+    const { address, isNew, round } = announcement
+    if (isNew) announcement.router = this.#tellRouter(address, now)
     this.#claimedOnLan.delete(address)
     announcement.round++
     announcement.roundStart = now
-    announcement.isNews = false
+    announcement.isNew = false
     announcement.waitsIn = undefined
     // Nodes behind one leaf cannot tell that IPv4 clients behind another one need updates. In IPv6 only the nodes' own leaves learn from them.
     const isPlain =
       announcement.router === undefined || (familyOf(address) === 'ipv6' && this.#routers.isPlain?.(this.#link) === true)
     const schedules = isPlain ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
-    return schedules[familyOf(address)][isNews ? 0 : round] ?? []
+    return schedules[familyOf(address)][isNew ? 0 : round] ?? []
   }
 
   /** Returns the router if the address gets updates. One of IPv6 creates an entry too, so it has the same bound as the requests. */
@@ -345,10 +345,7 @@ class LinkSchedule {
     return hasRoom || familyOf(address) === 'ipv4' ? router : undefined
   }
 
-  #replace(
-    address: Ip,
-    start: Pick<ScheduledAnnouncement, 'round' | 'roundStart' | 'isNews' | 'waitsIn'>,
-  ): ScheduledAnnouncement {
+  #replace(address: Ip, start: Pick<ScheduledAnnouncement, 'round' | 'roundStart' | 'isNew' | 'waitsIn'>): ScheduledAnnouncement {
     this.#end(address)
     const announcement = { address, router: undefined, forms: [], isRepeated: false, stopped: false, ...start }
     this.#running.set(address, announcement)

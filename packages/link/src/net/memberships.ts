@@ -90,10 +90,10 @@ export class Memberships {
     const joining = isSolicitedNodeGroup(group) ? this.#joinOnIpv6Socket(group) : this.#joinOn(this.#options.packetSocket, group)
     const errno = await joining.catch((error) => errnoOf(error) ?? String(error))
     if (!this.#wanted.has(group)) return
-    const isNews = errno === undefined || !this.#refused.has(group)
+    const isNew = errno === undefined || !this.#refused.has(group)
     if (errno === undefined) this.#refused.delete(group)
     else this.#retryLater(group)
-    if (isNews) this.#options.onJoined(group, errno)
+    if (isNew) this.#options.onJoined(group, errno)
   }
 
   async #dropGroup(group: Mac): Promise<void> {

@@ -71,7 +71,7 @@ export function watchIpSettings(
       ask({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), subnets: new Set(), interrupted: false })
     })
   }
-  const onNews = () => {
+  const onNotification = () => {
     if (listing === undefined && !isOutdated) listAfter(Math.max(0, notBefore - clock.now()))
     isOutdated = true
   }
@@ -92,7 +92,7 @@ export function watchIpSettings(
     onChange(found)
   }
   const take = (message: NetlinkMessage) => {
-    if (!message.multi && message.kind !== 'error') return onNews()
+    if (!message.multi && message.kind !== 'error') return onNotification()
     if (listing === undefined || message.sequence !== listing.sequence) return // an abandoned list
     if (message.interrupted) listing = { ...listing, interrupted: true }
     if (message.kind === 'address') {
@@ -109,7 +109,7 @@ export function watchIpSettings(
       const messages = decodeNetlink(bytes)
       if (isDrop(messages)) {
         onFault(new LinkFault('LINKS_UNKNOWN', `The kernel told of addresses in a way we do not know: ${messages.drop}.`))
-        onNews()
+        onNotification()
         return
       }
       for (const message of messages) take(message)
@@ -118,7 +118,7 @@ export function watchIpSettings(
     /** ENOBUFS: the queue was full, and further messages are lost (netlink(7)). */
     onError(errno) {
       if (errno !== 'ENOBUFS') onFault(new LinkFault('LINKS_UNKNOWN', `Reading news of addresses failed: ${errno}.`, errno))
-      onNews()
+      onNotification()
     },
   })
   signal.addEventListener(

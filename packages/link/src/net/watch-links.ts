@@ -90,12 +90,12 @@ export function watchLinksAlone(
       const messages = decodeNetlink(bytes)
       if (isDrop(messages))
         return onFault(new LinkFault('LINKS_UNKNOWN', `The kernel told of links in a way we do not know: ${messages.drop}.`))
-      const news = applyLinkMessages(table, messages)
-      table = news.table
-      if (news.listed === 'again') listSoon()
+      const changes = applyLinkMessages(table, messages)
+      table = changes.table
+      if (changes.listed === 'again') listSoon()
       // The answer waits behind an abandoned list. Another request would abandon it too, and a slow reader would never catch up.
       else if (table.listing?.begun === false && messages.some(({ multi }) => multi)) awaitAnswer()
-      if (told === undefined && news.listed !== 'whole') return
+      if (told === undefined && changes.listed !== 'whole') return
       const { added, removed, changed } = diffLinks(told ?? new Map(), table.links)
       if (told !== undefined && added.length + removed.length + changed.length === 0) return
       told = table.links

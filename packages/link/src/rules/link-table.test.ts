@@ -7,7 +7,7 @@ import { applyLinkMessages, NO_LINKS, startListing } from './link-table.ts'
 const [a, b, c] = [aLink({ index: 1, name: 'a' }), aLink({ index: 2, name: 'b' }), aLink({ index: 3, name: 'c' })]
 const said = (link: Link) => ({ ...link, operState: 6, cable: true })
 const plain = { sequence: 0, multi: false, interrupted: false }
-const news = (link: Link): NetlinkMessage => ({ ...plain, kind: 'link', link: said(link) })
+const changes = (link: Link): NetlinkMessage => ({ ...plain, kind: 'link', link: said(link) })
 const gone = (link: Link): NetlinkMessage => ({ ...plain, kind: 'link-gone', link: said(link) })
 const listed = (sequence: number, link: Link): NetlinkMessage => ({
   ...plain,
@@ -35,15 +35,15 @@ describe('a later list', () => {
     expect(applyLinkMessages(again, [listed(2, b), done(2)]).table.links).toEqual(mapOf(b))
   })
   test('keeps links that came in the meantime', () => {
-    const { table } = applyLinkMessages(again, [listed(2, b), news(c)])
+    const { table } = applyLinkMessages(again, [listed(2, b), changes(c)])
     expect(applyLinkMessages(table, [done(2)]).table.links).toEqual(mapOf(b, c))
   })
   test('does not keep links from before its beginning: their removal may have been lost', () => {
-    const { table } = applyLinkMessages(again, [news(c), listed(2, b)])
+    const { table } = applyLinkMessages(again, [changes(c), listed(2, b)])
     expect(applyLinkMessages(table, [done(2)]).table.links).toEqual(mapOf(b))
   })
   test('does not begin with an event that happens to have its number', () => {
-    const { table } = applyLinkMessages(again, [{ ...news(c), sequence: 2 }, listed(2, b)])
+    const { table } = applyLinkMessages(again, [{ ...changes(c), sequence: 2 }, listed(2, b)])
     expect(applyLinkMessages(table, [done(2)]).table.links).toEqual(mapOf(b))
   })
   test('does not bring back links that went in the meantime', () => {
@@ -69,7 +69,7 @@ describe('a later list', () => {
 describe('news', () => {
   test('change, add and remove links', () => {
     const renamed = { ...a, name: 'z' }
-    expect(applyLinkMessages(known.table, [news(renamed), news(c), gone(b)]).table.links).toEqual(mapOf(renamed, c))
+    expect(applyLinkMessages(known.table, [changes(renamed), changes(c), gone(b)]).table.links).toEqual(mapOf(renamed, c))
   })
   test('about other objects are ignored', () => {
     expect(applyLinkMessages(known.table, [{ ...plain, kind: 'other', type: 17 }]).table.links).toEqual(known.table.links)

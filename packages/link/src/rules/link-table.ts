@@ -21,7 +21,7 @@ interface Listing {
 }
 
 /** The result of a datagram: 'whole' when a listing succeeded, 'again' when it must be repeated. */
-export interface LinkNews {
+export interface LinkChanges {
   readonly table: LinkTable
   readonly listed: 'whole' | 'again' | undefined
 }
@@ -34,11 +34,11 @@ export function startListing(table: LinkTable, sequence: number): LinkTable {
 }
 
 /** Applies one datagram. Events and lists come through the same socket, in the kernel's order. */
-export function applyLinkMessages(table: LinkTable, messages: readonly NetlinkMessage[]): LinkNews {
+export function applyLinkMessages(table: LinkTable, messages: readonly NetlinkMessage[]): LinkChanges {
   const links = new Map(table.links)
   const named = new Set(table.listing?.named)
   let { listing } = table
-  let listed: LinkNews['listed']
+  let listed: LinkChanges['listed']
   for (const message of messages) {
     const answers = message.multi || message.kind === 'error' // events may carry the number of the request that caused them
     const ofListing = listing !== undefined && answers && message.sequence === listing.sequence

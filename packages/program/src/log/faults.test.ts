@@ -50,11 +50,11 @@ test('faults are remembered up to a limit, and forgotten when they are over', ()
 })
 
 test('only new and ended faults are passed on', () => {
-  const news: string[] = []
+  const changes: string[] = []
   const report = standingFaults<{ message: string }>(
-    ({ message }) => news.push(`+${message}`),
-    ({ message }) => news.push(`-${message}`),
+    ({ message }) => changes.push(`+${message}`),
+    ({ message }) => changes.push(`-${message}`),
   )
   for (const all of [['a', 'b'], ['a', 'b'], ['b', 'c', 'c'], []]) report(all.map((message) => ({ message })))
-  expect(news).toEqual(['+a', '+b', '+c', '-a', '-b', '-c'])
+  expect(changes).toEqual(['+a', '+b', '+c', '-a', '-b', '-c'])
 })

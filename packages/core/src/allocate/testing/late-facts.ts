@@ -56,7 +56,7 @@ export class LateFacts {
   }
 
   /** No newer event of its object is known. */
-  isNews(event: StoreEvent): boolean {
+  hasChanged(event: StoreEvent): boolean {
     return event.version > (this.#versions.get(eventName(event)) ?? 0)
   }
 

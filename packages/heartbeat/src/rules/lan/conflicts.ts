@@ -178,8 +178,8 @@ export class ConflictCheck {
     if (before !== undefined && before.mac !== mac) answerers.proxies.noteGone(before.mac, address, now)
     this.#keepConflict(address, { mac, link, node, policy, isMissed: false }, now)
     if (!wasSilent) this.#defend(address, now)
-    const isNews = before?.mac !== mac || before.policy !== policy
-    if (isNews) emit({ do: 'report-conflict', address, machine: { mac, link, node }, policy })
+    const isNew = before?.mac !== mac || before.policy !== policy
+    if (isNew) emit({ do: 'report-conflict', address, machine: { mac, link, node }, policy })
   }
 
   /** The conflict lasts until the next probe for the address. */

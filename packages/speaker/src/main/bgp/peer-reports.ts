@@ -39,7 +39,7 @@ export function createSessionConditions(
   let wanted = written
   let cancel: (() => void) | undefined
 
-  const writeNews = async () => {
+  const writeChanges = async () => {
     cancel = undefined
     if (isDeepStrictEqual(wanted, written)) return
     written = wanted
@@ -49,12 +49,12 @@ export function createSessionConditions(
   return {
     set(reports) {
       wanted = reports
-      if (!isDeepStrictEqual(wanted, written)) cancel ??= clock.after(GATHER_MS, writeNews)
+      if (!isDeepStrictEqual(wanted, written)) cancel ??= clock.after(GATHER_MS, writeChanges)
     },
     end(reports = written) {
       cancel?.()
       wanted = reports
-      return writeNews()
+      return writeChanges()
     },
   }
 }

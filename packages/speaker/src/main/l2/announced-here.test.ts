@@ -52,12 +52,12 @@ test('after any changes in any order, the result is that of a full computation, 
       for (const one of [...steps, 'look' as const]) {
         if (one === 'look') {
           const now = plain(decisions, held)
-          const news = here.news()
+          const changes = here.takeChanges()
           expect(here.all).toEqual(now)
           for (const ip of IPS)
             expect(new Set(here.sharing(ip))).toEqual(new Set([...now.keys()].filter((key) => now.get(key)?.includes(ip))))
           const after = new Map(told)
-          for (const { service, before, now: since } of news) {
+          for (const { service, before, now: since } of changes) {
             expect(before).toEqual(told.get(service) ?? [])
             expect(before).not.toEqual(since)
             if (since.length === 0) after.delete(service)

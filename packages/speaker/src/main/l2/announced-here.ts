@@ -3,7 +3,7 @@ import type { Ip } from '@clarion/inet'
 import type { AnnouncementDecision } from './decider.ts'
 
 /** The changes of one Service: its addresses that are announced from here. */
-export interface AnnouncedNews {
+export interface AnnouncedChange {
   readonly service: ServiceKey
   readonly before: readonly Ip[]
   readonly now: readonly Ip[]
@@ -66,7 +66,7 @@ export class AnnouncedHere {
   }
 
   /** The changes since the last call. */
-  news(): readonly AnnouncedNews[] {
+  takeChanges(): readonly AnnouncedChange[] {
     const dirty = [...this.#dirty]
     this.#dirty.clear()
     return dirty.flatMap((service) => {

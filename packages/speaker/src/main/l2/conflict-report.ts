@@ -25,7 +25,7 @@ export interface ConflictReportOptions {
   readonly changed: (service: ServiceKey) => void
 }
 
-type ConflictNews = Extract<FromWorker, { type: 'conflict' | 'arp-proxy' }>
+type ConflictChange = Extract<FromWorker, { type: 'conflict' | 'arp-proxy' }>
 
 const WHAT_FOLLOWS: { readonly [P in ConflictPolicy]: string } = {
   warn: 'clients may reach either of them',
@@ -33,7 +33,7 @@ const WHAT_FOLLOWS: { readonly [P in ConflictPolicy]: string } = {
   defend: 'the node announces it again every 10 s',
 }
 
-export function createConflictReport(options: ConflictReportOptions): (message: ConflictNews) => void {
+export function createConflictReport(options: ConflictReportOptions): (message: ConflictChange) => void {
   const { node, log, metrics, facts, decisions, observed, changed } = options
 
   const having = (address: Ip): readonly ServiceKey[] =>

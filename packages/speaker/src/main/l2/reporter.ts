@@ -90,7 +90,7 @@ export class Reporter {
   /** Returns the Services whose addresses on this node have changed since the last call. Those that are new here get an event. */
   #takeChangedServices(): readonly ServiceKey[] {
     const message = `announcing from node "${this.#options.node}" with protocol "layer2"`
-    return this.#options.here.news().map(({ service, before, now }) => {
+    return this.#options.here.takeChanges().map(({ service, before, now }) => {
       const isNewHere = now.length > 0 && !now.some((address) => before.includes(address))
       if (isNewHere) recordEvent(this.#options, { service, type: 'Normal', reason: 'nodeAssigned', message })
       return service

@@ -40,11 +40,11 @@ export function createRouterReport(options: RouterReportOptions): (ignored: read
 
   return (ignored) => {
     if (ignored.length === 0 && reported.size > 0) log.info('no request to a router is unanswered')
-    const news = ignored.filter((request) => !reported.has(keyOf(request)))
+    const unreported = ignored.filter((request) => !reported.has(keyOf(request)))
     reported = new Set(ignored.map(keyOf))
-    if (news.length === 0) return
-    logByRouter(news)
-    const byAddress = Map.groupBy(news, ({ address }) => address)
+    if (unreported.length === 0) return
+    logByRouter(unreported)
+    const byAddress = Map.groupBy(unreported, ({ address }) => address)
     for (const decision of decisions().values()) {
       const ips = 'candidates' in decision ? decision.ips : []
       for (const request of ips.flatMap((ip) => byAddress.get(ip) ?? [])) warnService(decision.service, request)

@@ -49,7 +49,7 @@ export class OwnersPage {
 
   take = (message: FromWorker): void => {
     const moves = this.#history.take(message)
-    for (const client of this.#clients) noteNews(client, message, moves)
+    for (const client of this.#clients) noteChanges(client, message, moves)
     if (this.#clients.size === 0 || this.#isGathering) return
     this.#isGathering = true
     this.#options.clock.after(GATHER_MS, () => {
@@ -88,8 +88,8 @@ export class OwnersPage {
 
   #sendLine(client: Client): void {
     if (!client.hasRoom) return
-    const news = this.#takeNews(client)
-    if (Object.keys(news).length === 0 && !client.isPingDue) return
+    const changes = this.#takeChanges(client)
+    if (Object.keys(changes).length === 0 && !client.isPingDue) return
     const { clock, wallNow } = this.#options
     client.hasRoom = false
     client.isPingDue = false
@@ -98,10 +98,10 @@ export class OwnersPage {
       client.isPingDue = true
       this.#sendLine(client)
     })
-    client.lines.push(`${JSON.stringify({ apiVersion: STATE_VERSION, at: stamp(wallNow()), ...news })}\n`)
+    client.lines.push(`${JSON.stringify({ apiVersion: STATE_VERSION, at: stamp(wallNow()), ...changes })}\n`)
   }
 
-  #takeNews(client: Client): Partial<OwnersLine> {
+  #takeChanges(client: Client): Partial<OwnersLine> {
     const { node, observed } = this.#options
     const [speaker, before] = [this.#summarize(), client.summary]
     client.summary = JSON.stringify(speaker)
@@ -139,7 +139,7 @@ export class OwnersPage {
   }
 }
 
-function noteNews(client: Client, message: FromWorker, moves: readonly KeptMove[]): void {
+function noteChanges(client: Client, message: FromWorker, moves: readonly KeptMove[]): void {
   const { wantsNode, addresses } = client
   if (message.type === 'answering') for (const address of message.addresses.keys()) addresses.add(address)
   for (const { address, owner, before } of message.type === 'owners' ? message.changes : [])

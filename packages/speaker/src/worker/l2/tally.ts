@@ -36,9 +36,9 @@ export function createTally(): Tally {
     },
     drops: () => drops,
     read(gossipHealth) {
-      const news = { ...counted, gossipHealth }
+      const counts = { ...counted, gossipHealth }
       counted = NOTHING()
-      return news
+      return counts
     },
   }
 }
