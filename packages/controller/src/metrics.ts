@@ -97,8 +97,8 @@ export function controllerMetrics(version: string): ControllerMetrics {
   })
   certificateEnd.remove()
   notAnnounced.remove()
-  const countPasses = (pool: string, { restraints }: AddressIndex) => {
-    const report = restraints.reserved.get(exclusionNameOf(pool))?.object.netbox
+  const countPasses = (pool: string, { constraints }: AddressIndex) => {
+    const report = constraints.reserved.get(exclusionNameOf(pool))?.object.netbox
     const stale = whyNetBoxStale(report, Date.now())
     for (const reason of NETBOX_STALE_REASONS) netBoxStale.set({ pool, reason }, Number(reason === stale))
     netBoxConflicts.set({ pool }, report?.conflictCount ?? 0)

@@ -23,6 +23,7 @@ export {
   type Stretch,
 } from './addresses/address-plan.ts'
 export { type ClaimChange, editClaim, holderFor, whyNotEnded, whyNotFreed, whyNotMarked } from './addresses/claim-rules.ts'
+export { isForNamespace } from './addresses/constraints.ts'
 export { type CooldownAddress, cooldownsToEnd } from './addresses/cooldowns.ts'
 export type { Decision, Refusal } from './addresses/decision.ts'
 export { OF_NETBOX, OF_NODE } from './addresses/precedence.ts'
@@ -35,7 +36,6 @@ export {
   RESTORED_COOLDOWN_MS,
   withMove,
 } from './addresses/restored-claims.ts'
-export { isForNamespace } from './addresses/restraints.ts'
 export { isHeldBy } from './addresses/sharing.ts'
 export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'

@@ -72,7 +72,7 @@ function listOffered(
   index: AddressIndex,
   { pools, serviceNamespace }: AddressFilter,
 ): readonly PlannedAddress[] {
-  const ofTeam = index.restraints.reserved
+  const ofTeam = index.constraints.reserved
     .boundTo(serviceNamespace ?? '')
     .filter(({ expires = Infinity }) => expires > Date.now())
   const inRange = all.filter(({ stretch }) => ofTeam.some((one) => one === stretch.reservation))

@@ -50,7 +50,7 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
     if (names.size === 0) return
     const concerned = [...facts.services.values()].flatMap(({ namespace, key }) => (names.has(namespace) ? key : []))
     if (concerned.length > 0) evaluateAndMark(concerned) // their labels may have selected the pools
-    if (index.restraints.hasQuotas) mark(index.waiting) // a quota may leave more to other namespaces
+    if (index.constraints.hasQuotas) mark(index.waiting) // a quota may leave more to other namespaces
   }
 
   /** Without pools the guard keeps every address, so it must know one that another program gives meanwhile. */

@@ -61,7 +61,7 @@ export interface Reserving {
 
 export function createReserving(options: ReservingOptions): Reserving {
   const { facts, index, clock, wallNow, leads, perform, report, chose, expired } = options
-  const { restraints } = index
+  const { constraints } = index
   const choices = new ChosenAddresses()
   const written = new Map<string, string>()
   const repairs = new Repairs(clock)
@@ -72,7 +72,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   const useReservations = () => choices.useReservations(index, facts.reservations.values())
 
   const sayFaults = () => {
-    const faults = [...restraints.reserved.all(), ...restraints.quotas].flatMap((one) => one.faults)
+    const faults = [...constraints.reserved.all(), ...constraints.quotas].flatMap((one) => one.faults)
     const now = JSON.stringify(faults)
     if (now !== said) report.reserving(faults)
     said = now
@@ -126,14 +126,14 @@ export function createReserving(options: ReservingOptions): Reserving {
     const now = wallNow()
     const unmade = chooseAddresses(index)
     const held = heldByReservation(index)
-    for (const reservation of restraints.reserved.all()) {
+    for (const reservation of constraints.reserved.all()) {
       const unchosen = unmade.get(reservation)?.missing
       void write(
         reservationStatusIn(index, reservation, { held: held.get(reservation) ?? [], services: facts.services, unchosen, now }),
       )
     }
-    for (const quota of restraints.quotas)
-      void write(quotaStatus(quota, restraints.counts.usedOf(quota), whyQuotaUnmatched(quota, index.pools)))
+    for (const quota of constraints.quotas)
+      void write(quotaStatus(quota, constraints.counts.usedOf(quota), whyQuotaUnmatched(quota, index.pools)))
     for (const id of written.keys()) if (!isThere(id)) written.delete(id)
   }
 
@@ -146,7 +146,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     cancelExpiry?.()
     cancelExpiry = undefined
     const now = wallNow()
-    const times = [...restraints.reserved.all()].flatMap(({ expires }) => expires ?? [])
+    const times = [...constraints.reserved.all()].flatMap(({ expires }) => expires ?? [])
     if (times.length === 0) return
     // An expired reservation is in force again if the clock is set back.
     const next = times.reduce((first, time) => (time > now ? Math.min(first, time) : first), Number.POSITIVE_INFINITY)
@@ -158,7 +158,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   }
 
   const changed = () => {
-    if (restraints.reserved.size === 0 && restraints.quotas.length === 0 && written.size === 0) return
+    if (constraints.reserved.size === 0 && constraints.quotas.length === 0 && written.size === 0) return
     cancelBatch ??= clock.after(BATCH_MS, writeAll)
   }
 
@@ -167,7 +167,7 @@ export function createReserving(options: ReservingOptions): Reserving {
       let hasChosen = false
       if (kind === 'quotas') index.useQuotas(facts.quotas.values())
       else {
-        const before = [...restraints.reserved.all()]
+        const before = [...constraints.reserved.all()]
         useReservations()
         hasChosen = choose()
         awaitExpiry()

@@ -26,13 +26,13 @@ import type { Pool } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import { AddressRecords, ClaimsByService, namespacesOf } from './address-record.ts'
+import { Constraints } from './constraints.ts'
 import { type CooldownAddresses, whyKept } from './cooldowns.ts'
 import type { Refusal } from './decision.ts'
 import { findReplaced, findStayingNamespaces, type Uses } from './moves.ts'
 import { Namespaces, type PinnedPools } from './namespaces.ts'
 import { findPrecedence, type Precedence, type PrecedenceFacts } from './precedence.ts'
 import { awaitedHolders, awaitsUntil, openMoveOf } from './restored-claims.ts'
-import { Restraints } from './restraints.ts'
 import {
   type AddressRecord,
   findInWay,
@@ -57,14 +57,14 @@ export class AddressIndex {
   readonly #lbClass: string | undefined
   readonly #waiting = new WaitingServices()
   /** Reservations and quotas. */
-  readonly restraints = new Restraints(() => ({
+  readonly constraints = new Constraints(() => ({
     pools: this.pools,
     labelsOf: (namespace) => this.labelsOf(namespace),
     uses: () => this.#usesByNamespace(),
   }))
   readonly #records = new AddressRecords(
     { serviceOf: (key) => this.#services.get(key), isAwaited: (group) => this.#waiting.hasGroup(group) },
-    this.restraints,
+    this.constraints,
   )
   readonly #claims = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
   readonly #moves = new ClaimsByService(movedBy)
@@ -89,7 +89,7 @@ export class AddressIndex {
   constructor(lbClass: string | undefined, { assumesSync = false }: Partial<Pick<PrecedenceFacts, 'assumesSync'>> = {}) {
     this.#lbClass = lbClass
     const serviceOf = (key: ServiceKey) => this.serviceOf(key)
-    this.#precedenceFacts = { records: this.#records, restraints: this.restraints, serviceOf, assumesSync }
+    this.#precedenceFacts = { records: this.#records, constraints: this.constraints, serviceOf, assumesSync }
   }
 
   /** Undefined while no configuration was read. */
@@ -132,26 +132,26 @@ export class AddressIndex {
 
   /** All Services must be planned then. O(addresses in use) */
   useReservations(objects: Iterable<ReservationView>): void {
-    this.restraints.useReservations(objects)
+    this.constraints.useReservations(objects)
     this.#usePools()
   }
 
   /** All Services must be planned then. */
   useQuotas(objects: Iterable<QuotaView>): void {
-    this.restraints.useQuotas(objects)
+    this.constraints.useQuotas(objects)
   }
 
   #usePools(): readonly Ip[] {
-    const dirty = this.#records.usePools(this.#config, this.restraints.reserved)
+    const dirty = this.#records.usePools(this.#config, this.constraints.reserved)
     this.#namespaces.usePools(this.#records.pools)
-    this.restraints.forgetCounts()
+    this.constraints.forgetCounts()
     return dirty
   }
 
   /** Labels undefined: the namespace is gone. Its Services must be planned then. */
   noteNamespace(name: string, labels: Labels | undefined): void {
     this.#namespaces.note(name, labels)
-    this.restraints.forgetCounts()
+    this.constraints.forgetCounts()
   }
 
   /** `view` undefined: the Service is gone. True: an address became free, or could be shared. */
@@ -263,18 +263,18 @@ export class AddressIndex {
     if (precedence.row !== 'Ordinary') return precedence.refusal
     const record = this.#records.at(ip)
     const pool = this.poolAt(ip)?.name
-    const unseen = pool === undefined || record.shownBy.length > 0 ? undefined : this.restraints.whyUnseen(pool, ip)
+    const unseen = pool === undefined || record.shownBy.length > 0 ? undefined : this.constraints.whyUnseen(pool, ip)
     const refusal =
-      unseen ?? whyKept(record.claim, this.cooldownRuleOf(ip), service, now) ?? this.restraints.whyReserved(ip, service, now)
-    if (refusal !== undefined || pool === undefined || !this.restraints.hasQuotas) return refusal
+      unseen ?? whyKept(record.claim, this.cooldownRuleOf(ip), service, now) ?? this.constraints.whyReserved(ip, service, now)
+    if (refusal !== undefined || pool === undefined || !this.constraints.hasQuotas) return refusal
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
-    return this.restraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
+    return this.constraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
   /** Why quotas keep the Service from the free addresses of a pool. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
-    if (!this.restraints.hasQuotas) return undefined
-    return this.restraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
+    if (!this.constraints.hasQuotas) return undefined
+    return this.constraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
   /** The addresses whose claims await the Service since a restore. */
@@ -311,7 +311,7 @@ export class AddressIndex {
    * Service may have it.
    */
   cooldownRuleOf(ip: Ip): CooldownRule | undefined {
-    return this.restraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.cooldown : undefined
+    return this.constraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.cooldown : undefined
   }
 
   /** Whether the rest of an address still has its reason: a cool-down, or a restored backup. */

@@ -52,7 +52,7 @@ export interface AddressPlan {
 
 /** O(n log n) for n addresses in use. */
 export function planAddresses(index: AddressIndex): AddressPlan {
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   const held = Map.groupBy(index.holdings(), ({ pool }) => pool)
   const heldIn = (pool: string | undefined) =>
     (held.get(pool) ?? []).map((one) => stretchOfHolding(one, reserved)).sort(compareSpans)

@@ -5,8 +5,8 @@ import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts
 import { type PoolPosition, Pools } from '../pools/pools.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
+import { type Constraints, namespaceOf } from './constraints.ts'
 import { CooldownAddresses } from './cooldowns.ts'
-import { namespaceOf, type Restraints } from './restraints.ts'
 import { type AddressRecord, type Occupancy, occupancyOf, SharedAddresses } from './sharing.ts'
 
 const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hidden: false }
@@ -20,7 +20,7 @@ export interface KnownServices {
 
 export class AddressRecords {
   readonly #services: KnownServices
-  readonly #restraints: Pick<Restraints, 'hasQuotas' | 'noteNamespaces'>
+  readonly #constraints: Pick<Constraints, 'hasQuotas' | 'noteNamespaces'>
   readonly #records = new Map<Ip, AddressRecord>()
   readonly #positions = new Map<Ip, PoolPosition>()
   readonly shared = new SharedAddresses()
@@ -28,9 +28,9 @@ export class AddressRecords {
   readonly inCooldown = new CooldownAddresses()
   #pools: Pools | undefined
 
-  constructor(services: KnownServices, restraints: Pick<Restraints, 'hasQuotas' | 'noteNamespaces'>) {
+  constructor(services: KnownServices, constraints: Pick<Constraints, 'hasQuotas' | 'noteNamespaces'>) {
     this.#services = services
-    this.#restraints = restraints
+    this.#constraints = constraints
   }
 
   get pools(): Pools | undefined {
@@ -120,9 +120,9 @@ export class AddressRecords {
 
   /** True: a quota has more room. */
   #noteNamespaces(ip: Ip, before: AddressRecord, after: AddressRecord): boolean {
-    if (!this.#restraints.hasQuotas) return false
+    if (!this.#constraints.hasQuotas) return false
     const pool = this.#pools?.find(ip)?.pool.name
-    return pool !== undefined && this.#restraints.noteNamespaces(ip, pool, namespacesOf(before), namespacesOf(after))
+    return pool !== undefined && this.#constraints.noteNamespaces(ip, pool, namespacesOf(before), namespacesOf(after))
   }
 
   #take(ip: Ip): void {

@@ -19,11 +19,11 @@ export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Poo
 
 /** The free address of a pool that is assigned next. A shared pool gives only one that a pass has seen. */
 export function findNextFree(index: AddressIndex, pool: Pool, family: Family): Ip | undefined {
-  const unseen = index.restraints.unseenIn(pool.name)
+  const unseen = index.constraints.unseenIn(pool.name)
   if (unseen.length === 0) return pool.nextFree(family)
   // Only recorded addresses are open in the seen part, so the search is short.
   const spans = pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr))
-  const reserved = spans.flatMap((span) => index.restraints.reserved.within(span))
+  const reserved = spans.flatMap((span) => index.constraints.reserved.within(span))
   return subtractSpans(spans, [...unseen, ...reserved, ...(pool.view.usedByCluster ?? []).map(spanOfCidr)])
     .values()
     .flatMap((span) => pool.addressesIn(span))
@@ -38,7 +38,7 @@ export function findLowestReserved(
   reservation: Reservation,
   { service, now, leaves }: AllocationRequest,
 ): Ip | Refusal | undefined {
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   const spans = reserved.ownOf(reservation).filter((span) => span.family === family)
   const isOpen = (ip: Ip) => index.poolAt(ip) === pool && !leaves?.includes(ip) && index.whyNotHold(ip, service) === undefined
   // Naming a reservation of one address is a request for that address.

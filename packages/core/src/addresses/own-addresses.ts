@@ -25,7 +25,7 @@ export function addressesFor(
   const planned = index.plannedOf(key).toSorted(compareIps)
   const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
   const inCooldown = index.inCooldown.keptFor(key).filter((ip) => index.mayCoolDown(ip))
-  const inherited = [...former, ...inCooldown, ...index.restraints.reserved.keptFor(key)]
+  const inherited = [...former, ...inCooldown, ...index.constraints.reserved.keptFor(key)]
   const restored = index.restoredFor(service, now).filter((ip) => index.whyNotGain(ip, service, now) === undefined)
   const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
   return {

@@ -19,9 +19,9 @@ import type { Pools } from '../pools/pools.ts'
 import { type Reservation, reservationHas } from '../reserve/reservations.ts'
 import { spanOf, spansWithin } from '../span.ts'
 import type { AddressRecords } from './address-record.ts'
+import { type Constraints, refusalBy } from './constraints.ts'
 import type { Refusal } from './decision.ts'
 import { awaitsUntil, openMoveOf } from './restored-claims.ts'
-import { type Restraints, refusalBy } from './restraints.ts'
 
 export interface Precedence {
   readonly row: 'InUse' | 'Reserved' | 'Restored' | 'Ordinary'
@@ -31,7 +31,7 @@ export interface Precedence {
 
 export interface PrecedenceFacts {
   readonly records: Pick<AddressRecords, 'at' | 'occupancyAt' | 'poolOf' | 'pools'>
-  readonly restraints: Restraints
+  readonly constraints: Constraints
   serviceOf(key: ServiceKey): ServiceView | undefined
   /** A preview looks ahead to a sync with NetBox that brings no news. */
   readonly assumesSync: boolean
@@ -51,12 +51,12 @@ export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFa
     const by = move?.to.keys().find((key) => mayMoveTo(ip, facts.serviceOf(key), facts))
     return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
   }
-  const listing = [...facts.restraints.reserved.all()].filter((one) => reservationHas(one, ip))
+  const listing = [...facts.constraints.reserved.all()].filter((one) => reservationHas(one, ip))
   const overrides = move?.overrides ?? claim?.overrides
   const ofNode = overrides?.includes(OF_NODE) ? undefined : whyOfNode(ip, service, facts.records.pools)
   const used = ofNode ?? whyInUse(ip, listing, facts)
   if (used !== undefined) return { row: 'InUse', refusal: used }
-  const later = listing.find((one) => isLater(one, ip, overrides) && !facts.restraints.isFor(one, service))
+  const later = listing.find((one) => isLater(one, ip, overrides) && !facts.constraints.isFor(one, service))
   if (later !== undefined) return { row: 'Reserved', refusal: refusalBy(later, ip) }
   const unsynced = whyUnsynced(ip, listing, facts)
   return unsynced === undefined ? { row: 'Restored' } : { row: 'Restored', refusal: unsynced }
@@ -82,12 +82,12 @@ export function whyOfNode(ip: Ip, { request }: ServiceView, pools: Pools | undef
   return node === undefined ? undefined : { why: 'AddressTaken', ip, by: undefined, node }
 }
 
-function whyInUse(ip: Ip, listing: readonly Reservation[], { records, restraints }: PrecedenceFacts): Refusal | undefined {
+function whyInUse(ip: Ip, listing: readonly Reservation[], { records, constraints }: PrecedenceFacts): Refusal | undefined {
   const { services } = records.occupancyAt(ip)
   const by = records.at(ip).shownBy.find((key) => !services.has(key))
   if (by !== undefined) return { why: 'AddressTaken', ip, by }
   // A sync reads no records outside its ranges, so the other clusters of a shared pool may use any address there.
-  const isShared = restraints.isShared(records.poolOf(ip))
+  const isShared = constraints.isShared(records.poolOf(ip))
   const foreign = listing.find((one) => isListedAs('foreign', one, ip) || (isShared && isListedAs('blocked', one, ip)))
   return foreign && refusalBy(foreign, ip)
 }
@@ -101,11 +101,11 @@ function isLater(reservation: Reservation, ip: Ip, overrides: readonly string[] 
 
 /** In a shared pool nobody knows whether row 1 applies, until a sync has opened the address. */
 function whyUnsynced(ip: Ip, listing: readonly Reservation[], facts: PrecedenceFacts): Refusal | undefined {
-  const { records, restraints, assumesSync } = facts
+  const { records, constraints, assumesSync } = facts
   const pool = records.poolOf(ip)
-  if (pool === undefined || assumesSync || !restraints.isShared(pool)) return undefined
+  if (pool === undefined || assumesSync || !constraints.isShared(pool)) return undefined
   const isClosed = listing.some(({ object }) => object.netbox !== undefined)
-  return isClosed ? { why: 'NetBoxAwaited', pool } : restraints.whyUnseen(pool, ip)
+  return isClosed ? { why: 'NetBoxAwaited', pool } : constraints.whyUnseen(pool, ip)
 }
 
 function isListedAs(list: 'foreign' | 'blocked', reservation: Reservation, ip: Ip): boolean {

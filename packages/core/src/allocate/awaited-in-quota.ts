@@ -5,9 +5,9 @@
 import { familyOf } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { namespacesOf } from '../addresses/address-record.ts'
+import { namespaceOf } from '../addresses/constraints.ts'
 import type { Refusal } from '../addresses/decision.ts'
 import { CLAIM_WAITS_MS, endOfWait, openMoveOf, RESTORED_COOLDOWN_MS, restoredCooldownEnd } from '../addresses/restored-claims.ts'
-import { namespaceOf } from '../addresses/restraints.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { AwaitedAddress } from '../reserve/quotas.ts'
 import { compareIps } from '../sorted.ts'
@@ -23,7 +23,7 @@ export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index
     const missing = listMissing(claim, index, now).filter((key) => namespaceOf(key) === namespace)
     if (missing[0] === undefined || pool === undefined || familyOf(ip) !== refusal.family) return []
     const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
-    if (!index.restraints.counts.makesRoom({ ip, pool, keptBy }, refusal.quota, namespace)) return []
+    if (!index.constraints.counts.makesRoom({ ip, pool, keptBy }, refusal.quota, namespace)) return []
     const since = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
     return [{ ip, for: missing[0], until: endOfWait(since, CLAIM_WAITS_MS, now) }]
   })

@@ -20,7 +20,7 @@ function stage(views = [asks, other]) {
     return decision?.decision === 'Refused' ? decision.refusal.why : decision && 'ips' in decision && decision.ips.join()
   }
   const tell = (...chosen: readonly string[]) => choices.useReservations(index, [{ ...vip, chosen }])
-  const chosen = () => index.restraints.reserved.get('vip')?.chosen
+  const chosen = () => index.constraints.reserved.get('vip')?.chosen
   return { index, choices, decided, tell, chosen }
 }
 

@@ -57,16 +57,16 @@ export interface Choice {
 
 /** The oldest first; for those that have fewer addresses than they ask for. No two are given the same. */
 export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, Choice> {
-  const { pools, restraints } = index
+  const { pools, constraints } = index
   const taken: PoolPosition[] = []
   const adopted = new Set<Ip>()
   const choices = new Map<Reservation, Choice>()
   if (pools === undefined) return choices
-  for (const reservation of restraints.reserved.all()) {
+  for (const reservation of constraints.reserved.all()) {
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
     const pool = pools.get(fromPool.pool)
-    const isAwaited = restraints.unseenIn(fromPool.pool).length > 0
+    const isAwaited = constraints.unseenIn(fromPool.pool).length > 0
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {
@@ -100,11 +100,11 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
  * manifest chooses these, so that its Services do not move. O(Services)
  */
 function findHeldFor(reservation: Reservation, index: AddressIndex): readonly Ip[] {
-  const { restraints } = index
+  const { constraints } = index
   const { name, autoBind, fromPool } = reservation
   const isItsOwn = (service: ServiceView) =>
-    (service.request.reservation === name || autoBind.has(service.key)) && restraints.isFor(reservation, service)
+    (service.request.reservation === name || autoBind.has(service.key)) && constraints.isFor(reservation, service)
   const held = [...index.services()].filter(isItsOwn).flatMap((service) => assignedTo(index, service))
-  const isOpen = (ip: Ip) => index.poolAt(ip)?.name === fromPool?.pool && restraints.reserved.of(ip) === undefined
+  const isOpen = (ip: Ip) => index.poolAt(ip)?.name === fromPool?.pool && constraints.reserved.of(ip) === undefined
   return [...new Set(held)].filter(isOpen).sort(compareIps)
 }

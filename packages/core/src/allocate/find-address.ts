@@ -58,7 +58,7 @@ function findSecondSources(
   pool: Pool,
   family: Family,
   { service, reservation, now }: AllocationRequest,
-  { restraints: { reserved } }: AddressIndex,
+  { constraints: { reserved } }: AddressIndex,
 ): readonly (Reservation | undefined)[] {
   const canServe = (one: Reservation) =>
     !isExpired(one, now) && reserved.ownOf(one).some((span) => span.family === family && pool.meets(span))
@@ -104,8 +104,8 @@ function fromReservation(reservation: Reservation, request: AllocationRequest, i
 }
 
 /** By name. */
-function poolsOf(reservation: Reservation, { pools, restraints }: AddressIndex): readonly Pool[] {
-  const own = restraints.reserved.ownOf(reservation)
+function poolsOf(reservation: Reservation, { pools, constraints }: AddressIndex): readonly Pool[] {
+  const own = constraints.reserved.ownOf(reservation)
   return [...(pools?.all() ?? [])].filter((pool) => own.some((span) => pool.meets(span)))
 }
 
@@ -116,7 +116,7 @@ function poolsOf(reservation: Reservation, { pools, restraints }: AddressIndex):
 function fromBoundReservations(bound: string, request: AllocationRequest, index: AddressIndex): Found | Refusal | undefined {
   const { service, families, now } = request
   const { pool } = service.request
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   let refusal: Refusal | undefined
   for (const reservation of reserved.boundTo(bound)) {
     const pools = poolsOf(reservation, index).filter(({ name }) => pool === undefined || name === pool)
@@ -267,7 +267,7 @@ export function addressIn(
   supply: Supply,
 ): Ip | Refusal | undefined {
   const { service, reservation, own, inherited, leaves, now } = request
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   const isHere = (ip: Ip) => familyOf(ip) === family && index.poolAt(ip) === pool
   // Where reservations overlap, a Service keeps any listed address, but gains only those that count for this reservation.
   const mine =
@@ -292,7 +292,7 @@ export function addressIn(
   const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? findNextFree(index, pool, family)
   if (free !== undefined) return free
   const lastResort =
-    index.restraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
+    index.constraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
   if (pool.inCooldown(family) === 0) return lastResort
   const isStrict = pool.view.cooldown?.strict === true
   const tryAll = (ip: Ip) => isStrict || mayWake(ip) // in strict mode the first decides: those behind it rest longer

@@ -57,7 +57,7 @@ function readTerms(service: ServiceView, index: AddressIndex): Terms | Refusal {
 function requestedBy(
   service: ServiceView,
   families: IpFamilies,
-  { restraints }: AddressIndex,
+  { constraints }: AddressIndex,
 ): Pick<AllocationRequest, 'ips' | 'reservation'> | Refusal {
   const { fault, ips, reservation: name } = service.request
   if (fault !== undefined) return { why: 'RequestInvalid', message: fault }
@@ -65,9 +65,9 @@ function requestedBy(
   if (isRefusal(asked)) return asked
   if (asked !== families) return { why: 'FamilyMismatch', ips, wanted: families }
   if (name === undefined) return { ips, reservation: undefined }
-  const reservation = restraints.reserved.get(name)
+  const reservation = constraints.reserved.get(name)
   if (reservation === undefined) return { why: 'ReservationUnknown', reservation: name }
-  if (!restraints.isFor(reservation, service)) return { why: 'ReservationDenied', reservation: name }
+  if (!constraints.isFor(reservation, service)) return { why: 'ReservationDenied', reservation: name }
   if (ips.length === 0) return { ips, reservation }
   const hasAll = ips.every((ip) => reservationHas(reservation, ip))
   return hasAll ? { ips, reservation: undefined } : { why: 'RequestContradicts', asked: ips.join(' and '), reservation: name }

@@ -71,7 +71,7 @@ export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, no
   for (const view of findFollowing(lost, others, index)) {
     if (meetsRequest(view, view.ips, index)) lost.push(lossOf(view, view.ips, 'RequestChanged', index))
   }
-  const named = new Set(lost.flatMap(({ view }) => index.restraints.reserved.get(view.request.reservation ?? '') ?? []))
+  const named = new Set(lost.flatMap(({ view }) => index.constraints.reserved.get(view.request.reservation ?? '') ?? []))
   const ranges = [
     ...Array.from(index.pools?.all() ?? [], ({ name, view }) => `pool ${name} ${view.written}`),
     ...Array.from(named, ({ name, entries }) => `reservation ${name} ${entries.map(({ written }) => written)}`),
@@ -104,7 +104,7 @@ function isLeftByNode(ip: Ip, { index, nodes = new Map() }: LossFacts): boolean 
  * others. They all count with the losses, because a hold that began after their release could not be undone.
  */
 function findFollowing(lost: readonly Loss[], views: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
-  const queues = Map.groupBy(views, ({ request }) => index.restraints.reserved.get(request.reservation ?? ''))
+  const queues = Map.groupBy(views, ({ request }) => index.constraints.reserved.get(request.reservation ?? ''))
   const following = new Set<ServiceView>()
   let freed = lost.flatMap(({ ips }) => ips)
   while (freed.length > 0) {
@@ -153,7 +153,7 @@ function meetsRequest(view: ServiceView, ips: readonly Ip[], index: AddressIndex
   const lacksFamily = familyPolicy !== 'PreferDualStack' && clusterFamilies.some((family) => !families.includes(family))
   if (lacksFamily || families.some((family) => !clusterFamilies.includes(family))) return false
   if (request.ips.length > 0 && !isSameSet(request.ips, ips)) return false
-  const reservation = index.restraints.reserved.get(request.reservation ?? '')
+  const reservation = index.constraints.reserved.get(request.reservation ?? '')
   return ips.every((ip) => {
     const claim = claimOf(view, ip, index)
     const met = findMetRequest(view, claim)

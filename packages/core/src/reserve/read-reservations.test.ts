@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { isFor } from '../addresses/restraints.ts'
+import { isFor } from '../addresses/constraints.ts'
 import { service } from '../allocate/testing/views.ts'
 import type { AddressReservationSpec } from './objects.ts'
 import { isExpired, readReservations } from './reservations.ts'

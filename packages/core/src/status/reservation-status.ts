@@ -119,7 +119,7 @@ export interface HeldBy {
 
 /** Addresses of reservations that are held, in order. O(addresses in use). */
 export function heldByReservation(index: AddressIndex): ReadonlyMap<Reservation, readonly HeldBy[]> {
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   const found = reserved.size === 0 ? [] : [...index.holdings()].flatMap((holding) => heldIn(holding))
   const byReservation = Map.groupBy(found, ({ ip }) => reserved.of(ip))
   return new Map(
@@ -153,11 +153,11 @@ export function reservationStatusIn(
 ): WriteReservationStatus {
   const pools = [...(index.pools?.all() ?? [])]
   return reservationStatus(reservation, {
-    reserved: index.restraints.reserved,
+    reserved: index.constraints.reserved,
     held,
     isForHolder: (key) => {
       const view = services.get(key)
-      return view !== undefined && index.restraints.isFor(reservation, view)
+      return view !== undefined && index.constraints.isFor(reservation, view)
     },
     isInPool: (span) => pools.some((pool) => pool.meets(span)),
     unchosen,

@@ -28,15 +28,15 @@ export function whyQuotaUnmatched(quota: Quota, pools: Pools | undefined): strin
 }
 
 /** A cluster without any pool has that as its one finding. */
-export function findUnmatched({ pools, restraints }: AddressIndex): readonly Unmatched[] {
+export function findUnmatched({ pools, constraints }: AddressIndex): readonly Unmatched[] {
   const all = [...(pools?.all() ?? [])]
   if (all.length === 0) return []
   const isInPool = (span: Span) => all.some((pool) => pool.meets(span))
   const found = (object: string, message: string | undefined) => (message === undefined ? [] : { object, message })
   return [
-    ...[...restraints.reserved.all()].flatMap((one) =>
+    ...[...constraints.reserved.all()].flatMap((one) =>
       found(`AddressReservation/${one.name}`, whyReservationUnmatched(one, isInPool)),
     ),
-    ...restraints.quotas.flatMap((one) => found(`AddressQuota/${one.name}`, whyQuotaUnmatched(one, pools))),
+    ...constraints.quotas.flatMap((one) => found(`AddressQuota/${one.name}`, whyQuotaUnmatched(one, pools))),
   ]
 }

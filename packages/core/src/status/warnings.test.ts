@@ -143,7 +143,7 @@ test('the warnings equal the later conditions', () => {
         config: { pools: [pool('lan', ADDRESSES)], l2Advertisements: [], bgp: undefined },
         lbClass: undefined,
       })
-      for (const one of index.restraints.reserved.all()) {
+      for (const one of index.constraints.reserved.all()) {
         const status = reservationStatusIn(index, one, { held: [], services: new Map(), unchosen: undefined, now: NOW })
         const [conflict] = status.conditions.flatMap(({ type, message }) =>
           type === 'Conflict' && message !== '' ? message : [],
@@ -155,9 +155,9 @@ test('the warnings equal the later conditions', () => {
         seen.conflicts += conflict === undefined ? 0 : 1
         seen.outside += outside.length
       }
-      const [counted] = index.restraints.quotas
+      const [counted] = index.constraints.quotas
       if (counted === undefined) throw new Error('no quota was read')
-      const exceeded = quotaStatus(counted, index.restraints.counts.usedOf(counted)).conditions[1]
+      const exceeded = quotaStatus(counted, index.constraints.counts.usedOf(counted)).conditions[1]
       const expected = exceeded?.status === 'True' ? [`AddressQuota/team: ${exceeded.message}`] : []
       expect(quotaWarnings(team, facts)).toEqual(expected)
       seen.exceeded += expected.length

@@ -3,7 +3,7 @@
  * say, and how many it concerns. Nothing of it stands in the way.
  */
 import type { Ip } from '@clarion/inet'
-import { namespaceOf, Restraints } from '../addresses/restraints.ts'
+import { Constraints, namespaceOf } from '../addresses/constraints.ts'
 import type { ConfigObject, IPAddressPoolSpec } from '../config/objects.ts'
 import { readPools } from '../config/pools.ts'
 import type { ClaimView, Labels, ServiceKey } from '../facts.ts'
@@ -28,8 +28,8 @@ export interface StoredObjects {
 const MAX_NAMED = 3
 
 export function reservationWarnings(incoming: ReservationView, context: StoredObjects): readonly string[] {
-  const { restraints, pools } = restrainedBy(context, incoming)
-  const reservation = restraints.reserved.get(incoming.name)
+  const { constraints, pools } = restrainedBy(context, incoming)
+  const reservation = constraints.reserved.get(incoming.name)
   if (reservation === undefined) return []
   const { entries, fromPool, faults } = reservation
   const isInPool = (span: Span) => [...pools.all()].some((pool) => pool.meets(span))
@@ -39,7 +39,7 @@ export function reservationWarnings(incoming: ReservationView, context: StoredOb
     ...(isExpired(reservation, context.now) ? ['it has expired already: no Service gets its addresses'] : []),
     ...(outside.length === 0 ? [] : [`${named(outside)}: in no IPAddressPool yet`]),
     ...(fromPool === undefined || pools.get(fromPool.pool) !== undefined ? [] : [`there is no pool ${fromPool.pool} yet`]),
-    ...restraints.reserved.clashesOf(reservation).map(clashText),
+    ...constraints.reserved.clashesOf(reservation).map(clashText),
   ]
   return [
     ...faults.map(({ message }) => message),
@@ -64,7 +64,7 @@ export function exclusionWarnings(
 export function releaseWarnings(gone: ReservationView, context: StoredObjects): readonly string[] {
   const { name } = gone
   if (context.claims === undefined) return [`AddressReservation/${name}: whether Services hold addresses of it is not known yet`]
-  const { reserved } = restrainedBy(context, gone).restraints
+  const { reserved } = restrainedBy(context, gone).constraints
   const held = [...context.claims].filter(({ address, holders }) => reserved.of(address)?.name === name && holders.length > 0)
   const services = new Set(held.flatMap(({ holders }) => holders.map(({ service }) => service))).size
   if (services === 0) return []
@@ -76,12 +76,12 @@ export function releaseWarnings(gone: ReservationView, context: StoredObjects): 
 }
 
 export function quotaWarnings(incoming: QuotaView, context: StoredObjects): readonly string[] {
-  const { restraints } = restrainedBy(context)
-  restraints.useQuotas([incoming])
-  const [quota] = restraints.quotas
+  const { constraints } = restrainedBy(context)
+  constraints.useQuotas([incoming])
+  const [quota] = constraints.quotas
   if (quota === undefined) return []
   const said = (text: string | undefined) => (text === undefined ? [] : [`AddressQuota/${incoming.name}: ${text}`])
-  const exceeded = quotaStatus(quota, restraints.counts.usedOf(quota)).conditions.find(({ type }) => type === 'Exceeded')
+  const exceeded = quotaStatus(quota, constraints.counts.usedOf(quota)).conditions.find(({ type }) => type === 'Exceeded')
   return [
     ...quota.faults.map(({ message }) => message),
     ...said(context.claims === undefined ? 'how many addresses are in use is not known yet' : undefined),
@@ -92,17 +92,17 @@ export function quotaWarnings(incoming: QuotaView, context: StoredObjects): read
 function restrainedBy(
   { pools: written, reservations, namespaces, claims, now }: StoredObjects,
   incoming?: ReservationView,
-): { readonly restraints: Restraints; readonly pools: Pools } {
+): { readonly constraints: Constraints; readonly pools: Pools } {
   const pools = new Pools(readPools(written).pools)
   const uses = () =>
     [...(claims ?? [])].flatMap(({ address: ip, holders }) => {
       const pool = pools.find(ip)?.pool.name
       return pool === undefined ? [] : { ip, pool, namespaces: new Set(holders.map(({ service }) => namespaceOf(service))) }
     })
-  const restraints = new Restraints(() => ({ pools, labelsOf: (name) => namespaces.get(name), uses }))
+  const constraints = new Constraints(() => ({ pools, labelsOf: (name) => namespaces.get(name), uses }))
   const others = [...reservations.values()].filter(({ name }) => name !== incoming?.name)
-  restraints.useReservations(incoming === undefined ? others : [...others, dated(incoming, now)])
-  return { restraints, pools }
+  constraints.useReservations(incoming === undefined ? others : [...others, dated(incoming, now)])
+  return { constraints, pools }
 }
 
 /** An object without an age is the youngest. */

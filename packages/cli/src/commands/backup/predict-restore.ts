@@ -126,17 +126,17 @@ function describeSuccess(address: Ip, simulated: Simulated, facts: ClusterFacts)
 }
 
 function describeFullQuota(address: Ip, { view: { namespace }, index }: Simulated): string {
-  const full = index.restraints.counts.againstAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
+  const full = index.constraints.counts.againstAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (full?.why !== 'QuotaExceeded') return ''
   return `. Its claim counts in the full quota ${full.quota}, but blocks other Services of ${namespace} for only five minutes`
 }
 
 function describeCaveat(address: Ip, index: AddressIndex): string {
-  const { restraints } = index
+  const { constraints } = index
   const pool = index.poolAt(address)?.name ?? ''
-  const reservation = restraints.reserved.of(address)
+  const reservation = constraints.reserved.of(address)
   const closed = whyNetBoxClosed(reservation, spanOf(address))
-  if (restraints.isShared(pool) && (closed ?? restraints.whyUnseen(pool, address)) !== undefined)
+  if (constraints.isShared(pool) && (closed ?? constraints.whyUnseen(pool, address)) !== undefined)
     return ', once a sync with NetBox shows that no other cluster has it'
   if (reservation?.mode !== 'Exclude') return ''
   return `, although ${closed === undefined ? `the reservation ${reservation.name} excludes it` : `it is unavailable in NetBox: ${closed}`}`

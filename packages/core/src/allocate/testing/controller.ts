@@ -95,7 +95,7 @@ export class Controller extends IndexKeeper {
   batch(): void {
     this.choose()
     const { index, facts, now } = this
-    for (const reservation of index.restraints.reserved.all()) {
+    for (const reservation of index.constraints.reserved.all()) {
       const key = `reservation ${reservation.name}`
       const isWritten = facts.reservations.get(reservation.name)?.chosen.length === reservation.chosen.length
       if (isWritten || this.#underWay.has(key)) continue

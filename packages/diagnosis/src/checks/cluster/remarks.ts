@@ -68,7 +68,7 @@ function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index
 
 /** A reservation takes no address away, so a Service that had one before it was bound keeps that. */
 function nameUnusedReservations({ key, namespace, ips, request }: ServiceView, { index }: Decided): readonly string[] {
-  const { reserved } = index.restraints
+  const { reserved } = index.constraints
   const bound = reserved.boundTo(key).length > 0 ? reserved.boundTo(key) : reserved.boundTo(namespace)
   const isUsed = bound.some((one) => one.name === request.reservation || ips.some((ip) => reserved.of(ip) === one))
   if (ips.length === 0 || isUsed) return []
@@ -80,7 +80,7 @@ function nameUnusedReservations({ key, namespace, ips, request }: ServiceView, {
 
 function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
   return ips.flatMap((ip) => {
-    const why = whyNetBoxClosed(index.restraints.reserved.of(ip), spanOf(ip))
+    const why = whyNetBoxClosed(index.constraints.reserved.of(ip), spanOf(ip))
     return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is unavailable in NetBox: ${why}`
   })
 }

@@ -23,7 +23,7 @@ export interface Allocation extends Assignments {
 }
 
 const ONLY_ANNOUNCING: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
-const MAX_RESTRAINTS = 20
+const MAX_CONSTRAINTS = 20
 
 export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
 
@@ -43,7 +43,7 @@ export function surveyAllocation(connection: LiveConnection): Allocation {
 
 function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): Table {
   const held = heldByReservation(index)
-  const rows = Array.from(index.restraints.reserved.all(), (reservation) => {
+  const rows = Array.from(index.constraints.reserved.all(), (reservation) => {
     const { name, mode, entries } = reservation
     const facts = { held: held.get(reservation) ?? [], services, unchosen: undefined, now: Date.now() }
     const { heldBy, conditions } = reservationStatusIn(index, reservation, facts)
@@ -65,9 +65,9 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
 }
 
 /** A quota for each namespace is shown with the namespace that has the most addresses. */
-function tabulateQuotas({ restraints }: AddressIndex): Table {
-  const rows = restraints.quotas.flatMap((quota) => {
-    const { used } = quotaStatus(quota, restraints.counts.usedOf(quota))
+function tabulateQuotas({ constraints }: AddressIndex): Table {
+  const rows = constraints.quotas.flatMap((quota) => {
+    const { used } = quotaStatus(quota, constraints.counts.usedOf(quota))
     return (['ipv4', 'ipv6'] as const).flatMap((family) => {
       const limit = quota.limit[family]
       if (limit === undefined) return []
@@ -92,6 +92,6 @@ function tabulateBadFirst(title: string, rows: Table['rows']): Table {
     title,
     rows.toSorted((a, b) => isBad(b) - isBad(a)),
     (row) => row,
-    MAX_RESTRAINTS,
+    MAX_CONSTRAINTS,
   )
 }

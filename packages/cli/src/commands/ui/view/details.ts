@@ -247,7 +247,7 @@ function describeAddress(text: string, survey: Survey): Description {
 
 function describeReservation(name: string, survey: Survey): Description {
   const entries = listStretches({ plan: planOf(survey) }).filter(({ stretch }) => stretch.reservation?.name === name)
-  const reservation = survey.allocation.pools?.index.restraints.reserved.get(name)
+  const reservation = survey.allocation.pools?.index.constraints.reserved.get(name)
   if (reservation === undefined) return { notes: ['There is no reservation of this name.'] }
   const whom = listReservedFor(reservation)
   return {

@@ -17,7 +17,7 @@ export function findSubjects(text: string, survey: Survey): Table {
     [...new Set(names)].filter(has).map((name) => [link(kind, name), plain(''), what])
   const ip = parseIp(word)
   const planned = ip && allocation.pools && lookUpAddress(allocation.pools.plan, ip)
-  const reservations = [...(allocation.pools?.index.restraints.reserved.all() ?? [])]
+  const reservations = [...(allocation.pools?.index.constraints.reserved.all() ?? [])]
   const state = SERVICE_STATES.find((one) => one.toLowerCase() === word)
   const all = listServices(survey)
   const byName = all.filter(({ view }) => has(view.key) || view.ips.some((one) => has(one) || one === ip))

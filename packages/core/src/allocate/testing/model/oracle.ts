@@ -13,7 +13,7 @@ import {
   mayGain,
   type Restrained,
   reservationOf,
-} from '../plain-restraints.ts'
+} from '../plain-constraints.ts'
 import type { Had } from '../plain-use.ts'
 
 type Reservations = readonly ReservationView[]

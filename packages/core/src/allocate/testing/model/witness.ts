@@ -9,7 +9,7 @@ import type { ServiceKey, ServiceView } from '../../../facts.ts'
 import { PlainPool } from '../../../pools/testing/plain-pool.ts'
 import type { Plan } from '../../plan.ts'
 import type { Controller } from '../controller.ts'
-import { byAge, countedBy, lists, mayGain, type Restrained, reservationOf, sizeOf } from '../plain-restraints.ts'
+import { byAge, countedBy, lists, mayGain, type Restrained, reservationOf, sizeOf } from '../plain-constraints.ts'
 import { type Had, hadBy, hadIn } from '../plain-use.ts'
 import { bindingFor, poolAddresses, suits, withoutName } from './oracle.ts'
 
@@ -112,7 +112,7 @@ function checkQuotas(gains: readonly Gain[], had: readonly Had[], seen: Restrain
 /** The facts of a controller: the objects that it has seen, and its own choices. */
 function seenBy({ facts, index, now }: Controller): Restrained {
   const reservations = [...facts.reservations.values()].map((object) => {
-    const chosen = index.restraints.reserved.get(object.name)?.chosen ?? []
+    const chosen = index.constraints.reserved.get(object.name)?.chosen ?? []
     return chosen.length > object.chosen.length ? { ...object, chosen } : object
   })
   return { pools: facts.config.pools, reservations: byAge(reservations), quotas: [...facts.quotas.values()], now }

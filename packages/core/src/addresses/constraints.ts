@@ -23,7 +23,7 @@ export interface UsageFacts {
   readonly uses: () => Iterable<{ readonly ip: Ip; readonly pool: string; readonly namespaces: ReadonlySet<string> }>
 }
 
-export class Restraints {
+export class Constraints {
   readonly #counted: () => UsageFacts
   #reserved = noReservations()
   #quotas: readonly Quota[] = []

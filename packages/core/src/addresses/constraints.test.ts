@@ -14,8 +14,8 @@ import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import { countsPool, isAbout, readQuotas } from '../reserve/quotas.ts'
 import { isExpired, type Reservation, readReservations, reservationHas } from '../reserve/reservations.ts'
 import { quota, reservation } from '../reserve/testing/objects.ts'
+import { isFor } from './constraints.ts'
 import { rebuildAddressIndex } from './rebuild-index.ts'
-import { isFor } from './restraints.ts'
 
 const POOLS = [pool('web', ['198.51.100.0/29', '2001:db8::/126']), pool('hold', ['198.51.100.16/31'], { autoAssign: false })]
 const IPS = ['198.51.100.0', '198.51.100.1', '198.51.100.2', '198.51.100.16', '2001:db8::1']
@@ -182,11 +182,11 @@ function settle(store: Store, controller: Controller, seen: { gains: number; ref
     for (const [bucket, used] of now) {
       expect(used).toBeLessThanOrEqual(Math.max(one.limit.ipv4 ?? used, was?.get(bucket) ?? 0))
     }
-    const counted = [...controller.index.restraints.counts.usedOf(controller.index.restraints.quotas[i] ?? one)]
+    const counted = [...controller.index.constraints.counts.usedOf(controller.index.constraints.quotas[i] ?? one)]
     const ipv4 = counted.flatMap(([bucket, { ipv4 }]) => (ipv4 > 0n ? [[bucket, Number(ipv4)] as const] : []))
     expect(new Map(ipv4)).toEqual(now)
     const again = rebuildAddressIndex(controller.facts)
-    expect([...again.restraints.counts.usedOf(again.restraints.quotas[i] ?? one)].sort()).toEqual(counted.sort())
+    expect([...again.constraints.counts.usedOf(again.constraints.quotas[i] ?? one)].sort()).toEqual(counted.sort())
   }
   for (const decision of controller.decisions.values()) if (decision.decision === 'Refused') seen.refusals++
 }
