@@ -127,6 +127,7 @@ export {
 } from './config/bgp/bgp-config.ts'
 export type { ClusterNetworks } from './config/cluster-networks.ts'
 export { DELIBERATE_MS } from './config/deletion.ts'
+export { readWithoutDuplicates } from './config/duplicate-pools.ts'
 export { parseDuration } from './config/duration.ts'
 export { type ConfigFault, type ConfigFaultWord, faultWithoutObject, nameNodes } from './config/fault.ts'
 export { type KeptConfig, type KeptKind, keepConfig, keepsObjects, keptMessage, NOTHING_KEPT } from './config/keep-config.ts'
@@ -147,7 +148,6 @@ export { poolOfAll } from './config/pool-of-all.ts'
 export { NETBOX_TAG, POOL_ANNOTATIONS } from './config/pools.ts'
 export { type ConfigRead, readConfig } from './config/read-config.ts'
 export { matches, parseSelector, type Selector, type SelectorFault } from './config/selector.ts'
-export { readWithoutTwins } from './config/twins.ts'
 export {
   type Existing,
   type Verdict,

@@ -61,20 +61,20 @@ describe('WorkQueue', () => {
     fc.assert(
       fc.property(fc.array(step), (steps) => {
         const queue = new WorkQueue(byText)
-        const twin = new Set<string>()
+        const duplicate = new Set<string>()
         for (const one of steps) {
           if ('add' in one) {
             for (const key of one.add) {
               queue.add(key)
-              twin.add(key)
+              duplicate.add(key)
             }
           } else {
-            const first = [...twin].sort(byText).slice(0, one.take)
+            const first = [...duplicate].sort(byText).slice(0, one.take)
             expect(queue.take(one.take)).toEqual(first)
-            for (const key of first) twin.delete(key)
+            for (const key of first) duplicate.delete(key)
             taken += first.length
           }
-          expect(queue.size).toBe(twin.size)
+          expect(queue.size).toBe(duplicate.size)
         }
       }),
     )

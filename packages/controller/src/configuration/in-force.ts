@@ -22,7 +22,7 @@ import {
   type KeptConfig,
   type ListDormantPeers,
   readConfig,
-  readWithoutTwins,
+  readWithoutDuplicates,
   type ServiceKey,
   type ServiceView,
   type Span,
@@ -180,7 +180,7 @@ export class ConfigInForce {
     const hasNoValidOne = 'faults' in read && this.#allocating === undefined
     const verdict = {
       ...verdictOf({ ...read, warnings }),
-      ...(hasNoValidOne && { taken: readWithoutTwins(facts.config, this.#copyAtStart, beside) }),
+      ...(hasNoValidOne && { taken: readWithoutDuplicates(facts.config, this.#copyAtStart, beside) }),
     }
     this.#allocating = verdict.taken ?? this.#allocating
     const services = [...facts.services.values()]

@@ -42,13 +42,13 @@ describe('resting addresses', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 40 }), (notes) => {
         const rests = new CooldownAddresses()
-        const twin = new Map<number, Note>()
+        const duplicate = new Map<number, Note>()
         for (const one of notes) {
           rests.note(address(one.n), one.rests ? claimOf(one) : undefined, pools[one.where])
-          if (one.rests) twin.set(one.n, one)
-          else twin.delete(one.n)
+          if (one.rests) duplicate.set(one.n, one)
+          else duplicate.delete(one.n)
         }
-        const all = [...twin.values()].sort(bySince)
+        const all = [...duplicate.values()].sort(bySince)
         const ips = (some: readonly Note[]) => some.map(({ n }) => address(n))
         expect(rests.size).toBe(all.length)
         for (const whose of ['shop/a', 'shop/b']) {
@@ -61,7 +61,7 @@ describe('resting addresses', () => {
           expect(rests.longest(name, 'ipv4', (ip) => ip !== its[0])).toBe(its[1])
           expect(pools[i]?.inCooldown('ipv4')).toBe(its.length)
         }
-        for (const n of twin.keys()) rests.note(address(n), undefined, undefined)
+        for (const n of duplicate.keys()) rests.note(address(n), undefined, undefined)
         expect([rests.size, ...pools.map((each) => each.inCooldown('ipv4'))]).toEqual([0, 0, 0])
       }),
     )

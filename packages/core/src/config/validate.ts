@@ -6,6 +6,7 @@
  */
 
 import type { ClusterNetworks } from './cluster-networks.ts'
+import { addressesOf } from './duplicate-pools.ts'
 import { type ConfigFault, type ConfigFaultWord, faultAt, nameNodes, sortFaults } from './fault.ts'
 import type {
   BFDProfileSpec,
@@ -19,7 +20,6 @@ import type {
   L2AdvertisementSpec,
 } from './objects.ts'
 import { readConfig } from './read-config.ts'
-import { addressesOf } from './twins.ts'
 
 /** The existing objects. More kinds allow more warnings; refusals need the kinds that MetalLB lists for each (metallb-compatibility.md#admission). */
 export interface Existing extends ConfigObjects, ClusterNetworks {}

@@ -54,25 +54,25 @@ describe('BitTrie', () => {
     fc.assert(
       fc.property(cases, ([size, history, born]) => {
         const trie = new BitTrie(size, born)
-        const twin = new Twin(size, born)
+        const duplicate = new Twin(size, born)
         for (const { add, from, count, step } of history) {
           if (add === 'as a run') {
             const last = Math.min(from + count, size) - 1
             trie.addRun(from, last)
-            for (let value = from; value <= last; value++) twin.add(value)
-            expect(trie.lowestMissing()).toBe(twin.lowestMissing())
+            for (let value = from; value <= last; value++) duplicate.add(value)
+            expect(trie.lowestMissing()).toBe(duplicate.lowestMissing())
             continue
           }
           for (let i = 0; i < count; i++) {
             const value = (from + i * step) % size
             if (add) trie.add(value)
             else trie.delete(value)
-            if (add) twin.add(value)
-            else twin.delete(value)
+            if (add) duplicate.add(value)
+            else duplicate.delete(value)
           }
-          expect(trie.lowestMissing()).toBe(twin.lowestMissing())
+          expect(trie.lowestMissing()).toBe(duplicate.lowestMissing())
         }
-        expect([...drained(trie)].join()).toBe([...twin.missing()].join())
+        expect([...drained(trie)].join()).toBe([...duplicate.missing()].join())
       }),
       { numRuns: 60 },
     )

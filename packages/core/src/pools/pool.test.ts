@@ -86,23 +86,23 @@ describe('Pools', () => {
         const all = written.flatMap((view) => view.cidrs.flatMap((cidr) => [...PlainPool.addresses(cidr)]))
         const spans = ends.flatMap(([from, length]) => all.slice(from % Math.max(1, all.length)).slice(0, length))
         const pools = new Pools(written, reservedOf(spans))
-        const twins = new Map(written.map((view) => [view.name, new PlainPool(view, spans)]))
+        const duplicates = new Map(written.map((view) => [view.name, new PlainPool(view, spans)]))
         for (const pick of picks) {
           const address = all[pick % Math.max(1, all.length)]
           if (address === undefined) return
           const home = pools.find(address)
-          const twin = [...twins.values()].find((one) => one.contains(address))
-          expect(home?.pool.name).toBe(twin?.name)
+          const duplicate = [...duplicates.values()].find((one) => one.contains(address))
+          expect(home?.pool.name).toBe(duplicate?.name)
           // Half of the time the lowest free one is taken, as the allocator does.
           const next = pick % 2 === 0 ? address : (home?.pool.lowestFree('ipv4') ?? address)
-          if (twin?.uses(next)) {
+          if (duplicate?.uses(next)) {
             give(pools, next)
-            twin.give(next)
-          } else if (twin?.contains(next)) {
+            duplicate.give(next)
+          } else if (duplicate?.contains(next)) {
             take(pools, next)
-            twin.take(next)
+            duplicate.take(next)
           }
-          for (const [name, each] of twins) {
+          for (const [name, each] of duplicates) {
             for (const family of ['ipv4', 'ipv6'] as const) {
               compared++
               expect(pools.get(name)?.lowestFree(family)).toBe(each.lowestFree(family))

@@ -52,8 +52,8 @@ function findPresentNames(saved: ReservationView, present: ClusterFacts['reserva
   if (saved.netbox !== undefined) return [OF_NETBOX]
   const termsOf = ({ spec }: ReservationView) => ({ ...spec, addresses: undefined })
   const isUnchanged = isDeepStrictEqual(termsOf(present.get(saved.name) ?? saved), termsOf(saved))
-  const twins = [...present.values()].filter(({ spec }) => isDeepStrictEqual(spec, saved.spec))
-  return [...(isUnchanged ? [saved] : []), ...twins].map(({ name }) => name)
+  const duplicates = [...present.values()].filter(({ spec }) => isDeepStrictEqual(spec, saved.spec))
+  return [...(isUnchanged ? [saved] : []), ...duplicates].map(({ name }) => name)
 }
 
 /** `facts` have the restored pools and reservations. Services that use an address are left aside here, because they may move. */

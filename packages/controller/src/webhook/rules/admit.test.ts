@@ -192,8 +192,8 @@ describe('a change of a pool in use', () => {
   test('that renames it warns only of Services that request the old name', () => {
     const [first = service({ name: 'a' }), ...others] = holders
     const views = [{ ...first, request: { ...first.request, pool: 'web' } }, ...others]
-    const twin = pool('work', '192.0.2.0/29')
-    expect(warn(remove(WEB), [twin], views)).toEqual([
+    const duplicate = pool('work', '192.0.2.0/29')
+    expect(warn(remove(WEB), [duplicate], views)).toEqual([
       'IPAddressPool/web: for shop/a the address stays, but the requested pool is unknown',
     ])
   })

@@ -19,13 +19,13 @@ export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
  * A controller that starts beside twins has no last valid configuration, so it leaves out the younger twins. The other pools must equal
  * those of the `kept` copy. The speakers have refused any later edit, so that edit would move Services to addresses that nobody announces.
  */
-export function readWithoutTwins(
+export function readWithoutDuplicates(
   objects: ConfigObjects,
   kept: ConfigObjects | undefined,
   beside: Beside,
 ): Configuration | undefined {
   const oldestFirst = objects.pools.toSorted((a, b) => (a.created ?? 0) - (b.created ?? 0) || byText(a.name, b.name))
-  const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((twins) => twins.slice(0, 1))
+  const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((duplicates) => duplicates.slice(0, 1))
   if (kept === undefined || describePools(pools) !== describePools(kept.pools)) return undefined
   const read = readConfig({ ...objects, pools }, beside)
   return 'config' in read ? read.config : undefined
