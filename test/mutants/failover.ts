@@ -173,14 +173,14 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a stand-in goes on for a dead node',
     file: 'packages/heartbeat/src/rules/stand-ins.ts',
-    find: "if (absence.cards.values().some(isGone)) this.#end(absence, 'HolderLost')",
+    find: "if (absence.nics.values().some(isGone)) this.#end(absence, 'HolderLost')",
     replace: '',
     tests: ['test/chaos/stand-in'],
   },
   {
     name: 'a stand-in does not probe on the gossip link',
     file: 'packages/heartbeat/src/rules/stand-ins.ts',
-    find: 'watchNic(absence, way.link, member)',
+    find: 'watchNic(absence, path.link, member)',
     replace: 'void member',
     tests: ['test/chaos/stand-in'],
   },
