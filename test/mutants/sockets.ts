@@ -5,8 +5,8 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'a body of any length is read',
     file: 'packages/controller/src/webhook/serve-https.ts',
-    find: 'if (own > LONGEST_BODY)',
-    replace: 'if (own > LONGEST_BODY * 100)',
+    find: 'if (own > MAX_BODY_BYTES)',
+    replace: 'if (own > MAX_BODY_BYTES * 100)',
     tests: ['packages/controller/src/webhook/serve-https'],
   },
   {

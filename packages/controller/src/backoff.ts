@@ -1,16 +1,16 @@
-/** Retries per key with full jitter: a random time up to a limit that doubles with each failure. */
+/** Exponential back-off for each key, with full jitter: a retry waits a random time up to a limit, which doubles with each failure. */
 import type { Clock } from '@clarion/program'
 
 const FIRST_MS = 50
-const LONGEST_MS = 30_000
+const MAX_MS = 30_000
 
 export interface Backoff<K> {
-  /** Calls `again` later, unless the key succeeds before. */
+  /** Counts a failure, and calls `again` after the back-off. A success of the key in between cancels that call. */
   failed(key: K, again: () => void): void
   succeeded(key: K): void
-  /** Whether the key has failed, and its `again` is still to come. */
+  /** Whether the key is backing off: it has failed, and its `again` has not been called yet. */
   isWaiting(key: K): boolean
-  /** Their common obstacle is gone: calls every waiting `again`. */
+  /** Calls every waiting `again` at once, for when the common cause of the failures is gone. */
   hurry(): void
   stop(): void
 }
@@ -18,7 +18,7 @@ export interface Backoff<K> {
 interface Failure {
   readonly count: number
   cancel: () => void
-  /** Undefined after its call. */
+  /** The retry, until it has been called. */
   again: (() => void) | undefined
 }
 
@@ -34,7 +34,7 @@ export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K>
       const before = failures.get(key)
       before?.cancel()
       const count = (before?.count ?? 0) + 1
-      const limit = Math.min(LONGEST_MS, FIRST_MS * 2 ** (count - 1))
+      const limit = Math.min(MAX_MS, FIRST_MS * 2 ** (count - 1))
       const failure: Failure = { count, cancel: () => {}, again }
       failure.cancel = clock.after(random() * limit, () => run(failure))
       failures.set(key, failure)
@@ -57,7 +57,7 @@ export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K>
   }
 }
 
-/** Runs at most `most` tasks at once, the others in order of arrival. */
+/** Returns a semaphore that runs at most `max` tasks at once. The others wait in order of arrival. */
 export function createLimiter(max: number): <T>(run: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = []
   let running = 0
@@ -69,7 +69,7 @@ export function createLimiter(max: number): <T>(run: () => Promise<T>) => Promis
     } finally {
       const next = waiting.shift()
       if (next === undefined) running--
-      else next() // takes over the place
+      else next() // The next task inherits the slot, so `running` stays.
     }
   }
 }

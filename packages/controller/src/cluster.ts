@@ -17,18 +17,18 @@ import { type Leader, startLeader } from './leader/leader.ts'
 import { countOpenWrites } from './leader/open-writes.ts'
 import type { Program } from './program.ts'
 
-/** A folder has a lock instead of an election, and neither users nor a client. So it lacks the optional members. */
+/** The connection to the cluster. A folder of manifests has a lock in place of an election, and no users, so it lacks the optional members. */
 interface Connection extends Pick<ControllerHost, 'cluster' | 'client' | 'wallNow'> {
   readonly lead?: Leader
-  /** Decides on access to metrics. */
+  /** Asks the API server whether the bearer of this token may read the metrics. */
   readonly review?: (token: string) => Promise<MetricsReview>
-  /** Awaits the open writes first. */
+  /** Releases the Lease, after the writes in progress have ended. */
   readonly releaseLease: () => Promise<void>
-  /** Why no leader can be found, as a word of readiness. */
+  /** Returns `LeaseNotReached` for the readiness probe while the Lease cannot be read. */
   readonly checkLease: () => readonly string[]
 }
 
-/** All parts of the controller share these. */
+/** Everything that the parts of the controller share: the process's flags, log and clock, and the connection. */
 export type Context = Program & Connection & HostContext
 
 /** Opens the cluster that the flags name. */
@@ -110,5 +110,5 @@ export function connectServer(program: Program, client: ApiClient): Context {
   return createContext(flags, { ...program, ...connection })
 }
 
-/** For controllers that give no addresses: their leader renews certificates, and controllers that give addresses do not wait for it. */
+/** Replicas with `--webhook-mode onlywebhook` elect the renewer of certificates by their own Lease, so they never block an allocator. */
 const WEBHOOKS_LEASE = 'clarion-webhooks'

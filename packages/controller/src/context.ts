@@ -1,4 +1,4 @@
-/** The surroundings of a controller, and what all its parts derive from them and from the flags. */
+/** The dependencies that all parts of the controller share. */
 import { type Cluster, isRefusal } from '@clarion/cluster'
 import { type Effect, isLeftToOthers } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
@@ -7,13 +7,13 @@ import type { ControllerFlags } from './flags.ts'
 import type { Election } from './leader/leader.ts'
 import type { ControllerMetrics } from './metrics.ts'
 
-/** The program passes the real ones, and the simulation its own. A folder has neither a client nor an election. */
+/** The dependencies from outside: real ones in the program, and virtual ones in the simulation. A folder has no client and no election. */
 export interface ControllerHost {
   readonly cluster: Cluster
   readonly client?: ApiClient
   readonly lead?: Election
   readonly log: Log
-  /** It leaves out repeated lines. */
+  /** The log for lasting problems, which suppresses repeated lines. */
   readonly lasting: Log
   readonly metrics: ControllerMetrics
   readonly clock: Clock
@@ -25,7 +25,7 @@ export interface ControllerHost {
 export interface HostContext extends ControllerHost {
   readonly lbClass: string | undefined
   readonly leads: () => boolean
-  /** Writes a report or an event, and logs a failure. */
+  /** Writes a status or an event without waiting for the result, and logs a failure. */
   readonly perform: (effect: Effect) => void
   /** Whether another program announces the addresses. */
   readonly isLeftToOthers: () => boolean

@@ -1,4 +1,4 @@
-/** The controller is a list of parts. Each gets finished parts from above, and they stop from the bottom up. */
+/** The controller is a list of parts. They start in order, each may use the ones before it, and they stop in reverse order. */
 import { randomBytes } from 'node:crypto'
 import { type Context, connectCluster } from './cluster.ts'
 import type { ControllerFlags } from './flags.ts'
@@ -17,7 +17,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
 
   use({ stop: () => cluster.close() })
   const probes = use(await serveProbes(context, stop))
-  use(runWebhooks(context, probes)) // They drain from the signal on, so the successor gets the Lease meanwhile.
+  use(runWebhooks(context, probes)) // Webhooks begin to drain at SIGTERM, so they do not delay the release of the Lease.
   await runClusterParts(context, probes, probePort, stop)
 }
 

@@ -1,4 +1,4 @@
-/** Flags and environment of the controller, read once. */
+/** The controller's flags and environment variables. */
 import { DELIBERATE_MS } from '@clarion/core'
 import {
   boolean,
@@ -109,7 +109,7 @@ export const CONTROLLER_FLAGS = {
 
 export type ControllerFlags = ValuesOf<typeof CONTROLLER_FLAGS>
 
-/** The typed flags, or a text to print with its exit code. */
+/** Parses the command line. Returns the typed flags, or a text to print with an exit code, as for `--help` or a wrong flag. */
 export const controllerFlags = (
   version: string,
   argv: readonly string[],

@@ -3,7 +3,8 @@
  *
  *     a change in the cluster → allocation/allocator.ts marks Services → core plans them → allocation/effect-runner.ts writes
  *
- * `status/` reports it, `leader/` decides which replica writes, `webhook/` and `certificates/` check what operators apply.
+ * `status/` reports the results, `leader/` decides which replica may write, `webhook/` validates what operators apply, and `certificates/`
+ * rotates the webhooks' certificates.
  */
 export { controllerFlags } from './flags.ts'
 export { type ControllerMetrics, controllerMetrics } from './metrics.ts'

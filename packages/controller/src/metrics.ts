@@ -1,4 +1,4 @@
-/** The controller's metrics under MetalLB's names. */
+/** The controller's Prometheus metrics. Those that MetalLB has too keep its names. */
 import {
   ADDRESS_STATES,
   type AddressIndex,
@@ -15,22 +15,22 @@ import { type CommonMetrics, commonMetrics } from '@clarion/program'
 import { Counter, Gauge } from 'prom-client'
 
 export interface ControllerMetrics extends CommonMetrics {
-  /** Reads the counters of all pools. */
+  /** Sets the gauges of all pools from the address index. */
   count(index: AddressIndex): void
-  /** Counts Services with an address, and those without one by reason. The `unwritten` have none because their writes are refused. */
+  /** Sets the gauges of assigned and of pending Services. `unwritten` are those that are pending because the cluster refuses our writes. */
   decisions(last: ReadonlyMap<ServiceKey, Decision>, unwritten: ReadonlySet<ServiceKey>): void
-  /** Services with an address that nothing announces, by reason. */
+  /** Sets the number of Services that have an address but no usable advertisement, by reason. */
   notAdvertised(byReason: Readonly<Record<string, number>>): void
-  /** Services that a speaker should announce, and none reports; undefined while the reports are not known. */
+  /** Sets the number of advertised Services that no speaker announces. Undefined removes the series, while the speakers' reports are unknown. */
   notAnnounced(count: number | undefined): void
-  /** The end of the certificate that the webhooks serve, in milliseconds since the epoch. */
+  /** Sets when the served certificate of the webhooks expires, in milliseconds since the epoch. */
   webhookCertificate(notAfter: number): void
-  /** 1 while this controller leads; always 1 without an election. */
+  /** This gauge is 1 while the controller leads, and always without an election. */
   readonly leader: Gauge
-  /** Services that keep an address only because a mass release is not confirmed. */
+  /** The number of Services that keep an address only because a mass release is not confirmed. */
   readonly massReleaseHeld: Gauge
   readonly otherAllocatorActive: Gauge
-  /** These two have series only with --mark-pods-of-lost-nodes. */
+  /** The two counters of lost nodes have series only with --mark-pods-of-lost-nodes. */
   readonly lostNodeVerdicts: Counter<'verdict'>
   readonly lostNodePods: Counter<'result'>
 }
@@ -97,18 +97,18 @@ export function controllerMetrics(version: string): ControllerMetrics {
   })
   certificateEnd.remove()
   notAnnounced.remove()
-  const countPasses = (pool: string, { constraints }: AddressIndex) => {
+  const setNetBoxGauges = (pool: string, { constraints }: AddressIndex) => {
     const report = constraints.reserved.get(exclusionNameOf(pool))?.object.netbox
     const stale = whyNetBoxStale(report, Date.now())
     for (const reason of NETBOX_STALE_REASONS) netBoxStale.set({ pool, reason }, Number(reason === stale))
     netBoxConflicts.set({ pool }, report?.conflictCount ?? 0)
   }
-  const own = (name: string, help: string) => new Gauge({ name: `clarion_${name}`, help, registers })
+  const clarionGauge = (name: string, help: string) => new Gauge({ name: `clarion_${name}`, help, registers })
   return {
     ...common,
-    leader: own('leader', '1 while this controller leads.'),
-    massReleaseHeld: own('mass_release_held', 'Services that keep their addresses until a mass release is confirmed.'),
-    otherAllocatorActive: own(
+    leader: clarionGauge('leader', '1 while this controller leads.'),
+    massReleaseHeld: clarionGauge('mass_release_held', 'Services that keep their addresses until a mass release is confirmed.'),
+    otherAllocatorActive: clarionGauge(
       'other_allocator_active',
       '1 while another controller assigns addresses to Services of this class.',
     ),
@@ -145,30 +145,31 @@ export function controllerMetrics(version: string): ControllerMetrics {
       for (const { view, counts } of planAddresses(index).pools)
         for (const [family, count] of counts)
           for (const state of ADDRESS_STATES) byState.set({ pool: view.name, family, state }, Number(count[state]))
-      for (const counted of index.pools?.all() ?? []) {
+      for (const indexedPool of index.pools?.all() ?? []) {
         const {
           pool,
           assignedIPv4: used4,
           assignedIPv6: used6,
           availableIPv4: free4,
           availableIPv6: free6,
-        } = poolCounters(counted)
-        const [kept4, kept6] = [strictly(counted, 'ipv4'), strictly(counted, 'ipv6')]
+        } = poolCounters(indexedPool)
+        const [kept4, kept6] = [countInStrictCooldown(indexedPool, 'ipv4'), countInStrictCooldown(indexedPool, 'ipv6')]
         inUse4.set({ pool }, Number(used4))
         inUse6.set({ pool }, Number(used6))
         inUse.set({ pool }, Number(used4 + used6))
         total4.set({ pool }, Number(used4 + free4 + kept4))
         total6.set({ pool }, Number(used6 + free6 + kept6))
         total.set({ pool }, Number(used4 + used6 + free4 + free6 + kept4 + kept6))
-        if (counted.view.cooldown !== undefined) inCooldown.set({ pool }, counted.inCooldown('ipv4') + counted.inCooldown('ipv6'))
-        if (counted.view.netbox !== undefined) countPasses(pool, index)
+        if (indexedPool.view.cooldown !== undefined)
+          inCooldown.set({ pool }, indexedPool.inCooldown('ipv4') + indexedPool.inCooldown('ipv6'))
+        if (indexedPool.view.netbox !== undefined) setNetBoxGauges(pool, index)
       }
     },
   }
 }
 
-/** Neither in use nor available to every Service. */
-function strictly(pool: Pool, family: 'ipv4' | 'ipv6'): bigint {
+/** Counts the addresses in a strict cooldown. They are neither in use nor available, so the pool's total must add them. */
+function countInStrictCooldown(pool: Pool, family: 'ipv4' | 'ipv6'): bigint {
   return pool.view.cooldown?.strict === true ? BigInt(pool.inCooldown(family)) : 0n
 }
 

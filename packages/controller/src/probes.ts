@@ -1,18 +1,18 @@
-/** Answers the kubelet's probes and the scrapes of metrics. Other parts add their checks and collectors. */
+/** Serves the kubelet's health probes and the metrics. Other parts add their readiness checks and collectors. */
 import { staleKinds } from '@clarion/cluster'
 import { openMetrics, serveHealth } from '@clarion/program'
 import type { Context } from './cluster.ts'
 import type { Part } from './program.ts'
 
-/** All addresses, of both families if the machine has both: the kubelet probes from outside. */
-const ANY = undefined
+/** The health port listens on all addresses of both families, because the kubelet probes from outside the pod. */
+const ALL_ADDRESSES = undefined
 
 export interface Probes extends Part {
-  /** The steps of the start that readiness waits for. */
+  /** The steps of the start that have not finished yet. The controller is not ready while there are any. */
   readonly unfinished: Set<'NotSynced' | 'FirstPassRunning'>
-  /** Each returns its reasons why the controller is not ready. */
+  /** Readiness checks. Each returns its reasons why the controller is not ready. */
   readonly checks: (() => readonly string[])[]
-  /** Each sets its gauges before a scrape. */
+  /** Functions that set gauges. They are called before each scrape. */
   readonly collectors: (() => void)[]
 }
 
@@ -22,7 +22,7 @@ export async function serveProbes(context: Context, stop: AbortSignal): Promise<
   if (flags['webhook-mode'] !== 'onlywebhook') unfinished.add('FirstPassRunning')
   const checks = [context.checkLease]
   const collectors = [() => metrics.stale(staleKinds(cluster).map(({ kind }) => kind))]
-  const missing = () => [
+  const whyNotReady = () => [
     ...(stop.aborted ? ['Stopping'] : []),
     ...unfinished,
     ...checks.flatMap((check) => check()),
@@ -33,8 +33,10 @@ export async function serveProbes(context: Context, stop: AbortSignal): Promise<
     return metrics.registry.metrics()
   }
   const endpoints = [
-    serveHealth(ANY, flags['health-probe-port'], missing, clock, (error) => lasting.warn('port is not free yet', { error })),
+    serveHealth(ALL_ADDRESSES, flags['health-probe-port'], whyNotReady, clock, (error) =>
+      lasting.warn('port is not free yet', { error }),
+    ),
     ...(await openMetrics({ flags, review, render, name: 'controller.metallb', refused: metrics.metricsRefused, log })),
   ]
-  return { unfinished, checks, collectors, stop: () => Promise.all(endpoints.map((one) => one.close())) }
+  return { unfinished, checks, collectors, stop: () => Promise.all(endpoints.map((endpoint) => endpoint.close())) }
 }

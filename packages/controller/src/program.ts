@@ -22,9 +22,9 @@ export interface Machine extends Pick<ControllerHost, 'log' | 'metrics' | 'clock
 
 export interface Program extends Machine, Pick<ControllerHost, 'lasting'> {
   readonly flags: ControllerFlags
-  /** Resolves at the signal to stop, also if that came during the start. */
+  /** Resolves when the process is told to stop, also if the signal came during the start. */
   readonly stopped: Promise<void>
-  /** Adds a part to the list, and returns it. A part that the flags turn off is undefined. */
+  /** Registers a part for `stopParts`, and returns it. It accepts undefined for a part that the flags turn off. */
   use<P extends Part | undefined>(part: P): P
   stopParts(): Promise<void>
 }

@@ -14,8 +14,8 @@ export interface Controller extends Pick<Allocator, 'started' | 'decisions'>, St
 }
 
 /**
- * The cluster must be synced, and `copy` is its kept configuration. The parts read the facts and subscribe to their changes in one turn,
- * so they miss none.
+ * The cluster's watch cache must be synced, and `copy` is the kept configuration as read from its ConfigMap. The parts read the cache and
+ * subscribe to its changes in one turn of the event loop, so they miss no change.
  */
 export function startController(flags: ControllerFlags, host: ControllerHost, copy?: KeptConfigAnswer): Controller {
   const { lead } = host

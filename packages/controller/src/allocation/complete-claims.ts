@@ -1,7 +1,6 @@
 /**
- * Adds to the claims of an earlier release what this one shows in `kubectl get addressclaims` and keeps for backups.
- * Nothing depends on it, so all other writes
- * come first: it happens while no assignment is open, few claims at a time.
+ * Completes AddressClaims that lack the details for `kubectl get addressclaims` and for backups, such as those of an earlier release.
+ * No IP depends on these details, so a few claims at a time are written, and only while the allocator is idle.
  */
 import type { Refusals } from '@clarion/cluster'
 import type { ClaimView, CompleteClaim, Effect, Outcome, RecordOperatorEvent } from '@clarion/core'
@@ -10,27 +9,28 @@ import { overwrittenEvent, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import { createLimiter } from '../backoff.ts'
 
-const GATHER_MS = 1_000 // between looks
+const PASS_INTERVAL_MS = 1_000
 const RETRY_MS = 10_000
-const IN_FLIGHT = 4
-const AT_ONCE = 128 // per look, so per second
+const MAX_IN_FLIGHT = 4
+const MAX_CLAIMS_PER_PASS = 128
 
 export interface ClaimCompletionOptions {
   readonly claims: ReadonlyMap<Ip, ClaimView>
   readonly clock: Clock
   readonly refusals?: Refusals | undefined
   readonly leads: () => boolean
-  /** No assignment is open. */
+  /** Whether the allocator has no Service to plan or write. */
   readonly atRest: () => boolean
   readonly perform: (effect: CompleteClaim) => Promise<Outcome>
   readonly record?: (event: RecordOperatorEvent) => void
+  /** Reports a failed write. */
   readonly undone: (effect: Effect, why: string, message: string) => void
 }
 
 export interface ClaimCompletion {
-  /** The claim of this address is new or has changed. */
+  /** Must be called when the claim of this address is created or changed. */
   note(address: Ip): void
-  /** This controller leads from now on. */
+  /** Checks all claims again. It must be called when this controller becomes the leader. */
   lead(): void
   stop(): void
 }
@@ -38,32 +38,34 @@ export interface ClaimCompletion {
 export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCompletion {
   const { claims, clock, leads, atRest, perform, record, undone, refusals } = options
   const incomplete = new Set<Ip>()
-  const limiter = createLimiter(IN_FLIGHT)
+  const limitWrites = createLimiter(MAX_IN_FLIGHT)
   const repairs = new Repairs(clock)
-  let cancel: (() => void) | undefined
-  let writing = false
-  let stopped = false
+  let cancelPass: (() => void) | undefined
+  let isWriting = false
+  let isStopped = false
 
-  const lookIn = (ms: number) => {
-    if (stopped || writing || incomplete.size === 0 || !leads()) return
-    cancel ??= clock.after(ms, () => {
-      cancel = undefined
-      void look()
+  const schedulePass = (ms: number) => {
+    if (isStopped || isWriting || incomplete.size === 0 || !leads()) return
+    cancelPass ??= clock.after(ms, () => {
+      cancelPass = undefined
+      void runPass()
     })
   }
 
-  const look = async () => {
-    if (!atRest()) return lookIn(GATHER_MS)
-    writing = true
-    const done = await Promise.all([...incomplete].slice(0, AT_ONCE).map((address) => limiter(() => complete(address))))
-    writing = false
-    lookIn(done.includes(false) ? RETRY_MS : GATHER_MS)
+  const runPass = async () => {
+    if (!atRest()) return schedulePass(PASS_INTERVAL_MS)
+    isWriting = true
+    const done = await Promise.all(
+      [...incomplete].slice(0, MAX_CLAIMS_PER_PASS).map((address) => limitWrites(() => complete(address))),
+    )
+    isWriting = false
+    schedulePass(done.includes(false) ? RETRY_MS : PASS_INTERVAL_MS)
   }
 
-  /** False: the others would fail too. */
+  /** Writes one claim. Returns false after a failure that other claims would meet too, so that the next pass waits longer. */
   const complete = async (address: Ip): Promise<boolean> => {
-    if (stopped || !leads()) return true
-    incomplete.delete(address) // a change that comes meanwhile adds it again
+    if (isStopped || !leads()) return true
+    incomplete.delete(address) // If the claim changes during the write, `note` adds it again.
     const { uid = '', otherWriter } = claims.get(address) ?? {}
     const report = () => record?.(overwrittenEvent(`the AddressClaim of ${address}`, otherWriter))
     const repair = { object: address, content: uid, again: () => note(address), report }
@@ -75,8 +77,8 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
       effect: effect.do,
       service: claims.get(address)?.holders[0]?.service,
     }
-    const again = () => (leads() ? void complete(address).then(() => lookIn(RETRY_MS)) : refusals?.end(write.object))
-    if (refusals?.note(write, outcome, again)) return true
+    const retryRefused = () => (leads() ? void complete(address).then(() => schedulePass(RETRY_MS)) : refusals?.end(write.object))
+    if (refusals?.note(write, outcome, retryRefused)) return true
     if (outcome.done) repairs.done(repair)
     if (outcome.done || outcome.why === 'NotFound' || outcome.why === 'Conflict') return true
     incomplete.add(address)
@@ -87,7 +89,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
   const note = (address: Ip) => {
     if (claims.get(address)?.isIncomplete === true) incomplete.add(address)
     else incomplete.delete(address)
-    lookIn(GATHER_MS)
+    schedulePass(PASS_INTERVAL_MS)
   }
 
   const noteAll = () => {
@@ -99,8 +101,8 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     note,
     lead: noteAll,
     stop() {
-      stopped = true
-      cancel?.()
+      isStopped = true
+      cancelPass?.()
       repairs.stop()
     },
   }

@@ -1,4 +1,7 @@
-/** Ends rests: at their time, and a moment after their pool was deleted or lost its cool-down. One timer for all. */
+/**
+ * Ends the cooldowns of released addresses, with one timer for all of them. A cooldown ends when its time is over, or a moment after its
+ * pool was deleted or stopped having a cooldown.
+ */
 import type { Refusals } from '@clarion/cluster'
 import {
   type AddressIndex,
@@ -11,76 +14,78 @@ import {
 } from '@clarion/core'
 import { atDate, type Clock } from '@clarion/program'
 
-/** Changes that come together are handled together. */
+/** The timer waits so long after a change, to handle a burst of changes in one pass. */
 const BATCH_MS = 500
 const RETRY_MS = 10_000
-const IN_FLIGHT = 8
+const MAX_IN_FLIGHT = 8
 
 export interface CooldownTimerOptions {
   readonly index: AddressIndex
   readonly clock: Clock
   readonly refusals?: Refusals | undefined
-  /** Milliseconds since the epoch. */
+  /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
   readonly releaseDelayMs?: number | undefined
-  /** An address is kept because its pools are missing. */
+  /** Whether a release hold is in force. The pools may then be missing by mistake. */
   readonly isHeld: () => boolean
   readonly perform: (effect: EndCooldown) => Promise<Outcome>
+  /** Reports a failed write. */
   readonly undone: (effect: Effect, why: string, message: string) => void
 }
 
 export interface CooldownTimer {
-  /** The resting addresses may have changed. */
+  /** Must be called when addresses may have entered or left their cooldown. */
   changed(): void
-  /** Pools changed. A missing one may be back in a moment: the deletion of a CRD deletes them one by one. */
+  /** Must be called when the pools change. A missing pool ends no cooldown at first, because a deleted CRD removes its pools one by one. */
   poolsChanged(): void
   stop(): void
 }
 
 export function createCooldownTimer(options: CooldownTimerOptions): CooldownTimer {
   const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone, refusals } = options
-  let poolsAt = clock.now()
-  let cancel: (() => void) | undefined
-  let wakesAt = 0
+  let poolsChangedAt = clock.now()
+  let cancelPass: (() => void) | undefined
+  let nextPassAt = 0
   let cancelNextEnd: (() => void) | undefined
-  let ending = false
+  let isEnding = false
 
-  const lookIn = (ms: number) => {
+  /** Schedules the next pass, unless an earlier one is scheduled. */
+  const schedulePass = (ms: number) => {
     const at = clock.now() + ms
-    if (cancel !== undefined && wakesAt <= at) return
-    cancel?.()
-    wakesAt = at
-    cancel = clock.after(at - clock.now(), look)
+    if (cancelPass !== undefined && nextPassAt <= at) return
+    cancelPass?.()
+    nextPassAt = at
+    cancelPass = clock.after(at - clock.now(), runPass)
   }
 
   const findEnded = () => {
-    const inDoubt = clock.now() < poolsAt + releaseDelayMs || index.pools?.size === 0 || isHeld()
-    return cooldownsToEnd(index, wallNow(), inDoubt)
+    const poolsMayReturn = clock.now() < poolsChangedAt + releaseDelayMs || index.pools?.size === 0 || isHeld()
+    return cooldownsToEnd(index, wallNow(), poolsMayReturn)
   }
 
-  const look = () => {
-    cancel = undefined
+  const runPass = () => {
+    cancelPass = undefined
     cancelNextEnd?.()
-    if (!leads() || ending || index.pools === undefined) return
-    const young = poolsAt + releaseDelayMs - clock.now()
+    if (!leads() || isEnding || index.pools === undefined) return
+    const delayLeftMs = poolsChangedAt + releaseDelayMs - clock.now()
     const { ended, nextAt } = findEnded()
-    if (nextAt !== undefined) cancelNextEnd = atDate(options, nextAt, () => lookIn(0))
-    if (young > 0 && index.inCooldown.size > 0) lookIn(young)
+    if (nextAt !== undefined) cancelNextEnd = atDate(options, nextAt, () => schedulePass(0))
+    if (delayLeftMs > 0 && index.inCooldown.size > 0) schedulePass(delayLeftMs)
     const untried = ended.filter((cooldown) => !refusals?.has(nameCooldown(cooldown)))
-    if (untried.length > 0) void end(untried)
+    if (untried.length > 0) void endAll(untried)
   }
 
-  /** In their order: addresses are given again in the same order. */
-  const end = async (cooldowns: readonly CooldownAddress[]) => {
-    ending = true
+  /** Ends the cooldowns in their order, so that the freed addresses are assigned again in that order. */
+  const endAll = async (cooldowns: readonly CooldownAddress[]) => {
+    isEnding = true
     let allDone = true
-    for (let i = 0; i < cooldowns.length && leads(); i += IN_FLIGHT) {
-      const done = await Promise.all(cooldowns.slice(i, i + IN_FLIGHT).map(endOne))
+    for (let i = 0; i < cooldowns.length && leads(); i += MAX_IN_FLIGHT) {
+      const done = await Promise.all(cooldowns.slice(i, i + MAX_IN_FLIGHT).map(endOne))
       allDone &&= !done.includes(false)
     }
-    ending = false
-    lookIn(allDone ? BATCH_MS : RETRY_MS)
+    isEnding = false
+    schedulePass(allDone ? BATCH_MS : RETRY_MS)
   }
 
   const endOne = async (cooldown: CooldownAddress): Promise<boolean> => {
@@ -88,27 +93,30 @@ export function createCooldownTimer(options: CooldownTimerOptions): CooldownTime
     const effect: EndCooldown = { do: 'end-rest', address, claimUid, resourceVersion }
     const outcome = await perform(effect)
     if (!outcome.done && outcome.why !== 'NotFound' && outcome.why !== 'Conflict') undone(effect, outcome.why, outcome.message)
-    return refusals?.note({ object: nameCooldown(cooldown), effect: effect.do }, outcome, () => repeat(cooldown)) || outcome.done
+    return (
+      refusals?.note({ object: nameCooldown(cooldown), effect: effect.do }, outcome, () => retryRefused(cooldown)) || outcome.done
+    )
   }
 
-  const repeat = (refused: CooldownAddress) => {
+  /** Retries a write that RBAC or admission has refused, if the cooldown is still due to end. */
+  const retryRefused = (refused: CooldownAddress) => {
     const cooldown = leads() ? findEnded().ended.find(({ claim }) => claim.address === refused.claim.address) : undefined
     if (cooldown === undefined) refusals?.end(nameCooldown(refused))
     else void endOne(cooldown).then(changed)
   }
 
   const changed = () => {
-    if (index.inCooldown.size > 0) lookIn(BATCH_MS)
+    if (index.inCooldown.size > 0) schedulePass(BATCH_MS)
   }
 
   return {
     changed,
     poolsChanged() {
-      poolsAt = clock.now()
+      poolsChangedAt = clock.now()
       changed()
     },
     stop() {
-      cancel?.()
+      cancelPass?.()
       cancelNextEnd?.()
     },
   }

@@ -2,7 +2,7 @@ import type { Decision, ServiceKey } from '@clarion/core'
 
 type Listener = (key: ServiceKey, decision: Decision) => void
 
-/** Keeps the last decision for each existing Service, and reports it if it differs for a reader of the log. */
+/** Keeps the last allocation decision for each existing Service. Listeners hear only of decisions that would read differently in the log. */
 export class Decisions {
   readonly #last = new Map<ServiceKey, Decision>()
   readonly #listeners: Listener[] = []
@@ -19,12 +19,12 @@ export class Decisions {
     const before = this.#last.get(key)
     if ('why' in decision && decision.why === 'ServiceGone') this.#last.delete(key)
     else this.#last.set(key, decision)
-    if (before !== undefined && summary(before) === summary(decision)) return
+    if (before !== undefined && summarize(before) === summarize(decision)) return
     for (const listener of this.#listeners) listener(key, decision)
   }
 }
 
-function summary(decision: Decision): string {
+function summarize(decision: Decision): string {
   const refusal = 'refusal' in decision ? decision.refusal : undefined
   return JSON.stringify([
     decision.decision === 'Granted' ? 'Kept' : decision.decision,

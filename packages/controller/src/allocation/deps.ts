@@ -1,4 +1,4 @@
-/** The parts that work beside the allocator's loop, and how they are joined to it. */
+/** Creates the helpers of the allocator's loop (allocator.ts), and wires them to it. */
 import type { Cluster, ObjectFault } from '@clarion/cluster'
 import type { AddressIndex, Decision, Effect, Outcome, ReleaseGuard, ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
@@ -18,47 +18,46 @@ export interface AllocatorOptions {
   readonly config: ConfigInForce
   readonly lbClass: string | undefined
   readonly clock: Clock
-  /** Milliseconds since the epoch. */
+  /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly random: () => number
-  /** Hexadecimal. */
+  /** Returns a hash in hexadecimal. The token that confirms a mass release is made from it. */
   readonly hash: (text: string) => string
-  /** How long a Service keeps an address that an edit takes away. */
+  /** How long a Service keeps an address after an edit of the configuration has taken it away. */
   readonly releaseDelayMs?: number | undefined
-  /** Decides whether this controller may write; without it, it may. */
+  /** The leader election. Without one, as with a folder of manifests, this controller may always write. */
   readonly lead?: LeaderView | undefined
   readonly report: AllocatorReport
 }
 
-/** The callbacks of the loop. */
+/** The callbacks by which the allocator reports to logs, metrics and status objects. */
 export interface AllocatorReport extends GuardReport, OthersReport, ReservingReport {
   config(verdict: ConfigVerdict): void
-  /** A Service's effects are done, or there were none; only for a new decision. */
+  /** Is called when the decision for a Service has changed, after its writes have succeeded. */
   decided(key: ServiceKey, decision: Decision): void
-  /** The unreadable objects changed. */
+  /** Is called with the objects that cannot be parsed, at the start and whenever they change. */
   faults(faults: readonly ObjectFault[]): void
-  /** The counts of the index may have changed. */
+  /** Is called when the number of addresses in use may have changed. */
   counted(index: AddressIndex): void
 }
 
 export interface Loop extends AllocatorOptions {
   readonly index: AddressIndex
   readonly leads: () => boolean
-  /** Has these Services planned. */
+  /** Puts these Services into the work queue. */
   readonly mark: (keys: Iterable<ServiceKey>) => void
   readonly markAll: () => void
 }
 
 export interface LoopDeps {
-  /** Delays or holds the release of addresses. */
+  /** Keeps Services from losing their addresses at once: a small loss is delayed, and a large one is held until it is confirmed. */
   readonly guard: ReleaseGuard
   readonly losses: LossWatch
-  /** Notices another allocator. */
+  /** Detects another allocator, such as a MetalLB controller, that writes the same Services. */
   readonly foreign: ForeignWrites
   readonly runner: EffectRunner
   readonly retries: Retries
   readonly reserving: Reserving
-  /** Ends cool-downs. */
   readonly cooldowns: ReturnType<typeof createCooldownTimer>
   readonly completion: ReturnType<typeof createClaimCompletion>
   /** Slows the repair of a status that another program keeps overwriting. */
@@ -80,7 +79,7 @@ export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; re
     return outcome
   }
   const shared = { ...loop, facts, refusals, perform, undone: report.undone, again: (key: ServiceKey) => mark([key]) }
-  const timed = {
+  const stoppable = {
     retries: new Retries(shared),
     losses,
     foreign,
@@ -97,11 +96,11 @@ export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; re
     }),
   }
   return {
-    ...timed,
+    ...stoppable,
     guard,
     runner,
     stop() {
-      for (const part of Object.values(timed)) part.stop()
+      for (const part of Object.values(stoppable)) part.stop()
     },
   }
 }

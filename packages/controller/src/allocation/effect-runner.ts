@@ -1,4 +1,4 @@
-/** Does the effects of a Service one after the other, and notes the result of each. */
+/** Performs the planned writes (effects) of a Service in order, and updates the address index after each. */
 
 import type { Cluster } from '@clarion/cluster'
 import type { AddressIndex, Effect, Outcome, ServiceKey } from '@clarion/core'
@@ -11,13 +11,13 @@ export interface EffectRunnerOptions {
   readonly leads: () => boolean
   readonly isStopped: () => boolean
   readonly report: { undone(effect: Effect, why: string, message: string): void }
-  /** An address became free, or could be shared. */
+  /** Is called when an address has become free or shareable, so that pending Services are planned again. */
   readonly freed: () => void
 }
 
 export interface EffectRunner {
   perform(effect: Effect): Promise<Outcome>
-  /** Ends at the first effect that is not done, and returns it. `stopped`: this controller may write no more. */
+  /** Stops at the first write that fails, and returns it. Returns `stopped` if this controller has lost the lead or is shutting down. */
   performAll(
     key: ServiceKey,
     effects: readonly Effect[],
@@ -35,12 +35,15 @@ export function createEffectRunner({
 }: EffectRunnerOptions): EffectRunner {
   const { facts } = cluster
 
-  /** The event of a write may come after the next pass: its effect on the facts is noted now, or it would be planned again. */
+  /**
+   * Copies the written object into the index, and returns whether that has freed an address. The watch event may arrive only after the
+   * next pass, which would plan the same write again.
+   */
   const noteDone = (effect: Effect): boolean => {
     if (effect.do === 'write-status') {
-      const view = facts.services.get(effect.service)
-      foreign.note(effect.service, view, false)
-      return index.noteService(effect.service, view)
+      const service = facts.services.get(effect.service)
+      foreign.note(effect.service, service, false)
+      return index.noteService(effect.service, service)
     }
     return 'address' in effect && index.noteClaim(effect.address, facts.claims.get(effect.address))
   }
@@ -62,10 +65,10 @@ export function createEffectRunner({
         }
         const outcome = await perform(effect)
         if (outcome.done) continue
-        const taken = effect.do === 'claim-address' && outcome.why === 'AlreadyExists' ? effect.address : undefined
-        // After a lost answer, the claim in the way is the Service's own. It must not look for another address then.
-        if (taken !== undefined && facts.claims.has(taken) && noteDone(effect)) freed()
-        index.noteUndone(key, taken)
+        const takenAddress = effect.do === 'claim-address' && outcome.why === 'AlreadyExists' ? effect.address : undefined
+        // If the answer to an earlier try was lost, the existing claim is the Service's own. Indexing it keeps the Service on that address.
+        if (takenAddress !== undefined && facts.claims.has(takenAddress) && noteDone(effect)) freed()
+        index.noteUndone(key, takenAddress)
         report.undone(effect, outcome.why, outcome.message)
         return { effect, outcome }
       }

@@ -1,14 +1,14 @@
-/** Notes each change of the cluster in the allocator's index, and marks the Services that it concerns. It decides nothing. */
+/** The allocator's event handler: it updates the address index with each change of the cluster, and queues the Services that it concerns. */
 import type { Change } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
 import type { Loop, LoopDeps } from './deps.ts'
 
 interface AllocatorDeps extends Loop, LoopDeps {
-  /** Marks them after the guard has judged what they all would lose. */
+  /** Queues Services, after the release guard has counted which IPs all Services would lose. */
   readonly evaluateAndMark: (keys: Iterable<ServiceKey>) => void
 }
 
-/** These can cause or end a loss, as pools and namespaces can. */
+/** After these changes the release guard must count again, because they can take IPs from Services or confirm that. */
 const GUARDED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
 
 export function followChanges(deps: AllocatorDeps): (changes: readonly Change[]) => void {
@@ -35,25 +35,28 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
     } else if (change.kind === 'namespace') {
       index.noteNamespace(change.name, facts.namespaces.get(change.name))
     } else if (change.kind === 'claim') {
-      const now = facts.claims.get(change.address)
+      const claim = facts.claims.get(change.address)
       const before = index.claimAt(change.address)
-      mark(index.concerned(change.address, now))
-      if (index.noteClaim(change.address, now)) mark(index.waiting)
+      mark(index.concerned(change.address, claim))
+      if (index.noteClaim(change.address, claim)) mark(index.waiting)
       mark(index.concerned(change.address, before))
       completion.note(change.address)
     }
   }
 
-  /** All at once: the guard looks at every Service. */
-  const planNamespaces = (changes: readonly Change[]) => {
+  /** Queues the Services of all changed namespaces together, because each run of the release guard visits every Service. */
+  const markNamespaces = (changes: readonly Change[]) => {
     const names = new Set(changes.flatMap((change) => (change.kind === 'namespace' ? change.name : [])))
     if (names.size === 0) return
     const concerned = [...facts.services.values()].flatMap(({ namespace, key }) => (names.has(namespace) ? key : []))
-    if (concerned.length > 0) evaluateAndMark(concerned) // their labels may have selected the pools
-    if (index.constraints.hasQuotas) mark(index.waiting) // a quota may leave more to other namespaces
+    if (concerned.length > 0) evaluateAndMark(concerned) // Pools can select namespaces by their labels.
+    if (index.constraints.hasQuotas) mark(index.waiting) // A namespace that leaves a quota makes room for the others in it.
   }
 
-  /** Without pools the guard keeps every address, so it must know one that another program gives meanwhile. */
+  /**
+   * Whether another program has given a Service a new IP while no pool exists. The release guard protects every IP in that state, so it
+   * must count again.
+   */
   const isGivenWithoutPools = (change: Change): boolean => {
     if (change.kind !== 'service' || index.pools?.size !== 0) return false
     const ips = facts.services.get(change.key)?.ips ?? []
@@ -66,7 +69,7 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
       mustEvaluate ||= GUARDED_KINDS.includes(change.kind) || isGivenWithoutPools(change)
       note(change)
     }
-    planNamespaces(changes)
+    markNamespaces(changes)
     if (mustEvaluate) guard.evaluateLosses()
   }
 }

@@ -1,4 +1,9 @@
-/** Watches for another allocator: from a Service's change, through its plan, to the result. */
+/**
+ * Detects another allocator, such as a MetalLB controller that was left running.
+ *
+ * A Service is suspect if its status gets an IP that this controller has not written. Another Clarion replica would have created an
+ * AddressClaim first. So the suspicion is confirmed when our own writes for that Service succeed, which such a claim would have prevented.
+ */
 import {
   type AddressIndex,
   afterQuiet,
@@ -16,7 +21,7 @@ import {
 import type { Clock } from '@clarion/program'
 
 export interface OthersReport {
-  /** Another allocator is at work, or stopped. */
+  /** Is called when another allocator is detected, and with undefined when it has gone quiet. */
   others(others: Others | undefined): void
 }
 
@@ -25,72 +30,72 @@ export interface ForeignWritesOptions {
   readonly lbClass: string | undefined
   readonly clock: Clock
   readonly report: OthersReport
-  /** Every Service must be planned again. */
+  /** Is called when the other allocator appears or goes quiet, because every Service must then be planned again. */
   readonly changed: () => void
 }
 
 export interface ForeignWrites {
   readonly active: boolean
-  /** The present state of a Service, before the index gets it. Returns whether another allocator may have written it. */
-  note(key: ServiceKey, view: ServiceView | undefined, asked: boolean): void
-  /** Its planned effects. */
-  planned(key: ServiceKey, decision: Decision, steps: readonly Effect[]): void
-  /** It succeeded: no claim existed that would have refused it. */
+  /** Records a Service's state. Call it before the index is updated. Only with `maySuspect` can a new IP make the Service suspect. */
+  note(key: ServiceKey, service: ServiceView | undefined, maySuspect: boolean): void
+  /** Checks a suspect Service against the writes that were planned for it. */
+  planned(key: ServiceKey, decision: Decision, effects: readonly Effect[]): void
+  /** Must be called when the planned writes have succeeded, which confirms the suspicion. */
   done(key: ServiceKey): void
   stop(): void
 }
 
 export function createForeignWrites({ index, lbClass, clock, report, changed }: ForeignWritesOptions): ForeignWrites {
-  const written = new Map<ServiceKey, WrittenStatus>()
+  const lastSeen = new Map<ServiceKey, WrittenStatus>()
   const suspects = new Set<ServiceKey>()
-  const tried = new Set<ServiceKey>()
+  const awaitingWrites = new Set<ServiceKey>()
   let others = NO_OTHERS
-  let cancel = () => {}
+  let cancelQuietTimer = () => {}
 
-  const take = (now: Others) => {
-    const turned = now.active !== others.active
-    others = now
-    if (!turned) return
-    report.others(now.active ? now : undefined)
+  const updateOthers = (next: Others) => {
+    const hasFlipped = next.active !== others.active
+    others = next
+    if (!hasFlipped) return
+    report.others(next.active ? next : undefined)
     changed()
   }
 
-  const certain = (key: ServiceKey) => {
+  const confirmSuspect = (key: ServiceKey) => {
     suspects.delete(key)
-    cancel()
-    cancel = clock.after(QUIET_MS, () => take(afterQuiet(others)))
-    take(noteForeign(others, key, clock.now()))
+    cancelQuietTimer()
+    cancelQuietTimer = clock.after(QUIET_MS, () => updateOthers(afterQuiet(others)))
+    updateOthers(noteForeign(others, key, clock.now()))
   }
 
   return {
     get active() {
       return others.active
     },
-    note(key, view, asked) {
-      if (view === undefined) {
-        written.delete(key)
+    note(key, service, maySuspect) {
+      if (service === undefined) {
+        lastSeen.delete(key)
         suspects.delete(key)
         return
       }
-      if (asked && looksForeign(written.get(key), view, index, lbClass)) suspects.add(key)
-      const { uid, ips, allocatedFromPool } = view
-      written.set(key, { uid, ips, allocatedFromPool })
+      if (maySuspect && looksForeign(lastSeen.get(key), service, index, lbClass)) suspects.add(key)
+      const { uid, ips, allocatedFromPool } = service
+      lastSeen.set(key, { uid, ips, allocatedFromPool })
     },
-    planned(key, decision, steps) {
-      tried.delete(key)
+    planned(key, decision, effects) {
+      awaitingWrites.delete(key)
       if (!suspects.has(key)) return
-      if (decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive') certain(key)
-      else if (steps.some((effect) => effect.do === 'join-claim' && effect.wakes !== true))
-        suspects.delete(key) // this effect would not have been refused
+      if (decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive') confirmSuspect(key)
+      else if (effects.some((effect) => effect.do === 'join-claim' && effect.wakes !== true))
+        suspects.delete(key) // Joining an existing claim succeeds whoever wrote the status, so it proves nothing.
       else if (
-        steps.some((effect) => effect.do === 'claim-address' || effect.do === 'join-claim' || effect.do === 'write-status')
+        effects.some((effect) => effect.do === 'claim-address' || effect.do === 'join-claim' || effect.do === 'write-status')
       )
-        tried.add(key)
-      else suspects.delete(key) // a claim exists: the writer was a Clarion
+        awaitingWrites.add(key)
+      else suspects.delete(key) // Nothing is left to write, so a claim exists and the writer was a Clarion.
     },
     done(key) {
-      if (tried.delete(key)) certain(key)
+      if (awaitingWrites.delete(key)) confirmSuspect(key)
     },
-    stop: () => cancel(),
+    stop: () => cancelQuietTimer(),
   }
 }

@@ -1,6 +1,8 @@
 /**
- * Another program may undo each write to a Service. If it replaces the addresses, as K3s' ServiceLB does, they are written again less and
- * less often. If it only removes the annotation of the pool, as some operators do, the controller gives in: the Service is not its own.
+ * Keeps the controller out of a write loop with a program that undoes each write to a Service.
+ *
+ * If that program replaces the IPs, as K3s' ServiceLB does, the controller writes them again with a growing back-off. If it only removes
+ * the pool's annotation, as some operators do, the controller gives in, because the Service belongs to that program.
  */
 import { CILIUM_IPAM, type Effect, type RecordEvent, type ServiceKey, type ServiceView, type WriteStatus } from '@clarion/core'
 import { nameWriter, type Repair, Repairs } from '@clarion/kube'
@@ -9,14 +11,16 @@ import type { Clock } from '@clarion/program'
 export interface OverwrittenOptions {
   readonly clock: Clock
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
+  /** Queues the Service when its back-off is over. */
   readonly again: (key: ServiceKey) => void
-  /** Reported once for each Service. */
+  /** Is called once for each Service that another program keeps overwriting, with the event to record. */
   readonly report: (effect: WriteStatus, event: RecordEvent) => void
 }
 
 export interface Overwritten {
-  /** Returns those of a Service's effects that are done now. Undefined: they must wait. */
+  /** Returns the planned effects to perform now: all of them, none if the controller gives in, or undefined during the back-off. */
   admit(effects: readonly Effect[]): readonly Effect[] | undefined
+  /** Counts a successful write, so that repetitions of it are recognised. */
   done(effects: readonly Effect[]): void
   stop(): void
 }
@@ -25,28 +29,29 @@ export function createOverwritten({ clock, services, again, report }: Overwritte
   const repairs = new Repairs(clock)
   return {
     admit(effects) {
-      const status = onlyStatus(effects)
-      const view = status && services.get(status.service)
-      if (status === undefined || view === undefined) return effects
-      const showsAddresses = view.unreadableIps.length === 0 && view.ips.join() === status.ips.join()
+      const status = findSoleStatusWrite(effects)
+      const service = status && services.get(status.service)
+      if (status === undefined || service === undefined) return effects
+      const showsAddresses = service.unreadableIps.length === 0 && service.ips.join() === status.ips.join()
       const repair: Repair = {
         ...writeOf(status),
-        again: showsAddresses ? undefined : () => again(view.key),
-        report: () => report(status, showsAddresses ? annotationOverwritten(view) : statusOverwritten(view, 'the addresses')),
+        again: showsAddresses ? undefined : () => again(service.key),
+        report: () =>
+          report(status, showsAddresses ? annotationOverwritten(service) : statusOverwritten(service, 'the addresses')),
       }
       if (!repairs.holdsBack(repair)) return effects
       return showsAddresses ? [] : undefined
     },
     done(effects) {
-      const status = onlyStatus(effects)
+      const status = findSoleStatusWrite(effects)
       if (status !== undefined) repairs.done(writeOf(status))
     },
     stop: () => repairs.stop(),
   }
 }
 
-/** Undefined if there is another write: then the claims have changed too. */
-function onlyStatus(effects: readonly Effect[]): WriteStatus | undefined {
+/** Returns the write of the status if it is the only write. If claims are written too, this is a new assignment and no repair. */
+function findSoleStatusWrite(effects: readonly Effect[]): WriteStatus | undefined {
   const isOther = (effect: Effect) => effect.do !== 'write-status' && effect.do !== 'record-event'
   return effects.some(isOther) ? undefined : effects.find((effect) => effect.do === 'write-status')
 }

@@ -1,33 +1,36 @@
 import type { ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
-/** Services planned in one portion, and milliseconds after which a pass lets other work run. */
-const PORTION = 64
-const PASS_MS = 10
-/** Services with open effects at which the next ones wait: enough that no write waits for a plan. */
-const AHEAD = 64
+const SERVICES_PER_BATCH = 64
+/** A pass yields to the event loop after this time. */
+const MAX_PASS_MS = 10
+/** Planning pauses while more Services than this have unfinished writes. It is enough to keep the writes busy. */
+const MAX_PLANNED_AHEAD = 64
 
 export interface PlanningOptions {
   readonly clock: Clock
   readonly order: (a: ServiceKey, b: ServiceKey) => number
   /** Called before each pass. If it returns false, everything stays marked. */
   readonly may: () => boolean
+  /** Plans a batch of Services, and starts their writes. */
   readonly plan: (keys: readonly ServiceKey[]) => void
+  /** Is called after each pass. */
   readonly passed: () => void
 }
 
 /**
- * Decides when marked Services are planned. It plans in portions, so that events, answers and leases are handled in between. A Service with
- * open effects waits. Only a few are planned ahead, because a plan takes memory until it is done, and a key takes almost none.
+ * Schedules the planning of marked Services. It plans in batches, so that watch events, answers and Lease renewals are handled in between.
+ * A Service with unfinished writes is not planned again until they end. Only a few Services are planned ahead of their writes, because a
+ * plan takes memory until it is written, and a queued key takes almost none.
  */
 export class Planning {
   readonly #options: PlanningOptions
   readonly #marked: WorkQueue
-  /** The Services whose effects are being done. */
+  /** The Services whose writes are in progress. */
   readonly #writing = new Set<ServiceKey>()
-  /** The Services that were writing when the configuration changed. The guard can judge their addresses only after those writes. */
+  /** The Services that were being written when the configuration changed. The release guard can count their IPs only after those writes. */
   readonly #unevaluated = new Set<ServiceKey>()
-  /** The Services that were marked while they were writing or unjudged. */
+  /** The Services that were marked while they were in `#writing` or `#unevaluated`. They are queued when they leave both. */
   readonly #deferred = new Set<ServiceKey>()
   #scheduled = false
 
@@ -36,12 +39,12 @@ export class Planning {
     this.#marked = new WorkQueue(options.order)
   }
 
-  /** Nothing is marked, and no effect is open. */
+  /** Whether no Service is queued or being written. */
   get idle(): boolean {
     return this.#marked.size === 0 && this.#writing.size === 0
   }
 
-  /** Whether nothing is marked, and only these Services have open effects. */
+  /** Like `idle`, but ignores the writes of the excepted Services. */
   isIdleExcept(isExcepted: (key: ServiceKey) => boolean): boolean {
     return this.#marked.size === 0 && this.#writing.keys().every(isExcepted)
   }
@@ -51,7 +54,7 @@ export class Planning {
     this.schedulePass()
   }
 
-  /** The configuration has changed. The Services that are writing now are planned again when the last of them has ended. */
+  /** Must be called when the configuration changes. The Services that are being written now are planned again when the last of them is done. */
   deferUntilWritesEnd(): void {
     for (const key of this.#writing) this.#unevaluated.add(key)
     this.mark(this.#writing)
@@ -61,13 +64,13 @@ export class Planning {
     this.#writing.add(key)
   }
 
-  /** Returns true if it was the last unjudged Service that was writing, so that the guard must judge now. */
+  /** Returns true if the last write from before a change of the configuration has ended. The caller must then run the release guard. */
   endWrites(key: ServiceKey): boolean {
     this.#writing.delete(key)
     const mustEvaluate = this.#unevaluated.has(key) && !this.#writing.keys().some((other) => this.#unevaluated.has(other))
     const ended = mustEvaluate ? [...this.#unevaluated] : [key]
     if (mustEvaluate) this.#unevaluated.clear()
-    for (const one of ended) if (!this.#mustWait(one) && this.#deferred.delete(one)) this.#marked.add(one)
+    for (const candidate of ended) if (!this.#mustWait(candidate) && this.#deferred.delete(candidate)) this.#marked.add(candidate)
     return mustEvaluate
   }
 
@@ -82,15 +85,15 @@ export class Planning {
   }
 
   #isDue(): boolean {
-    return this.#marked.size > 0 && this.#writing.size <= AHEAD
+    return this.#marked.size > 0 && this.#writing.size <= MAX_PLANNED_AHEAD
   }
 
   #pass(): void {
     const { clock, may, plan, passed } = this.#options
     if (may()) {
       const began = clock.now()
-      do plan(this.#marked.take(PORTION))
-      while (this.#isDue() && clock.now() - began < PASS_MS)
+      do plan(this.#marked.take(SERVICES_PER_BATCH))
+      while (this.#isDue() && clock.now() - began < MAX_PASS_MS)
       passed()
       if (this.#isDue()) {
         clock.after(0, () => this.#pass())
@@ -101,16 +104,16 @@ export class Planning {
   }
 }
 
-/** Services to plan, each once, in an order that new ones may join at any time. */
+/** A priority queue of Service keys without duplicates. New keys are sorted in lazily, at the next `take`. */
 export class WorkQueue {
   readonly #order: (a: ServiceKey, b: ServiceKey) => number
   readonly #pending = new Set<ServiceKey>()
-  /** Waiting, and not sorted in yet. */
+  /** The keys that were added since the last `take`. */
   #unsorted: ServiceKey[] = []
   #sorted: readonly ServiceKey[] = []
   #at = 0
 
-  /** `order` may change for some keys; they are only out of order then. */
+  /** `order` may change while keys are queued. Such keys come out of order, but none is lost. */
   constructor(order: (a: ServiceKey, b: ServiceKey) => number) {
     this.#order = order
   }
@@ -125,7 +128,7 @@ export class WorkQueue {
     this.#unsorted.push(key)
   }
 
-  /** Removes and returns the first ones. */
+  /** Removes and returns the first `max` keys. */
   take(max: number): readonly ServiceKey[] {
     if (this.#unsorted.length > 0) this.#sortIn()
     const keys = this.#sorted.slice(this.#at, this.#at + max)
@@ -134,13 +137,14 @@ export class WorkQueue {
     return keys
   }
 
-  /** O(n) for the waiting ones, n log n for the new ones only. */
+  /** Merges the new keys into the sorted ones. Only the new keys are sorted, so a long queue costs linear time. */
   #sortIn(): void {
     const added = this.#unsorted.sort(this.#order)
     const merged: ServiceKey[] = []
     let next = 0
     for (const key of this.#sorted.slice(this.#at)) {
-      for (let one = added[next]; one !== undefined && this.#order(one, key) < 0; one = added[++next]) merged.push(one)
+      for (let candidate = added[next]; candidate !== undefined && this.#order(candidate, key) < 0; candidate = added[++next])
+        merged.push(candidate)
       merged.push(key)
     }
     this.#sorted = merged.concat(added.slice(next))

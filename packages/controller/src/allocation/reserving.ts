@@ -1,6 +1,6 @@
 /**
- * AddressReservations and AddressQuotas around the loop: they go into the index, addresses are chosen for those that name a pool, and their
- * statuses are written, once per batch of changes and only if they differ.
+ * Reconciles AddressReservations and AddressQuotas. It loads them into the address index, chooses the addresses of a reservation that only
+ * names a pool, and writes their statuses.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -23,14 +23,15 @@ import type { Ip } from '@clarion/inet'
 import { overwrittenEvent, Repairs } from '@clarion/kube'
 import { atDate, type Clock } from '@clarion/program'
 
-/** Changes that come together are written together. */
+/** Statuses are written so long after a change, to cover a burst of changes with one write. */
 const BATCH_MS = 500
 
 export interface ReservingReport {
-  /** The faults of reservations and quotas; only when they change. */
+  /** Is called with the faults of all reservations and quotas, whenever they change. */
   reserving(faults: readonly ConfigFault[]): void
-  /** A reservation is deleted, and its addresses are held. */
+  /** Is called when a reservation was deleted while Services still have some of its addresses. */
   unreserved(reservation: string, held: readonly { readonly ip: Ip; readonly by: ServiceKey }[]): void
+  /** Reports a failed write. */
   undone(effect: Effect, why: string, message: string): void
 }
 
@@ -38,23 +39,23 @@ export interface ReservingOptions {
   readonly facts: Pick<ClusterFacts, 'reservations' | 'quotas' | 'services'>
   readonly index: AddressIndex
   readonly clock: Clock
-  /** Milliseconds since the epoch. */
+  /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
   readonly perform: (effect: Effect) => Promise<Outcome>
   readonly report: ReservingReport
-  /** Addresses were chosen: every later plan must see it. */
+  /** Is called when a reservation has chosen its addresses, because pending Services may wait for them. */
   readonly chose: () => void
-  /** A reservation may have expired: Services that wait for an address of it need another one. */
+  /** Is called when a reservation may have expired, because Services that wait for its addresses must then be planned again. */
   readonly expired: () => void
 }
 
 export interface Reserving {
-  /** Reservations or quotas changed: every Service must be planned. */
+  /** Loads the reservations or the quotas from the watch cache into the index. The caller must then plan every Service again. */
   take(kind: 'reservations' | 'quotas'): void
-  /** Pools, or the holders of addresses, may have changed. */
+  /** Schedules an update of the statuses. It must be called when pools or assignments may have changed. */
   changed(): void
-  /** Another controller may have written since. */
+  /** Forgets what this controller has chosen and written. A new leader must call it, because another one may have written since. */
   forget(): void
   stop(): void
 }
@@ -63,22 +64,23 @@ export function createReserving(options: ReservingOptions): Reserving {
   const { facts, index, clock, wallNow, leads, perform, report, chose, expired } = options
   const { constraints } = index
   const choices = new ChosenAddresses()
+  /** The last status that was sent for each object, by `EFFECT NAME`. */
   const written = new Map<string, string>()
   const repairs = new Repairs(clock)
-  let said = ''
+  let reportedFaults = ''
   let cancelBatch: (() => void) | undefined
   let cancelExpiry: (() => void) | undefined
 
   const useReservations = () => choices.useReservations(index, facts.reservations.values())
 
-  const sayFaults = () => {
-    const faults = [...constraints.reserved.all(), ...constraints.quotas].flatMap((one) => one.faults)
+  const reportFaults = () => {
+    const faults = [...constraints.reserved.all(), ...constraints.quotas].flatMap((constraint) => constraint.faults)
     const now = JSON.stringify(faults)
-    if (now !== said) report.reserving(faults)
-    said = now
+    if (now !== reportedFaults) report.reserving(faults)
+    reportedFaults = now
   }
 
-  const sayUnreserved = (before: readonly Reservation[]) => {
+  const reportDeleted = (before: readonly Reservation[]) => {
     const gone = before.filter(({ object }) => facts.reservations.get(object.name)?.uid !== object.uid)
     if (!leads()) return
     for (const reservation of gone) {
@@ -87,7 +89,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     }
   }
 
-  /** True: there is a write, and a Service may wait for it. */
+  /** Chooses addresses for the reservations that lack some. Returns true if it has, so that the choice is written without delay. */
   const choose = (): boolean => {
     if (!leads() || !choices.choose(index)) return false
     useReservations()
@@ -95,18 +97,19 @@ export function createReserving(options: ReservingOptions): Reserving {
     return true
   }
 
-  /** Whether the reservation has lost the copy of its choice, and the back-off allows a write. */
+  /** Whether to write a reservation again because somebody has removed its backup annotation. Repeated repairs back off. */
   const mayRepairBackup = (name: string): boolean => {
-    const view = facts.reservations.get(name)
-    if (view?.lacksBackup !== true) return false
-    const report = () => void perform(overwrittenEvent(`the annotation of AddressReservation ${name}`, view.otherWriter))
-    const repair = { object: name, content: view.uid, again: changed, report }
+    const reservation = facts.reservations.get(name)
+    if (reservation?.lacksBackup !== true) return false
+    const report = () => void perform(overwrittenEvent(`the annotation of AddressReservation ${name}`, reservation.otherWriter))
+    const repair = { object: name, content: reservation.uid, again: changed, report }
     if (repairs.holdsBack(repair)) return false
     repairs.done(repair)
     return true
   }
 
-  const write = async (effect: Extract<Effect, { name: string; uid: string }>) => {
+  /** Writes the status of a reservation or quota, unless the same one was sent before. */
+  const writeStatus = async (effect: Extract<Effect, { name: string; uid: string }>) => {
     const id = `${effect.do} ${effect.name}`
     const now = JSON.stringify(effect)
     if (written.get(id) === now && !(effect.do === 'write-reservation-status' && mayRepairBackup(effect.name))) return
@@ -114,30 +117,30 @@ export function createReserving(options: ReservingOptions): Reserving {
     const outcome = await perform(effect)
     if (outcome.done) return
     if (outcome.why !== 'NotFound') report.undone(effect, outcome.why, outcome.message)
-    if (outcome.why !== 'NotFound' && outcome.why !== 'Conflict') return // it is repeated until a newer one is written
-    written.delete(id) // if another controller chose, its choice arrives as an event
+    if (outcome.why !== 'NotFound' && outcome.why !== 'Conflict') return // The cluster retries it until a newer status replaces it.
+    written.delete(id) // After a conflict, the watch delivers what another controller has chosen, and the status is computed again.
   }
 
-  const writeAll = () => {
+  const writeStatuses = () => {
     cancelBatch?.()
     cancelBatch = undefined
     if (!leads()) return
     choose()
     const now = wallNow()
-    const unmade = chooseAddresses(index)
+    const openChoices = chooseAddresses(index)
     const held = heldByReservation(index)
     for (const reservation of constraints.reserved.all()) {
-      const unchosen = unmade.get(reservation)?.missing
-      void write(
+      const unchosen = openChoices.get(reservation)?.missing
+      void writeStatus(
         reservationStatusIn(index, reservation, { held: held.get(reservation) ?? [], services: facts.services, unchosen, now }),
       )
     }
     for (const quota of constraints.quotas)
-      void write(quotaStatus(quota, constraints.counts.usedOf(quota), whyQuotaUnmatched(quota, index.pools)))
-    for (const id of written.keys()) if (!isThere(id)) written.delete(id)
+      void writeStatus(quotaStatus(quota, constraints.counts.usedOf(quota), whyQuotaUnmatched(quota, index.pools)))
+    for (const id of written.keys()) if (!stillExists(id)) written.delete(id)
   }
 
-  const isThere = (id: string): boolean => {
+  const stillExists = (id: string): boolean => {
     const [effect = '', name = ''] = id.split(' ')
     return effect === 'write-quota-status' ? facts.quotas.has(name) : facts.reservations.has(name)
   }
@@ -148,7 +151,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     const now = wallNow()
     const times = [...constraints.reserved.all()].flatMap(({ expires }) => expires ?? [])
     if (times.length === 0) return
-    // An expired reservation is in force again if the clock is set back.
+    // The timer also runs if all have expired, because they come back into force if the system clock is set back.
     const next = times.reduce((first, time) => (time > now ? Math.min(first, time) : first), Number.POSITIVE_INFINITY)
     cancelExpiry = atDate(options, next, () => {
       awaitExpiry()
@@ -159,7 +162,7 @@ export function createReserving(options: ReservingOptions): Reserving {
 
   const changed = () => {
     if (constraints.reserved.size === 0 && constraints.quotas.length === 0 && written.size === 0) return
-    cancelBatch ??= clock.after(BATCH_MS, writeAll)
+    cancelBatch ??= clock.after(BATCH_MS, writeStatuses)
   }
 
   return {
@@ -171,10 +174,10 @@ export function createReserving(options: ReservingOptions): Reserving {
         useReservations()
         hasChosen = choose()
         awaitExpiry()
-        sayUnreserved(before)
+        reportDeleted(before)
       }
-      sayFaults()
-      if (hasChosen) writeAll()
+      reportFaults()
+      if (hasChosen) writeStatuses()
       else changed()
     },
     changed,

@@ -1,4 +1,4 @@
-/** Has a Service planned again at a later time: after a write has failed, or when its wait ends. */
+/** Requeues a Service later: after a failed write, or at the date until which it has to wait. */
 import type { Cluster } from '@clarion/cluster'
 import type { Effect, Outcome, ServiceKey } from '@clarion/core'
 import { atDate, type Clock } from '@clarion/program'
@@ -9,6 +9,7 @@ interface RetriesOptions extends Pick<Cluster, 'refusals'> {
   readonly wallNow: () => number
   readonly random: () => number
   readonly leads: () => boolean
+  /** Queues the Service. */
   readonly again: (key: ServiceKey) => void
 }
 
@@ -24,7 +25,7 @@ export class Retries {
     this.#backoff = createBackoff(options.clock, options.random)
   }
 
-  /** The date replaces an earlier one. Without a date the Service waits for nothing. */
+  /** Requeues the Service at this date, in place of any earlier request. Undefined only cancels that request. */
   planAgainAt(key: ServiceKey, date: number | undefined): void {
     this.#cancelWaits.get(key)?.()
     const again = () => this.#options.again(key)
@@ -32,7 +33,7 @@ export class Retries {
     else this.#cancelWaits.set(key, atDate(this.#options, date, again))
   }
 
-  /** A write that RBAC or admission refuses joins the cluster's queue of refusals. Any other failure has a back-off of its own. */
+  /** Schedules the retry of a failed write. The cluster paces those that RBAC or admission refuse, and all others back off for each Service. */
   noteFailure(key: ServiceKey, effect: Effect, outcome: Outcome): void {
     const { refusals, leads } = this.#options
     const again = () => (leads() ? this.#options.again(key) : this.endRefusal(key))
@@ -52,7 +53,7 @@ export class Retries {
     this.#options.refusals?.end(addressesOf(key))
   }
 
-  /** Ends all back-offs, because the server is back. */
+  /** Retries at once all Services that are backing off. It is called when the API server is back. */
   hurry(): void {
     this.#backoff.hurry()
   }

@@ -1,4 +1,7 @@
-/** Has the guard judge the losses again when a delay ends or a Service changes, and reports each change of the hold. */
+/**
+ * Runs the release guard on the clock. A loss is an IP that an edit would take from a Service. The guard counts the losses again when a
+ * release delay ends or a Service changes, and each change of the release hold is reported.
+ */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, ReleaseGuard, type ReleaseHold, type ServiceKey } from '@clarion/core'
@@ -6,7 +9,7 @@ import type { Clock } from '@clarion/program'
 import type { ConfigInForce } from '../configuration/in-force.ts'
 
 export interface GuardReport {
-  /** The hold has begun or changed. Undefined says that it has ended. */
+  /** Is called when a release hold begins or changes, and with undefined when it ends. */
   releaseHoldChanged(now: ReleaseHold | undefined): void
 }
 
@@ -20,23 +23,23 @@ export interface LossWatchOptions {
   readonly hash: (text: string) => string
   readonly releaseDelayMs?: number | undefined
   readonly report: GuardReport
-  /** Every Service must be planned again. */
+  /** Is called when the held or delayed Services have changed, because every Service must then be planned again. */
   readonly changed: () => void
 }
 
-/** Changes that come together are judged together. */
+/** The guard runs so long after a change of a Service, to count a burst of changes together. */
 const GATHER_MS = 1_000
 
 export interface LossWatch {
   readonly guard: ReleaseGuard
-  /** A Service has changed, so it may have gained or ended a loss. A standby plans nothing, and learns of that only here. */
+  /** Must be called when a Service changes, which may begin or end its loss. A standby plans nothing, so only this keeps its guard current. */
   noteService(key: ServiceKey): void
   stop(): void
 }
 
 export function watchLosses(options: LossWatchOptions): LossWatch {
   const { facts, config, clock, hash, releaseDelayMs: delayMs, report, changed } = options
-  let cancelWait: (() => void) | undefined
+  let cancelDelayTimer: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
   const guard: ReleaseGuard = new ReleaseGuard({
     ...options,
@@ -44,13 +47,13 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     nodes: facts.nodes,
     lossContext: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
     onEvaluated({ releaseHold, delayed }, before) {
-      cancelWait?.()
-      const until = Math.min(...delayed.values().map((one) => one.until))
-      if (delayed.size > 0) cancelWait = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
+      cancelDelayTimer?.()
+      const until = Math.min(...delayed.values().map((delay) => delay.until))
+      if (delayed.size > 0) cancelDelayTimer = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
       const isOtherReleaseHold =
         releaseHold?.token !== before.releaseHold?.token || releaseHold?.because !== before.releaseHold?.because
       if (isOtherReleaseHold) report.releaseHoldChanged(releaseHold)
-      // A delayed release becomes a held one if further pools go.
+      // A delay counts too, because it turns into a release hold if further pools are deleted.
       config.noteHeldRelease(releaseHold !== undefined || delayed.size > 0)
       if (isOtherReleaseHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
     },
@@ -58,10 +61,10 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
   return {
     guard,
     noteService(key) {
-      const view = facts.services.get(key)
-      const losesClaim = view !== undefined && Boolean(guard.findLoss(view)?.claims.length)
-      // Any Service can change a hold, by taking or freeing an address in the reservation of a held one. After a confirmation, the recount
-      // keeps it from covering the next loss of a Service that has stayed.
+      const service = facts.services.get(key)
+      const losesClaim = service !== undefined && Boolean(guard.findLoss(service)?.claims.length)
+      // During a release hold every Service matters, because it can take or free an address in the reservation of a held Service.
+      // After a confirmation the recount drops the losses that have ended, so that it does not cover a later loss of the same Service.
       const { releaseHold, confirmed } = guard.state
       if (!losesClaim && releaseHold === undefined && confirmed.size === 0) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
@@ -70,7 +73,7 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       })
     },
     stop() {
-      cancelWait?.()
+      cancelDelayTimer?.()
       cancelRecount?.()
     },
   }

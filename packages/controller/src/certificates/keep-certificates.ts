@@ -1,6 +1,8 @@
 /**
- * Keeps the webhooks' certificates: every replica serves the certificate in the Secret; the leader makes it, renews it, and sets the
- * authorities that API servers trust. Each look begins with all facts and does one step.
+ * Rotates the TLS certificates of the webhooks. Every replica serves the certificate from the Secret. The leader also creates and renews
+ * it, and writes the certificate authorities (CAs) into each caBundle, so that API servers trust it.
+ *
+ * Each reconcile reads the current state, and takes one step (rules/next-step.ts). The watch event of that write triggers the next one.
  */
 
 import type { StaleReason } from '@clarion/cluster'
@@ -21,75 +23,77 @@ import { type CertificateStep, lifeFrom, nextStep, stillTrusted } from './rules/
 
 export interface KeepOptions {
   readonly secret: CertificateSecretPort
-  /** All callers of our webhooks, by a name for people. */
+  /** The objects that have a caBundle for our webhooks, by their names: the webhook configuration and the CRD of BGPPeers. */
   readonly callers: ReadonlyMap<string, CallerPort>
-  /** namespace/name of the Service that they call. */
+  /** The Service of the webhooks, as namespace/name. */
   readonly service: string
-  /** DNS names of it. */
+  /** The DNS names for which the certificate must be valid. */
   readonly names: readonly string[]
   readonly make: Maker
   readonly leads: () => boolean
   readonly clock: Clock
-  /** Milliseconds since the epoch. */
+  /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly random: () => number
-  /** Called with each new certificate to show. */
+  /** Is called with each new certificate that the HTTPS server must serve. */
   readonly serve: (served: Served) => void
   readonly log: Log
   readonly record?: (event: RecordOperatorEvent) => void
 }
 
 export interface KeptCertificates {
-  /** The reasons why webhooks cannot be called: words of readiness. */
+  /** Returns the reasons why API servers cannot call the webhooks yet, for the readiness probe. */
   missing(): readonly string[]
-  /** The leader may have changed, which no watch reports. */
+  /** Triggers a reconcile. It must be called when the leadership changes, because no watch reports that. */
   look(): void
   stop(): void
 }
 
-/** API servers read a caBundle at the same time as we do, or a little later; a ready controller may be called by them at once. */
-const HEARD_BY_ALL_MS = 2_000
+/** Readiness waits so long after we have seen the caBundle. API servers may see it a little later, and they call a ready pod at once. */
+const CA_PROPAGATION_MS = 2_000
 
 export function keepCertificates(options: KeepOptions): KeptCertificates {
   const { secret, callers, service, names, make, leads, clock, wallNow, random, serve, log, record } = options
   const jitter = random()
   const backoff = createBackoff<string>(clock, random)
   const repairs = new Repairs(clock)
-  const seen = new Map<string, CallerSeen | undefined>()
+  const seenCallers = new Map<string, CallerSeen | undefined>()
   let held: CertificateSecret | undefined
-  let heldRead = false
+  let isSecretRead = false
   let read = NOTHING_READ
+  /** The newest CA, and since when every caBundle has it. */
   let trusted: { readonly authority: string; readonly since: number } | undefined
-  /** Since when the shown certificate is trusted, on the clock. */
+  /** Since when every caBundle has the CA of the served certificate, on the monotonic clock. */
   let acceptedSince: number | undefined
-  let busy = false
-  let again = false
-  let stopped = false
-  let cancel = () => {}
+  let isReconciling = false
+  let isReconcileDue = false
+  let isStopped = false
+  let cancelTimer = () => {}
 
-  const look = (): void => {
+  /** Triggers a reconcile. Only one runs at a time, and a trigger during it causes one more. */
+  const triggerReconcile = (): void => {
     noteAccepted()
-    again = true
-    if (busy || stopped) return
-    busy = true
-    void run()
+    isReconcileDue = true
+    if (isReconciling || isStopped) return
+    isReconciling = true
+    void reconcileWhileDue()
       .catch((error: unknown) => {
         log.warn('webhook certificate not created', { op: 'webhook', error: String(error) })
-        backoff.failed('webhook certificate', look)
+        backoff.failed('webhook certificate', triggerReconcile)
       })
       .finally(() => {
-        busy = false
-        if (again) look()
+        isReconciling = false
+        if (isReconcileDue) triggerReconcile()
       })
   }
-  const run = async () => {
-    while (again && !stopped) {
-      again = false
-      cancel()
-      if (leads() && heldRead && seen.size === callers.size) await lead()
+  const reconcileWhileDue = async () => {
+    while (isReconcileDue && !isStopped) {
+      isReconcileDue = false
+      cancelTimer()
+      if (leads() && isSecretRead && seenCallers.size === callers.size) await reconcileAsLeader()
     }
   }
-  const lead = async () => {
+  const reconcileAsLeader = async () => {
     for (const [name, port] of callers) await updateTrust(name, port)
     const [authority] = read.authorities
     if (authority === undefined || !everybodyTrusts(authority.pem)) trusted = undefined
@@ -98,95 +102,95 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     const trustedSince = trusted && now - (clock.now() - trusted.since)
     const step = nextStep(read.view, { now, names, jitter, trustedSince })
     if (step.do !== 'wait') return renew(step)
-    cancel = atDate(options, step.until, look)
+    cancelTimer = atDate(options, step.until, triggerReconcile)
   }
-  /** Only a certificate that this replica can already show: API servers must not trust one that does not answer. */
+  /** Writes the CAs into one object's caBundles. It waits until this replica has a certificate to serve, so that trusted calls succeed. */
   const updateTrust = async (name: string, port: CallerPort) => {
-    const now = seen.get(name)
+    const now = seenCallers.get(name)
     if (now === undefined || read.served === undefined) return
     const text = read.authorities.map(({ pem }) => pem).join('')
     const clients = outdated(now.clients, service, text)
     if (clients.length === 0) return
     const report = () => record?.(overwrittenEvent(`the caBundle of ${name}`, now.otherWriter))
-    const repair = { object: name, content: text, again: look, report }
+    const repair = { object: name, content: text, again: triggerReconcile, report }
     if (repairs.holdsBack(repair)) return
-    await done(`caBundle of ${name}`, async () => {
+    await writeOrRetry(`caBundle of ${name}`, async () => {
       const outcome = await port.trust(clients, text, now)
       if (outcome.done) repairs.done(repair)
       return outcome
     })
   }
   const renew = async (step: Exclude<CertificateStep, { do: 'wait' }>) => {
-    const replaced = held // another controller that makes one too may write meanwhile
+    const replaced = held // The write is conditional on this version, because another controller may renew at the same time.
     const texts = await make(step.do, { held: replaced?.texts ?? {}, read, names, now: wallNow() })
     if (!leads()) return
     log.info('webhook certificate created', { op: 'webhook', step: step.do, reason: step.why })
-    await done('webhook certificate', () => secret.write(texts, replaced))
+    await writeOrRetry('webhook certificate', () => secret.write(texts, replaced))
   }
-  /** The watch reports each write; after a conflict it reports the newer version. */
-  const done = async (what: string, write: () => ReturnType<CertificateSecretPort['write']>) => {
+  /** Performs a write, and reconciles again after a back-off if it fails. A success needs no trigger, because the watch reports it. */
+  const writeOrRetry = async (what: string, write: () => ReturnType<CertificateSecretPort['write']>) => {
     const outcome = await write()
     if (outcome.done) return backoff.succeeded(what)
     if (outcome.why !== 'Conflict' && outcome.why !== 'AlreadyExists')
       log.warn('write failed', { effect: what, reason: outcome.why, error: outcome.message })
-    backoff.failed(what, look)
+    backoff.failed(what, triggerReconcile)
   }
   const everybodyTrusts = (authority: string) =>
-    [...seen.values()].every((now) => allTrust(now?.clients ?? [], service, authority))
+    [...seenCallers.values()].every((now) => allTrust(now?.clients ?? [], service, authority))
 
   const noteAccepted = () => {
     const signer = read.view.leaf?.signedBy
     const authority = signer === undefined ? undefined : read.authorities[signer]
-    const accepted = authority !== undefined && seen.size === callers.size && everybodyTrusts(authority.pem)
+    const accepted = authority !== undefined && seenCallers.size === callers.size && everybodyTrusts(authority.pem)
     acceptedSince = accepted ? (acceptedSince ?? clock.now()) : undefined
   }
 
-  const take = (now: CertificateSecret | undefined) => {
+  const onSecretChanged = (now: CertificateSecret | undefined) => {
     held = now
-    heldRead = true
+    isSecretRead = true
     const before = read.served
     read = readCertificates(now?.texts ?? {})
     if (read.served !== undefined && (read.served.cert !== before?.cert || read.served.key !== before.key)) serve(read.served)
-    look()
+    triggerReconcile()
   }
-  const takeCaller = (name: string) => (now: CallerSeen | undefined) => {
-    const first = !seen.has(name)
-    const before = seen.get(name)
-    seen.set(name, now)
+  const onCallerChanged = (name: string) => (now: CallerSeen | undefined) => {
+    const first = !seenCallers.has(name)
+    const before = seenCallers.get(name)
+    seenCallers.set(name, now)
     if (now === undefined && (first || before !== undefined))
       log.warn('webhook configuration missing', { op: 'webhook', absent: name })
     for (const other of foreign(now?.clients ?? [], service))
       if (before === undefined) log.warn('calls another Service', { op: 'webhook', by: other.name, service: other.service })
-    look()
+    triggerReconcile()
   }
-  const trouble = (of: string) => (why: { readonly why: StaleReason; readonly message: string } | undefined) => {
+  const logWatchState = (of: string) => (why: { readonly why: StaleReason; readonly message: string } | undefined) => {
     if (why === undefined) log.info('watch current', { kind: of })
     else log.warn('watch stale', { kind: of, reason: why.why, error: why.message })
   }
-  const stops = [
-    secret.watch(take, once(trouble('webhook certificate'))),
-    ...[...callers].map(([name, port]) => port.watch(takeCaller(name), once(trouble(name)))),
+  const stopWatches = [
+    secret.watch(onSecretChanged, onStateChange(logWatchState('webhook certificate'))),
+    ...[...callers].map(([name, port]) => port.watch(onCallerChanged(name), onStateChange(logWatchState(name)))),
   ]
 
   return {
     missing() {
       if (read.served === undefined) return ['NoWebhookCertificate']
-      const heard = acceptedSince !== undefined && clock.now() - acceptedSince >= HEARD_BY_ALL_MS
+      const heard = acceptedSince !== undefined && clock.now() - acceptedSince >= CA_PROPAGATION_MS
       return heard ? [] : ['WebhookNotTrusted']
     },
-    look,
+    look: triggerReconcile,
     stop() {
-      stopped = true
-      cancel()
+      isStopped = true
+      cancelTimer()
       backoff.stop()
       repairs.stop()
-      for (const end of stops) end()
+      for (const end of stopWatches) end()
     },
   }
 }
 
-/** Reported for a new state only: a list, a watch and a repetition may all have the same one. */
-function once<T extends { readonly why: string } | undefined>(onChange: (state: T) => void): (state: T) => void {
+/** Passes a watch's state on only when it changes, because a list, a watch and their retries may all report the same failure. */
+function onStateChange<T extends { readonly why: string } | undefined>(onChange: (state: T) => void): (state: T) => void {
   let last: string | undefined
   return (state) => {
     if (state?.why === last) return
@@ -195,29 +199,32 @@ function once<T extends { readonly why: string } | undefined>(onChange: (state: 
   }
 }
 
-/** Makes the result of a step: the new entries of the Secret. */
-
 export interface MakerFacts {
+  /** The current entries of the Secret. */
   readonly held: Readonly<Record<string, string>>
   readonly read: CertificatesRead
   readonly names: readonly string[]
   readonly now: number
 }
 
+/** Generates the keys and certificates for a step, and returns the entries of the Secret that change. */
 export type Maker = (step: Exclude<CertificateStep['do'], 'wait'>, facts: MakerFacts) => Promise<Partial<SecretTexts>>
 
-/** `authorityMs`, `leafMs`: how long they are valid. */
+/** `authorityMs` is the lifetime of a new CA, and `leafMs` that of a new server certificate. */
 export function createMaker(authorityMs: number, leafMs: number): Maker {
   return async (step, { held, read, names, now }) => {
-    const { makeAuthority, makeLeaf } = await import('./make-certificates.ts') // 20 MB that most replicas never need
-    const old = stillTrusted(read.authorities, now)
+    const { makeAuthority, makeLeaf } = await import('./make-certificates.ts') // The X.509 library takes 20 MB, and most replicas never need it.
+    const oldAuthorities = stillTrusted(read.authorities, now)
     const life = lifeFrom(now, authorityMs)
-    const made = step === 'make-leaf' ? undefined : await makeAuthority(life)
-    const texts = made && { 'ca.crt': made.certificate + old.map(({ pem }) => pem).join(''), 'ca.key': made.key }
+    const newAuthority = step === 'make-leaf' ? undefined : await makeAuthority(life)
+    const texts = newAuthority && {
+      'ca.crt': newAuthority.certificate + oldAuthorities.map(({ pem }) => pem).join(''),
+      'ca.key': newAuthority.key,
+    }
     if (step === 'make-authority') return { ...texts }
     const [first] = read.authorities
-    const authority = made ?? { certificate: first?.pem ?? '', key: held['ca.key'] ?? '' }
-    const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, made ? life : first))
+    const authority = newAuthority ?? { certificate: first?.pem ?? '', key: held['ca.key'] ?? '' }
+    const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, newAuthority ? life : first))
     return { ...texts, 'tls.crt': leaf.certificate, 'tls.key': leaf.key }
   }
 }

@@ -1,5 +1,5 @@
 /** Makes certificates as MetalLB's rotator does: RSA keys in PKCS #1, so that MetalLB can use them if a cluster moves back. */
-import 'reflect-metadata' // which the library needs
+import 'reflect-metadata' // @peculiar/x509 needs this polyfill.
 import { createPrivateKey, generateKeyPair, type webcrypto } from 'node:crypto'
 import { promisify } from 'node:util'
 import {
@@ -14,7 +14,7 @@ import {
 } from '@peculiar/x509'
 import type { Validity } from './rules/next-step.ts'
 
-/** PEM of both. */
+/** A certificate and its private key, both in PEM. */
 export interface SignedKey {
   readonly certificate: string
   readonly key: string
@@ -42,7 +42,7 @@ export async function makeAuthority({ notBefore, notAfter }: Validity): Promise<
   return { certificate: `${certificate.toString('pem')}\n`, key: pem }
 }
 
-/** A server certificate for these names. `authority` may be MetalLB's. */
+/** Creates a server certificate for these DNS names. The CA that signs it may be one that MetalLB has created. */
 export async function makeLeaf(
   authority: SignedKey,
   names: readonly string[],

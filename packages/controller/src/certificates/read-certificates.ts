@@ -1,8 +1,8 @@
-/** The content of the Secret of the webhooks' certificates: texts in, the rules' view and the served certificate out. */
+/** Parses the Secret with the webhooks' certificates: into a view for the rules of renewal, and into the key pair to serve. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { type CertificatesView, NO_CERTIFICATES, type Validity } from './rules/next-step.ts'
 
-/** The Secret's entries, PEM. */
+/** The entries of the Secret, each in PEM. */
 export interface SecretTexts {
   readonly 'ca.crt': string
   readonly 'ca.key': string
@@ -14,7 +14,7 @@ export interface Authority extends Validity {
   readonly pem: string
 }
 
-/** The certificate that a server shows. */
+/** The certificate and key that the HTTPS server presents. */
 export interface Served {
   readonly cert: string
   readonly key: string
@@ -22,7 +22,7 @@ export interface Served {
 
 export interface CertificatesRead {
   readonly view: CertificatesView
-  /** As in the view. */
+  /** The CAs of `view.authorities` in the same order, each with its PEM text. */
   readonly authorities: readonly Authority[]
   readonly served: Served | undefined
 }
@@ -32,7 +32,7 @@ export const NOTHING_READ: CertificatesRead = { view: NO_CERTIFICATES, authoriti
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 const MAX_AUTHORITIES = 16
 
-/** An unreadable entry counts as missing. */
+/** Parses the Secret's entries. One that cannot be parsed counts as missing, so the leader replaces it. */
 export function readCertificates(texts: Partial<SecretTexts>): CertificatesRead {
   const authorities = (texts['ca.crt']?.match(CERTIFICATE) ?? []).slice(0, MAX_AUTHORITIES).flatMap((pem) => {
     const certificate = certificateOf(pem)
@@ -60,14 +60,14 @@ export function readCertificates(texts: Partial<SecretTexts>): CertificatesRead 
   }
 }
 
-/** A certificate with its key; undefined if one of them is unreadable or they do not belong together. */
+/** Returns the server certificate with its key, or undefined if either cannot be parsed or they do not match. */
 function readServed({
   'tls.crt': cert = '',
   'tls.key': key = '',
 }: Partial<SecretTexts>): { readonly certificate: X509Certificate; readonly served: Served } | undefined {
   const certificate = certificateOf(cert)
-  const own = keyOf(key)
-  return certificate && own && certificate.checkPrivateKey(own) ? { certificate, served: { cert, key } } : undefined
+  const privateKey = keyOf(key)
+  return certificate && privateKey && certificate.checkPrivateKey(privateKey) ? { certificate, served: { cert, key } } : undefined
 }
 
 function certificateOf(pem: string): X509Certificate | undefined {

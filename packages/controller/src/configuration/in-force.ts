@@ -1,10 +1,13 @@
 /**
- * Says which configuration is in force. Every replica computes it, and only the leader writes its copy.
+ * Computes which configuration of pools and advertisements is in force. There are three versions of it:
  *
- * - For allocating it is the operator's objects. If they are refused, the last valid ones stay.
- * - For announcing it is what the speakers use: the last objects of a deleted kind stay too (core, config/keep-config.ts).
- * - The kept copy outlives the programs and the CRDs, and programs that start announce from it. No pool of the copy is used for
- *   allocating, because an outdated copy would take addresses away.
+ * - The allocator uses the objects in the cluster. While they are invalid, it stays with the last valid ones.
+ * - The conditions of Services follow what the speakers announce from. That also includes the last objects of a kind that was deleted
+ *   altogether (core, config/keep-config.ts).
+ * - The kept copy is a ConfigMap, which outlives the pods and the CRDs. A program that starts while objects are missing announces from it.
+ *   The allocator never uses its pools, because an outdated copy would take IPs from Services.
+ *
+ * Every replica computes the first two, and only the leader writes the copy.
  */
 
 import { type Change, type Cluster, type ClusterFacts, type KeptConfigAnswer, staleKinds } from '@clarion/cluster'
@@ -35,28 +38,28 @@ import { type ConfigKeeper, createConfigKeeper } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import type { LeaderView } from '../leader/leader.ts'
 
-/** Only the last of many changes is written. By then the allocator knows whether they release too much. */
+/** The kept copy is written so long after a change. That merges a burst, and by then the allocator knows whether it holds a release. */
 const GATHER_MS = 1_000
 const READ_COPY_AGAIN_MS = 10_000
 
-/** The result of reading the configuration. */
+/** The result of validating the configuration. */
 export interface ConfigVerdict {
   readonly faults: readonly ConfigFault[]
-  /** They refuse the BGP configuration, and nothing else. */
+  /** Faults of BGP objects. They invalidate only the BGP part of the configuration. */
   readonly bgpFaults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
-  /** In force from now on; undefined: the last valid one stays. */
+  /** The configuration that is now in force. It is undefined if the objects are invalid, and the last valid one then stays. */
   readonly taken: Configuration | undefined
 }
 
 interface ConfigInForceOptions {
-  /** It must be synced. */
+  /** Its watch cache must be synced. */
   readonly cluster: Cluster
   readonly clock: Clock
   readonly lead?: LeaderView | undefined
-  /** The copy as it was read at the start. */
+  /** The kept copy, as the controller has read it at its start. */
   readonly copy?: KeptConfigAnswer | undefined
-  /** Without it no copy is written. */
+  /** Performs the writes to the ConfigMap. Without this function nothing is written. */
   readonly perform?: (effect: KeepConfig | ListDormantPeers) => void
   /** Whether another program announces the addresses, so that pools need no advertisement. */
   readonly isLeftToOthers?: () => boolean
@@ -64,7 +67,7 @@ interface ConfigInForceOptions {
 
 type AnnouncingListener = (kept: KeptConfig, config: Configuration | undefined, formerOf: FormerConfigOf) => void
 
-/** The networks that the cluster itself uses, as far as the API reports them. Facts are live objects with getters, so they cannot be spread. */
+/** Picks the facts that show the cluster's own networks, which a pool must not overlap. Facts have getters, so a spread would lose them. */
 export function networksIn({
   nodes,
   services,
@@ -79,13 +82,14 @@ export class ConfigInForce {
   readonly #formerPools: FormerPools
   #allocating: Configuration | undefined
   #announcing: Configuration | undefined
+  /** The last BGP objects without faults. The kept copy gets these. */
   #validBgp: BgpObjects | undefined
   #copyAtStart: ConfigObjects | undefined
   #verdict: ConfigVerdict = { faults: [], bgpFaults: [], warnings: [], taken: undefined }
   #announcingVerdict = this.#verdict
   #poolSpans: readonly Span[] = []
   #externalIps = new Set<Ip>()
-  /** The Services that used an address of a pool, or of another Service, in a second way at the last reading. */
+  /** The Services for which `#overlaps` held at the last validation. A change of one of them can end a warning. */
   #overlapping = new Set<ServiceKey>()
   #wasLeftToOthers: boolean | undefined
   #isCopyUnread = false
@@ -110,19 +114,19 @@ export class ConfigInForce {
     })
   }
 
-  /** Sets the listener for the configuration for allocating, and calls it at once. */
+  /** Sets the listener for the configuration that the allocator uses, and calls it at once. */
   onVerdict(listener: (verdict: ConfigVerdict) => void): void {
     this.#onVerdict = listener
     listener(this.#verdict)
   }
 
-  /** Sets the listener for the configuration for announcing, and calls it at once. */
+  /** Sets the listener for the configuration that the speakers use, and calls it at once. */
   onAnnouncing(listener: AnnouncingListener): void {
     this.#onAnnouncing = listener
     listener(this.#keeper.now, this.#announcing, this.#formerPools.configOf)
   }
 
-  /** While a release is held or delayed, the copy keeps the pools that were deleted. */
+  /** Pauses the writes of the kept copy while a release is held or delayed, so that speakers still find the deleted pools there. */
   noteHeldRelease(isHeld: boolean): void {
     if (isHeld === this.#isReleaseHeld) return
     this.#isReleaseHeld = isHeld
@@ -160,8 +164,8 @@ export class ConfigInForce {
     const { cluster, isLeftToOthers } = this.#options
     if (change.kind === 'speakers') return isLeftToOthers?.() !== this.#wasLeftToOthers
     if (change.kind !== 'service') return ['config', 'node', 'service-cidrs'].includes(change.kind)
-    const view = cluster.facts.services.get(change.key)
-    return this.#overlapping.has(change.key) || (view !== undefined && this.#overlaps(view))
+    const service = cluster.facts.services.get(change.key)
+    return this.#overlapping.has(change.key) || (service !== undefined && this.#overlaps(service))
   }
 
   /** Whether the Service lists spec.externalIPs, has an address that one lists, or has a cluster IP in a pool. */
@@ -174,19 +178,19 @@ export class ConfigInForce {
     const { cluster, isLeftToOthers } = this.#options
     const { facts } = cluster
     this.#wasLeftToOthers = isLeftToOthers?.()
-    const beside = { ...networksIn(facts), before: this.#allocating ?? this.#announcing }
-    const read = readConfig(facts.config, beside)
+    const context = { ...networksIn(facts), before: this.#allocating ?? this.#announcing }
+    const read = readConfig(facts.config, context)
     const warnings = read.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !this.#wasLeftToOthers)
-    const hasNoValidOne = 'faults' in read && this.#allocating === undefined
+    const hasNoValidConfig = 'faults' in read && this.#allocating === undefined
     const verdict = {
       ...verdictOf({ ...read, warnings }),
-      ...(hasNoValidOne && { taken: readWithoutDuplicates(facts.config, this.#copyAtStart, beside) }),
+      ...(hasNoValidConfig && { taken: readWithoutDuplicates(facts.config, this.#copyAtStart, context) }),
     }
     this.#allocating = verdict.taken ?? this.#allocating
     const services = [...facts.services.values()]
     this.#poolSpans = joinSpans(this.#allocating?.pools.flatMap(({ cidrs }) => cidrs.map(spanOfCidr)) ?? [])
     this.#externalIps = new Set(services.flatMap(({ externalIps = [] }) => externalIps))
-    this.#overlapping = new Set(services.filter((view) => this.#overlaps(view)).map(({ key }) => key))
+    this.#overlapping = new Set(services.filter((service) => this.#overlaps(service)).map(({ key }) => key))
     if (!hasNewObjects && summarize(verdict) === summarize(this.#verdict)) return
     this.#verdict = verdict
     this.#onVerdict(verdict)
@@ -211,7 +215,10 @@ export class ConfigInForce {
     })
   }
 
-  /** A copy that could not be read may be all that is left of a valid configuration, so only a whole and valid one replaces it. */
+  /**
+   * Writes the kept copy. If the stored copy could not be read, it may be all that is left of a valid configuration. It is then replaced
+   * only by a configuration that is complete and valid, and otherwise read again.
+   */
   #writeCopy(): void {
     const { cluster, lead, perform } = this.#options
     const { objects } = this.#keeper.now
@@ -229,7 +236,10 @@ export class ConfigInForce {
     else if (this.#isCopyUnread) this.#startFrom(copy)
   }
 
-  /** After an upgrade from a version without BGP, speakers dial no peer until this list exists. */
+  /**
+   * Records which BGPPeers existed at an upgrade from a release without BGP; they stay dormant. Speakers connect to no peer until that list
+   * exists. The write changes nothing if it exists already.
+   */
   #listDormantPeers(): void {
     const { cluster, lead, perform } = this.#options
     const { bgp } = cluster.facts.config
@@ -243,10 +253,10 @@ function verdictOf(read: ConfigRead): ConfigVerdict {
   return 'faults' in read ? { ...read, warnings: [], taken: undefined } : { ...read, faults: [], taken: read.config }
 }
 
-/** The parts of a verdict that nodes and Services can change, as a text for comparison. */
+/** Returns a text that changes whenever a change of Nodes or Services has changed the verdict. */
 function summarize({ faults, warnings, bgpFaults, taken }: ConfigVerdict): string {
-  const said = [...faults, ...warnings, ...bgpFaults].flatMap(({ message, nodes = [] }) => [message, ...nodes])
+  const messages = [...faults, ...warnings, ...bgpFaults].flatMap(({ message, nodes = [] }) => [message, ...nodes])
   const pools = taken?.pools ?? []
   const used = pools.flatMap(({ usedByCluster = [], nodeIps }) => [...usedByCluster.map(cidrText), ...(nodeIps?.keys() ?? [])])
-  return [...said, ...used].join('\n')
+  return [...messages, ...used].join('\n')
 }

@@ -1,4 +1,7 @@
-/** Runs the election: requests the Lease when the rules want it, and knows at every moment whether this controller may write. */
+/**
+ * Runs the leader election on a Lease. The rules are in core's lead/lead.ts: this file sends their requests, runs their timer, and tells the
+ * other parts whether this controller may write.
+ */
 import {
   askWithin,
   LEAD_TIMES,
@@ -20,12 +23,12 @@ export const NOT_LEADING = 'another controller may be leading'
 
 export interface LeaderOptions {
   readonly requestLease: LeasePort
-  /** Unique to this process: pods of one name can come again. */
+  /** The holder identity for the Lease. It must be unique to this process, because a new pod can have the same name. */
   readonly me: string
   readonly clock: Clock
   readonly random: () => number
   readonly times?: LeadTimes
-  /** The leader, or undefined if it is not known; only on change. */
+  /** Is called whenever the Lease is seen with another holder, or is found to be absent. */
   readonly seen?: (lease: LeaseView | 'absent') => void
 }
 
@@ -33,68 +36,68 @@ export interface Leader {
   leads(): boolean
   /** Identifies this controller's term as the holder of the Lease. A late renewal keeps the term, unless another controller took the Lease. */
   readonly term: () => number
-  /** From now on it wants to lead; before, it only reads the Lease. */
+  /** Begins to compete for the Lease. Until then the controller only watches who holds it. */
   join(): void
-  /** Reports every change, and at once if it leads already. Returns a function that stops it. */
+  /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
   onChange(listener: (leads: boolean) => void): () => void
-  /** The last check before each write: a sentence why no write may be sent at this moment. */
+  /** Returns why no write may be sent now, or undefined if this controller leads. It is the last check before each write. */
   readonly mayNot: () => string | undefined
-  /** Milliseconds that a write may take if it begins now. */
+  /** Returns the timeout in milliseconds for a write that begins now, so that it ends before another controller can lead. */
   readonly writeWithin: () => number
-  /** No write may be sent from now on. The Lease is released if every write was answered (`settled`). */
+  /** Ends the leadership. The Lease is released only if `settled` resolves to true, which says that no write can still be applied. */
   stop(settled: () => Promise<boolean>): Promise<void>
 }
 
-/** Several controllers read; one of them plans and writes. */
+/** What the other parts need of the election. Every replica watches the cluster, but only the leader plans and writes. */
 export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
 export type Election = LeaderView & Pick<Leader, 'term'>
 
 export function startLeader({ requestLease, me, clock, random, times = LEAD_TIMES, seen = () => {} }: LeaderOptions): Leader {
   let lead: Lead = startLead(me, times, clock.now(), false)
   const listeners = new Set<(leads: boolean) => void>()
-  let led = false
-  let cancel = () => {}
-  let answered = Promise.resolve()
-  let stopping = false
+  let wasLeading = false
+  let cancelTimer = () => {}
+  let requestInFlight = Promise.resolve()
+  let isStopping = false
 
-  const leads = () => !stopping && mayWrite(lead, clock.now())
+  const leads = () => !isStopping && mayWrite(lead, clock.now())
 
   const step = (event: LeadEvent) => {
-    notify() // the time may have ended before its timer ran: work that stopped goes on with the next report only
+    notifyListeners() // The right to write may have lapsed before its timer fired. Listeners must hear that, or they would not resume afterwards.
     const before = lead.lease
     const [after, request] = stepLead(lead, event)
     lead = after
     if (lead.lease !== undefined && holderOf(lead.lease) !== holderOf(before)) seen(lead.lease)
-    if (request !== undefined) answered = send(request)
-    arm()
-    notify()
+    if (request !== undefined) requestInFlight = send(request)
+    setTimer()
+    notifyListeners()
   }
 
-  const notify = () => {
-    if (leads() === led) return
-    led = !led
-    for (const listener of [...listeners]) listener(led)
+  const notifyListeners = () => {
+    if (leads() === wasLeading) return
+    wasLeading = !wasLeading
+    for (const listener of [...listeners]) listener(wasLeading)
   }
 
-  /** Wakes for the next request, or when the right to write changes. */
-  const arm = () => {
-    cancel()
-    if (stopping) return
+  /** Sets the timer for the next request to the Lease, or for the moment at which the right to write begins or ends. */
+  const setTimer = () => {
+    cancelTimer()
+    if (isStopping) return
     const now = clock.now()
     const times = [lead.from, lead.until, ...(lead.asking === undefined ? [lead.due] : [])].filter((at) => at > now)
     const overdue = lead.asking === undefined && lead.due <= now
     const wait = overdue ? 0 : Math.min(...times) - now
     if (wait !== Number.POSITIVE_INFINITY)
-      cancel = clock.after(wait, () => step({ type: 'tick', now: clock.now(), dice: random() }))
+      cancelTimer = clock.after(wait, () => step({ type: 'tick', now: clock.now(), dice: random() }))
   }
 
   const send = async (request: LeaseRequest) => {
-    const answer = await inTime(request, askWithin(lead))
+    const answer = await requestWithTimeout(request, askWithin(lead))
     step({ type: 'answer', now: clock.now(), dice: random(), answer })
   }
 
-  /** A late answer counts as none: the Lease shows its effect. */
-  const inTime = (request: LeaseRequest, within: number) =>
+  /** Sends a request with a timeout. A late answer is ignored, because the next read of the Lease shows whether it was applied. */
+  const requestWithTimeout = (request: LeaseRequest, within: number) =>
     new Promise<LeaseAnswer>((resolve) => {
       const giveUp = clock.after(within, () => resolve({ failure: 'lost' }))
       void requestLease(request, within).then((answer) => {
@@ -110,7 +113,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
     join: () => step({ type: 'join', now: clock.now() }),
     onChange(listener) {
       listeners.add(listener)
-      if (led) listener(true)
+      if (wasLeading) listener(true)
       return () => void listeners.delete(listener)
     },
     mayNot: () => (leads() ? undefined : NOT_LEADING),
@@ -124,22 +127,25 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
     },
   }
 
-  /** In a rolling update the successor has just objected, which gave the Lease a version that we have not seen. */
+  /**
+   * Releases the Lease, and tries once more after a conflict. In a rolling update the successor has just written to the Lease to announce
+   * itself, so our version is outdated.
+   */
   async function release(request: LeaseRequest): Promise<void> {
     const within = askWithin(lead)
-    const answer = await inTime(request, within)
+    const answer = await requestWithTimeout(request, within)
     if ('lease' in answer || answer.failure === 'lost') return
-    const read = await inTime({ do: 'read' }, within)
+    const read = await requestWithTimeout({ do: 'read' }, within)
     if ('lease' in read && read.lease !== 'absent' && read.lease.holder === me)
-      await inTime({ do: 'release', version: read.lease.version }, within)
+      await requestWithTimeout({ do: 'release', version: read.lease.version }, within)
   }
 
-  /** An open renewal gets its answer first: the Lease is released in its new version. */
+  /** Stops leading, and waits for a renewal in flight, because the release needs the Lease's new version. */
   async function close(): Promise<void> {
-    stopping = true
-    cancel()
-    notify()
-    await answered
+    isStopping = true
+    cancelTimer()
+    notifyListeners()
+    await requestInFlight
   }
 }
 

@@ -1,37 +1,37 @@
-/** Writes without an answer: while there are any, the next leader must wait for their end. */
+/** Tracks the writes that the API server may still apply. A leader that stops must not release the Lease while there are any. */
 import type { Effect, Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import { NOT_LEADING } from './leader.ts'
 
 export interface OpenWrites {
   perform(effect: Effect): Promise<Outcome>
-  /** Resolves when no write is open: whether every write was answered, so that none can still be done. */
+  /** Waits until no write is in flight. Resolves to false if one has failed without an answer so recently that it may still be applied. */
   settled(): Promise<boolean>
 }
 
-/** A controller that stops refuses its own waiting writes. They were never sent. */
+/** A write without an answer may still be applied. The exception is one that was never sent, because the controller had stopped leading. */
 const mayStillBeDone = (outcome: Outcome): boolean =>
   !outcome.done && outcome.why === 'Unavailable' && outcome.message !== NOT_LEADING
 
-/** `within`: how long an unanswered write may still be done, in milliseconds. */
+/** Wraps `perform`. `within` returns for how many milliseconds the API server may still apply a write that got no answer. */
 export function countOpenWrites(perform: (effect: Effect) => Promise<Outcome>, within: () => number, clock: Clock): OpenWrites {
-  let running = 0
-  let until = Number.NEGATIVE_INFINITY
+  let inFlight = 0
+  let inDoubtUntil = Number.NEGATIVE_INFINITY
   let onIdle = () => {}
   return {
     async perform(effect) {
-      running++
+      inFlight++
       try {
         const outcome = await perform(effect)
-        if (mayStillBeDone(outcome)) until = Math.max(until, clock.now() + within())
+        if (mayStillBeDone(outcome)) inDoubtUntil = Math.max(inDoubtUntil, clock.now() + within())
         return outcome
       } finally {
-        if (--running === 0) onIdle()
+        if (--inFlight === 0) onIdle()
       }
     },
     async settled() {
-      if (running > 0) await new Promise<void>((resolve) => (onIdle = resolve))
-      return clock.now() >= until
+      if (inFlight > 0) await new Promise<void>((resolve) => (onIdle = resolve))
+      return clock.now() >= inDoubtUntil
     },
   }
 }

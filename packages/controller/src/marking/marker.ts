@@ -1,4 +1,9 @@
-/** Runs early marking (core, mark/losses.ts) on the clock. Every controller does so, because the leader may have been on the dead node. */
+/**
+ * Marks the pods of a dead node as not ready, long before Kubernetes would. When speakers report a node as lost, the marker probes it by
+ * TCP, and core's mark/losses.ts decides. Every replica does this, because the leader may have run on the dead node.
+ *
+ * In calm times, when no node is lost, it probes all nodes regularly, to learn which of them it can reach at all.
+ */
 import {
   BlockedNodes,
   LOSS_VERDICTS,
@@ -16,15 +21,18 @@ import type { ControllerMetrics } from '../metrics.ts'
 import type { ProbePort } from './probe-port.ts'
 
 const DEFAULT_GOSSIP_PORT = 7946
-/** All tries of a round wait until its end. The last try decides how long a cut may last without a mark, and the rest is only its answer. */
+/**
+ * A round probes at these times, and each probe waits for its answer until ROUND_MS. So a network cut that ends before the last probe marks
+ * no pod, and the rest of the round is only the time for that probe's answer.
+ */
 const TRIES_AT_MS = [0, 250, 500]
 const ROUND_MS = 750
 const CALM_ANSWER_WITHIN_MS = 1_000
 const BETWEEN_ROUNDS_MS = 500
-/** The second report usually follows the first within this time, so its absence is no news before. */
+/** After one speaker's report of a lost node, the marker waits so long for a second one before it gives any verdict. */
 const AWAIT_SECOND_REPORT_MS = 2_000
 const CALM_PROBE_EVERY_MS = 10_000
-/** EndpointSlices change in bursts, which are read together. */
+/** The marker waits so long after a watch event, because EndpointSlices change in bursts. */
 const GATHER_MS = 20
 
 const POD_RESULTS = ['Marked', 'LastEndpoint', 'NamespaceNotListed', 'WriteFailed'] as const
@@ -42,7 +50,7 @@ export class Marker {
   readonly #options: MarkerOptions
   readonly #losses: Losses
   readonly #blocked = new BlockedNodes()
-  /** The nodes that were probed in this period. */
+  /** The nodes that got their regular probe in the current period of CALM_PROBE_EVERY_MS. */
   readonly #probed = new Set<string>()
   #cancelPeriod: (() => void) | undefined
   #cancelFollow: (() => void) | undefined
@@ -60,7 +68,7 @@ export class Marker {
     })
   }
 
-  /** The listener gets the living nodes that the controller cannot reach, after each round of probes in calm times. */
+  /** Sets the listener that gets the living nodes which the controller cannot reach. It is called after each round of regular probes. */
   onBlocked(listener: (nodes: readonly string[]) => void): void {
     this.#onBlocked = listener
   }
@@ -80,7 +88,7 @@ export class Marker {
     this.#probeNodes()
   }
 
-  /** Probes each node once in a period, and a new node at once. */
+  /** Sends the regular probes: to each node once in a period, and to a new node at once. */
   #probeNodes(): void {
     const { port, probe, clock } = this.#options
     if (this.#isStopped) return
@@ -104,7 +112,10 @@ export class Marker {
     this.#blocked.noteProbe(node, answer)
   }
 
-  /** Probes while the loss stands: a node may die long after its speaker. Logs and metrics get only what differs from the last round. */
+  /**
+   * Probes a lost node round after round for as long as speakers report it, because a node may die long after its speaker. Logs and metrics
+   * get only the results that differ from the last round.
+   */
   async #pursueLoss(loss: Loss): Promise<void> {
     const { port, clock } = this.#options
     const stands = () => !this.#isStopped && this.#losses.stands(loss)
@@ -123,7 +134,7 @@ export class Marker {
     }
   }
 
-  /** Addresses come from the speakers' pods and never from a report, so a speaker cannot direct the probes. */
+  /** Probes the lost node and its reporters. The IPs come from the speakers' pods and never from a report, so a speaker cannot direct them. */
   #probeRound({ node, reporters }: Loss): Promise<readonly ProbeTry[]> {
     const { port, probe } = this.#options
     const targets = [...port.facts().speakers.values()].filter((pod) => pod.node === node || reporters.includes(pod.node))
@@ -144,6 +155,7 @@ export class Marker {
     else log[verdict === 'NodeAnswers' ? 'info' : 'warn']('lost node spared', { node, reporters, reason: verdict })
   }
 
+  /** Marks a pod unless the rules spare it. `results` has the last result for each pod, so that a repeated one is not logged. */
   async #applyChoice(
     { node, reporters, marked }: Loss,
     { pod, spared }: PodChoice,

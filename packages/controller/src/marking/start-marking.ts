@@ -5,13 +5,13 @@ import type { Probes } from '../probes.ts'
 import { Marker } from './marker.ts'
 import type { ProbePort } from './probe-port.ts'
 
-/** Joins the marker to the API server and to the probe of nodes, if the flags turn it on. */
+/** Starts the marker of dead nodes' pods, if `--mark-pods-of-lost-nodes` is set. */
 export function startMarking(context: Context, probes: Probes, probe: ProbePort): Marker | undefined {
   const { flags, cluster, client, log, metrics } = context
   if (client === undefined || !flags['mark-pods-of-lost-nodes']) return undefined
   const port = new ApiMarkingPort({
     ...context,
-    client: client.sibling(), // Marks wait behind no other write.
+    client: client.sibling(), // A client of its own keeps these urgent writes from queueing behind others.
     instance: flags['pod-name'] || 'controller',
     wallNow: context.localNow,
     onLog: ({ level, msg, ...fields }) => log[level](msg, { op: 'marking', ...fields }),

@@ -1,7 +1,7 @@
 /**
- * Keeps the conditions of our Services up to date: clarion.dev/Announced (core, status/announced-condition.ts), and
- * clarion.dev/AddressAssigned if it did not come with the address (core, allocate/messages.ts). This file says which conditions are wanted,
- * and condition-writer.ts when they are written.
+ * Reconciles the two conditions of our Services: clarion.dev/Announced (core, status/announced-condition.ts), and
+ * clarion.dev/AddressAssigned when it changes without the IP (core, allocate/messages.ts). This file computes which conditions a Service
+ * should have, and condition-writer.ts decides when they are written.
  */
 import { type Change, type ClusterFacts, staleKinds } from '@clarion/cluster'
 import {
@@ -25,36 +25,37 @@ import { type ConditionStep, ConditionWriter, hasCurrentReports, type WriterOpti
 import { type Coverages, createCoverages } from './coverages.ts'
 import { createReaches } from './reaches.ts'
 
-const OF_ALL_ROUTES: readonly Change['kind'][] = ['sessions', 'node', 'readiness']
+/** These changes can alter which BGP peers get the route of any Service. */
+const ROUTE_CHANGES: readonly Change['kind'][] = ['sessions', 'node', 'readiness']
 
 export interface AnnouncedOptions extends WriterOptions {
   readonly lbClass: string | undefined
-  /** Another program announces the addresses. */
+  /** Whether another program announces the addresses, so that Services need no advertisement. */
   readonly isLeftToOthers?: () => boolean
-  /** The last decision about its addresses, if there is one. */
+  /** Returns the allocator's last decision for a Service, if it has made one. */
   readonly decision: (key: ServiceKey) => Decision | undefined
-  /** The server's reason, while the cluster refuses a write for the Service. */
+  /** Returns the API server's message while it refuses a write for this Service. */
   readonly refusedWrite?: (key: ServiceKey) => string | undefined
-  /** A Service has a new reason why no node answers for it. `alone`: others of its pool are announced. */
-  readonly unanswered: (said: WriteCondition, alone: boolean) => void
+  /** Is called when a Service gets a new reason why no node announces it. `alone` is false if its whole pool lacks an advertisement. */
+  readonly unanswered: (condition: WriteCondition, alone: boolean) => void
 }
 
 export interface AnnouncedConditions {
   changed(changes: readonly Change[]): void
-  /** The decision about its addresses changed. */
+  /** Must be called when the allocator's decision for a Service has changed. */
   decided(key: ServiceKey): void
-  /** A configuration is in force from now on. */
+  /** Sets the configuration that the speakers use. `formerOf` gives the earlier one of a Service whose pool an edit has removed. */
   use(config: Configuration, formerOf?: FormerConfigOf): void
-  /** The number of Services with an address that nothing announces. */
+  /** Counts the Services that have an address but no usable advertisement. */
   readonly uncovered: Coverages['uncovered']
-  /** The number of Services that a speaker should announce and none does; undefined while the speakers' reports are not known. */
+  /** Counts the advertised Services that no speaker announces. Returns undefined while the speakers' reports are unknown. */
   silent(): number | undefined
-  /** This controller leads from now on: the writes of the former leader are not known. */
+  /** Checks all Services again. A new leader must call it, because it does not know what the former one has written. */
   lead(): void
   stop(): void
 }
 
-/** Must be called when the cluster is synced. */
+/** Starts the reconciler. The cluster's watch cache must be synced. */
 export const startAnnounced = (options: AnnouncedOptions): AnnouncedConditions => new ServiceConditions(options)
 
 class ServiceConditions implements AnnouncedConditions {
@@ -66,7 +67,7 @@ class ServiceConditions implements AnnouncedConditions {
   readonly #downNodes: Set<string>
   #crashedSpeakers: ReadonlySet<string>
   #hadSpeakers: boolean
-  /** Services that may get a missing annotation for backups: each once, after this controller has begun to lead. */
+  /** The Services whose backup annotation may still be repaired. Each gets one repair in a term, so a program that removes it wins. */
   #unchecked: Set<ServiceKey>
 
   constructor(options: AnnouncedOptions) {
@@ -88,11 +89,11 @@ class ServiceConditions implements AnnouncedConditions {
     this.#writer.markAll()
   }
 
-  // Changes mark Services.
+  // Marking the Services that a change concerns
 
   changed = (changes: readonly Change[]): void => {
     const writer = this.#writer
-    if (changes.some(({ kind }) => OF_ALL_ROUTES.includes(kind)) && this.#reaches.renew()) writer.markAll()
+    if (changes.some(({ kind }) => ROUTE_CHANGES.includes(kind)) && this.#reaches.renew()) writer.markAll()
     for (const change of changes) {
       if (change.kind === 'announced') writer.markChanged(change.key)
       else if (change.kind === 'endpoints') writer.mark(change.key)
@@ -129,6 +130,7 @@ class ServiceConditions implements AnnouncedConditions {
     this.#markReportedBy(node)
   }
 
+  /** The first speaker and the last one change what every Service shows. A crashed speaker's reports stop counting. */
   #noteSpeakers(): void {
     const { speakers, services } = this.#facts
     if (this.#hadSpeakers !== speakers.size > 0) {
@@ -151,7 +153,7 @@ class ServiceConditions implements AnnouncedConditions {
     for (const [key, by] of this.#facts.announced) if (by.some(({ node }) => node === name)) this.#writer.markChanged(key)
   }
 
-  // The writer and the gauges ask for the present state.
+  // Computing the wanted conditions and the gauges
 
   #isDown = (node: string): boolean => this.#facts.nodes.get(node)?.notReady === true
 
@@ -159,7 +161,10 @@ class ServiceConditions implements AnnouncedConditions {
     return (this.#facts.announced.get(key) ?? []).filter(({ node }) => !this.#crashedSpeakers.has(node))
   }
 
-  /** Without a BGPPeer, only a dual-stack Service makes the controller read EndpointSlices. They are complete once the sessions are known. */
+  /**
+   * Returns the EndpointSlices of a dual-stack Service, whose condition depends on its endpoints in each family. The controller starts that
+   * watch only on demand, and `facts.sessions` is defined once it has synced.
+   */
   #findSlices({ key, ips }: ServiceView): readonly EndpointView[] | undefined {
     if (ips.length < 2) return undefined
     this.#options.cluster.followSessions?.()
@@ -168,24 +173,24 @@ class ServiceConditions implements AnnouncedConditions {
 
   #findSteps = (key: ServiceKey): readonly ConditionStep[] => {
     const { lbClass, refusedWrite, decision } = this.#options
-    const view = this.#facts.services.get(key)
-    if (view === undefined) return []
-    if (view.lacksBackup !== true) this.#unchecked.delete(key)
-    const refusal = view.isLoadBalancer && view.ips.length === 0 ? refusedWrite?.(key) : undefined
+    const service = this.#facts.services.get(key)
+    if (service === undefined) return []
+    if (service.lacksBackup !== true) this.#unchecked.delete(key)
+    const refusal = service.isLoadBalancer && service.ips.length === 0 ? refusedWrite?.(key) : undefined
     const assigned =
       refusal === undefined
-        ? assignedStep(view, decision(key), lbClass, this.#unchecked.has(key))
-        : refusedWriteStep(view, refusal)
+        ? assignedStep(service, decision(key), lbClass, this.#unchecked.has(key))
+        : refusedWriteStep(service, refusal)
     const [covered, reach] = [this.#coverages.get(key), this.#reaches.get(key)]
     const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined
-    const slices = covered && this.#findSlices(view)
+    const slices = covered && this.#findSlices(service)
     const announced = isUnknown
       ? undefined
-      : conditionStep(view, this.#findReports(key), lbClass, covered, this.#isDown, reach, slices)
+      : conditionStep(service, this.#findReports(key), lbClass, covered, this.#isDown, reach, slices)
     return [assigned ?? [], announced ?? []].flat()
   }
 
-  /** A missing announcement is reported once for each occurrence: the condition remembers it, also for the next controller. */
+  /** Logs and records an event when a Service stops being announced. It follows the write of the condition, so no later leader repeats it. */
   #reportUnannounced = async (step: WriteCondition, before: ConditionView | undefined): Promise<void> => {
     const { service, uid, reason, message } = step
     if (isUncovered(reason) && before?.reason === reason) return // Only the advertisements in its message have changed.

@@ -1,7 +1,9 @@
 /**
- * Writes the conditions of marked Services. Nothing depends on them, so all other writes come first. They are written while no assignment
- * is open, few at a time, and only on change. A missing announcement must last for a moment before it is written: a speaker's report comes
- * a little after the address, and a planned move is over by then.
+ * Writes the conditions of marked Services. No traffic depends on conditions, so they are written only while the allocator is idle, a few at
+ * a time, and only if they have changed.
+ *
+ * "Not announced" is written only after it has lasted for a moment, because a speaker reports a little after the IP is assigned, and
+ * because a planned failover is over by then.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Cluster, staleKinds } from '@clarion/cluster'
@@ -20,11 +22,16 @@ import type { Clock } from '@clarion/program'
 import { statusOverwritten } from '../allocation/overwritten.ts'
 import { createBackoff, createLimiter } from '../backoff.ts'
 
-const GATHER_MS = 1_000 // between looks, and from a change to its write
-const SETTLE_MS = 5_000 // no node announces: written when it lasts, because the next speaker may just be taking over
+/** The time between two passes, and from a change to its write. */
+const PASS_INTERVAL_MS = 1_000
+/** An announced Service must stay unannounced for so long before its condition says so, because another speaker may be taking over. */
+const SETTLE_MS = 5_000
+/** The wait is longer if no speaker has given a reason, because a report may still be on its way. */
 const UNEXPLAINED_MS = 8_000
-const IN_FLIGHT = 4 // of the client's 16: assignments find room
-const AT_ONCE = 256 // per look, so per second at most: every kube-proxy gets each write
+/** This leaves most of the client's parallel requests to assignments. */
+const MAX_IN_FLIGHT = 4
+/** This limits the writes per second, because every kube-proxy receives each of them. */
+const MAX_WRITES_PER_PASS = 256
 
 export type ConditionStep = WriteCondition | RemoveCondition
 
@@ -33,9 +40,9 @@ export interface WriterOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly leads: () => boolean
-  /** No assignment is open. */
+  /** Whether the allocator has no Service to plan or write. */
   readonly atRest: () => boolean
-  /** No condition is written for a while. */
+  /** Reports the failed write after which the writer pauses. */
   readonly undone: (effect: ConditionStep, why: string, message: string) => void
 }
 
@@ -46,16 +53,16 @@ interface WantedConditions {
   reportUnannounced(step: WriteCondition, before: ConditionView | undefined): Promise<void>
 }
 
-/** While the speakers' reports are unread or old, missing reports would look like missing announcements. */
+/** Whether the watch of ServiceL2Statuses is current. Otherwise a missing report would look like a missing announcement. */
 export const hasCurrentReports = (cluster: Cluster): boolean =>
   !staleKinds(cluster).some(({ kind }) => kind === 'ServiceL2Status')
 
 export class ConditionWriter {
   readonly #options: WriterOptions
   readonly #wanted: WantedConditions
-  /** Services that may need a write, and since when their state lasts. */
+  /** The Services that may need a write, each with the time since which its current state has lasted. */
   readonly #marked = new Map<ServiceKey, number>()
-  readonly #limitWrites = createLimiter(IN_FLIGHT)
+  readonly #limitWrites = createLimiter(MAX_IN_FLIGHT)
   readonly #serviceBackoff: ReturnType<typeof createBackoff<ServiceKey>>
   readonly #serverBackoff: ReturnType<typeof createBackoff<'server'>>
   readonly #repairs: Repairs
@@ -74,10 +81,10 @@ export class ConditionWriter {
 
   mark(key: ServiceKey, since = this.#marked.get(key) ?? this.#options.clock.now()): void {
     this.#marked.set(key, since)
-    this.#schedulePass(GATHER_MS)
+    this.#schedulePass(PASS_INTERVAL_MS)
   }
 
-  /** The Service has a new state, which must last from now on. */
+  /** Marks a Service whose announcement has changed, and restarts the time for which its state must last. */
   markChanged(key: ServiceKey): void {
     this.mark(key, this.#options.clock.now())
   }
@@ -111,24 +118,27 @@ export class ConditionWriter {
 
   async #writeMarked(): Promise<void> {
     const { clock, leads, atRest } = this.#options
-    if (!leads()) return this.#marked.clear() // Everything is marked when it leads again.
-    if (this.#isPaused || !atRest()) return this.#schedulePass(GATHER_MS)
+    if (!leads()) return this.#marked.clear() // All Services are marked when this controller leads again.
+    if (this.#isPaused || !atRest()) return this.#schedulePass(PASS_INTERVAL_MS)
     this.#isWriting = true
     const began = clock.now()
     const steps = this.#takeDueSteps()
     await Promise.all(steps.map((step) => this.#limitWrites(() => this.#write(step))))
     this.#isWriting = false
-    this.#schedulePass(steps.length < AT_ONCE ? GATHER_MS : Math.max(0, began + GATHER_MS - clock.now()))
+    this.#schedulePass(
+      steps.length < MAX_WRITES_PER_PASS ? PASS_INTERVAL_MS : Math.max(0, began + PASS_INTERVAL_MS - clock.now()),
+    )
   }
 
-  /** Unmarks the Services that are written now, and those that need no write. */
+  /** Returns the writes for this pass, one for each Service. It unmarks those Services, and the ones that need no write. */
   #takeDueSteps(): readonly ConditionStep[] {
     const { cluster, clock } = this.#options
     const steps: ConditionStep[] = []
     const isCurrent = hasCurrentReports(cluster)
-    const hasLasted = (step: ConditionStep, since: number) => clock.now() - since >= settling(step, this.#findShown(step)?.status)
+    const hasLasted = (step: ConditionStep, since: number) =>
+      clock.now() - since >= findSettleMs(step, this.#findShown(step)?.status)
     for (const [key, since] of this.#marked) {
-      if (steps.length === AT_ONCE) break
+      if (steps.length === MAX_WRITES_PER_PASS) break
       const wanted = this.#wanted.findSteps(key)
       const due = wanted.filter((step) => hasLasted(step, since) && (isCurrent || step.type !== ANNOUNCED))
       if (wanted.length > 0 && due.length === 0) continue
@@ -137,8 +147,8 @@ export class ConditionWriter {
         this.#serviceBackoff.succeeded(key)
         cluster.refusals?.end(conditionsOf(key))
       }
-      const step = due.find((one) => !this.#repairs.holdsBack(this.#toRepair(one)))
-      if (step !== undefined) steps.push(step) // Another write follows when this one is done.
+      const step = due.find((dueStep) => !this.#repairs.holdsBack(this.#toRepair(dueStep)))
+      if (step !== undefined) steps.push(step) // If the other condition is due too, it follows after this write.
     }
     return steps
   }
@@ -162,24 +172,27 @@ export class ConditionWriter {
   #noteFailure(step: ConditionStep, { why, message }: Outcome & { readonly done: false }): void {
     if (why === 'Unavailable') {
       this.#marked.set(step.service, this.#options.clock.now())
-      if (!this.#isPaused) this.#pause(step, why, message) // The other writes would fail too.
-    } else if (why !== 'NotFound') this.#markAfterBackoff(step.service) // The watch reports a deleted Service.
+      if (!this.#isPaused) this.#pause(step, why, message) // The API server is in trouble, so the other writes would fail too.
+    } else if (why !== 'NotFound') this.#markAfterBackoff(step.service) // A deleted Service needs no retry.
   }
 
   #noteSuccess(step: ConditionStep): void {
     const { service: key } = step
     // A write that was sent before the pause does not show that the API server has recovered.
     if (!this.#isPaused) this.#serverBackoff.succeeded('server')
-    const left = this.#wanted.findSteps(key)
-    // The same condition is wanted again if it has changed meanwhile, or if the server changes the value.
-    if (left.some(({ type }) => type === step.type)) this.#markAfterBackoff(key)
+    const stillWanted = this.#wanted.findSteps(key)
+    // The written condition is still due if it has changed meanwhile, or if the API server has altered it. Back off, to avoid a write loop.
+    if (stillWanted.some(({ type }) => type === step.type)) this.#markAfterBackoff(key)
     else {
       this.#serviceBackoff.succeeded(key)
-      if (left.length > 0) this.mark(key)
+      if (stillWanted.length > 0) this.mark(key)
     }
   }
 
-  /** Repeats a refused write beside the first tries, which would otherwise wait for it. If another one is wanted now, that is a first try. */
+  /**
+   * Retries a write that RBAC or admission has refused. It runs outside the passes, because it may hang at a webhook. If the Service was
+   * marked since and needs another write, the next pass sends that.
+   */
   #repeatRefused(step: ConditionStep): void {
     const { cluster, leads } = this.#options
     const { service: key } = step
@@ -203,6 +216,7 @@ export class ConditionWriter {
     return shownCondition(this.#options.cluster.facts.services.get(service), type)
   }
 
+  /** Describes a write for `Repairs`, which slows it down if another program keeps undoing it. */
   #toRepair(step: ConditionStep): Repair {
     const { cluster } = this.#options
     return {
@@ -210,8 +224,8 @@ export class ConditionWriter {
       content: JSON.stringify(step),
       again: () => this.mark(step.service),
       report() {
-        const view = cluster.facts.services.get(step.service)
-        if (view !== undefined) void cluster.perform(statusOverwritten(view, 'the conditions'))
+        const service = cluster.facts.services.get(step.service)
+        if (service !== undefined) void cluster.perform(statusOverwritten(service, 'the conditions'))
       },
     }
   }
@@ -219,8 +233,8 @@ export class ConditionWriter {
 
 const conditionsOf = (key: ServiceKey): string => `conditions of ${key}`
 
-/** How long it must have lasted. A speaker's reason has lasted already; for a missing report the wait covers the time in which one would come. */
-const settling = (step: ConditionStep, shown: ConditionView['status'] | undefined): number => {
+/** Returns for how many milliseconds a state must have lasted before it is written. A reason from a speaker has already lasted there. */
+const findSettleMs = (step: ConditionStep, shown: ConditionView['status'] | undefined): number => {
   if (step.type !== ANNOUNCED || step.do !== 'write-condition' || step.status === 'True') return 0
   if (['NoSpeakerAnnounces', 'NoSessionReported'].includes(readUnanswered(step.message)?.why ?? '')) return UNEXPLAINED_MS
   return step.status === 'Unknown' || shown === 'True' ? SETTLE_MS : 0

@@ -1,4 +1,4 @@
-/** The advertisements for each of our Services, updated when configuration and Services change. */
+/** Caches the coverage of each Service: whether an L2Advertisement, only a BGPAdvertisement, or no advertisement selects it. */
 import {
   type Configuration,
   type Coverage,
@@ -13,14 +13,15 @@ import {
 } from '@clarion/core'
 
 export interface Coverages {
-  /** undefined: it has no address, or it is not known. */
+  /** Returns undefined if the Service is not ours, has no address in a pool, or no configuration is known yet. */
   get(key: ServiceKey): Coverage | undefined
+  /** Must be called when a Service has changed. */
   note(key: ServiceKey): void
-  /** In force from now on. Returns the Services whose coverage changed. */
+  /** Sets the configuration, and returns the Services whose coverage has changed. */
   use(config: Configuration, formerOf?: FormerConfigOf): readonly ServiceKey[]
-  /** The number of Services with an address that nothing announces. */
+  /** Counts the Services without any advertisement, and those with only a BGPAdvertisement but no peer. */
   uncovered(): Readonly<Record<'NotAdvertised' | 'OnlyBGPAdvertised', number>>
-  /** The number that a speaker should announce, and none does. */
+  /** Counts the advertised Services that no speaker announces. `isAnnounced` says whether a speaker reports one in layer 2. */
   silent(isAnnounced: (key: ServiceKey) => boolean): number
 }
 
@@ -30,40 +31,40 @@ export function createCoverages(
   reachOf: (key: ServiceKey) => Reach | undefined,
   isLeftToOthers: () => boolean = () => false,
 ): Coverages {
-  const known = new Map<ServiceKey, Coverage>()
+  const coverageByService = new Map<ServiceKey, Coverage>()
   let inForce: Configuration | undefined
   let formerOf: FormerConfigOf | undefined
 
-  const look = (key: ServiceKey): Coverage | undefined => {
-    const view = services.get(key)
+  const computeCoverage = (key: ServiceKey): Coverage | undefined => {
+    const service = services.get(key)
     const config = formerOf?.(key) ?? inForce
-    if (config === undefined || view === undefined || view.ips.length === 0) return undefined
-    if (!view.isLoadBalancer || !isOurs(view, lbClass)) return undefined
-    const pool = poolOfAll(view, config.pools)
-    const covered = pool && coverage(view, pool.name, config)
+    if (config === undefined || service === undefined || service.ips.length === 0) return undefined
+    if (!service.isLoadBalancer || !isOurs(service, lbClass)) return undefined
+    const pool = poolOfAll(service, config.pools)
+    const covered = pool && coverage(service, pool.name, config)
     return covered?.by === 'None' && isLeftToOthers() ? { ...covered, by: 'Others' } : covered
   }
 
-  /** Whether it changed. */
-  const renew = (key: ServiceKey): boolean => {
-    const before = known.get(key)
-    const now = look(key)
-    if (now === undefined) return known.delete(key)
-    known.set(key, now)
+  /** Computes a Service's coverage again, and returns whether it has changed. */
+  const refresh = (key: ServiceKey): boolean => {
+    const before = coverageByService.get(key)
+    const now = computeCoverage(key)
+    if (now === undefined) return coverageByService.delete(key)
+    coverageByService.set(key, now)
     return before === undefined || !isSame(before, now)
   }
 
   return {
-    get: (key) => known.get(key),
-    note: (key) => void renew(key),
+    get: (key) => coverageByService.get(key),
+    note: (key) => void refresh(key),
     use(now, former) {
       inForce = now
       formerOf = former
-      return [...new Set([...services.keys(), ...known.keys()])].filter(renew)
+      return [...new Set([...services.keys(), ...coverageByService.keys()])].filter(refresh)
     },
     uncovered() {
       const count = { NotAdvertised: 0, OnlyBGPAdvertised: 0 }
-      for (const [key, { by }] of known) {
+      for (const [key, { by }] of coverageByService) {
         const reach = by === 'OnlyBGP' ? reachOf(key) : undefined
         if (by === 'None') count.NotAdvertised++
         else if (reach !== undefined && isUnpeered(reach)) count.OnlyBGPAdvertised++
@@ -72,7 +73,7 @@ export function createCoverages(
     },
     silent(isAnnounced) {
       let count = 0
-      for (const [key, { by }] of known) {
+      for (const [key, { by }] of coverageByService) {
         if (by === 'None' || by === 'Others' || isAnnounced(key)) continue
         const reach = reachOf(key)
         const isDue = by === 'L2' || (reach !== undefined && !isUnpeered(reach))

@@ -1,7 +1,7 @@
-/** Tells the owners of held Services about the hold, because they may not be allowed to read the controller's status. */
+/** Records a Warning event on each Service of a release hold, because its owner may not be allowed to read the controller's status. */
 import { type Decision, type Effect, heldEvent, isSaidToBeHeld, type ReleaseHold, type ServiceKey } from '@clarion/core'
 
-/** A hold of thousands must not delay other events. Its further Services show the hold only in their condition. */
+/** A release hold of thousands must not delay other events. Its further Services show the hold only in their condition. */
 const MAX_WARNINGS_PER_HOLD = 500
 
 export class HoldWarnings {

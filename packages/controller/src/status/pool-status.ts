@@ -1,31 +1,30 @@
-/** Counters of the pools, written once per batch of assignments and only if they differ. */
+/** Writes the counters of assigned and available addresses into the status of each IPAddressPool, when they have changed. */
 import { type AddressIndex, type Effect, type Pool, type PoolCounters, poolCounters } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
-/** Assignments that come together are counted together. */
+/** The counters are written so long after a change, to cover a burst of assignments with one write. */
 const BATCH_MS = 500
 
 export interface PoolStatus {
   changed(index: AddressIndex): void
-  /** Another controller may have written since. */
+  /** Forgets what was written. It must be called when the leadership changes, because another controller may have written since. */
   forget(): void
   stop(): void
 }
 
-/** `leads`: whether this controller may write, checked last. */
 export function createPoolStatus(clock: Clock, leads: () => boolean, perform: (effect: Effect) => void): PoolStatus {
-  let written = new WeakMap<Pool, PoolCounters>() // a recreated pool is another one, and has no status yet
+  let written = new WeakMap<Pool, PoolCounters>() // A recreated pool is a new key, so its empty status is written again.
   let cancel: (() => void) | undefined
 
   const write = (index: AddressIndex) => {
     cancel = undefined
-    if (!leads()) return // it was stopped meanwhile; the present leader counts
-    for (const counted of index.pools?.all() ?? []) {
-      const now = poolCounters(counted)
-      const before = written.get(counted)
-      if (before !== undefined && same(before, now)) continue
-      written.set(counted, now)
-      perform({ do: 'write-pool-status', ...now })
+    if (!leads()) return // Only the leader writes, and the lead may have been lost during the wait.
+    for (const pool of index.pools?.all() ?? []) {
+      const counters = poolCounters(pool)
+      const before = written.get(pool)
+      if (before !== undefined && areEqual(before, counters)) continue
+      written.set(pool, counters)
+      perform({ do: 'write-pool-status', ...counters })
     }
   }
 
@@ -40,7 +39,7 @@ export function createPoolStatus(clock: Clock, leads: () => boolean, perform: (e
   }
 }
 
-const same = (a: PoolCounters, b: PoolCounters): boolean =>
+const areEqual = (a: PoolCounters, b: PoolCounters): boolean =>
   a.assignedIPv4 === b.assignedIPv4 &&
   a.assignedIPv6 === b.assignedIPv6 &&
   a.availableIPv4 === b.availableIPv4 &&

@@ -1,4 +1,7 @@
-/** Which BGP peers get the routes of each Service. The controller reads sessions and endpoints only once it needs them. */
+/**
+ * Computes the reach of each Service: which BGP peers get its routes, or why none does. The watches of sessions and EndpointSlices start
+ * only when a BGPPeer exists.
+ */
 
 import type { Cluster } from '@clarion/cluster'
 import {
@@ -13,9 +16,9 @@ import {
 } from '@clarion/core'
 
 export interface Reaches {
-  /** undefined: the reports of the speakers were not read yet. */
+  /** Returns undefined until the speakers' reports about their sessions have been read. */
   get(key: ServiceKey): Reach | undefined
-  /** Configuration, nodes, speakers or sessions have changed. Returns whether that can affect a Service. */
+  /** Must be called when the configuration, nodes, speakers or sessions change. Returns whether the reach of a Service may have changed. */
   renew(config?: Configuration, formerOf?: FormerConfigOf): boolean
 }
 
@@ -36,11 +39,12 @@ export function createReaches(cluster: Cluster, lbClass: string | undefined): Re
       const { services, endpoints, speakers } = cluster.facts
       const nodes = nodesAsReported(cluster.facts)
       const sessions = cluster.facts.sessions && believedSessions(cluster.facts.sessions, speakers)
-      // Only speakers know --ignore-exclude-lb. One that obeys the label reports that it sends nothing.
+      // The controller does not know the speakers' --ignore-exclude-lb. A speaker that obeys the label itself reports that it sends nothing.
       const facts = { services, endpoints, nodes, lbClass, ignoreExcludeLB: true }
       const reachFinders = new Map<Configuration, (key: ServiceKey) => Reach>()
       findReach = (key) => {
         if (sessions === undefined) return undefined
+        // A Service whose pool an edit has removed is still announced from its former configuration.
         const used = former?.(key) ?? config
         if (!reachFinders.has(used))
           reachFinders.set(used, createReach({ ...facts, config: withPeersOf(config, used) }, sessions))

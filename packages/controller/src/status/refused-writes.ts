@@ -1,6 +1,7 @@
 /**
- * A role, a policy or a webhook may refuse the controller's writes for a Service. The Service's own status may be what cannot be written,
- * so the server's reason also goes into an event, and into the controller's ConfigurationState for `clarion explain` and `doctor`.
+ * Tells users when RBAC, an admission policy or a webhook refuses the controller's writes for a Service. The refused write may be that of
+ * the Service's own status. So the API server's message also goes into an event, and into the controller's ConfigurationState, where
+ * `clarion explain` and `doctor` read it.
  */
 
 import type { Cluster } from '@clarion/cluster'
@@ -8,9 +9,9 @@ import { refusedWriteMessage, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
 const GATHER_MS = 1_000
-/** The API server deletes an event after an hour. */
-const TELL_AGAIN_MS = 1_800_000
-const MAX_TOLD_AGAIN = 100
+/** The events of lasting refusals are recorded again so often, because the API server deletes an event after an hour. */
+const REPEAT_EVENTS_MS = 1_800_000
+const MAX_REPEATED_EVENTS = 100
 
 export class RefusedWrites {
   readonly #cluster: Pick<Cluster, 'facts' | 'perform' | 'refusals'>
@@ -49,16 +50,16 @@ export class RefusedWrites {
     const reasons = new Map<ServiceKey, string>()
     for (const { service, message } of refusals?.list() ?? []) {
       if (service === undefined || !facts.services.has(service)) continue
-      // Several writes of a Service may be refused. The reason that users see stays as long as it holds.
+      // If several writes of a Service are refused, the message that users already see is preferred.
       if (!reasons.has(service) || message === before.get(service)) reasons.set(service, message)
     }
     this.#reasons = reasons
     const begun = [...reasons.keys()].filter((key) => reasons.get(key) !== before.get(key))
     const ended = [...before.keys()].filter((key) => !reasons.has(key))
     for (const key of begun) this.#recordEvent(key)
-    if (before.size === 0 || this.#clock.now() - this.#toldAt >= TELL_AGAIN_MS) {
+    if (before.size === 0 || this.#clock.now() - this.#toldAt >= REPEAT_EVENTS_MS) {
       this.#toldAt = this.#clock.now()
-      for (const key of before.keys().take(MAX_TOLD_AGAIN)) this.#recordEvent(key)
+      for (const key of before.keys().take(MAX_REPEATED_EVENTS)) this.#recordEvent(key)
     }
     if (begun.length + ended.length > 0) this.#onChange([...begun, ...ended])
   }

@@ -1,4 +1,4 @@
-/** Decisions, faults and failures as log lines, metrics and ConfigurationState, on change only. */
+/** Turns the allocator's decisions and problems into log lines, metrics, events and the controller's ConfigurationState. */
 import { isRefusal } from '@clarion/cluster'
 import {
   BLOCKED_NODE_MESSAGE,
@@ -24,21 +24,21 @@ import { createPoolStatus } from './pool-status.ts'
 
 interface ReportOptions {
   readonly log: Log
-  /** For repeated lines. */
+  /** The log for lasting problems, which suppresses repeated lines. */
   readonly lasting: Log
   readonly metrics: ControllerMetrics
   readonly clock: Clock
-  /** A standby writes nothing, and reports everything when it leads. */
+  /** The leader election. A standby only logs, and writes the ConfigurationState when it becomes the leader. */
   readonly lead?: LeaderView | undefined
   readonly perform: (effect: Effect) => void
 }
 
 export interface Report extends AllocatorReport {
-  /** For announcing, deleted objects are still in force. */
+  /** Reports the kinds whose objects are all deleted, but from whose last version the speakers still announce. */
   kept(now: KeptConfig): void
-  /** The server's reason for each Service whose writes the cluster refuses. */
+  /** Reports the Services whose writes the API server refuses, each with its message. */
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
-  /** The living nodes whose gossip port the controller cannot reach. */
+  /** Reports the living nodes whose gossip port the controller cannot reach. */
   blockedNodes(now: readonly string[]): void
   stop(): void
 }
@@ -58,12 +58,12 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   const reportRefused = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
-  // Every new pool is without an advertisement for a moment. If that lasts, its Services get the condition NotAdvertised.
+  // A missing advertisement is only info, because every new pool lacks one for a moment. If that lasts, its Services get a condition.
   const reportWarnings = standingFaults<ConfigFault>((fault) =>
     log[fault.fault === 'PoolNotAdvertised' ? 'info' : 'warn']('configuration warning', fieldsOf(fault)),
   )
 
-  /** ConfigurationState: the faults of the configuration, and the actions that they prevent. */
+  /** Writes the ConfigurationState `controller`. It is Invalid for a faulty configuration, and for anything else that blocks the allocator. */
   const publish = () => {
     if (!leads() || verdict === undefined) return
     const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldMessage(releaseHold, { isLasting: true })}`]
@@ -86,14 +86,14 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       log.info('ip kept', { event: 'ipKept', service, ips: decision.ips, pool: decision.pool })
     else if (decision.decision === 'Refused') {
       const { refusal, ips } = decision
-      // One line reports thousands of Services, see `held` and `others`.
+      // These two reasons can apply to thousands of Services, and `releaseHoldChanged` and `others` log one line for all of them.
       const level = refusal.why === 'MassReleaseHeld' || refusal.why === 'OtherAllocatorActive' ? 'debug' : 'warn'
       log[level]('no ip allocated', {
         event: 'allocationFailed',
         service,
         reason: refusal.why,
         error: refusalMessage(refusal),
-        ...('reservation' in refusal && { reservation: refusal.reservation }), // tenants do not see it
+        ...('reservation' in refusal && { reservation: refusal.reservation }), // Only the log names it, because some messages to tenants must not.
         keeps: ips,
       })
     } else if (decision.decision === 'Cleared') log.info('ip released', { event: 'ipReleased', service, reason: decision.why })
@@ -162,7 +162,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       publish()
     },
     kept(now) {
-      const kinds = now.kept.filter((kind) => kind !== 'IPAddressPool') // `held` reports the addresses without pools
+      const kinds = now.kept.filter((kind) => kind !== 'IPAddressPool') // Missing pools are reported as a release hold.
       const before = kept
       kept = kinds.length > 0 ? keptMessage({ ...now, kept: kinds }) : undefined
       metrics.kept(now.kept)
@@ -194,9 +194,9 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     },
     reserving: standingFaults((fault) => log.error('reservation or quota refused', { ...fault, error: fault.message })),
     unreserved(reservation, held) {
-      const some = held.slice(0, 10).map(({ ip, by }) => `${ip} (${by})`)
-      const more = held.length > some.length ? ` and ${held.length - some.length} more` : ''
-      const message = `AddressReservation ${reservation} was deleted while Services have its addresses: ${some.join(', ')}${more}. They keep them; released addresses are free for all Services.`
+      const examples = held.slice(0, 10).map(({ ip, by }) => `${ip} (${by})`)
+      const more = held.length > examples.length ? ` and ${held.length - examples.length} more` : ''
+      const message = `AddressReservation ${reservation} was deleted while Services have its addresses: ${examples.join(', ')}${more}. They keep them; released addresses are free for all Services.`
       log.warn('reservation deleted', { event: 'ReservationDeleted', reservation, held: held.length, error: message })
       recordEvent('Warning', 'ReservationDeleted', message)
     },

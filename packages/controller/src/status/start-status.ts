@@ -1,4 +1,4 @@
-/** Tells users the state of their Services: by conditions, by the reasons of refused writes, and by gauges. */
+/** Starts the parts that show users the state of their Services: conditions, events about refused writes, and gauges. */
 import { readUnanswered, type ServiceKey } from '@clarion/core'
 import type { Allocator } from '../allocation/allocator.ts'
 import type { ConfigInForce } from '../configuration/in-force.ts'
@@ -14,7 +14,7 @@ interface StatusSources {
 }
 
 export interface Status {
-  /** Must be called before each scrape. */
+  /** Updates the gauges of pools and Services. It must be called before each scrape. */
   setGauges(): void
   stop(): void
 }
@@ -28,7 +28,7 @@ export function startStatus(context: HostContext, { config, allocator, report }:
     decision: (key) => allocator.decisions().get(key),
     refusedWrite: (key) => refused.reasons().get(key),
     undone: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
-    // One line reports all Services of a pool without announcement, see report.ts.
+    // If the whole pool lacks an advertisement, report.ts logs that once, so the line for each Service is only debug.
     unanswered({ service, message }, alone) {
       const { why: reason, message: error, remedy } = readUnanswered(message) ?? { why: 'NoSpeakerAnnounces', message }
       log[alone ? 'info' : 'debug']('no node answers', { event: 'notAnnounced', service, reason, error, remedy })
@@ -46,8 +46,8 @@ export function startStatus(context: HostContext, { config, allocator, report }:
     for (const key of keys) announced.decided(key)
   })
   const lacksAddress = (key: ServiceKey) => {
-    const view = cluster.facts.services.get(key)
-    return view?.isLoadBalancer === true && view.ips.length === 0
+    const service = cluster.facts.services.get(key)
+    return service?.isLoadBalancer === true && service.ips.length === 0
   }
   return {
     setGauges() {

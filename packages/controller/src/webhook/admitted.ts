@@ -1,10 +1,10 @@
 /**
- * Objects that this replica accepted a moment ago and that no list may show yet: an API server stores an object after its webhooks have
- * answered. So only one of two overlapping objects that come at once is accepted.
+ * Remembers the objects that this webhook has just admitted. The API server stores an object only after all webhooks have answered, so no
+ * list shows it at first. Without this memory, two overlapping pools that are created at the same moment would both be admitted.
  */
 import { type ConfigItem, type ConfigKind, type ConfigLists, withItems } from '@clarion/kube'
 
-/** Other webhooks have mostly answered by then; an object that they refused is forgotten. */
+/** An admitted object is forgotten after this time. By then it is usually stored, or another webhook has refused it. */
 export const REMEMBERED_MS = 2_000
 const MAX_REMEMBERED = 1_000
 
@@ -12,7 +12,7 @@ interface Allowed {
   readonly kind: ConfigKind
   readonly name: string
   readonly item: ConfigItem
-  /** The version that it replaces. */
+  /** The resourceVersion of the stored object that this one replaces, or the empty string for a new object. */
   readonly replaces: string
   readonly until: number
 }
@@ -20,7 +20,7 @@ interface Allowed {
 export class Admitted {
   readonly #allowed = new Map<string, Allowed>()
 
-  /** Above the limit the oldest is forgotten. */
+  /** Remembers an admitted object. Beyond MAX_REMEMBERED the oldest one is forgotten. */
   remember(kind: ConfigKind, name: string, item: ConfigItem, replaces: string, now: number): void {
     const key = `${kind}/${name}`
     this.#allowed.delete(key)
@@ -29,7 +29,10 @@ export class Admitted {
     if (this.#allowed.size > MAX_REMEMBERED && oldest !== undefined) this.#allowed.delete(oldest)
   }
 
-  /** The lists with the accepted objects. Objects that the lists already have, or have in a newer version, are forgotten. */
+  /**
+   * Returns the lists plus the admitted objects that they do not show yet. Only the `listed` kinds are fresh enough for that. An object is
+   * forgotten once its stored version has changed, or its time is over.
+   */
   over(lists: ConfigLists, listed: readonly ConfigKind[], now: number): ConfigLists {
     const coming = new Map<ConfigKind, [string, ConfigItem][]>()
     for (const [key, { kind, name, item, replaces, until }] of this.#allowed) {

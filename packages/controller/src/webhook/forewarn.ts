@@ -1,4 +1,4 @@
-/** Answers an AdmissionReview about the kinds of clarion.dev that only operators write: with warnings, never with a refusal. */
+/** The admission webhook for AddressReservations and AddressQuotas. It only warns, and never refuses an object. */
 import { quotaWarnings, releaseWarnings, reservationWarnings, type StoredObjects } from '@clarion/core'
 import { type AdmissionRequest, type AdmissionVerdict, readQuotaObject, readReservationObject } from '@clarion/kube'
 import type { Known } from './review.ts'
@@ -16,11 +16,11 @@ export function createForewarner(known: () => Known, wallNow: () => number): For
   return (kind, request) => {
     const { config, reservations, namespaces, claims, allocator } = known()
     const context: StoredObjects = { pools: config.pools, reservations, namespaces, claims, now: wallNow() }
-    return { warnings: kind === 'AddressQuota' ? ofQuota(request, context) : ofReservation(request, context, allocator) }
+    return { warnings: kind === 'AddressQuota' ? warnOfQuota(request, context) : warnOfReservation(request, context, allocator) }
   }
 }
 
-function ofReservation(
+function warnOfReservation(
   { object, oldObject }: AdmissionRequest,
   context: StoredObjects,
   allocator: AllocatorState | undefined,
@@ -33,7 +33,7 @@ function ofReservation(
 }
 
 /** A deleted quota only allows more, and needs no warning. */
-function ofQuota({ object }: AdmissionRequest, context: StoredObjects): readonly string[] {
+function warnOfQuota({ object }: AdmissionRequest, context: StoredObjects): readonly string[] {
   if (object === undefined) return []
   const read = readQuotaObject(object)
   return 'invalid' in read ? [read.invalid] : quotaWarnings(read, context)

@@ -1,9 +1,9 @@
 /**
- * Answers one AdmissionReview: reads it, lists the present objects, decides.
+ * The admission webhook for MetalLB's kinds: it parses the object, lists the existing ones, and lets rules/admit.ts decide.
  *
- * Most of the time of a webhook call is the API server's own: it answers a consistent list from its cache only when it knows that the
- * cache is current, which takes up to 100 ms for a kind without changes. So the controller lists only the kinds that can refuse an
- * object. API servers give up after 10 s, and then refuse the object.
+ * The lists take most of the time. The API server answers a consistent list only once it knows that its cache is current, which takes up to
+ * 100 ms for a kind without changes. So the webhook lists only the kinds that can make it refuse the object. The API server gives up after
+ * 10 s, and then refuses the object.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigObjects, StoredObjects } from '@clarion/core'
@@ -23,9 +23,9 @@ import { admit, type ClusterState, kindsToList, type Proposal } from './rules/ad
 
 export interface ReviewOptions {
   readonly namespace: string
-  /** The present list of a kind, past every cache. */
+  /** Lists these kinds at the API server, bypassing our watch cache. */
   readonly list: (kinds: readonly ConfigKind[]) => Promise<ConfigListed | ApiFailure>
-  /** The other facts, which may be a moment old: they only cause warnings. */
+  /** Returns the other objects from the watch cache. They may be slightly stale, so they only cause warnings. */
   readonly known: () => Known
   readonly clock: Clock
 }
@@ -40,10 +40,10 @@ export type Reviewer = (kind: ConfigKind, request: AdmissionRequest) => Promise<
 
 export function createReviewer({ namespace, list, known, clock }: ReviewOptions): Reviewer {
   const admitted = new Admitted()
-  const reading = new Map<ConfigKind, () => Promise<ConfigListed | ApiFailure>>()
+  const listers = new Map<ConfigKind, () => Promise<ConfigListed | ApiFailure>>()
   const read = (kind: ConfigKind) => {
-    const reads = reading.get(kind) ?? batched(() => list([kind]))
-    reading.set(kind, reads)
+    const reads = listers.get(kind) ?? batched(() => list([kind]))
+    listers.set(kind, reads)
     return reads()
   }
 
@@ -54,18 +54,18 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
       return keepsSpec(request) ? { warnings: [message] } : { refused: { code: 403, message }, warnings: [] }
     }
     const kinds = request.namespace === namespace ? kindsToList(kind, request.operation) : []
-    const listed = await Promise.all(kinds.map(async (one) => [one, await read(one)] as const))
+    const listed = await Promise.all(kinds.map(async (listedKind) => [listedKind, await read(listedKind)] as const))
     const { config, allocator, networks } = known()
     let lists = listsOf(config)
     const unreadable: string[] = []
-    for (const [one, now] of listed) {
-      if ('ok' in now) return unknown(now)
-      lists = { ...lists, [one]: now.lists[one] }
+    for (const [listedKind, now] of listed) {
+      if ('ok' in now) return refuseAsUnread(now)
+      lists = { ...lists, [listedKind]: now.lists[listedKind] }
       unreadable.push(...now.unreadable)
     }
     const stored: ClusterState = { namespace, lists, unreadable, allocator, networks }
     const verdict = admit(proposal, { ...stored, lists: admitted.over(lists, kinds, clock.now()) })
-    // An accepted object that no list shows is about to be stored, or is deleted already. A later list tells which.
+    // The only conflict is with an object that we have just admitted. That is about to be stored, or already deleted: a later list tells.
     if (mayWait && verdict.refused !== undefined && admit(proposal, stored).refused === undefined) {
       await new Promise<void>((resolve) => clock.after(REMEMBERED_MS, resolve))
       return review(kind, request, false)
@@ -87,18 +87,18 @@ function proposalOf<K extends ConfigKind>(kind: K, request: AdmissionRequest): P
   return { kind, operation, namespace, name, item, old: old !== undefined && 'invalid' in old ? undefined : old }
 }
 
-/** Only its metadata or status changes, such as the finalizers of a deleted object. */
+/** Whether the request changes only metadata or status, such as the finalizers of a deleted object. */
 function keepsSpec({ object, oldObject }: AdmissionRequest): boolean {
   return isPlainObject(object) && isPlainObject(oldObject) && isDeepStrictEqual(object.spec, oldObject.spec)
 }
 
-function unknown({ message }: ApiFailure): AdmissionVerdict {
+function refuseAsUnread({ message }: ApiFailure): AdmissionVerdict {
   return { refused: { code: 500, message: `the existing objects could not be read, try again: ${message}` }, warnings: [] }
 }
 
 /**
- * One list at a time, however many requests come: each request gets a list that began later, so it has everything that existed at that
- * time.
+ * Lets concurrent callers share one list, and runs only one list at a time. Each caller gets a list that began after its call, so that it
+ * has every object that existed then.
  */
 export function batched<T>(read: () => Promise<T>): () => Promise<T> {
   let running: Promise<unknown> = Promise.resolve()

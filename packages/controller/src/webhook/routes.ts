@@ -1,4 +1,4 @@
-/** Paths of the webhooks, which are MetalLB's (metallb-compatibility.md#admission). */
+/** Routes HTTP requests to the webhooks. The paths for MetalLB's kinds are the same as in MetalLB (metallb-compatibility.md#admission). */
 import {
   type AdmissionRequest,
   type AdmissionVerdict,
@@ -34,7 +34,7 @@ export type OnReviewed = (of: {
 
 export type ReviewRequest = (kind: AskedKind, request: AdmissionRequest) => AdmissionVerdict | Promise<AdmissionVerdict>
 
-/** The answer at a path; undefined: there is none. */
+/** Returns the handler for a path, or undefined if no webhook has that path. */
 export function answerAt(
   path: string,
   review: ReviewRequest,

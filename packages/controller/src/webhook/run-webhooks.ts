@@ -1,4 +1,4 @@
-/** The webhooks of one controller: a server, its certificate, and the facts for the answers. Only wiring. */
+/** Wires up the webhooks: the HTTPS server, its certificate, and the handlers with their view of the cluster. */
 
 import { X509Certificate } from 'node:crypto'
 import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
@@ -13,33 +13,33 @@ import { createReviewer, type Known } from './review.ts'
 import { answerAt, type ReviewRequest } from './routes.ts'
 import { serveHttps } from './serve-https.ts'
 
-/** API servers wait ten seconds. */
+/** The timeout of the webhook's own lists. It is well below the ten seconds for which the API server waits for a webhook. */
 const LIST_WITHIN_MS = 3_000
-const CONVERTED = 'bgppeers.metallb.io'
+const CONVERTED_CRD = 'bgppeers.metallb.io'
 
 export function runWebhooks(context: Context, probes: Probes): Part | undefined {
   const { flags, namespace, clock, random, lead, leads, log, metrics, wallNow } = context
   if (context.client === undefined || flags['webhook-mode'] === 'disabled') return undefined
-  const client = context.client.sibling() // Answers do not wait behind a thousand writes.
+  const client = context.client.sibling() // A client of its own keeps the webhook's lists from queueing behind the allocator's writes.
   const known = () => readKnown(context, !probes.unfinished.has('NotSynced'))
   const configuration = flags['webhook-configuration']
-  const looking = { client, namespace, within: LIST_WITHIN_MS }
-  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, looking), known, clock })
+  const listOptions = { client, namespace, within: LIST_WITHIN_MS }
+  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, listOptions), known, clock })
   const forewarn = createForewarner(known, wallNow)
   const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : reviewer(kind, request))
-  let listening = false
+  let isListening = false
   const server = serveHttps({
     host: undefined,
     port: flags['webhook-port'],
     http2: flags['webhook-http2'],
     tls: tlsOptions(flags),
     at: (path) =>
-      answerAt(path, review, (told) =>
-        log[told.refused === undefined ? 'debug' : 'info']('reviewed', { op: 'webhook', ...told }),
+      answerAt(path, review, (fields) =>
+        log[fields.refused === undefined ? 'debug' : 'info']('reviewed', { op: 'webhook', ...fields }),
       ),
     clock,
     onListening: (port) => {
-      listening = true
+      isListening = true
       log.info('webhooks are served', { op: 'webhook', port })
     },
     onFault: (error) => log.warn('webhooks are not served', { op: 'webhook', error }),
@@ -54,26 +54,26 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
         secret: certificateSecret({ client, namespace, name: flags['webhook-secret'], clock, random }),
         callers: new Map([
           [configuration, callerPort({ kind: 'ValidatingWebhookConfiguration', name: configuration }, { client, clock, random })],
-          [CONVERTED, callerPort({ kind: 'CustomResourceDefinition', name: CONVERTED }, { client, clock, random })],
+          [CONVERTED_CRD, callerPort({ kind: 'CustomResourceDefinition', name: CONVERTED_CRD }, { client, clock, random })],
         ]),
         service: `${namespace}/${flags['cert-service-name']}`,
         names: [`${flags['cert-service-name']}.${namespace}.svc`, ...flags['webhook-extra-names'].split(',').filter(Boolean)],
         make: createMaker(flags['webhook-authority-seconds'] * 1_000, flags['webhook-certificate-seconds'] * 1_000),
         leads,
         clock,
-        wallNow, // API servers judge the certificate by their own clocks.
+        wallNow, // This is the API server's time, by which it checks the certificate's validity.
         random,
         serve,
         log,
         record: context.perform,
       })
-  probes.checks.push(certificates.missing, () => (listening ? [] : ['WebhooksNotServed']))
+  probes.checks.push(certificates.missing, () => (isListening ? [] : ['WebhooksNotServed']))
   lead?.onChange(certificates.look)
-  // API servers go on calling until they know that this pod ends.
+  // After SIGTERM the server keeps answering for a while, because API servers call this pod until they see that it is terminating.
   const drained = context.stopped.then(async () => {
     certificates.stop()
     server.leave()
-    if (listening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
+    if (isListening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
     await server.close()
     client.close()
   })
@@ -87,7 +87,7 @@ function readKnown({ cluster: { facts }, lbClass, wallNow }: Context, isSynced: 
   return { config, networks: networksIn(facts), reservations, namespaces, claims, allocator }
 }
 
-/** Made by another program (cert-manager, for example). */
+/** Serves the certificate that another program, such as cert-manager, writes into `--cert-dir`. */
 function followCertificate(folder: string, serve: (pair: KeyPair) => void, { clock, log }: { clock: Clock; log: Log }) {
   let isShown = false
   const stop = followKeyPair({

@@ -1,4 +1,4 @@
-/** The HTTPS server for API servers: bounded in size and time, with a certificate that can change. */
+/** The HTTPS server of the webhooks. It limits the size and the duration of requests, and its certificate can be replaced while it runs. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse, type ServerHttp2Session } from 'node:http2'
 import { createServer } from 'node:https'
@@ -15,11 +15,11 @@ export interface Reply {
 
 export interface ServeHttpsOptions {
   readonly host: string | undefined
-  /** 0: any free port. */
+  /** With 0 the server takes any free port. */
   readonly port: number
   readonly http2: boolean
   readonly tls: TlsOptions
-  /** The answer at a path; undefined: there is none. */
+  /** Returns the handler for a path, or undefined for an unknown path. */
   readonly at: (path: string) => ((body: unknown) => Promise<Reply>) | undefined
   readonly clock: Clock
   readonly onListening: (port: number) => void
@@ -27,32 +27,32 @@ export interface ServeHttpsOptions {
 }
 
 export interface HttpsServer {
-  /** From the first certificate on it listens; open connections keep theirs. */
+  /** Serves this certificate to new connections. The server begins to listen when it gets its first certificate. */
   show(served: Served): void
-  /** Still answers, and each answer closes its connection: the next request goes to another server. */
+  /** Begins to drain: the server still answers, but closes each connection afterwards, so that the next request can reach another pod. */
   leave(): void
-  /** Open requests are answered first, for a moment. */
+  /** Closes the server. Requests in progress get CLOSE_WITHIN_MS to finish. */
   close(): Promise<void>
 }
 
 type Request = IncomingMessage | Http2ServerRequest
 type Response = ServerResponse | Http2ServerResponse
 
-/** An object and its former version, 3 MiB each at most (etcd accepts less), and some text around them. */
-const LONGEST_BODY = 7 * 1_048_576
-/** The limit for all open requests together. */
+/** An AdmissionReview has an object and its former version, of at most 3 MiB each (etcd accepts less), and some text around them. */
+const MAX_BODY_BYTES = 7 * 1_048_576
+/** The limit for the bodies of all requests in progress together. */
 const MAX_BYTES = 64 * 1_048_576
 const MAX_CONNECTIONS = 512
 const RETRY_MS = 500
 const CLOSE_WITHIN_MS = 2_000
-/** API servers leave a connection idle for 90 s. They must close it first, or one of their requests could meet our close. */
+/** This exceeds the 90 s for which API servers keep an idle connection. If we closed it first, a request of theirs could race with that. */
 const KEEP_ALIVE_MS = 120_000
 const TIMES = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: KEEP_ALIVE_MS }
 
 export function serveHttps(options: ServeHttpsOptions): HttpsServer {
   const { host, port, clock, onListening, onFault } = options
-  let bytes = 0
-  let leaving = false
+  let bytesInProgress = 0
+  let isDraining = false
   const handler = (request: Request, response: Response) => {
     answer(request, response).catch((error: unknown) => {
       onFault(String(error))
@@ -65,27 +65,28 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
   let cancelRetry = () => {}
 
   async function answer(request: Request, response: Response): Promise<void> {
-    if (leaving && request.httpVersionMajor === 1) response.setHeader('connection', 'close')
-    const answering = options.at(request.url?.split('?')[0] ?? '')
-    if (answering === undefined) return send(response, { status: 404, body: { error: 'not found' } })
+    if (isDraining && request.httpVersionMajor === 1) response.setHeader('connection', 'close')
+    const handle = options.at(request.url?.split('?')[0] ?? '')
+    if (handle === undefined) return send(response, { status: 404, body: { error: 'not found' } })
     if (request.method !== 'POST') return send(response, { status: 405, body: { error: 'POST only' } })
-    let own = 0
+    let bodyBytes = 0
     try {
       const pieces: Buffer[] = []
       for await (const piece of request) {
-        own += piece.length
-        bytes += piece.length
-        if (own > LONGEST_BODY) return send(response, { status: 413, body: { error: `more than ${LONGEST_BODY} bytes` } })
-        if (bytes > MAX_BYTES) return send(response, { status: 503, body: { error: 'too many requests' } })
+        bodyBytes += piece.length
+        bytesInProgress += piece.length
+        if (bodyBytes > MAX_BODY_BYTES)
+          return send(response, { status: 413, body: { error: `more than ${MAX_BODY_BYTES} bytes` } })
+        if (bytesInProgress > MAX_BYTES) return send(response, { status: 503, body: { error: 'too many requests' } })
         pieces.push(piece)
       }
-      const body = parsed(Buffer.concat(pieces).toString('utf8'))
-      return send(response, body === undefined ? { status: 400, body: { error: 'no JSON' } } : await answering(body))
+      const body = parseBody(Buffer.concat(pieces).toString('utf8'))
+      return send(response, body === undefined ? { status: 400, body: { error: 'no JSON' } } : await handle(body))
     } catch (error) {
-      if (!request.complete) return // the client went away
+      if (!request.complete) return // The client has disconnected, so nobody waits for an answer.
       throw error
     } finally {
-      bytes -= own
+      bytesInProgress -= bodyBytes
     }
   }
 
@@ -119,12 +120,12 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
         if (server === undefined) server = open(served)
         else server.setSecureContext({ ...options.tls, ...served })
       } catch (error) {
-        onFault(String(error)) // for example a key that is too short: the former certificate stays
+        onFault(String(error)) // TLS may reject a key, for example as too short. The former certificate then stays in use.
       }
     },
     leave() {
-      leaving = true
-      for (const session of sessions) session.close() // open requests are answered
+      isDraining = true
+      for (const session of sessions) session.close() // An HTTP/2 session still answers its requests in progress.
     },
     async close() {
       cancelRetry()
@@ -144,9 +145,9 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
   }
 }
 
-function parsed(text: string): unknown {
+function parseBody(text: string): unknown {
   try {
-    return fromJson(text) // an IPv6 pool has more addresses than a number can count
+    return fromJson(text) // Unlike JSON.parse it keeps large integers exact, such as the address count of an IPv6 pool.
   } catch {
     return undefined
   }
@@ -157,6 +158,6 @@ function send(response: Response, { status, body }: Reply): void {
   const { req } = response
   response.statusCode = status
   response.setHeader('content-type', 'application/json')
-  if (status === 413 || status === 503) response.once('finish', () => req.destroy()) // the rest is not read
+  if (status === 413 || status === 503) response.once('finish', () => req.destroy()) // The rest of an oversized body is never read.
   response.end(toJson(body))
 }

@@ -1,25 +1,25 @@
-/** The places from which API servers read the authorities that they trust: the caBundle of webhooks and of a CRD's conversion. */
+/** Checks the caBundles, from which API servers learn which CAs to trust. Each admission webhook has one, and so has a CRD's conversion. */
 
-/** One clientConfig: the address of the webhook, and the trusted PEM text. */
+/** The `clientConfig` of one webhook: where the API server calls it, and the CAs that it trusts, in PEM. */
 export interface ClientView {
-  /** The webhook's name, or the CRD's. */
+  /** The name of the admission webhook, or of the CRD. */
   readonly name: string
-  /** namespace/name; undefined if it calls a URL. */
+  /** The Service that is called, as namespace/name. It is undefined for a webhook with a URL. */
   readonly service: string | undefined
   readonly caBundle: string
 }
 
-/** Our clients that do not trust these authorities yet. A client that calls another Service is not ours. */
+/** Returns the clientConfigs whose caBundle differs from `authorities`. Those that call another Service are not ours to change. */
 export function outdated(clients: readonly ClientView[], service: string, authorities: string): readonly ClientView[] {
   return clients.filter((client) => isOurs(client, service) && client.caBundle !== authorities)
 }
 
-/** Clients that call another Service. */
+/** Returns the clientConfigs that call another Service than ours. */
 export function foreign(clients: readonly ClientView[], service: string): readonly ClientView[] {
   return clients.filter((client) => !isOurs(client, service))
 }
 
-/** Whether every client of ours trusts the authority. True if there is none. */
+/** Whether every clientConfig of ours has this CA in its caBundle. That is also true if there is none. */
 export function allTrust(clients: readonly ClientView[], service: string, authority: string): boolean {
   return clients.every((client) => !isOurs(client, service) || client.caBundle.includes(authority.trim()))
 }

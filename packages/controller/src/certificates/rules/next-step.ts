@@ -1,19 +1,22 @@
-/** Decides when certificates are renewed, and which. */
+/** Decides when the webhooks' certificates are renewed. An authority is a CA, and the leaf is the server certificate that it signs. */
 
 export interface CertificateFacts {
   /** Milliseconds since the epoch. */
   readonly now: number
   /** The DNS names by which API servers call the webhooks. */
   readonly names: readonly string[]
-  /** From 0 to 1, the same for the life of a process: clusters renew at different hours. */
+  /** A number from 0 to 1 that shifts the time of renewal, so that clusters renew at different hours. It is constant for a process. */
   readonly jitter: number
-  /** Since when the first authority is in every caBundle; undefined: it is not. */
+  /** Since when the newest CA is in every caBundle, or undefined while some caBundle lacks it. */
   readonly trustedSince: number | undefined
 }
 
 /**
- * `make-all`: nothing in the Secret is usable. `make-authority`: the leaf stays that of an older authority, which stays trusted.
- * `make-leaf`: signed by the first authority. The next look follows each step.
+ * - `make-all` creates a CA and a leaf, because nothing in the Secret is usable.
+ * - `make-authority` creates only a CA. The old leaf is still served, and its CA stays trusted.
+ * - `make-leaf` creates a leaf that the newest CA signs.
+ *
+ * The caller asks for the next step after each one.
  */
 export type CertificateStep =
   | { readonly do: 'make-all' | 'make-authority' | 'make-leaf'; readonly why: Why }
@@ -28,28 +31,29 @@ export type Why =
   | 'CertificateDue'
   | 'AuthorityTrusted'
 
-/** The part of its life after which it is renewed, plus or minus half of JITTER: enough time is left to notice that renewing fails. */
+/** A certificate is renewed after this share of its lifetime, give or take half of JITTER. That leaves time to notice failing renewals. */
 const RENEW_AT = 2 / 3
 const JITTER = 1 / 10
-/** API servers have read a caBundle by then. */
+/** API servers get this time to load a new caBundle, but no more than SETTLED_SHARE of the leaf's lifetime. */
 const SETTLED_MS = 10_000
 const SETTLED_SHARE = 1 / 10
 /**
- * From this point the new authority signs, even if no API server trusts it yet: some will, and otherwise there would soon be no valid
- * certificate.
+ * After this share of the old leaf's lifetime the new CA signs a leaf, even if some caBundle lacks it. Some API servers may trust it, and
+ * soon no valid certificate would be left.
  */
 const LATE = 9 / 10
 
 /**
- * A new authority first signs when it is trusted: until then API servers get a certificate of the former authority, which they still trust.
- * So every API server always knows the authority of the shown certificate, unless there is no other certificate.
+ * Returns the next step of the rotation. A new CA signs a leaf only when every caBundle has it, and until then the old leaf is served.
+ * So API servers always trust the served certificate, unless there is no usable old one.
  */
-export function nextStep({ authorities, canSign, leaf }: CertificatesView, situation: CertificateFacts): CertificateStep {
-  const { now, names, jitter, trustedSince } = situation
+export function nextStep({ authorities, canSign, leaf }: CertificatesView, facts: CertificateFacts): CertificateStep {
+  const { now, names, jitter, trustedSince } = facts
   const [authority] = authorities
-  const signs = canSign && authority !== undefined && isValid(authority, now)
+  const hasUsableAuthority = canSign && authority !== undefined && isValid(authority, now)
   const unusable = whyUnusable()
-  if (!signs) return unusable === undefined ? step('make-authority', 'AuthorityUnusable') : step('make-all', unusable)
+  if (!hasUsableAuthority)
+    return unusable === undefined ? step('make-authority', 'AuthorityUnusable') : step('make-all', unusable)
   if (unusable !== undefined) return step('make-leaf', unusable)
   const authorityDue = dueAt(authority, jitter)
   if (now >= authorityDue) return step('make-authority', 'AuthorityDue')
@@ -69,12 +73,12 @@ export function nextStep({ authorities, canSign, leaf }: CertificatesView, situa
   }
 }
 
-/** Authorities that stay trusted beside a new one: the valid ones, up to a limit. */
+/** Returns the old CAs that stay in the caBundle beside a new one: the newest few that have not expired. */
 export function stillTrusted<A extends Validity>(authorities: readonly A[], now: number): readonly A[] {
-  return authorities.filter((one) => now < one.notAfter).slice(0, MAX_OLD)
+  return authorities.filter((certificate) => now < certificate.notAfter).slice(0, MAX_OLD_AUTHORITIES)
 }
 
-const MAX_OLD = 3
+const MAX_OLD_AUTHORITIES = 3
 
 const step = (what: 'make-all' | 'make-authority' | 'make-leaf', why: Why): CertificateStep => ({ do: what, why })
 
@@ -86,49 +90,47 @@ function lifeOf({ notBefore, notAfter }: Validity): number {
   return notAfter - notBefore
 }
 
-function dueAt(one: Validity, jitter: number): number {
-  return one.notBefore + lifeOf(one) * (RENEW_AT + (jitter - 0.5) * JITTER)
+function dueAt(certificate: Validity, jitter: number): number {
+  return certificate.notBefore + lifeOf(certificate) * (RENEW_AT + (jitter - 0.5) * JITTER)
 }
 
-/** The Secret of the webhooks' certificates as the rules see it. Times are milliseconds since the epoch. */
-
+/** The lifetime of a certificate, in milliseconds since the epoch. */
 export interface Validity {
   readonly notBefore: number
   readonly notAfter: number
 }
 
 export interface LeafView extends Validity {
-  /** The DNS names that it is valid for. */
+  /** The DNS names for which the leaf is valid. */
   readonly names: readonly string[]
-  /** The authority that signed it; undefined: none of them. */
+  /** The index in `authorities` of the CA that has signed the leaf, or undefined if none of them has. */
   readonly signedBy: number | undefined
 }
 
+/** What the rules need to know of the Secret with the certificates. */
 export interface CertificatesView {
-  /** The authorities that API servers trust, the newest first. The first one signs. */
+  /** The CAs in the Secret, the newest first. Only the newest signs new leaves. */
   readonly authorities: readonly Validity[]
-  /** Whether the key is that of the first authority, and of a type that we sign with. */
+  /** Whether the Secret has the private key of the newest CA, and that is an RSA key. */
   readonly canSign: boolean
-  /** The certificate that API servers get; undefined: none, an unreadable one, or one without its key. */
+  /** The server certificate. It is undefined if it is missing, cannot be parsed, or lacks its key. */
   readonly leaf: LeafView | undefined
 }
 
 export const NO_CERTIFICATES: CertificatesView = { authorities: [], canSign: false, leaf: undefined }
 
-/** How long certificates are valid. */
-
 const SECOND = 1_000
 const DAY = 86_400 * SECOND
 
-/** MetalLB's value. */
+/** The default lifetime of a CA, as in MetalLB. */
 export const AUTHORITY_LIFE_MS = 3_650 * DAY
 export const LEAF_LIFE_MS = 365 * DAY
 
-/** API servers whose clocks are behind ours accept them too. */
+/** A new certificate is backdated by this time, or by BACKDATED_SHARE of its lifetime if that is less, for API servers with late clocks. */
 const BACKDATED_MS = 3_600 * SECOND
 const BACKDATED_SHARE = 1 / 10
 
-/** A life that begins now, or a little before, in whole seconds. A signed certificate ends with its authority. */
+/** Returns the validity of a new certificate, in whole seconds. It does not exceed `within`, the validity of the CA that signs it. */
 export function lifeFrom(now: number, lifeMs: number, within?: Validity): Validity {
   const from = Math.max(now - Math.min(BACKDATED_MS, lifeMs * BACKDATED_SHARE), within?.notBefore ?? 0)
   const until = Math.min(now + lifeMs, within?.notAfter ?? Number.POSITIVE_INFINITY)

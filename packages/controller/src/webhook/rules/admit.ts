@@ -1,4 +1,4 @@
-/** The answer of a webhook: one changed object, compared with all existing ones. */
+/** Decides an admission request: it validates one changed object against the existing ones, and warns of the effects on Services. */
 import {
   type ClusterNetworks,
   type ConfigObject,
@@ -30,23 +30,23 @@ export interface Proposal<K extends ConfigKind = ConfigKind> {
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE'
   readonly namespace: string
   readonly name: string
-  /** The new object; undefined: none. */
+  /** The object after the change. It is undefined for a deletion. */
   readonly item: ConfigItem<K> | undefined
-  /** The old one. */
+  /** The object before the change. It is undefined for a creation, or if the stored object cannot be parsed. */
   readonly old: ConfigItem<K> | undefined
 }
 
 export interface ClusterState {
-  /** Our namespace: objects elsewhere have no effect. */
+  /** Clarion's namespace. Objects in other namespaces have no effect. */
   readonly namespace: string
   readonly lists: ConfigLists
   readonly unreadable: readonly string[]
   readonly networks?: ClusterNetworks | undefined
-  /** undefined: not read yet. */
+  /** The Services and their addresses. It is undefined until the watch cache has synced. */
   readonly allocator?: AllocatorState | undefined
 }
 
-/** The kinds that can refuse a change to one of this kind: they are listed, because the watch may be behind. */
+/** Returns the kinds whose objects can make the webhook refuse this change. They are listed afresh, because the watch cache may be behind. */
 export function kindsToList(kind: ConfigKind, operation: Proposal['operation']): readonly ConfigKind[] {
   if (operation === 'DELETE') return kind === 'BFDProfile' ? ['BGPPeer'] : []
   return LISTED[kind]
@@ -72,19 +72,19 @@ const VALIDATE: { readonly [K in ConfigKind]: (incoming: ConfigObject<ConfigSpec
 
 export function admit<K extends ConfigKind>(proposal: Proposal<K>, context: ClusterState): AdmissionVerdict {
   const { operation, namespace, item } = proposal
-  if (namespace !== context.namespace) return elsewhere(operation, context.namespace)
-  const unreadable = context.unreadable.map((one) => `${one} cannot be read and is ignored`)
+  if (namespace !== context.namespace) return admitInOtherNamespace(operation, context.namespace)
+  const unreadable = context.unreadable.map((object) => `${object} cannot be read and is ignored`)
   const { faults, warnings } = item === undefined ? validateDeletion(proposal, context) : validateItem(item, proposal, context)
   const consequences =
     faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, context)) : []
   return {
-    refused: faults.length === 0 ? undefined : { code: 403, message: listed(textsOf(faults)) },
+    refused: faults.length === 0 ? undefined : { code: 403, message: joinFaults(textsOf(faults)) },
     warnings: [...consequences, ...textsOf(warnings), ...unreadable],
   }
 }
 
-function elsewhere(operation: Proposal['operation'], namespace: string): AdmissionVerdict {
-  const message = `resource must be created in ${namespace} namespace` // MetalLB's words
+function admitInOtherNamespace(operation: Proposal['operation'], namespace: string): AdmissionVerdict {
+  const message = `resource must be created in ${namespace} namespace` // MetalLB has the same message.
   if (operation === 'CREATE') return { refused: { code: 403, message }, warnings: [] }
   return { warnings: operation === 'UPDATE' ? [`it has no effect: ${message}`] : [] }
 }
@@ -95,7 +95,7 @@ function validateDeletion({ kind, name }: Proposal, context: ClusterState): Verd
   return kind === 'BFDProfile' ? validateBFDProfileDeletion(name, existingOf(context)) : NO_FAULTS
 }
 
-/** Annotations and finalizers of a faulty object may change all the same. */
+/** Validates a new or changed object. If neither spec nor labels change, its faults only warn, so that its finalizers can still be removed. */
 function validateItem<K extends ConfigKind>(
   item: ConfigItem<K>,
   { kind, name, old }: Proposal<K>,
@@ -103,8 +103,8 @@ function validateItem<K extends ConfigKind>(
 ): Verdict {
   const existing = existingOf({ ...context, lists: withItem(context.lists, kind, name, old) })
   const { faults, warnings } = VALIDATE[kind](item.object, existing)
-  const same = old !== undefined && JSON.stringify(old.object.spec) === JSON.stringify(item.object.spec)
-  return same && sameLabels(old.object.labels, item.object.labels)
+  const hasSameSpec = old !== undefined && JSON.stringify(old.object.spec) === JSON.stringify(item.object.spec)
+  return hasSameSpec && sameLabels(old.object.labels, item.object.labels)
     ? { faults: [], warnings: [...faults, ...warnings] }
     : { faults, warnings }
 }
@@ -129,11 +129,11 @@ function warnOfRefusedConfig<K extends ConfigKind>(
   }
   if (findFaultWith(old) === undefined) return []
   const fault = findFaultWith(item)
-  if (fault === undefined || fault.object === `${kind}/${name}`) return [] // Its own fault has a warning already.
+  if (fault === undefined || fault.object === `${kind}/${name}`) return [] // `validateItem` already warns of the object's own fault.
   return [`${kind}/${name}: this change has no effect until the stored configuration is corrected: ${fault.message}`]
 }
 
-/** A pool that is deleted, or loses addresses in use, is never refused: the client gets a warning. */
+/** Warns if the change of a pool takes addresses from Services. Such a change is never refused. */
 function warnOfServices<K extends ConfigKind>(
   { kind, name, item, old }: Proposal<K>,
   { lists, allocator }: ClusterState,
@@ -141,21 +141,21 @@ function warnOfServices<K extends ConfigKind>(
   if (kind !== 'IPAddressPool' || JSON.stringify(old?.object.spec) === JSON.stringify(item?.object.spec)) return []
   if (allocator === undefined)
     return old === undefined ? [] : [`${kind}/${name}: whether Services hold addresses of it is not known yet`]
-  // Hundreds of pools may be created at once, and a new one takes addresses only from Services that request it.
+  // A new pool can move only Services that request it. Skipping the plan otherwise matters when hundreds of pools are created at once.
   if (old === undefined && !allocator.facts.services.values().some(({ request }) => request.pool === name)) return []
-  const poolsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one)).pools
+  const poolsWith = (object: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, object)).pools
   return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
 }
 
 const SELECTING: readonly ConfigKind[] = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement']
 
-/** A new object takes no advertisement away. */
+/** Warns if the change leaves Services without an advertisement. A new object cannot cause that. */
 function warnOfSilenced<K extends ConfigKind>(
   { kind, name, item, old }: Proposal<K>,
   { lists, allocator }: ClusterState,
 ): readonly string[] {
   if (!SELECTING.includes(kind) || old === undefined || allocator === undefined) return []
-  const objectsWith = (one: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, one))
+  const objectsWith = (object: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, object))
   return warnOfSilence(objectsWith(old), objectsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
 }
 
@@ -165,7 +165,7 @@ function textsOf(faults: Verdict['faults']): readonly string[] {
 
 const MAX_FAULTS = 32
 
-function listed(faults: readonly string[]): string {
+function joinFaults(faults: readonly string[]): string {
   const more = faults.length > MAX_FAULTS ? [`and ${faults.length - MAX_FAULTS} more`] : []
   return [...faults.slice(0, MAX_FAULTS), ...more].join('\n')
 }

@@ -1,4 +1,4 @@
-/** Warns of an edit of a pool or an advertisement after which no advertisement selects a Service that had one. */
+/** Warns if an edit of a pool or an advertisement leaves a Service without any advertisement, so that no node announces its IP. */
 import { type ConfigObjects, coverage, isOurs, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
 import { type AllocatorState, nameServices } from './loss-warnings.ts'
 
@@ -9,17 +9,17 @@ export function warnOfSilence(before: ConfigObjects, after: ConfigObjects, state
   return silenced.length === 0 ? [] : [`for ${nameServices(silenced)} no advertisement is left, so no node announces the address`]
 }
 
-/** The Services with an address that this configuration covers in one of these ways. */
+/** Returns our Services with an address whose coverage by advertisements is one of `coverages`, under this configuration. */
 function findServices(
   objects: ConfigObjects,
   { facts, lbClass }: AllocatorState,
-  ways: readonly string[],
+  coverages: readonly string[],
 ): readonly ServiceKey[] {
   const read = readConfig(objects, { nodes: facts.nodes })
-  if ('faults' in read) return [] // The last valid configuration stays in force.
-  return [...facts.services.values()].flatMap((view) => {
-    const pool = isOurs(view, lbClass) && view.ips.length > 0 ? poolOfAll(view, read.config.pools) : undefined
-    const way = pool && coverage(view, pool.name, read.config)?.by
-    return way !== undefined && ways.includes(way) ? view.key : []
+  if ('faults' in read) return [] // An invalid configuration changes nothing, because the last valid one stays in force.
+  return [...facts.services.values()].flatMap((service) => {
+    const pool = isOurs(service, lbClass) && service.ips.length > 0 ? poolOfAll(service, read.config.pools) : undefined
+    const coveredBy = pool && coverage(service, pool.name, read.config)?.by
+    return coveredBy !== undefined && coverages.includes(coveredBy) ? service.key : []
   })
 }
