@@ -51,8 +51,8 @@ describe('backoff', () => {
     const backoff = createBackoff<string>(clock, () => 1)
     const tried: string[] = []
     backoff.failed('a', () => tried.push('a'))
-    backoff.hurry()
-    backoff.hurry()
+    backoff.retryAllNow()
+    backoff.retryAllNow()
     for (const run of runs) run()
     expect(tried).toEqual(['a'])
     backoff.failed('a', () => tried.push('a'))

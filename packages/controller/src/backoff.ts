@@ -11,7 +11,7 @@ export interface Backoff<K> {
   /** Whether the key is backing off: it has failed, and its `again` has not been called yet. */
   isWaiting(key: K): boolean
   /** Calls every waiting `again` at once, for when the common cause of the failures is gone. */
-  hurry(): void
+  retryAllNow(): void
   stop(): void
 }
 
@@ -44,7 +44,7 @@ export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K>
       failures.delete(key)
     },
     isWaiting: (key) => failures.get(key)?.again !== undefined,
-    hurry() {
+    retryAllNow() {
       for (const failure of [...failures.values()]) {
         failure.cancel()
         run(failure)

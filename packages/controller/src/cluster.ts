@@ -78,7 +78,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     me: identity,
     clock,
     random,
-    seen: (lease) => {
+    onHolderChanged: (lease) => {
       const holder = lease === 'absent' ? '' : lease.holder
       log.info('lease seen', { op: 'leaderElection', lease: name, holder })
     },
@@ -94,7 +94,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     gossipSecret: flags['ml-secret-name'] || undefined,
     backsUpServices: flags['backup-annotation'],
     podName: flags['pod-name'] || undefined,
-    mayWrite: leader.mayNot,
+    mayWrite: leader.whyNotWrite,
     writeWithin: leader.writeWithin,
   })
   const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)

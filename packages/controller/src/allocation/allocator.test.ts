@@ -18,10 +18,10 @@ const NODE = {
 const unreadable = [{ fault: 'YamlInvalid', where: 'web.yaml:3', message: 'broken' }] as const
 
 test('an unseen claim of another Service leads to the next address, and the first refused effect ends the others', async () => {
-  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
+  const { cluster, writeFailed, rest: cooldown, waited } = stage(['192.0.2.0/30'], (c) => c.facts.services.set(web.key, web))
   cluster.answer = refuse('claim-address', 'AlreadyExists')
   await cooldown()
-  expect(undone).toEqual(['claim-address AlreadyExists'])
+  expect(writeFailed).toEqual(['claim-address AlreadyExists'])
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0'])
   cluster.answer = () => DONE
   await waited()
@@ -118,16 +118,16 @@ test('a write that fails each time has pauses between its tries, also if it woul
       c.facts.claims.set(ip(address), claim(address, view))
     }
   }
-  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/32'], prepare, 11_000)
+  const { cluster, writeFailed, rest: cooldown, waited } = stage(['192.0.2.0/32'], prepare, 11_000)
   const refused = refuse('write-status', 'Conflict')
   cluster.answer = (effect) => {
-    assert(undone.length < 10, 'it is tried again at once')
+    assert(writeFailed.length < 10, 'it is tried again at once')
     return refused(effect)
   }
   await cooldown()
   await waited()
   await waited()
-  expect(undone).toEqual(['write-status Conflict', 'write-status Conflict'])
+  expect(writeFailed).toEqual(['write-status Conflict', 'write-status Conflict'])
 })
 
 test('a faulty configuration leaves the last valid one in force', async () => {
@@ -185,7 +185,7 @@ test('a long pass lets other work run between its portions, and continues with t
   const planned = () => [...allocator.index.holdings()].length
   await cooldown()
   const first = planned()
-  expect([first > 0, first < 200, allocator.atRest()]).toEqual([true, true, false])
+  expect([first > 0, first < 200, allocator.isIdle()]).toEqual([true, true, false])
   cluster.facts.services.set(
     'shop/old',
     service('old', { created: -1, request: { ips: [], fault: undefined, pool: 'p0', reservation: undefined } }),
@@ -194,7 +194,7 @@ test('a long pass lets other work run between its portions, and continues with t
   await waited()
   expect([planned() > first, cluster.asked.includes(`claim-address 10.0.0.${first}`)]).toEqual([true, true])
   for (let i = 0; i < 10; i++) await waited()
-  expect([planned(), allocator.atRest()]).toEqual([201, true])
+  expect([planned(), allocator.isIdle()]).toEqual([201, true])
   expect(allocator.decisions().get('shop/old')).toMatchObject({ ips: [`10.0.0.${first}`] })
 })
 
@@ -216,11 +216,11 @@ test('the loop plans only a little ahead: a flood waits as keys, not as plans', 
     for (const answer of held.splice(0)) answer()
     await cooldown()
   }
-  expect([planned(), allocator.atRest()]).toEqual([1_000, true])
+  expect([planned(), allocator.isIdle()]).toEqual([1_000, true])
 })
 
 test('a status that another controller always replaces is written a few times at once, and then at intervals', async () => {
-  const { cluster, undone, rest: cooldown, waited } = stage(['192.0.2.0/30'], held)
+  const { cluster, writeFailed, rest: cooldown, waited } = stage(['192.0.2.0/30'], held)
   await cooldown()
   const replace = async () => {
     const replaced = service('web', { ips: [ip('198.51.100.9')], allocatedFromPool: 'p0', statusWriter: 'k3s' })
@@ -230,10 +230,10 @@ test('a status that another controller always replaces is written a few times at
   }
   for (let i = 0; i < 50; i++) await replace()
   expect(cluster.asked).toEqual(Array.from({ length: 4 }, () => 'write-status shop/web 192.0.2.1'))
-  expect(undone).toEqual(['write-status StatusOverwritten'])
+  expect(writeFailed).toEqual(['write-status StatusOverwritten'])
   await waited()
   await replace()
-  expect(undone).toHaveLength(1)
+  expect(writeFailed).toHaveLength(1)
 })
 
 describe('an address that the cluster itself uses is assigned last', () => {
@@ -287,13 +287,13 @@ test('a new Service gets its address before the claims of an earlier release are
 })
 
 test('a status that could not be written was not replaced by another controller', async () => {
-  const { cluster, undone, waited } = stage(['192.0.2.0/30'], (c) => {
+  const { cluster, writeFailed, waited } = stage(['192.0.2.0/30'], (c) => {
     c.facts.services.set(web.key, web)
     c.facts.claims.set(ip('192.0.2.1'), claim('192.0.2.1', web))
   })
   cluster.answer = refuse('write-status', 'Conflict')
   for (let i = 0; i < 10; i++) await waited()
-  expect(undone).toEqual(Array.from({ length: 10 }, () => 'write-status Conflict'))
+  expect(writeFailed).toEqual(Array.from({ length: 10 }, () => 'write-status Conflict'))
 })
 
 test('without pools a Service keeps the address that another controller gives it', async () => {

@@ -14,9 +14,9 @@ let clock: VirtualClock
 let claims: Map<Ip, ClaimView>
 let completion: ClaimCompletion
 let leads: boolean
-let atRest: boolean
+let isIdle: boolean
 let answer: Outcome
-let undone: string[]
+let writeFailed: string[]
 let written: Ip[]
 let open: number
 let mostOpen: number
@@ -28,9 +28,9 @@ beforeEach(() => {
     const address = ip(`192.0.2.${i}`)
     claims.set(address, { ...claim(address, service(`s${i}`)), isIncomplete: true })
   }
-  leads = atRest = true
+  leads = isIdle = true
   answer = { done: true }
-  undone = []
+  writeFailed = []
   written = []
   open = mostOpen = 0
   completion = createClaimCompletion({
@@ -38,7 +38,7 @@ beforeEach(() => {
     clock,
     refusals: new Refusals({ clock, random: () => 0, log() {} }),
     leads: () => leads,
-    atRest: () => atRest,
+    isIdle: () => isIdle,
     perform: async ({ address }) => {
       mostOpen = Math.max(mostOpen, ++open)
       await new Promise<void>((resolve) => clock.after(WRITE_MS, resolve))
@@ -47,7 +47,7 @@ beforeEach(() => {
       if (answer.done) claims.set(address, claim(address, service('a')))
       return answer
     },
-    undone: (effect, why) => undone.push(`${effect.do} ${why}`),
+    writeFailed: (effect, why) => writeFailed.push(`${effect.do} ${why}`),
   })
 })
 
@@ -60,10 +60,10 @@ test('claims are completed a few at a time, and each once', async () => {
 })
 
 test('they wait while an assignment is open', async () => {
-  atRest = false
+  isIdle = false
   await clock.pass(60_000)
   expect(written).toEqual([])
-  atRest = true
+  isIdle = true
   await clock.pass(10_000)
   expect(written).toHaveLength(CLAIMS)
 })
@@ -92,7 +92,7 @@ test('a refused write is reported and tried again after a while', async () => {
   for (let i = 0; i < CLAIMS; i++) completion.note(ip(`192.0.2.${i}`))
   answer = { done: false, why: 'Unavailable', message: 'no' }
   await clock.pass(9_000)
-  expect(undone).toEqual(['complete-claim Unavailable'])
+  expect(writeFailed).toEqual(['complete-claim Unavailable'])
   answer = { done: true }
   await clock.pass(3_000)
   expect(written).toHaveLength(2)

@@ -20,11 +20,11 @@ export interface ClaimCompletionOptions {
   readonly refusals?: Refusals | undefined
   readonly leads: () => boolean
   /** Whether the allocator has no Service to plan or write. */
-  readonly atRest: () => boolean
+  readonly isIdle: () => boolean
   readonly perform: (effect: CompleteClaim) => Promise<Outcome>
   readonly record?: (event: RecordOperatorEvent) => void
   /** Reports a failed write. */
-  readonly undone: (effect: Effect, why: string, message: string) => void
+  readonly writeFailed: (effect: Effect, why: string, message: string) => void
 }
 
 export interface ClaimCompletion {
@@ -36,7 +36,7 @@ export interface ClaimCompletion {
 }
 
 export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCompletion {
-  const { claims, clock, leads, atRest, perform, record, undone, refusals } = options
+  const { claims, clock, leads, isIdle, perform, record, writeFailed, refusals } = options
   const incomplete = new Set<Ip>()
   const limitWrites = createLimiter(MAX_IN_FLIGHT)
   const repairs = new Repairs(clock)
@@ -53,7 +53,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
   }
 
   const runPass = async () => {
-    if (!atRest()) return schedulePass(PASS_INTERVAL_MS)
+    if (!isIdle()) return schedulePass(PASS_INTERVAL_MS)
     isWriting = true
     const done = await Promise.all(
       [...incomplete].slice(0, MAX_CLAIMS_PER_PASS).map((address) => limitWrites(() => complete(address))),
@@ -82,7 +82,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     if (outcome.done) repairs.done(repair)
     if (outcome.done || outcome.why === 'NotFound' || outcome.why === 'Conflict') return true
     incomplete.add(address)
-    undone(effect, outcome.why, outcome.message)
+    writeFailed(effect, outcome.why, outcome.message)
     return false
   }
 

@@ -16,7 +16,7 @@ let leads: boolean
 let isHeld: boolean
 let answer: Outcome
 let ended: string[]
-let undone: string[]
+let writeFailed: string[]
 let stepMs: number
 
 const wallNow = () => BEGAN + clock.now() + stepMs
@@ -39,7 +39,7 @@ beforeEach(() => {
   isHeld = false
   answer = { done: true }
   ended = []
-  undone = []
+  writeFailed = []
   cooldowns = createCooldownTimer({
     index,
     clock,
@@ -52,7 +52,7 @@ beforeEach(() => {
       if (answer.done) index.noteClaim(address, undefined)
       return answer
     },
-    undone: (effect, why) => undone.push(`${effect.do} ${why}`),
+    writeFailed: (effect, why) => writeFailed.push(`${effect.do} ${why}`),
   })
   pools({ cooldown: RULE })
 })
@@ -120,7 +120,7 @@ describe('a resting address', () => {
     answer = { done: false, why: 'Unavailable', message: 'no' }
     rests('192.0.2.1', until(1_000))
     await clock.pass(9_000)
-    expect([ended.length, undone]).toEqual([1, ['end-rest Unavailable']])
+    expect([ended.length, writeFailed]).toEqual([1, ['end-rest Unavailable']])
     answer = { done: true }
     await clock.pass(3_000)
     expect(ended.length).toBe(2)

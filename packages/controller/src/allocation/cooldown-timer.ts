@@ -31,7 +31,7 @@ export interface CooldownTimerOptions {
   readonly isHeld: () => boolean
   readonly perform: (effect: EndCooldown) => Promise<Outcome>
   /** Reports a failed write. */
-  readonly undone: (effect: Effect, why: string, message: string) => void
+  readonly writeFailed: (effect: Effect, why: string, message: string) => void
 }
 
 export interface CooldownTimer {
@@ -43,7 +43,7 @@ export interface CooldownTimer {
 }
 
 export function createCooldownTimer(options: CooldownTimerOptions): CooldownTimer {
-  const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, undone, refusals } = options
+  const { index, clock, wallNow, leads, releaseDelayMs = DELIBERATE_MS, isHeld, perform, writeFailed, refusals } = options
   let poolsChangedAt = clock.now()
   let cancelPass: (() => void) | undefined
   let nextPassAt = 0
@@ -92,7 +92,8 @@ export function createCooldownTimer(options: CooldownTimerOptions): CooldownTime
     const { address, uid: claimUid, resourceVersion } = cooldown.claim
     const effect: EndCooldown = { do: 'end-rest', address, claimUid, resourceVersion }
     const outcome = await perform(effect)
-    if (!outcome.done && outcome.why !== 'NotFound' && outcome.why !== 'Conflict') undone(effect, outcome.why, outcome.message)
+    if (!outcome.done && outcome.why !== 'NotFound' && outcome.why !== 'Conflict')
+      writeFailed(effect, outcome.why, outcome.message)
     return (
       refusals?.note({ object: nameCooldown(cooldown), effect: effect.do }, outcome, () => retryRefused(cooldown)) || outcome.done
     )

@@ -54,7 +54,7 @@ export interface LoopDeps {
   readonly guard: ReleaseGuard
   readonly losses: LossWatch
   /** Detects another allocator, such as a MetalLB controller, that writes the same Services. */
-  readonly foreign: ForeignWrites
+  readonly otherAllocator: ForeignWrites
   readonly runner: EffectRunner
   readonly retries: Retries
   readonly reserving: Reserving
@@ -65,32 +65,32 @@ export interface LoopDeps {
   stop(): void
 }
 
-export function createLoopDeps(loop: Loop & { readonly atRest: () => boolean; readonly isStopped: () => boolean }): LoopDeps {
+export function createLoopDeps(loop: Loop & { readonly isIdle: () => boolean; readonly isStopped: () => boolean }): LoopDeps {
   const { cluster, index, report, mark, markAll } = loop
   const { facts, refusals } = cluster
   const markWaiting = () => mark(index.waiting)
   const losses = watchLosses({ ...loop, facts, changed: markAll })
   const { guard } = losses
-  const foreign = createForeignWrites({ ...loop, changed: markAll })
-  const runner = createEffectRunner({ ...loop, foreign, freed: markWaiting })
+  const otherAllocator = createForeignWrites({ ...loop, changed: markAll })
+  const runner = createEffectRunner({ ...loop, otherAllocator, freed: markWaiting })
   const perform = async (effect: Effect): Promise<Outcome> => {
     const outcome = await runner.perform(effect)
     report.counted(index)
     return outcome
   }
-  const shared = { ...loop, facts, refusals, perform, undone: report.undone, again: (key: ServiceKey) => mark([key]) }
+  const shared = { ...loop, facts, refusals, perform, writeFailed: report.writeFailed, requeue: (key: ServiceKey) => mark([key]) }
   const stoppable = {
     retries: new Retries(shared),
     losses,
-    foreign,
-    reserving: createReserving({ ...shared, chose: markWaiting, expired: markAll }),
+    otherAllocator,
+    reserving: createReserving({ ...shared, onChosen: markWaiting, onExpired: markAll }),
     cooldowns: createCooldownTimer({ ...shared, isHeld: () => guard.state.releaseHold !== undefined }),
     completion: createClaimCompletion({ ...shared, claims: facts.claims, record: (event) => void perform(event) }),
     overwritten: createOverwritten({
       ...shared,
       services: facts.services,
       report(status, event) {
-        if (event.type === 'Warning') report.undone(status, event.reason, event.message)
+        if (event.type === 'Warning') report.writeFailed(status, event.reason, event.message)
         void perform(event)
       },
     }),

@@ -7,10 +7,10 @@ import type { ForeignWrites } from './other-allocator.ts'
 export interface EffectRunnerOptions {
   readonly cluster: Pick<Cluster, 'facts' | 'perform'>
   readonly index: AddressIndex
-  readonly foreign: Pick<ForeignWrites, 'note'>
+  readonly otherAllocator: Pick<ForeignWrites, 'note'>
   readonly leads: () => boolean
   readonly isStopped: () => boolean
-  readonly report: { undone(effect: Effect, why: string, message: string): void }
+  readonly report: { writeFailed(effect: Effect, why: string, message: string): void }
   /** Is called when an address has become free or shareable, so that pending Services are planned again. */
   readonly freed: () => void
 }
@@ -27,7 +27,7 @@ export interface EffectRunner {
 export function createEffectRunner({
   cluster,
   index,
-  foreign,
+  otherAllocator,
   leads,
   isStopped,
   report,
@@ -42,7 +42,7 @@ export function createEffectRunner({
   const noteDone = (effect: Effect): boolean => {
     if (effect.do === 'write-status') {
       const service = facts.services.get(effect.service)
-      foreign.note(effect.service, service, false)
+      otherAllocator.note(effect.service, service, false)
       return index.noteService(effect.service, service)
     }
     return 'address' in effect && index.noteClaim(effect.address, facts.claims.get(effect.address))
@@ -69,7 +69,7 @@ export function createEffectRunner({
         // If the answer to an earlier try was lost, the existing claim is the Service's own. Indexing it keeps the Service on that address.
         if (takenAddress !== undefined && facts.claims.has(takenAddress) && noteDone(effect)) freed()
         index.noteUndone(key, takenAddress)
-        report.undone(effect, outcome.why, outcome.message)
+        report.writeFailed(effect, outcome.why, outcome.message)
         return { effect, outcome }
       }
       return 'done'

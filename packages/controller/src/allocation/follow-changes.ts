@@ -12,23 +12,23 @@ interface AllocatorDeps extends Loop, LoopDeps {
 const GUARDED_KINDS: readonly Change['kind'][] = ['reservations', 'quotas', 'confirmed-release']
 
 export function followChanges(deps: AllocatorDeps): (changes: readonly Change[]) => void {
-  const { cluster, index, guard, losses, foreign, reserving, completion, retries } = deps
+  const { cluster, index, guard, losses, otherAllocator, reserving, completion, retries } = deps
   const { report, leads, mark, markAll, evaluateAndMark } = deps
   const { facts } = cluster
 
   const note = (change: Change): void => {
     if (change.kind === 'reservations' || change.kind === 'quotas') {
-      reserving.take(change.kind)
+      reserving.load(change.kind)
       report.counted(index)
       markAll()
     } else if (change.kind === 'health') {
-      if (cluster.health?.().stale.length === 0) retries.hurry()
+      if (cluster.health?.().stale.length === 0) retries.retryAllNow()
     } else if (change.kind === 'faults') {
       report.faults(facts.faults)
       index.forgetHidden()
       markAll()
     } else if (change.kind === 'service') {
-      foreign.note(change.key, facts.services.get(change.key), leads())
+      otherAllocator.note(change.key, facts.services.get(change.key), leads())
       if (index.noteService(change.key, facts.services.get(change.key))) mark(index.waiting)
       losses.noteService(change.key)
       mark([change.key])

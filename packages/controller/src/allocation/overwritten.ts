@@ -12,7 +12,7 @@ export interface OverwrittenOptions {
   readonly clock: Clock
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   /** Queues the Service when its back-off is over. */
-  readonly again: (key: ServiceKey) => void
+  readonly requeue: (key: ServiceKey) => void
   /** Is called once for each Service that another program keeps overwriting, with the event to record. */
   readonly report: (effect: WriteStatus, event: RecordEvent) => void
 }
@@ -25,7 +25,7 @@ export interface Overwritten {
   stop(): void
 }
 
-export function createOverwritten({ clock, services, again, report }: OverwrittenOptions): Overwritten {
+export function createOverwritten({ clock, services, requeue, report }: OverwrittenOptions): Overwritten {
   const repairs = new Repairs(clock)
   return {
     admit(effects) {
@@ -35,7 +35,7 @@ export function createOverwritten({ clock, services, again, report }: Overwritte
       const showsAddresses = service.unreadableIps.length === 0 && service.ips.join() === status.ips.join()
       const repair: Repair = {
         ...writeOf(status),
-        again: showsAddresses ? undefined : () => again(service.key),
+        again: showsAddresses ? undefined : () => requeue(service.key),
         report: () =>
           report(status, showsAddresses ? annotationOverwritten(service) : statusOverwritten(service, 'the addresses')),
       }

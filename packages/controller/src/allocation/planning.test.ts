@@ -8,9 +8,9 @@ function whileWriting(...keys: string[]) {
   const planning = new Planning({
     clock: virtualClock(),
     order: byText,
-    may: () => true,
+    mayPlan: () => true,
     plan: (some) => planned.push(...some),
-    passed() {},
+    onPassDone() {},
   })
   for (const key of keys) planning.beginWrites(key)
   const pass = async () => {

@@ -11,11 +11,11 @@ export interface PlanningOptions {
   readonly clock: Clock
   readonly order: (a: ServiceKey, b: ServiceKey) => number
   /** Called before each pass. If it returns false, everything stays marked. */
-  readonly may: () => boolean
+  readonly mayPlan: () => boolean
   /** Plans a batch of Services, and starts their writes. */
   readonly plan: (keys: readonly ServiceKey[]) => void
   /** Is called after each pass. */
-  readonly passed: () => void
+  readonly onPassDone: () => void
 }
 
 /**
@@ -89,12 +89,12 @@ export class Planning {
   }
 
   #pass(): void {
-    const { clock, may, plan, passed } = this.#options
-    if (may()) {
+    const { clock, mayPlan, plan, onPassDone } = this.#options
+    if (mayPlan()) {
       const began = clock.now()
       do plan(this.#marked.take(SERVICES_PER_BATCH))
       while (this.#isDue() && clock.now() - began < MAX_PASS_MS)
-      passed()
+      onPassDone()
       if (this.#isDue()) {
         clock.after(0, () => this.#pass())
         return
@@ -111,7 +111,7 @@ export class WorkQueue {
   /** The keys that were added since the last `take`. */
   #unsorted: ServiceKey[] = []
   #sorted: readonly ServiceKey[] = []
-  #at = 0
+  #nextIndex = 0
 
   /** `order` may change while keys are queued. Such keys come out of order, but none is lost. */
   constructor(order: (a: ServiceKey, b: ServiceKey) => number) {
@@ -131,8 +131,8 @@ export class WorkQueue {
   /** Removes and returns the first `max` keys. */
   take(max: number): readonly ServiceKey[] {
     if (this.#unsorted.length > 0) this.#sortIn()
-    const keys = this.#sorted.slice(this.#at, this.#at + max)
-    this.#at += keys.length
+    const keys = this.#sorted.slice(this.#nextIndex, this.#nextIndex + max)
+    this.#nextIndex += keys.length
     for (const key of keys) this.#pending.delete(key)
     return keys
   }
@@ -142,13 +142,13 @@ export class WorkQueue {
     const added = this.#unsorted.sort(this.#order)
     const merged: ServiceKey[] = []
     let next = 0
-    for (const key of this.#sorted.slice(this.#at)) {
+    for (const key of this.#sorted.slice(this.#nextIndex)) {
       for (let candidate = added[next]; candidate !== undefined && this.#order(candidate, key) < 0; candidate = added[++next])
         merged.push(candidate)
       merged.push(key)
     }
     this.#sorted = merged.concat(added.slice(next))
-    this.#at = 0
+    this.#nextIndex = 0
     this.#unsorted = []
   }
 }

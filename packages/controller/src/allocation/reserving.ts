@@ -32,7 +32,7 @@ export interface ReservingReport {
   /** Is called when a reservation was deleted while Services still have some of its addresses. */
   unreserved(reservation: string, held: readonly { readonly ip: Ip; readonly by: ServiceKey }[]): void
   /** Reports a failed write. */
-  undone(effect: Effect, why: string, message: string): void
+  writeFailed(effect: Effect, why: string, message: string): void
 }
 
 export interface ReservingOptions {
@@ -45,14 +45,14 @@ export interface ReservingOptions {
   readonly perform: (effect: Effect) => Promise<Outcome>
   readonly report: ReservingReport
   /** Is called when a reservation has chosen its addresses, because pending Services may wait for them. */
-  readonly chose: () => void
+  readonly onChosen: () => void
   /** Is called when a reservation may have expired, because Services that wait for its addresses must then be planned again. */
-  readonly expired: () => void
+  readonly onExpired: () => void
 }
 
 export interface Reserving {
   /** Loads the reservations or the quotas from the watch cache into the index. The caller must then plan every Service again. */
-  take(kind: 'reservations' | 'quotas'): void
+  load(kind: 'reservations' | 'quotas'): void
   /** Schedules an update of the statuses. It must be called when pools or assignments may have changed. */
   changed(): void
   /** Forgets what this controller has chosen and written. A new leader must call it, because another one may have written since. */
@@ -61,7 +61,7 @@ export interface Reserving {
 }
 
 export function createReserving(options: ReservingOptions): Reserving {
-  const { facts, index, clock, wallNow, leads, perform, report, chose, expired } = options
+  const { facts, index, clock, wallNow, leads, perform, report, onChosen, onExpired } = options
   const { constraints } = index
   const choices = new ChosenAddresses()
   /** The last status that was sent for each object, by `EFFECT NAME`. */
@@ -93,7 +93,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   const choose = (): boolean => {
     if (!leads() || !choices.choose(index)) return false
     useReservations()
-    chose()
+    onChosen()
     return true
   }
 
@@ -116,7 +116,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     written.set(id, now)
     const outcome = await perform(effect)
     if (outcome.done) return
-    if (outcome.why !== 'NotFound') report.undone(effect, outcome.why, outcome.message)
+    if (outcome.why !== 'NotFound') report.writeFailed(effect, outcome.why, outcome.message)
     if (outcome.why !== 'NotFound' && outcome.why !== 'Conflict') return // The cluster retries it until a newer status replaces it.
     written.delete(id) // After a conflict, the watch delivers what another controller has chosen, and the status is computed again.
   }
@@ -155,7 +155,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     const next = times.reduce((first, time) => (time > now ? Math.min(first, time) : first), Number.POSITIVE_INFINITY)
     cancelExpiry = atDate(options, next, () => {
       awaitExpiry()
-      expired()
+      onExpired()
       changed()
     })
   }
@@ -166,7 +166,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   }
 
   return {
-    take(kind) {
+    load(kind) {
       let hasChosen = false
       if (kind === 'quotas') index.useQuotas(facts.quotas.values())
       else {

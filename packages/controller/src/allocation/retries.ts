@@ -10,7 +10,7 @@ interface RetriesOptions extends Pick<Cluster, 'refusals'> {
   readonly random: () => number
   readonly leads: () => boolean
   /** Queues the Service. */
-  readonly again: (key: ServiceKey) => void
+  readonly requeue: (key: ServiceKey) => void
 }
 
 const addressesOf = (key: ServiceKey): string => `addresses of ${key}`
@@ -28,17 +28,17 @@ export class Retries {
   /** Requeues the Service at this date, in place of any earlier request. Undefined only cancels that request. */
   planAgainAt(key: ServiceKey, date: number | undefined): void {
     this.#cancelWaits.get(key)?.()
-    const again = () => this.#options.again(key)
+    const requeue = () => this.#options.requeue(key)
     if (date === undefined) this.#cancelWaits.delete(key)
-    else this.#cancelWaits.set(key, atDate(this.#options, date, again))
+    else this.#cancelWaits.set(key, atDate(this.#options, date, requeue))
   }
 
   /** Schedules the retry of a failed write. The cluster paces those that RBAC or admission refuse, and all others back off for each Service. */
   noteFailure(key: ServiceKey, effect: Effect, outcome: Outcome): void {
     const { refusals, leads } = this.#options
-    const again = () => (leads() ? this.#options.again(key) : this.endRefusal(key))
+    const requeue = () => (leads() ? this.#options.requeue(key) : this.endRefusal(key))
     const write = { object: addressesOf(key), effect: effect.do, service: key }
-    if (!refusals?.note(write, outcome, again)) this.#backoff.failed(key, again)
+    if (!refusals?.note(write, outcome, requeue)) this.#backoff.failed(key, requeue)
   }
 
   noteSuccess(key: ServiceKey): void {
@@ -54,8 +54,8 @@ export class Retries {
   }
 
   /** Retries at once all Services that are backing off. It is called when the API server is back. */
-  hurry(): void {
-    this.#backoff.hurry()
+  retryAllNow(): void {
+    this.#backoff.retryAllNow()
   }
 
   stop(): void {

@@ -34,7 +34,7 @@ async function stage(leadsAtFirst: boolean) {
     report: {
       config: () => {},
       decided: () => {},
-      undone: () => {},
+      writeFailed: () => {},
       faults: () => {},
       counted: () => void counts.push(leads),
       releaseHoldChanged: (hold) => held.push(hold?.lost.size),

@@ -110,12 +110,16 @@ test('the leader makes the certificates that all replicas show, and is ready whe
   const { wall, replica, advance, trusts, writes, caller } = stage()
   const leader = replica(() => true)
   const other = replica(() => false)
-  expect([leader.missing(), other.missing()]).toEqual([['NoWebhookCertificate'], ['NoWebhookCertificate']])
+  expect([leader.whyNotReady(), other.whyNotReady()]).toEqual([['NoWebhookCertificate'], ['NoWebhookCertificate']])
   await advance(0)
   expect(writes).toEqual(['secret', 'caBundle'])
-  expect([leader.missing(), other.missing(), other.shown.length]).toEqual([['WebhookNotTrusted'], ['WebhookNotTrusted'], 1])
+  expect([leader.whyNotReady(), other.whyNotReady(), other.shown.length]).toEqual([
+    ['WebhookNotTrusted'],
+    ['WebhookNotTrusted'],
+    1,
+  ])
   await advance(2_000) // API servers have read it too
-  expect([leader.missing(), other.missing()]).toEqual([[], []])
+  expect([leader.whyNotReady(), other.whyNotReady()]).toEqual([[], []])
   for (let day = 0; day < 400; day += 20) {
     wall.stepMs += 20 * DAY
     await advance(60_000)
@@ -127,7 +131,7 @@ test('the leader makes the certificates that all replicas show, and is ready whe
   const before = writes.length
   caller.set({ version: 'x', clients: [{ name: 'pools', service: SERVICE, caBundle: '' }] })
   await advance(DAY)
-  expect([writes.length, other.missing()]).toEqual([before, ['WebhookNotTrusted']]) // a standby writes nothing
+  expect([writes.length, other.whyNotReady()]).toEqual([before, ['WebhookNotTrusted']]) // a standby writes nothing
   other.stop()
 }, 30_000)
 
@@ -150,7 +154,7 @@ test('a standby writes nothing, and makes certificates when it leads', async () 
   await advance(DAY)
   expect(writes).toEqual([])
   leads = true
-  one.look()
+  one.reconcile()
   await advance(0)
   expect(writes).toEqual(['secret', 'caBundle'])
   one.stop()
@@ -176,7 +180,7 @@ test('API servers are never asked to trust a certificate that is not shown; a ca
   await advance(0)
   await advance(2_000)
   expect(caller.now()?.clients).toEqual([theirs])
-  expect([one.missing(), said.filter((line) => line.startsWith('calls another Service')).length]).toEqual([[], 1])
+  expect([one.whyNotReady(), said.filter((line) => line.startsWith('calls another Service')).length]).toEqual([[], 1])
   one.stop()
 })
 
@@ -186,10 +190,10 @@ test('a caller that must not be changed keeps the controller unready, and is tri
   const one = replica(() => true)
   await advance(0)
   await advance(60_000)
-  expect(one.missing()).toEqual(['WebhookNotTrusted'])
+  expect(one.whyNotReady()).toEqual(['WebhookNotTrusted'])
   expect(said.filter((line) => line.includes('Forbidden')).length).toBeGreaterThan(1)
   caller.set(undefined)
   await advance(2_000)
-  expect([one.missing(), said.filter((line) => line.startsWith('webhook configuration missing')).length]).toEqual([[], 1])
+  expect([one.whyNotReady(), said.filter((line) => line.startsWith('webhook configuration missing')).length]).toEqual([[], 1])
   one.stop()
 })

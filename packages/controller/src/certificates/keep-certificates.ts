@@ -18,7 +18,7 @@ import {
 import { atDate, type Clock, type Log } from '@clarion/program'
 import { createBackoff } from '../backoff.ts'
 import { type CertificatesRead, NOTHING_READ, readCertificates, type SecretTexts, type Served } from './read-certificates.ts'
-import { allTrust, foreign, outdated } from './rules/ca-bundle.ts'
+import { allTrust, findForeignClients, findOutdatedClients } from './rules/ca-bundle.ts'
 import { type CertificateStep, lifeFrom, nextStep, stillTrusted } from './rules/next-step.ts'
 
 export interface KeepOptions {
@@ -43,9 +43,9 @@ export interface KeepOptions {
 
 export interface KeptCertificates {
   /** Returns the reasons why API servers cannot call the webhooks yet, for the readiness probe. */
-  missing(): readonly string[]
+  whyNotReady(): readonly string[]
   /** Triggers a reconcile. It must be called when the leadership changes, because no watch reports that. */
-  look(): void
+  reconcile(): void
   stop(): void
 }
 
@@ -58,7 +58,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
   const backoff = createBackoff<string>(clock, random)
   const repairs = new Repairs(clock)
   const seenCallers = new Map<string, CallerSeen | undefined>()
-  let held: CertificateSecret | undefined
+  let storedSecret: CertificateSecret | undefined
   let isSecretRead = false
   let read = NOTHING_READ
   /** The newest CA, and since when every caBundle has it. */
@@ -109,7 +109,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     const now = seenCallers.get(name)
     if (now === undefined || read.served === undefined) return
     const text = read.authorities.map(({ pem }) => pem).join('')
-    const clients = outdated(now.clients, service, text)
+    const clients = findOutdatedClients(now.clients, service, text)
     if (clients.length === 0) return
     const report = () => record?.(overwrittenEvent(`the caBundle of ${name}`, now.otherWriter))
     const repair = { object: name, content: text, again: triggerReconcile, report }
@@ -121,8 +121,8 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     })
   }
   const renew = async (step: Exclude<CertificateStep, { do: 'wait' }>) => {
-    const replaced = held // The write is conditional on this version, because another controller may renew at the same time.
-    const texts = await make(step.do, { held: replaced?.texts ?? {}, read, names, now: wallNow() })
+    const replaced = storedSecret // The write is conditional on this version, because another controller may renew at the same time.
+    const texts = await make(step.do, { secretTexts: replaced?.texts ?? {}, read, names, now: wallNow() })
     if (!leads()) return
     log.info('webhook certificate created', { op: 'webhook', step: step.do, reason: step.why })
     await writeOrRetry('webhook certificate', () => secret.write(texts, replaced))
@@ -146,7 +146,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
   }
 
   const onSecretChanged = (now: CertificateSecret | undefined) => {
-    held = now
+    storedSecret = now
     isSecretRead = true
     const before = read.served
     read = readCertificates(now?.texts ?? {})
@@ -159,7 +159,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     seenCallers.set(name, now)
     if (now === undefined && (first || before !== undefined))
       log.warn('webhook configuration missing', { op: 'webhook', absent: name })
-    for (const other of foreign(now?.clients ?? [], service))
+    for (const other of findForeignClients(now?.clients ?? [], service))
       if (before === undefined) log.warn('calls another Service', { op: 'webhook', by: other.name, service: other.service })
     triggerReconcile()
   }
@@ -173,12 +173,12 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
   ]
 
   return {
-    missing() {
+    whyNotReady() {
       if (read.served === undefined) return ['NoWebhookCertificate']
       const heard = acceptedSince !== undefined && clock.now() - acceptedSince >= CA_PROPAGATION_MS
       return heard ? [] : ['WebhookNotTrusted']
     },
-    look: triggerReconcile,
+    reconcile: triggerReconcile,
     stop() {
       isStopped = true
       cancelTimer()
@@ -201,7 +201,7 @@ function onStateChange<T extends { readonly why: string } | undefined>(onChange:
 
 export interface MakerFacts {
   /** The current entries of the Secret. */
-  readonly held: Readonly<Record<string, string>>
+  readonly secretTexts: Readonly<Record<string, string>>
   readonly read: CertificatesRead
   readonly names: readonly string[]
   readonly now: number
@@ -212,7 +212,7 @@ export type Maker = (step: Exclude<CertificateStep['do'], 'wait'>, facts: MakerF
 
 /** `authorityMs` is the lifetime of a new CA, and `leafMs` that of a new server certificate. */
 export function createMaker(authorityMs: number, leafMs: number): Maker {
-  return async (step, { held, read, names, now }) => {
+  return async (step, { secretTexts, read, names, now }) => {
     const { makeAuthority, makeLeaf } = await import('./make-certificates.ts') // The X.509 library takes 20 MB, and most replicas never need it.
     const oldAuthorities = stillTrusted(read.authorities, now)
     const life = lifeFrom(now, authorityMs)
@@ -223,7 +223,7 @@ export function createMaker(authorityMs: number, leafMs: number): Maker {
     }
     if (step === 'make-authority') return { ...texts }
     const [first] = read.authorities
-    const authority = newAuthority ?? { certificate: first?.pem ?? '', key: held['ca.key'] ?? '' }
+    const authority = newAuthority ?? { certificate: first?.pem ?? '', key: secretTexts['ca.key'] ?? '' }
     const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, newAuthority ? life : first))
     return { ...texts, 'tls.crt': leaf.certificate, 'tls.key': leaf.key }
   }

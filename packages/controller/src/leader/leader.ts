@@ -29,7 +29,7 @@ export interface LeaderOptions {
   readonly random: () => number
   readonly times?: LeadTimes
   /** Is called whenever the Lease is seen with another holder, or is found to be absent. */
-  readonly seen?: (lease: LeaseView | 'absent') => void
+  readonly onHolderChanged?: (lease: LeaseView | 'absent') => void
 }
 
 export interface Leader {
@@ -41,7 +41,7 @@ export interface Leader {
   /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
   onChange(listener: (leads: boolean) => void): () => void
   /** Returns why no write may be sent now, or undefined if this controller leads. It is the last check before each write. */
-  readonly mayNot: () => string | undefined
+  readonly whyNotWrite: () => string | undefined
   /** Returns the timeout in milliseconds for a write that begins now, so that it ends before another controller can lead. */
   readonly writeWithin: () => number
   /** Ends the leadership. The Lease is released only if `settled` resolves to true, which says that no write can still be applied. */
@@ -52,7 +52,14 @@ export interface Leader {
 export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
 export type Election = LeaderView & Pick<Leader, 'term'>
 
-export function startLeader({ requestLease, me, clock, random, times = LEAD_TIMES, seen = () => {} }: LeaderOptions): Leader {
+export function startLeader({
+  requestLease,
+  me,
+  clock,
+  random,
+  times = LEAD_TIMES,
+  onHolderChanged = () => {},
+}: LeaderOptions): Leader {
   let lead: Lead = startLead(me, times, clock.now(), false)
   const listeners = new Set<(leads: boolean) => void>()
   let wasLeading = false
@@ -67,7 +74,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
     const before = lead.lease
     const [after, request] = stepLead(lead, event)
     lead = after
-    if (lead.lease !== undefined && holderOf(lead.lease) !== holderOf(before)) seen(lead.lease)
+    if (lead.lease !== undefined && holderOf(lead.lease) !== holderOf(before)) onHolderChanged(lead.lease)
     if (request !== undefined) requestInFlight = send(request)
     setTimer()
     notifyListeners()
@@ -116,7 +123,7 @@ export function startLeader({ requestLease, me, clock, random, times = LEAD_TIME
       if (wasLeading) listener(true)
       return () => void listeners.delete(listener)
     },
-    mayNot: () => (leads() ? undefined : NOT_LEADING),
+    whyNotWrite: () => (leads() ? undefined : NOT_LEADING),
     writeWithin: () => writeWithin(lead, clock.now()),
     async stop(settled) {
       await close()

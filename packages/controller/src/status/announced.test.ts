@@ -95,18 +95,18 @@ test('a Service that lost its address, or is no load balancer any more, has no c
 
 test('assignments come first, and a thousand conditions are written few at a time', async () => {
   const { world, advance } = announcedStage(1_000)
-  world.atRest = false
+  world.isIdle = false
   world.slow = 10
   await advance(120_000)
   expect(world.written).toEqual([])
-  world.atRest = true
+  world.isIdle = true
   await advance(1_500)
   expect(world.written.length).toBeGreaterThan(50)
-  world.atRest = false
+  world.isIdle = false
   await advance(10_000)
   const paused = world.written.length
   expect(paused).toBeLessThanOrEqual(256)
-  world.atRest = true
+  world.isIdle = true
   await advance(3_000)
   expect(world.written.length - paused).toBeGreaterThan(400)
   expect(world.written.length - paused).toBeLessThanOrEqual(3 * 256)
@@ -176,7 +176,7 @@ test.each(['Conflict', 'Invalid'] as const)('%s is tried again, ever more seldom
   await advance(300_000)
   expect(world.written.length).toBeGreaterThan(3)
   expect(world.written.length).toBeLessThan(30)
-  expect(world.undone).toEqual([])
+  expect(world.writeFailed).toEqual([])
 })
 
 test('a deleted Service is not tried again', async () => {

@@ -68,7 +68,7 @@ class ServiceConditions implements AnnouncedConditions {
   #crashedSpeakers: ReadonlySet<string>
   #hadSpeakers: boolean
   /** The Services whose backup annotation may still be repaired. Each gets one repair in a term, so a program that removes it wins. */
-  #unchecked: Set<ServiceKey>
+  #mayRepairBackup: Set<ServiceKey>
 
   constructor(options: AnnouncedOptions) {
     const { cluster, lbClass, isLeftToOthers } = options
@@ -79,13 +79,13 @@ class ServiceConditions implements AnnouncedConditions {
     this.#coverages = createCoverages(facts.services, lbClass, this.#reaches.get, isLeftToOthers)
     this.#writer = new ConditionWriter(options, {
       findSteps: this.#findSteps,
-      noteWritten: (step) => 'backsUp' in step && this.#unchecked.delete(step.service),
+      noteWritten: (step) => 'backsUp' in step && this.#mayRepairBackup.delete(step.service),
       reportUnannounced: this.#reportUnannounced,
     })
     this.#downNodes = new Set(facts.nodes.keys().filter(this.#isDown))
     this.#crashedSpeakers = stoppedSpeakers(facts.speakers)
     this.#hadSpeakers = facts.speakers.size > 0
-    this.#unchecked = new Set(facts.services.keys())
+    this.#mayRepairBackup = new Set(facts.services.keys())
     this.#writer.markAll()
   }
 
@@ -115,7 +115,7 @@ class ServiceConditions implements AnnouncedConditions {
   }
 
   lead(): void {
-    this.#unchecked = new Set(this.#facts.services.keys())
+    this.#mayRepairBackup = new Set(this.#facts.services.keys())
     this.#writer.endPause()
     this.#writer.markAll()
   }
@@ -175,11 +175,11 @@ class ServiceConditions implements AnnouncedConditions {
     const { lbClass, refusedWrite, decision } = this.#options
     const service = this.#facts.services.get(key)
     if (service === undefined) return []
-    if (service.lacksBackup !== true) this.#unchecked.delete(key)
+    if (service.lacksBackup !== true) this.#mayRepairBackup.delete(key)
     const refusal = service.isLoadBalancer && service.ips.length === 0 ? refusedWrite?.(key) : undefined
     const assigned =
       refusal === undefined
-        ? assignedStep(service, decision(key), lbClass, this.#unchecked.has(key))
+        ? assignedStep(service, decision(key), lbClass, this.#mayRepairBackup.has(key))
         : refusedWriteStep(service, refusal)
     const [covered, reach] = [this.#coverages.get(key), this.#reaches.get(key)]
     const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined

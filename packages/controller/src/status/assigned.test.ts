@@ -16,7 +16,7 @@ const exhausted: Decision = {
 
 test('an address from before the condition existed: the condition follows later, with few writes at once, and then the announcement', async () => {
   const { world, conditions, advance, services } = stage(20, { announcedCondition: TRUE })
-  world.atRest = false
+  world.isIdle = false
   world.slow = 50
   for (const key of services.keys()) {
     world.decisions.set(key, kept)
@@ -24,7 +24,7 @@ test('an address from before the condition existed: the condition follows later,
   }
   await advance(60_000)
   expect(world.written).toEqual([]) // a Service that waits for an address comes first
-  world.atRest = true
+  world.isIdle = true
   await advance(60_000)
   expect(new Set([...services.values()].map((view) => view.assignedCondition?.message))).toEqual(
     new Set(['192.0.2.1 of pool web']),

@@ -41,9 +41,9 @@ export interface WriterOptions {
   readonly random: () => number
   readonly leads: () => boolean
   /** Whether the allocator has no Service to plan or write. */
-  readonly atRest: () => boolean
+  readonly isIdle: () => boolean
   /** Reports the failed write after which the writer pauses. */
-  readonly undone: (effect: ConditionStep, why: string, message: string) => void
+  readonly writeFailed: (effect: ConditionStep, why: string, message: string) => void
 }
 
 interface WantedConditions {
@@ -94,7 +94,7 @@ export class ConditionWriter {
   }
 
   endPause(): void {
-    this.#serverBackoff.hurry()
+    this.#serverBackoff.retryAllNow()
   }
 
   stop(): void {
@@ -117,9 +117,9 @@ export class ConditionWriter {
   }
 
   async #writeMarked(): Promise<void> {
-    const { clock, leads, atRest } = this.#options
+    const { clock, leads, isIdle } = this.#options
     if (!leads()) return this.#marked.clear() // All Services are marked when this controller leads again.
-    if (this.#isPaused || !atRest()) return this.#schedulePass(PASS_INTERVAL_MS)
+    if (this.#isPaused || !isIdle()) return this.#schedulePass(PASS_INTERVAL_MS)
     this.#isWriting = true
     const began = clock.now()
     const steps = this.#takeDueSteps()
@@ -208,7 +208,7 @@ export class ConditionWriter {
   }
 
   #pause(step: ConditionStep, why: string, message: string): void {
-    this.#options.undone(step, why, message)
+    this.#options.writeFailed(step, why, message)
     this.#serverBackoff.failed('server', () => this.#schedulePass(0))
   }
 

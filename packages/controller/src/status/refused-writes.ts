@@ -17,7 +17,7 @@ export class RefusedWrites {
   readonly #cluster: Pick<Cluster, 'facts' | 'perform' | 'refusals'>
   readonly #clock: Clock
   #reasons: ReadonlyMap<ServiceKey, string> = new Map()
-  #toldAt = 0
+  #repeatedAt = 0
   #onChange: (keys: readonly ServiceKey[]) => void = () => {}
   #cancelUpdate: (() => void) | undefined
 
@@ -57,8 +57,8 @@ export class RefusedWrites {
     const begun = [...reasons.keys()].filter((key) => reasons.get(key) !== before.get(key))
     const ended = [...before.keys()].filter((key) => !reasons.has(key))
     for (const key of begun) this.#recordEvent(key)
-    if (before.size === 0 || this.#clock.now() - this.#toldAt >= REPEAT_EVENTS_MS) {
-      this.#toldAt = this.#clock.now()
+    if (before.size === 0 || this.#clock.now() - this.#repeatedAt >= REPEAT_EVENTS_MS) {
+      this.#repeatedAt = this.#clock.now()
       for (const key of before.keys().take(MAX_REPEATED_EVENTS)) this.#recordEvent(key)
     }
     if (begun.length + ended.length > 0) this.#onChange([...begun, ...ended])

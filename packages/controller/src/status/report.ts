@@ -187,7 +187,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       logDecision(service, decision)
       holdWarnings.noteDecision(service, decision)
     },
-    undone(effect, why, message) {
+    writeFailed(effect, why, message) {
       metrics.updateErrors.inc()
       if (!isRefusal({ why, message }))
         lasting.warn('write failed, will retry', { effect: effect.do, reason: why, error: message })

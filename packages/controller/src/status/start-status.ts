@@ -24,10 +24,10 @@ export function startStatus(context: HostContext, { config, allocator, report }:
   const refused = new RefusedWrites(cluster, clock)
   const announced = startAnnounced({
     ...context,
-    atRest: allocator.atRest,
+    isIdle: allocator.isIdle,
     decision: (key) => allocator.decisions().get(key),
     refusedWrite: (key) => refused.reasons().get(key),
-    undone: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
+    writeFailed: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
     // If the whole pool lacks an advertisement, report.ts logs that once, so the line for each Service is only debug.
     unanswered({ service, message }, alone) {
       const { why: reason, message: error, remedy } = readUnanswered(message) ?? { why: 'NoSpeakerAnnounces', message }

@@ -12,7 +12,7 @@ export interface Stage {
   readonly cluster: FakeCluster
   readonly allocator: Allocator
   readonly configs: ConfigVerdict[]
-  readonly undone: string[]
+  readonly writeFailed: string[]
   /** Runs everything that needs no time. */
   rest(): Promise<void>
   /** Ends the waits that were begun, one after the other. */
@@ -30,7 +30,7 @@ export function stage(
   const cluster = fakeCluster(pools)
   prepare(cluster)
   const configs: Stage['configs'] = []
-  const undone: string[] = []
+  const writeFailed: string[] = []
   const timers: (() => void)[] = []
   const rest = () => new Promise<void>((resolve) => setImmediate(resolve))
   const allocator = startAllocator({
@@ -50,7 +50,7 @@ export function stage(
     report: {
       config: (verdict) => configs.push(verdict),
       decided: () => {},
-      undone: (effect, why) => undone.push(`${effect.do} ${why}`),
+      writeFailed: (effect, why) => writeFailed.push(`${effect.do} ${why}`),
       faults: () => {},
       counted: () => {},
       releaseHoldChanged: () => {},
@@ -63,7 +63,7 @@ export function stage(
     cluster,
     allocator,
     configs,
-    undone,
+    writeFailed,
     rest,
     async waited() {
       for (const run of timers.splice(0)) run()

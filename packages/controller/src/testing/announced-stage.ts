@@ -28,13 +28,13 @@ export function announcedStage(count: number, more: Partial<ServiceView> = {}) {
   const world = {
     leads: true,
     decisions: new Map<ServiceKey, Decision>(),
-    atRest: true,
+    isIdle: true,
     stale: [] as readonly StaleKind[],
     /** Answers instead of doing it. */
     refuse: undefined as Outcome | undefined,
     most: 0,
     written: [] as string[],
-    undone: [] as string[],
+    writeFailed: [] as string[],
     uncovered: [] as string[],
     told: [] as string[],
     slow: 0, // ms
@@ -80,9 +80,9 @@ export function announcedStage(count: number, more: Partial<ServiceView> = {}) {
     clock,
     random: () => 1,
     leads: () => world.leads,
-    atRest: () => world.atRest,
+    isIdle: () => world.isIdle,
     decision: (key) => world.decisions.get(key),
-    undone: ({ service }, why) => world.undone.push(`${why} ${service}`),
+    writeFailed: ({ service }, why) => world.writeFailed.push(`${why} ${service}`),
     unanswered: ({ service, reason }, alone) => world.uncovered.push(`${reason} ${service}${alone ? ' alone' : ''}`),
   })
   const announce = (key: ServiceKey, by: readonly AnnouncingNode[]) => {

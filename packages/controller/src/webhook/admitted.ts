@@ -33,7 +33,7 @@ export class Admitted {
    * Returns the lists plus the admitted objects that they do not show yet. Only the `listed` kinds are fresh enough for that. An object is
    * forgotten once its stored version has changed, or its time is over.
    */
-  over(lists: ConfigLists, listed: readonly ConfigKind[], now: number): ConfigLists {
+  addTo(lists: ConfigLists, listed: readonly ConfigKind[], now: number): ConfigLists {
     const coming = new Map<ConfigKind, [string, ConfigItem][]>()
     for (const [key, { kind, name, item, replaces, until }] of this.#allowed) {
       if (!listed.includes(kind) && now < until) continue
@@ -41,6 +41,6 @@ export class Admitted {
       if (now >= until || stored !== replaces) this.#allowed.delete(key)
       else if (!coming.get(kind)?.push([name, item])) coming.set(kind, [[name, item]])
     }
-    return [...coming].reduce((over, [kind, items]) => withItems(over, kind, items), lists)
+    return [...coming].reduce((addTo, [kind, items]) => withItems(addTo, kind, items), lists)
   }
 }

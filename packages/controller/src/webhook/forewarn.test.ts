@@ -2,7 +2,7 @@ import { type AdmissionRequest, configObjectsOf, NO_LISTS } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
 import { claim, poolsOf, service } from '../testing/fake-cluster.ts'
 import { createForewarner, type WarnedKind } from './forewarn.ts'
-import { answerAt, KIND_AT } from './routes.ts'
+import { findHandler, KIND_AT } from './routes.ts'
 
 const AT = '/validate-clarion-dev-v1alpha1-addressreservation'
 const forewarn = createForewarner(
@@ -45,7 +45,7 @@ test('an unreadable object is not refused either', () => {
 
 test('they have paths of their own', async () => {
   expect(Object.values(KIND_AT)).toEqual(expect.arrayContaining(['AddressReservation', 'AddressQuota']))
-  const answer = answerAt(
+  const answer = findHandler(
     AT,
     (kind) => ({ warnings: [kind] }),
     () => {},

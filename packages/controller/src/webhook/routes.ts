@@ -35,7 +35,7 @@ export type OnReviewed = (of: {
 export type ReviewRequest = (kind: AskedKind, request: AdmissionRequest) => AdmissionVerdict | Promise<AdmissionVerdict>
 
 /** Returns the handler for a path, or undefined if no webhook has that path. */
-export function answerAt(
+export function findHandler(
   path: string,
   review: ReviewRequest,
   onReviewed: OnReviewed,

@@ -10,7 +10,7 @@ import type { Probes } from '../probes.ts'
 import type { Part } from '../program.ts'
 import { createForewarner, isOnlyWarned } from './forewarn.ts'
 import { createReviewer, type Known } from './review.ts'
-import { answerAt, type ReviewRequest } from './routes.ts'
+import { findHandler, type ReviewRequest } from './routes.ts'
 import { serveHttps } from './serve-https.ts'
 
 /** The timeout of the webhook's own lists. It is well below the ten seconds for which the API server waits for a webhook. */
@@ -33,8 +33,8 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
     port: flags['webhook-port'],
     http2: flags['webhook-http2'],
     tls: tlsOptions(flags),
-    at: (path) =>
-      answerAt(path, review, (fields) =>
+    findHandler: (path) =>
+      findHandler(path, review, (fields) =>
         log[fields.refused === undefined ? 'debug' : 'info']('reviewed', { op: 'webhook', ...fields }),
       ),
     clock,
@@ -45,7 +45,7 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
     onFault: (error) => log.warn('webhooks are not served', { op: 'webhook', error }),
   })
   const serve = (pair: KeyPair): void => {
-    server.show(pair)
+    server.useCertificate(pair)
     metrics.webhookCertificate(Date.parse(new X509Certificate(pair.cert).validTo))
   }
   const certificates = flags['disable-cert-rotation']
@@ -67,12 +67,12 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
         log,
         record: context.perform,
       })
-  probes.checks.push(certificates.missing, () => (isListening ? [] : ['WebhooksNotServed']))
-  lead?.onChange(certificates.look)
+  probes.checks.push(certificates.whyNotReady, () => (isListening ? [] : ['WebhooksNotServed']))
+  lead?.onChange(certificates.reconcile)
   // After SIGTERM the server keeps answering for a while, because API servers call this pod until they see that it is terminating.
   const drained = context.stopped.then(async () => {
     certificates.stop()
-    server.leave()
+    server.drain()
     if (isListening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
     await server.close()
     client.close()
@@ -99,5 +99,5 @@ function followCertificate(folder: string, serve: (pair: KeyPair) => void, { clo
     },
     onFault: (error) => log.warn('certificate not readable', { op: 'webhook', error }),
   })
-  return { missing: () => (isShown ? [] : ['NoWebhookCertificate']), look() {}, stop }
+  return { whyNotReady: () => (isShown ? [] : ['NoWebhookCertificate']), reconcile() {}, stop }
 }

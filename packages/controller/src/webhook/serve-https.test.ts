@@ -39,12 +39,12 @@ async function open(
       port: 0,
       http2,
       tls: { minVersion: 'TLSv1.2' },
-      at: (path) => (path === '/here' ? answer : undefined),
+      findHandler: (path) => (path === '/here' ? answer : undefined),
       clock: virtualClock(),
       onListening: resolve,
       onFault: (why) => faults.push(why),
     })
-    server.show(served(0))
+    server.useCertificate(served(0))
   })
   const ask = (path: string, body: string, method = 'POST') =>
     new Promise<{ readonly status: number | undefined; readonly text: string; readonly connection: unknown }>(
@@ -97,9 +97,9 @@ test('the next connection gets the new certificate, and old TLS is refused', asy
     }
   }
   expect(await shown()).toBe('first')
-  server?.show({ cert: 'no', key: 'certificate' })
+  server?.useCertificate({ cert: 'no', key: 'certificate' })
   expect([faults.length > 0, await shown()]).toEqual([true, 'first'])
-  server?.show(served(1))
+  server?.useCertificate(served(1))
   expect(await shown()).toBe('second')
   expect(await shown({ maxVersion: 'TLSv1.2' })).toBe('second')
   await expect(shown({ minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' })).rejects.toThrow()
@@ -109,7 +109,7 @@ test('during its end it answers, and each answer closes its connection', async (
   const { ask } = await open()
   agent = new Agent({ ...agent.options, keepAlive: true })
   expect(await ask('/here', '{}')).toMatchObject({ status: 200, connection: 'keep-alive' })
-  server?.leave()
+  server?.drain()
   for (let i = 0; i < 2; i++) expect(await ask('/here', '{}')).toMatchObject({ status: 200, connection: 'close' })
 })
 
@@ -126,7 +126,7 @@ test('during its end it answers open requests over HTTP/2, and closes the connec
   stream.end('{}')
   const answered = once(stream, 'response')
   await asked.promise
-  server?.leave()
+  server?.drain()
   mayAnswer.resolve()
   const [headers] = await answered
   expect(headers).toMatchObject({ ':status': 200 })

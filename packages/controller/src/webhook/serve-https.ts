@@ -20,7 +20,7 @@ export interface ServeHttpsOptions {
   readonly http2: boolean
   readonly tls: TlsOptions
   /** Returns the handler for a path, or undefined for an unknown path. */
-  readonly at: (path: string) => ((body: unknown) => Promise<Reply>) | undefined
+  readonly findHandler: (path: string) => ((body: unknown) => Promise<Reply>) | undefined
   readonly clock: Clock
   readonly onListening: (port: number) => void
   readonly onFault: (why: string) => void
@@ -28,9 +28,9 @@ export interface ServeHttpsOptions {
 
 export interface HttpsServer {
   /** Serves this certificate to new connections. The server begins to listen when it gets its first certificate. */
-  show(served: Served): void
+  useCertificate(served: Served): void
   /** Begins to drain: the server still answers, but closes each connection afterwards, so that the next request can reach another pod. */
-  leave(): void
+  drain(): void
   /** Closes the server. Requests in progress get CLOSE_WITHIN_MS to finish. */
   close(): Promise<void>
 }
@@ -66,7 +66,7 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
 
   async function answer(request: Request, response: Response): Promise<void> {
     if (isDraining && request.httpVersionMajor === 1) response.setHeader('connection', 'close')
-    const handle = options.at(request.url?.split('?')[0] ?? '')
+    const handle = options.findHandler(request.url?.split('?')[0] ?? '')
     if (handle === undefined) return send(response, { status: 404, body: { error: 'not found' } })
     if (request.method !== 'POST') return send(response, { status: 405, body: { error: 'POST only' } })
     let bodyBytes = 0
@@ -115,7 +115,7 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
   }
 
   return {
-    show(served) {
+    useCertificate(served) {
       try {
         if (server === undefined) server = open(served)
         else server.setSecureContext({ ...options.tls, ...served })
@@ -123,7 +123,7 @@ export function serveHttps(options: ServeHttpsOptions): HttpsServer {
         onFault(String(error)) // TLS may reject a key, for example as too short. The former certificate then stays in use.
       }
     },
-    leave() {
+    drain() {
       isDraining = true
       for (const session of sessions) session.close() // An HTTP/2 session still answers its requests in progress.
     },

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { allTrust, type ClientView, foreign, outdated } from './ca-bundle.ts'
+import { allTrust, type ClientView, findForeignClients, findOutdatedClients } from './ca-bundle.ts'
 
 const OURS = 'metallb-system/metallb-webhook-service'
 const OLD = '-----BEGIN CERTIFICATE-----\nold\n-----END CERTIFICATE-----\n'
@@ -15,8 +15,8 @@ test('only our clients with another value are written', () => {
     byUrl,
     client('other', '', 'elsewhere/webhook'),
   ]
-  expect(outdated(clients, OURS, NEW + OLD).map(({ name }) => name)).toEqual(['empty', 'old', 'url'])
-  expect(foreign(clients, OURS).map(({ name }) => name)).toEqual(['other'])
+  expect(findOutdatedClients(clients, OURS, NEW + OLD).map(({ name }) => name)).toEqual(['empty', 'old', 'url'])
+  expect(findForeignClients(clients, OURS).map(({ name }) => name)).toEqual(['other'])
 })
 
 test('all of our clients must trust it', () => {

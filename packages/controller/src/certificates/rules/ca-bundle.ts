@@ -10,12 +10,12 @@ export interface ClientView {
 }
 
 /** Returns the clientConfigs whose caBundle differs from `authorities`. Those that call another Service are not ours to change. */
-export function outdated(clients: readonly ClientView[], service: string, authorities: string): readonly ClientView[] {
+export function findOutdatedClients(clients: readonly ClientView[], service: string, authorities: string): readonly ClientView[] {
   return clients.filter((client) => isOurs(client, service) && client.caBundle !== authorities)
 }
 
 /** Returns the clientConfigs that call another Service than ours. */
-export function foreign(clients: readonly ClientView[], service: string): readonly ClientView[] {
+export function findForeignClients(clients: readonly ClientView[], service: string): readonly ClientView[] {
   return clients.filter((client) => !isOurs(client, service))
 }
 
