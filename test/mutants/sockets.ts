@@ -5,14 +5,14 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'a body of any length is read',
     file: 'packages/controller/src/webhook/serve-https.ts',
-    find: 'if (own > MAX_BODY_BYTES)',
-    replace: 'if (own > MAX_BODY_BYTES * 100)',
+    find: 'if (bodyBytes > MAX_BODY_BYTES)',
+    replace: 'if (bodyBytes > MAX_BODY_BYTES * 100)',
     tests: ['packages/controller/src/webhook/serve-https'],
   },
   {
     name: 'a server keeps its connections open while it ends',
     file: 'packages/controller/src/webhook/serve-https.ts',
-    find: 'leaving = true',
+    find: 'isDraining = true',
     replace: '',
     tests: ['packages/controller/src/webhook/serve-https'],
   },

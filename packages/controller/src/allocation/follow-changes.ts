@@ -1,6 +1,7 @@
 /** The allocator's event handler: it updates the address index with each change of the cluster, and queues the Services that it concerns. */
 import type { Change } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
 import type { Loop, LoopDeps } from './deps.ts'
 
 interface AllocatorDeps extends Loop, LoopDeps {
@@ -16,31 +17,49 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
   const { report, leads, mark, markAll, evaluateAndMark } = deps
   const { facts } = cluster
 
+  const noteService = (key: ServiceKey): void => {
+    otherAllocator.note(key, facts.services.get(key), leads())
+    const hasFreedAddress = index.noteService(key, facts.services.get(key))
+    if (hasFreedAddress) mark(index.waiting)
+    losses.noteService(key)
+    mark([key])
+  }
+
+  /** Queues the Services that the claim concerns, both before and after its change. */
+  const noteClaim = (address: Ip): void => {
+    const claim = facts.claims.get(address)
+    const formerClaim = index.claimAt(address)
+    mark(index.concerned(address, claim))
+    const hasFreedAddress = index.noteClaim(address, claim)
+    if (hasFreedAddress) mark(index.waiting)
+    mark(index.concerned(address, formerClaim))
+    completion.note(address)
+  }
+
   const note = (change: Change): void => {
-    if (change.kind === 'reservations' || change.kind === 'quotas') {
-      reserving.load(change.kind)
-      report.counted(index)
-      markAll()
-    } else if (change.kind === 'health') {
-      if (cluster.health?.().stale.length === 0) retries.retryAllNow()
-    } else if (change.kind === 'faults') {
-      report.faults(facts.faults)
-      index.forgetHidden()
-      markAll()
-    } else if (change.kind === 'service') {
-      otherAllocator.note(change.key, facts.services.get(change.key), leads())
-      if (index.noteService(change.key, facts.services.get(change.key))) mark(index.waiting)
-      losses.noteService(change.key)
-      mark([change.key])
-    } else if (change.kind === 'namespace') {
-      index.noteNamespace(change.name, facts.namespaces.get(change.name))
-    } else if (change.kind === 'claim') {
-      const claim = facts.claims.get(change.address)
-      const before = index.claimAt(change.address)
-      mark(index.concerned(change.address, claim))
-      if (index.noteClaim(change.address, claim)) mark(index.waiting)
-      mark(index.concerned(change.address, before))
-      completion.note(change.address)
+    switch (change.kind) {
+      case 'service':
+        noteService(change.key)
+        break
+      case 'claim':
+        noteClaim(change.address)
+        break
+      case 'namespace':
+        index.noteNamespace(change.name, facts.namespaces.get(change.name))
+        break
+      case 'reservations':
+      case 'quotas':
+        reserving.load(change.kind)
+        report.counted(index)
+        markAll()
+        break
+      case 'health':
+        if (cluster.health?.().stale.length === 0) retries.retryAllNow()
+        break
+      case 'faults':
+        report.faults(facts.faults)
+        index.forgetHidden()
+        markAll()
     }
   }
 

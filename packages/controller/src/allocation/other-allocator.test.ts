@@ -1,46 +1,27 @@
-import { AddressIndex, type ClaimAddress } from '@clarion/core'
+import { AddressIndex, type Decision, type Effect } from '@clarion/core'
 import { expect, test } from '@jest/globals'
-import { ip } from '../../../inet/src/testing/addresses.ts'
-import { service } from '../testing/fake-cluster.ts'
+import { virtualClock } from 'memberlist-ts'
+import { pool, service } from '../../../core/src/allocate/testing/views.ts'
 import { createForeignWrites } from './other-allocator.ts'
 
-test('another allocator counts as gone after its quiet time, also if the timer runs a little early', () => {
-  const reports: boolean[] = []
-  let now = 0
-  let timer = () => {}
-  const foreign = createForeignWrites({
-    index: new AddressIndex(undefined),
-    lbClass: undefined,
-    clock: {
-      now: () => now,
-      after(ms, run) {
-        timer = () => {
-          now += ms - 0.5 // as Node's do: they count from the beginning of a turn
-          run()
-        }
-        return () => {}
-      },
-    },
-    report: { others: (others) => void reports.push(others !== undefined) },
-    changed: () => {},
-  })
-  for (const name of ['a', 'b', 'c']) {
-    const address = ip('192.0.2.1')
-    const { key, uid } = service(name)
-    const effect: ClaimAddress = {
-      do: 'claim-address',
-      address,
-      pool: 'p',
-      service: key,
-      serviceUid: uid,
-      sharing: undefined,
-      ports: [],
-    }
-    foreign.note(key, service(name, { ips: [address], allocatedFromPool: 'p' }), true)
-    foreign.planned(key, { decision: 'Kept', ips: [address], pool: 'p', additional: undefined }, [effect])
-    foreign.done(key)
+const KEPT = { decision: 'Kept' } as Decision
+
+test.each([
+  ['creates a claim', [{ do: 'claim-address' }], true],
+  ['wakes a claim from its cooldown', [{ do: 'join-claim', wakes: true }], true],
+  ['joins a claim that is in use', [{ do: 'join-claim' }, { do: 'write-status' }], false],
+  ['has nothing to write', [], false],
+])('for Services that got an IP from elsewhere, the controller %s', (_, effects, isDetected) => {
+  const index = new AddressIndex(undefined)
+  index.usePools({ pools: [pool('lan', ['192.0.2.0/24'])], l2Advertisements: [], bgp: undefined })
+  const report = { others() {} }
+  const watch = createForeignWrites({ index, lbClass: undefined, clock: virtualClock(), report, changed() {} })
+  for (let n = 1; n <= 5; n++) {
+    const assigned = service({ name: `web${n}`, ips: [`192.0.2.${n}`], from: 'lan' })
+    watch.note(assigned.key, service({ name: assigned.name }), true)
+    watch.note(assigned.key, assigned, true)
+    watch.planned(assigned.key, KEPT, effects as Effect[])
+    watch.done(assigned.key)
   }
-  expect([reports, foreign.active]).toEqual([[true], true])
-  timer()
-  expect([reports, foreign.active]).toEqual([[true, false], false])
+  expect(watch.active).toBe(isDetected)
 })

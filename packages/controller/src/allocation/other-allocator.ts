@@ -84,18 +84,22 @@ export function createForeignWrites({ index, lbClass, clock, report, changed }: 
     planned(key, decision, effects) {
       awaitingWrites.delete(key)
       if (!suspects.has(key)) return
-      if (decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive') confirmSuspect(key)
-      else if (effects.some((effect) => effect.do === 'join-claim' && effect.wakes !== true))
-        suspects.delete(key) // Joining an existing claim succeeds whoever wrote the status, so it proves nothing.
-      else if (
-        effects.some((effect) => effect.do === 'claim-address' || effect.do === 'join-claim' || effect.do === 'write-status')
-      )
-        awaitingWrites.add(key)
-      else suspects.delete(key) // Nothing is left to write, so a claim exists and the writer was a Clarion.
+      const isWithheld = decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive'
+      if (isWithheld) confirmSuspect(key)
+      else if (canConfirmSuspicion(effects)) awaitingWrites.add(key)
+      else suspects.delete(key)
     },
     done(key) {
       if (awaitingWrites.delete(key)) confirmSuspect(key)
     },
     stop: () => cancelQuietTimer(),
   }
+}
+
+/** Whether the success of these writes would show that the status was written without a claim, and so not by a Clarion. */
+function canConfirmSuspicion(effects: readonly Effect[]): boolean {
+  // Joining a claim that is in use succeeds whoever has written the status, so it proves nothing.
+  if (effects.some((effect) => effect.do === 'join-claim' && effect.wakes !== true)) return false
+  // If none of these writes is needed, the Service has a claim already.
+  return effects.some((effect) => effect.do === 'claim-address' || effect.do === 'join-claim' || effect.do === 'write-status')
 }

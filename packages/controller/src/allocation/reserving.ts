@@ -75,9 +75,9 @@ export function createReserving(options: ReservingOptions): Reserving {
 
   const reportFaults = () => {
     const faults = [...constraints.reserved.all(), ...constraints.quotas].flatMap((constraint) => constraint.faults)
-    const now = JSON.stringify(faults)
-    if (now !== reportedFaults) report.reserving(faults)
-    reportedFaults = now
+    const text = JSON.stringify(faults)
+    if (text !== reportedFaults) report.reserving(faults)
+    reportedFaults = text
   }
 
   const reportDeleted = (before: readonly Reservation[]) => {
@@ -111,9 +111,12 @@ export function createReserving(options: ReservingOptions): Reserving {
   /** Writes the status of a reservation or quota, unless the same one was sent before. */
   const writeStatus = async (effect: Extract<Effect, { name: string; uid: string }>) => {
     const id = `${effect.do} ${effect.name}`
-    const now = JSON.stringify(effect)
-    if (written.get(id) === now && !(effect.do === 'write-reservation-status' && mayRepairBackup(effect.name))) return
-    written.set(id, now)
+    const content = JSON.stringify(effect)
+    if (written.get(id) === content) {
+      const mustRepair = effect.do === 'write-reservation-status' && mayRepairBackup(effect.name)
+      if (!mustRepair) return
+    }
+    written.set(id, content)
     const outcome = await perform(effect)
     if (outcome.done) return
     if (outcome.why !== 'NotFound') report.writeFailed(effect, outcome.why, outcome.message)

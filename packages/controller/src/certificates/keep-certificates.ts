@@ -86,6 +86,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
         if (isReconcileDue) triggerReconcile()
       })
   }
+
   const reconcileWhileDue = async () => {
     while (isReconcileDue && !isStopped) {
       isReconcileDue = false
@@ -93,17 +94,23 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
       if (leads() && isSecretRead && seenCallers.size === callers.size) await reconcileAsLeader()
     }
   }
+
   const reconcileAsLeader = async () => {
     for (const [name, port] of callers) await updateTrust(name, port)
-    const [authority] = read.authorities
-    if (authority === undefined || !everybodyTrusts(authority.pem)) trusted = undefined
-    else if (trusted?.authority !== authority.pem) trusted = { authority: authority.pem, since: clock.now() }
+    noteTrustInNewestAuthority()
     const now = wallNow()
     const trustedSince = trusted && now - (clock.now() - trusted.since)
     const step = nextStep(read.view, { now, names, jitter, trustedSince })
     if (step.do !== 'wait') return renew(step)
     cancelTimer = atDate(options, step.until, triggerReconcile)
   }
+
+  const noteTrustInNewestAuthority = () => {
+    const [authority] = read.authorities
+    if (authority === undefined || !everybodyTrusts(authority.pem)) trusted = undefined
+    else if (trusted?.authority !== authority.pem) trusted = { authority: authority.pem, since: clock.now() }
+  }
+
   /** Writes the CAs into one object's caBundles. It waits until this replica has a certificate to serve, so that trusted calls succeed. */
   const updateTrust = async (name: string, port: CallerPort) => {
     const now = seenCallers.get(name)
@@ -120,6 +127,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
       return outcome
     })
   }
+
   const renew = async (step: Exclude<CertificateStep, { do: 'wait' }>) => {
     const replaced = storedSecret // The write is conditional on this version, because another controller may renew at the same time.
     const texts = await make(step.do, { secretTexts: replaced?.texts ?? {}, read, names, now: wallNow() })
@@ -127,6 +135,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     log.info('webhook certificate created', { op: 'webhook', step: step.do, reason: step.why })
     await writeOrRetry('webhook certificate', () => secret.write(texts, replaced))
   }
+
   /** Performs a write, and reconciles again after a back-off if it fails. A success needs no trigger, because the watch reports it. */
   const writeOrRetry = async (what: string, write: () => ReturnType<CertificateSecretPort['write']>) => {
     const outcome = await write()
@@ -135,6 +144,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
       log.warn('write failed', { effect: what, reason: outcome.why, error: outcome.message })
     backoff.failed(what, triggerReconcile)
   }
+
   const everybodyTrusts = (authority: string) =>
     [...seenCallers.values()].every((now) => allTrust(now?.clients ?? [], service, authority))
 
@@ -153,6 +163,7 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
     if (read.served !== undefined && (read.served.cert !== before?.cert || read.served.key !== before.key)) serve(read.served)
     triggerReconcile()
   }
+
   const onCallerChanged = (name: string) => (now: CallerSeen | undefined) => {
     const first = !seenCallers.has(name)
     const before = seenCallers.get(name)
@@ -163,10 +174,12 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
       if (before === undefined) log.warn('calls another Service', { op: 'webhook', by: other.name, service: other.service })
     triggerReconcile()
   }
+
   const logWatchState = (of: string) => (why: { readonly why: StaleReason; readonly message: string } | undefined) => {
     if (why === undefined) log.info('watch current', { kind: of })
     else log.warn('watch stale', { kind: of, reason: why.why, error: why.message })
   }
+
   const stopWatches = [
     secret.watch(onSecretChanged, onStateChange(logWatchState('webhook certificate'))),
     ...[...callers].map(([name, port]) => port.watch(onCallerChanged(name), onStateChange(logWatchState(name)))),
@@ -216,15 +229,19 @@ export function createMaker(authorityMs: number, leafMs: number): Maker {
     const { makeAuthority, makeLeaf } = await import('./make-certificates.ts') // The X.509 library takes 20 MB, and most replicas never need it.
     const oldAuthorities = stillTrusted(read.authorities, now)
     const life = lifeFrom(now, authorityMs)
-    const newAuthority = step === 'make-leaf' ? undefined : await makeAuthority(life)
-    const texts = newAuthority && {
-      'ca.crt': newAuthority.certificate + oldAuthorities.map(({ pem }) => pem).join(''),
-      'ca.key': newAuthority.key,
+    if (step === 'make-leaf') {
+      const [newest] = read.authorities
+      const authority = { certificate: newest?.pem ?? '', key: secretTexts['ca.key'] ?? '' }
+      const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, newest))
+      return { 'tls.crt': leaf.certificate, 'tls.key': leaf.key }
     }
-    if (step === 'make-authority') return { ...texts }
-    const [first] = read.authorities
-    const authority = newAuthority ?? { certificate: first?.pem ?? '', key: secretTexts['ca.key'] ?? '' }
-    const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, newAuthority ? life : first))
-    return { ...texts, 'tls.crt': leaf.certificate, 'tls.key': leaf.key }
+
+    const authority = await makeAuthority(life)
+    const bundle = authority.certificate + oldAuthorities.map(({ pem }) => pem).join('')
+    const authorityTexts = { 'ca.crt': bundle, 'ca.key': authority.key }
+    if (step === 'make-authority') return authorityTexts
+
+    const leaf = await makeLeaf(authority, names, lifeFrom(now, leafMs, life))
+    return { ...authorityTexts, 'tls.crt': leaf.certificate, 'tls.key': leaf.key }
   }
 }

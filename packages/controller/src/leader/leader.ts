@@ -91,11 +91,12 @@ export function startLeader({
     cancelTimer()
     if (isStopping) return
     const now = clock.now()
-    const times = [lead.from, lead.until, ...(lead.asking === undefined ? [lead.due] : [])].filter((at) => at > now)
-    const overdue = lead.asking === undefined && lead.due <= now
-    const wait = overdue ? 0 : Math.min(...times) - now
-    if (wait !== Number.POSITIVE_INFINITY)
-      cancelTimer = clock.after(wait, () => step({ type: 'tick', now: clock.now(), dice: random() }))
+    const isAsking = lead.asking !== undefined
+    const upcoming = [lead.from, lead.until, ...(isAsking ? [] : [lead.due])].filter((at) => at > now)
+    const isRequestOverdue = !isAsking && lead.due <= now
+    const waitMs = isRequestOverdue ? 0 : Math.min(...upcoming) - now
+    if (waitMs === Number.POSITIVE_INFINITY) return
+    cancelTimer = clock.after(waitMs, () => step({ type: 'tick', now: clock.now(), dice: random() }))
   }
 
   const send = async (request: LeaseRequest) => {

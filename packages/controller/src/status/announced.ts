@@ -172,22 +172,29 @@ class ServiceConditions implements AnnouncedConditions {
   }
 
   #findSteps = (key: ServiceKey): readonly ConditionStep[] => {
-    const { lbClass, refusedWrite, decision } = this.#options
     const service = this.#facts.services.get(key)
     if (service === undefined) return []
     if (service.lacksBackup !== true) this.#mayRepairBackup.delete(key)
-    const refusal = service.isLoadBalancer && service.ips.length === 0 ? refusedWrite?.(key) : undefined
-    const assigned =
-      refusal === undefined
-        ? assignedStep(service, decision(key), lbClass, this.#mayRepairBackup.has(key))
-        : refusedWriteStep(service, refusal)
-    const [covered, reach] = [this.#coverages.get(key), this.#reaches.get(key)]
-    const isUnknown = covered?.by === 'OnlyBGP' && reach === undefined
-    const slices = covered && this.#findSlices(service)
-    const announced = isUnknown
-      ? undefined
-      : conditionStep(service, this.#findReports(key), lbClass, covered, this.#isDown, reach, slices)
-    return [assigned ?? [], announced ?? []].flat()
+    return [this.#findAssignedStep(service) ?? [], this.#findAnnouncedStep(service) ?? []].flat()
+  }
+
+  #findAssignedStep(service: ServiceView): ConditionStep | undefined {
+    const { lbClass, refusedWrite, decision } = this.#options
+    const { key } = service
+    const isPending = service.isLoadBalancer && service.ips.length === 0
+    const refusal = isPending ? refusedWrite?.(key) : undefined
+    if (refusal !== undefined) return refusedWriteStep(service, refusal)
+    return assignedStep(service, decision(key), lbClass, this.#mayRepairBackup.has(key))
+  }
+
+  #findAnnouncedStep(service: ServiceView): ConditionStep | undefined {
+    const { key } = service
+    const coverage = this.#coverages.get(key)
+    const reach = this.#reaches.get(key)
+    const slices = coverage && this.#findSlices(service)
+    const awaitsBgpReports = coverage?.by === 'OnlyBGP' && reach === undefined
+    if (awaitsBgpReports) return undefined
+    return conditionStep(service, this.#findReports(key), this.#options.lbClass, coverage, this.#isDown, reach, slices)
   }
 
   /** Logs and records an event when a Service stops being announced. It follows the write of the condition, so no later leader repeats it. */

@@ -234,8 +234,9 @@ export class ConditionWriter {
 const conditionsOf = (key: ServiceKey): string => `conditions of ${key}`
 
 /** Returns for how many milliseconds a state must have lasted before it is written. A reason from a speaker has already lasted there. */
-const findSettleMs = (step: ConditionStep, shown: ConditionView['status'] | undefined): number => {
+function findSettleMs(step: ConditionStep, shown: ConditionView['status'] | undefined): number {
   if (step.type !== ANNOUNCED || step.do !== 'write-condition' || step.status === 'True') return 0
-  if (['NoSpeakerAnnounces', 'NoSessionReported'].includes(readUnanswered(step.message)?.why ?? '')) return UNEXPLAINED_MS
+  const reason = readUnanswered(step.message)?.why
+  if (reason === 'NoSpeakerAnnounces' || reason === 'NoSessionReported') return UNEXPLAINED_MS
   return step.status === 'Unknown' || shown === 'True' ? SETTLE_MS : 0
 }

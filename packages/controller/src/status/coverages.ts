@@ -76,8 +76,9 @@ export function createCoverages(
       for (const [key, { by }] of coverageByService) {
         if (by === 'None' || by === 'Others' || isAnnounced(key)) continue
         const reach = reachOf(key)
-        const isDue = by === 'L2' || (reach !== undefined && !isUnpeered(reach))
-        if (isDue && (reach === undefined || 'why' in reach)) count++
+        const hasPeer = reach !== undefined && !isUnpeered(reach)
+        const isRouted = reach !== undefined && !('why' in reach)
+        if ((by === 'L2' || hasPeer) && !isRouted) count++
       }
       return count
     },

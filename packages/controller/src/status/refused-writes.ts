@@ -57,11 +57,15 @@ export class RefusedWrites {
     const begun = [...reasons.keys()].filter((key) => reasons.get(key) !== before.get(key))
     const ended = [...before.keys()].filter((key) => !reasons.has(key))
     for (const key of begun) this.#recordEvent(key)
-    if (before.size === 0 || this.#clock.now() - this.#repeatedAt >= REPEAT_EVENTS_MS) {
-      this.#repeatedAt = this.#clock.now()
-      for (const key of before.keys().take(MAX_REPEATED_EVENTS)) this.#recordEvent(key)
-    }
+    this.#repeatEvents(before)
     if (begun.length + ended.length > 0) this.#onChange([...begun, ...ended])
+  }
+
+  /** Records the events of the lasting refusals again when their time has come. That time begins with the first refusal. */
+  #repeatEvents(lasting: ReadonlyMap<ServiceKey, string>): void {
+    if (lasting.size > 0 && this.#clock.now() - this.#repeatedAt < REPEAT_EVENTS_MS) return
+    this.#repeatedAt = this.#clock.now()
+    for (const key of lasting.keys().take(MAX_REPEATED_EVENTS)) this.#recordEvent(key)
   }
 
   #recordEvent(service: ServiceKey): void {

@@ -34,13 +34,19 @@ export class Admitted {
    * forgotten once its stored version has changed, or its time is over.
    */
   addTo(lists: ConfigLists, listed: readonly ConfigKind[], now: number): ConfigLists {
-    const coming = new Map<ConfigKind, [string, ConfigItem][]>()
+    const unstored = new Map<ConfigKind, [string, ConfigItem][]>()
     for (const [key, { kind, name, item, replaces, until }] of this.#allowed) {
-      if (!listed.includes(kind) && now < until) continue
-      const stored = lists[kind].get(name)?.version ?? ''
-      if (now >= until || stored !== replaces) this.#allowed.delete(key)
-      else if (!coming.get(kind)?.push([name, item])) coming.set(kind, [[name, item]])
+      const isExpired = now >= until
+      if (!listed.includes(kind) && !isExpired) continue
+      const storedVersion = lists[kind].get(name)?.version ?? ''
+      if (isExpired || storedVersion !== replaces) {
+        this.#allowed.delete(key)
+        continue
+      }
+      const items = unstored.get(kind) ?? []
+      items.push([name, item])
+      unstored.set(kind, items)
     }
-    return [...coming].reduce((addTo, [kind, items]) => withItems(addTo, kind, items), lists)
+    return [...unstored].reduce((merged, [kind, items]) => withItems(merged, kind, items), lists)
   }
 }

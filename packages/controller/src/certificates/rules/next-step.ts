@@ -48,29 +48,40 @@ const LATE = 9 / 10
  * So API servers always trust the served certificate, unless there is no usable old one.
  */
 export function nextStep({ authorities, canSign, leaf }: CertificatesView, facts: CertificateFacts): CertificateStep {
-  const { now, names, jitter, trustedSince } = facts
+  const { now, jitter } = facts
   const [authority] = authorities
+  const leafFault = whyLeafUnusable(leaf, facts)
   const hasUsableAuthority = canSign && authority !== undefined && isValid(authority, now)
-  const unusable = whyUnusable()
   if (!hasUsableAuthority)
-    return unusable === undefined ? step('make-authority', 'AuthorityUnusable') : step('make-all', unusable)
-  if (unusable !== undefined) return step('make-leaf', unusable)
-  const authorityDue = dueAt(authority, jitter)
-  if (now >= authorityDue) return step('make-authority', 'AuthorityDue')
-  if (leaf === undefined) return step('make-leaf', 'NoCertificate')
-  if (leaf.signedBy === 0) {
-    const due = dueAt(leaf, jitter)
-    return now >= due ? step('make-leaf', 'CertificateDue') : { do: 'wait', until: Math.min(authorityDue, due) }
-  }
-  const late = leaf.notBefore + lifeOf(leaf) * LATE
-  const from = trustedSince === undefined ? late : trustedSince + Math.min(SETTLED_MS, lifeOf(leaf) * SETTLED_SHARE)
-  return now >= from ? step('make-leaf', 'AuthorityTrusted') : { do: 'wait', until: Math.min(authorityDue, from, leaf.notAfter) }
+    return leafFault === undefined ? step('make-authority', 'AuthorityUnusable') : step('make-all', leafFault)
+  if (leafFault !== undefined) return step('make-leaf', leafFault)
 
-  function whyUnusable(): Why | undefined {
-    if (leaf === undefined || leaf.signedBy === undefined) return 'NoCertificate'
-    if (!isValid(leaf, now)) return 'CertificateExpired'
-    return names.every((name) => leaf.names.includes(name)) ? undefined : 'OtherNames'
+  const authorityDueAt = dueAt(authority, jitter)
+  if (now >= authorityDueAt) return step('make-authority', 'AuthorityDue')
+  if (leaf === undefined) return step('make-leaf', 'NoCertificate')
+
+  const isSignedByNewest = leaf.signedBy === 0
+  if (isSignedByNewest) {
+    const leafDueAt = dueAt(leaf, jitter)
+    if (now >= leafDueAt) return step('make-leaf', 'CertificateDue')
+    return { do: 'wait', until: Math.min(authorityDueAt, leafDueAt) }
   }
+
+  const switchAt = findSwitchTime(leaf, facts)
+  if (now >= switchAt) return step('make-leaf', 'AuthorityTrusted')
+  return { do: 'wait', until: Math.min(authorityDueAt, switchAt, leaf.notAfter) }
+}
+
+function whyLeafUnusable(leaf: LeafView | undefined, { now, names }: CertificateFacts): Why | undefined {
+  if (leaf === undefined || leaf.signedBy === undefined) return 'NoCertificate'
+  if (!isValid(leaf, now)) return 'CertificateExpired'
+  return names.every((name) => leaf.names.includes(name)) ? undefined : 'OtherNames'
+}
+
+/** Returns when the leaf of an older CA is replaced by one of the newest CA. */
+function findSwitchTime(leaf: LeafView, { trustedSince }: CertificateFacts): number {
+  if (trustedSince === undefined) return leaf.notBefore + lifeOf(leaf) * LATE
+  return trustedSince + Math.min(SETTLED_MS, lifeOf(leaf) * SETTLED_SHARE)
 }
 
 /** Returns the old CAs that stay in the caBundle beside a new one: the newest few that have not expired. */
