@@ -40,8 +40,11 @@ interface Fault {
   inject(injection: Injection): void
 }
 
-/** The edits of a round cause these writes, and no list. */
-const EDITS: Load = { lists: 0, largeLists: 0, writes: 250 }
+/**
+ * The edits of a round cause these writes. They cause a list only if a restarted speaker writes its first ServiceL2Status or
+ * ServiceBGPStatus, because it then begins to watch that kind.
+ */
+const EDITS: Load = { lists: 2, largeLists: 0, writes: 250 }
 /** Failing requests are repeated, and may cost the leader its Lease. Each new leader lists the configuration, but no Services. */
 const HANDOVERS: Load = { lists: 15, largeLists: 0, writes: 150 }
 /** A new process lists each of its kinds once. */
@@ -87,7 +90,8 @@ export const FAULTS = {
     },
   },
   compaction: {
-    maxLoad: { lists: 80, largeLists: 6, writes: 50 },
+    // Each watch lists once. Two controllers watch Services and claims, and up to three speakers watch Services.
+    maxLoad: { lists: 95, largeLists: 7, writes: 50 },
     inject({ cluster: { server, network } }) {
       server.compact()
       for (const watch of network.watches) watch.end('broken')
