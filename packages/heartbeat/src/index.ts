@@ -1,8 +1,9 @@
 /**
- * Heartbeats on the links that carry the addresses, like VRRP's: they decide which speakers are alive on a link, and which one answers
- * there for each address. `wire/` has the frame, `rules/` the verdicts and the election, `net/` sockets and timers.
+ * Layer 2 failover by heartbeats, similar to VRRP. Each speaker sends heartbeats on the links (interfaces) that carry Service addresses.
+ * They decide which speakers are alive on a link, and which one answers ARP and NDP there for each address: the link owner.
  *
- * It knows no gossip and no Kubernetes: candidates and members without heartbeats come in as facts.
+ * `wire/` has the frame format, `rules/` failure detection and the election, and `net/` the sockets. docs/design/failover.md explains the
+ * design. This package imports neither gossip nor Kubernetes: the caller passes in the candidates and the gossip members.
  */
 export * from './rules/index.ts'
 export * from './wire/index.ts'

@@ -1,42 +1,43 @@
 import type { Heartbeat } from '../wire/heartbeat.ts'
 
-/** The received frames of one life of a speaker on one of its links. */
+/** The replay window of one life of a speaker (one run of its process, identified by a boot id) on one of its links. */
 interface Life {
-  /** The highest sequence, and which of the WINDOW before it came: bit 0 is the highest itself. */
+  /** The highest sequence number received. */
   highest: number
+  /** A bit mask of the last WINDOW sequence numbers that were received. Bit 0 stands for `highest`. */
   seen: number
   heardAt: number
 }
 
-/** The nonce that an unknown boot id must return. */
+/** The nonce that a sender with an unknown boot id must echo, to prove that its frames are no recording. */
 interface Challenge {
   readonly nonce: string
   askedAt: number
 }
 
 export interface Classification {
-  /** Missing: the frame counts. */
+  /** Why the frame must be dropped. It is undefined if the frame is accepted. */
   readonly drop?: 'heartbeat-replayed' | 'heartbeat-crowded' | 'heartbeat-unproven'
-  /** The sender must be asked for this nonce. */
+  /** The caller must ask the sender to echo this nonce. */
   readonly challenge?: string | undefined
 }
 
-const COUNTS: Classification = {}
+const ACCEPTED: Classification = {}
 
-/** Frames overtake each other by a few at most: those to the group and those to one member take different paths through a switch. */
+/** The size of the replay window. Multicast and unicast frames take different paths through a switch, so a few may be reordered. */
 const WINDOW = 32
 const MAX_LIVES = 1_024
 const MAX_CHALLENGES = 256
 /** A challenge is repeated after this time, because it may be lost. */
 const ASK_AGAIN_MS = 40
-/** A life that sends only old frames for so long may be a VM that returned to a snapshot, so it is challenged again. */
+/** A sender that sends only old sequence numbers for this long is challenged again: it may be a VM that was reset to a snapshot. */
 const REPLAYED_MS = 200
-/** One that was silent for so long can be replaced by another. */
+/** When the table of lives is full, those that have been silent for this long are evicted. */
 const SILENT_MS = 10_000
 
 /**
- * Separates live frames from recorded ones. A boot id counts after it has returned a nonce, and each of its frames once. Only authentic
- * frames come here, so strangers without the key fill no table.
+ * Protects against replayed heartbeats. A boot id is accepted only after its sender has echoed a nonce, and then each sequence number is
+ * accepted once. The caller passes only authenticated frames, so a sender without the key cannot fill these tables.
  */
 export class Lives {
   readonly #lives = new Map<string, Life>()
@@ -50,10 +51,10 @@ export class Lives {
   classify({ kind, node, linkIndex, boot, sequence, nonce }: Heartbeat, now: number): Classification {
     const key = `${node}/${linkIndex}/${boot}`
     const life = this.#lives.get(key)
-    if (life !== undefined && isNew(life, sequence)) {
+    if (life !== undefined && acceptSequence(life, sequence)) {
       life.heardAt = now
-      this.#challenges.delete(key) // its recorded echo must not turn the window back
-      return COUNTS
+      this.#challenges.delete(key) // Otherwise a replayed echo could move the window back.
+      return ACCEPTED
     }
     if (life !== undefined && now - life.heardAt < REPLAYED_MS) return { drop: 'heartbeat-replayed' }
     const challenge = this.#challenges.get(key)
@@ -61,7 +62,7 @@ export class Lives {
       if (!this.#hasRoom(now)) return { drop: 'heartbeat-crowded' }
       this.#challenges.delete(key)
       this.#lives.set(key, { highest: sequence, seen: 1, heardAt: now })
-      return COUNTS
+      return ACCEPTED
     }
     return {
       drop: life === undefined ? 'heartbeat-unproven' : 'heartbeat-replayed',
@@ -69,11 +70,11 @@ export class Lives {
     }
   }
 
-  /** The nonce to request, unless it was requested a moment ago. */
+  /** Records a challenge and returns its nonce. Returns undefined if the sender was challenged a moment ago. */
   #challenge(key: string, known: Challenge | undefined, now: number): string | undefined {
     if (known !== undefined && now - known.askedAt < ASK_AGAIN_MS) return undefined
     const challenge = { nonce: known?.nonce ?? this.#nonce(), askedAt: now }
-    this.#challenges.delete(key) // to the end: the first is the one with the oldest request
+    this.#challenges.delete(key) // Inserting it again keeps the map ordered by `askedAt`.
     const [oldest] = this.#challenges.keys()
     if (this.#challenges.size >= MAX_CHALLENGES && oldest !== undefined) this.#challenges.delete(oldest)
     this.#challenges.set(key, challenge)
@@ -87,8 +88,8 @@ export class Lives {
   }
 }
 
-/** A sliding window as in IPsec (RFC 4303 §3.4.3). */
-function isNew(life: Life, sequence: number): boolean {
+/** Marks the sequence number as received, and returns whether it was new. This is IPsec's sliding window (RFC 4303 §3.4.3). */
+function acceptSequence(life: Life, sequence: number): boolean {
   const ahead = sequence - life.highest
   if (ahead > 0) {
     life.seen = ahead < WINDOW ? (life.seen << ahead) | 1 : 1

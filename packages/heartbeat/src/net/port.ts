@@ -4,35 +4,37 @@ import type { FrameDrop, Link } from '@clarion/link/rules'
 import type { Heartbeat, HeartbeatWireDrop } from '../wire/heartbeat.ts'
 
 /**
- * Why a frame did not count. replayed: its sequence was received before, or is older than all remembered ones. unproven: its boot id has
- * not returned a nonce yet: the first frame of each speaker. crowded: too many boot ids.
+ * Why a received frame was dropped. The replay check (lives.ts) adds three reasons:
+ * - replayed: the sequence number was received before, or is older than the replay window.
+ * - unproven: the sender's boot id has not echoed a nonce yet. This is normal for the first frame of each speaker.
+ * - crowded: the table of boot ids is full.
  */
 export type HeartbeatDrop = HeartbeatWireDrop | FrameDrop | 'heartbeat-replayed' | 'heartbeat-unproven' | 'heartbeat-crowded'
 
-/** The heartbeats of one link. The port handles sequence, signature and nonces. */
+/** Sends and receives the heartbeats of one link. The port takes care of sequence numbers, signatures and nonces. */
 export interface HeartbeatPort {
-  /** Signs and sends: to the group, or to one member. False: the kernel refused it. */
+  /** Signs the heartbeat, and sends it to the MAC `to` or else to the multicast group. Returns false if the kernel refused the frame. */
   send(heartbeat: Heartbeat, to?: Mac): boolean
-  /** Passes on all waiting frames: before a verdict, and before an answer. */
+  /** Delivers all frames that wait in the socket. The speaker calls this before it evaluates members, and before it answers a client. */
   drain(): void
-  /** Frames that the kernel dropped since the last call, because they were not read fast enough. */
+  /** Counts the frames that the kernel has dropped since the last call, because they were not read fast enough. */
   kernelDrops(): number
   close(): void
 }
 
 export interface HeartbeatPortOptions {
-  /** The ids of this cluster: it gets another one when Service default/kubernetes is recreated. */
+  /** Returns the accepted cluster ids. There can be several, because the id changes when Service default/kubernetes is recreated. */
   readonly clusters: () => readonly string[]
-  /** The accepted keys, at most three. A frame has a code for each, so that keys can be changed while speakers run. */
+  /** Returns the accepted keys, at most three. A frame is signed with each of them, so that keys can be rotated while speakers run. */
   readonly keys: () => readonly KeyObject[]
-  /** Authentic, of this cluster, not replayed. `at`: the kernel's time of arrival, on the clock's scale. */
+  /** Receives each authentic, fresh heartbeat of this cluster. `at` is the kernel's time of arrival, converted to the caller's clock. */
   readonly onHeartbeat: (heartbeat: Heartbeat, from: Mac, at: number) => void
-  /** Authentic and of this cluster, but its boot id has not returned a nonce yet, so it may be a recording. */
+  /** Receives an authentic heartbeat of this cluster that may be a replay, because its boot id has not echoed a nonce yet. */
   readonly onUnproven?: ((heartbeat: Heartbeat, at: number) => void) | undefined
-  /** After the heartbeats that were read together. */
+  /** Called after each batch of heartbeats that were read together. */
   readonly onRead?: (() => void) | undefined
   readonly onDrop: (why: HeartbeatDrop, count: number) => void
-  /** The link is gone or the kernel refused: the port is closed already. */
+  /** Called when the port has closed itself, because the link is gone or the kernel has reported an error. */
   readonly onClosed: (why: string) => void
 }
 

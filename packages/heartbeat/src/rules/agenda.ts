@@ -1,13 +1,13 @@
 /**
- * The addresses of one link that are settled next: those with news, those whose wait is over, and a few of all others in turn, because time
- * alone changes the result too.
+ * The work queue of one link: which addresses to settle (decide again) next. These are the addresses whose facts have changed, and those
+ * whose wait is over. All others are also resynced in turn, because a decision can change with time alone.
  */
 import type { Ip } from '@clarion/inet'
 import type { Step } from './contest.ts'
 import { SETTLE_ROUND_MS } from './timing.ts'
 
-/** The limit of addresses that one tick settles. */
-const AT_ONCE = 50
+/** One call of `takeDue` or `takeTurn` yields at most this many addresses. */
+const MAX_PER_TICK = 50
 
 interface Wait {
   readonly why: Step['why']
@@ -16,11 +16,11 @@ interface Wait {
 }
 
 export class Agenda {
-  /** These addresses are settled as soon as something may be taken. */
+  /** The addresses to settle as soon as this speaker is allowed to take addresses on the link. */
   readonly due = new Set<Ip>()
-  /** The steps whose reason has not lasted for long enough. */
+  /** The addresses for which a step (take or stop) is decided, but must still wait. waits.ts says how long. */
   readonly waits = new Map<Ip, Wait>()
-  /** The due addresses that clients are waiting for. */
+  /** The due addresses that clients have recently requested. They are settled first. */
   readonly #urgent = new Set<Ip>()
   readonly #table: ReadonlyMap<Ip, unknown>
   #round: Iterator<Ip> = [].values()
@@ -33,29 +33,29 @@ export class Agenda {
     return this.due.size === 0 && this.waits.size === 0
   }
 
-  /** The reason of a step must stay the same, or its wait begins again. */
+  /** Returns since when the address has been waiting for a step with this cause. A step with another cause starts a new wait. */
   waitsSince(address: Ip, why: Step['why']): number | undefined {
     const wait = this.waits.get(address)
     return wait?.why === why ? wait.since : undefined
   }
 
-  /** Puts a due address before the backlog, which can take seconds. */
+  /** Moves a due address ahead of the backlog, which can take seconds to work off. */
   hurry(address: Ip): void {
     if (this.due.has(address)) this.#urgent.add(address)
   }
 
   *takeDue(now: number): Iterable<Ip> {
     if (this.due.size === 0) for (const [address, { until }] of this.waits) if (until <= now) this.due.add(address)
-    for (const address of this.#listDue().take(AT_ONCE)) {
+    for (const address of this.#listDue().take(MAX_PER_TICK)) {
       this.due.delete(address)
       yield address
     }
   }
 
-  /** Yields the share of all addresses for the time since the last call. */
+  /** Yields the next addresses of the periodic resync. Their number is in proportion to the time since the last call. */
   *takeTurn(elapsedMs: number): Iterable<Ip> {
     const share = Math.min(1, elapsedMs / SETTLE_ROUND_MS)
-    for (let left = Math.min(AT_ONCE, Math.ceil(this.#table.size * share)); left > 0; left--) {
+    for (let left = Math.min(MAX_PER_TICK, Math.ceil(this.#table.size * share)); left > 0; left--) {
       const next = this.#round.next()
       if (!next.done) yield next.value
       else this.#round = this.#table.keys()

@@ -1,4 +1,4 @@
-/** When a holder announces its address again by itself. */
+/** When an owner announces its address again by itself. */
 import type { Ip, Mac } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import type { Heartbeat } from '../wire/heartbeat.ts'

@@ -1,6 +1,6 @@
 /**
- * Finds the addresses of one link for which clients may have a wrong entry: another machine has announced them, or the link was silent.
- * lan/repeats.ts decides whether they are announced again.
+ * Finds the addresses of one link for which clients may have cached a wrong MAC: another machine has announced them, or this link has
+ * received nothing for a while. It asks for new announcements, and lan/repeats.ts decides whether they are sent.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -17,7 +17,8 @@ import {
   LONG_AGO,
 } from './timing.ts'
 
-const AT_ONCE = 50
+/** One tick announces at most this many addresses again. */
+const MAX_PER_TICK = 50
 
 interface Announced {
   readonly by: Mac
@@ -35,12 +36,15 @@ interface AnnouncingLink {
 export class Announcements {
   readonly #common: Common
   readonly #link: AnnouncingLink
+  /** The latest announcements by other machines of addresses that we hold, until we have reacted to them. */
   readonly #announced = new Map<Ip, Announced>()
+  /** When each address was last defended, for the rate limit. */
   readonly #defended = new Map<Ip, number>()
+  /** When all held addresses are to be announced again. */
   #allAt = Number.POSITIVE_INFINITY
-  /** Held addresses that are announced again, a few with each tick. */
+  /** The held addresses that remain to be announced again. Each tick takes a few of them. */
   #again: Iterator<Ip> | undefined
-  /** The last frame after a silence that caused announcements. */
+  /** When the last silence ended that made us announce all addresses again. */
   #silentUntil = LONG_AGO
 
   constructor(common: Common, link: AnnouncingLink) {
@@ -49,8 +53,9 @@ export class Announcements {
   }
 
   /**
-   * Another MAC claims the address. A heartbeat may still explain that, unless it is a member's that is known not to hear us. A hold that no
-   * client uses always waits, because its announcement could follow that of the real holder.
+   * Records that another MAC has announced an address. If we hold it, we defend it after a short wait, in which a heartbeat may show that
+   * the address has moved. We defend it at once against a member that does not hear us, unless our hold is `Unused`: our announcement could
+   * then overwrite that of the real owner.
    */
   heard(address: Ip, by: Mac, at: number): void {
     const { holds, members } = this.#link
@@ -61,23 +66,24 @@ export class Announcements {
     if (!isCorrected) this.#announced.set(address, { by, at })
   }
 
-  /** The time of the address's last announcement, as far as it is remembered. */
+  /** Returns when another machine last announced the address. `tick` forgets this after a few intervals. */
   heardAt = (address: Ip): number => this.#announced.get(address)?.at ?? LONG_AGO
 
+  /** Announces the address again. If a member may have taken it without our knowledge, schedules `announceAll` instead. */
   announce(address: Ip, now: number): void {
     if (this.#link.reception.mayBeStale(now)) this.announceAll(now)
     else this.#common.emit({ do: 'announce', link: this.#link.index, address })
   }
 
-  /** Announces all held addresses again after two intervals. The delay lets us hear a better holder first. */
+  /** Announces all held addresses again after two intervals. The delay lets us hear a better owner first. */
   announceAll(now: number): void {
     if (this.#link.holds.size > 0)
       this.#allAt = Math.min(this.#allAt, now + ANNOUNCE_AGAIN_AFTER_INTERVALS * this.#link.intervalMs)
   }
 
   /**
-   * The first frame after a silence: others may have announced the addresses meanwhile. On a LAN without other speakers silence is common,
-   * and announcements after it are rare.
+   * Handles the first frame after a silence on the link: announces all addresses again, because other nodes may have announced them
+   * meanwhile. Silence is common on a LAN without other speakers, so this is rate-limited unless a member was heard since the last time.
    */
   afterSilence(at: number): void {
     const { holds, members } = this.#link
@@ -87,7 +93,9 @@ export class Announcements {
     this.announceAll(at)
   }
 
-  /** An address was taken in a silence. Its announcements may have reached nobody, so they are repeated with the next frame. */
+  /**
+   * Lifts the rate limit of `afterSilence`, because an address was taken during a silence and its announcements may have reached nobody.
+   */
   takenInSilence(): void {
     this.#silentUntil = LONG_AGO
   }
@@ -100,9 +108,9 @@ export class Announcements {
   tick(now: number): void {
     const { intervalMs } = this.#link
     if (now >= this.#allAt) {
-      const isKnown = !this.#link.members.mayHideHolds(now)
-      this.#allAt = isKnown ? Number.POSITIVE_INFINITY : now + intervalMs / 2
-      if (isKnown) this.#again = this.#link.holds.addresses()
+      const knowsAllHolds = !this.#link.members.mayHideHolds(now)
+      this.#allAt = knowsAllHolds ? Number.POSITIVE_INFINITY : now + intervalMs / 2
+      if (knowsAllHolds) this.#again = this.#link.holds.addresses()
     }
     this.#repeat(now)
     for (const [address, at] of this.#defended) if (now - at >= DEFEND_AGAINST_MEMBER_EVERY_MS) this.#defended.delete(address)
@@ -113,14 +121,17 @@ export class Announcements {
   }
 
   #repeat(now: number): void {
-    for (let left = AT_ONCE; left > 0 && this.#again !== undefined; left--) {
+    for (let left = MAX_PER_TICK; left > 0 && this.#again !== undefined; left--) {
       const next = this.#again.next()
       if (next.done) this.#again = undefined
       else this.announce(next.value, now)
     }
   }
 
-  /** Defends the address unless a member that hears us has sent a heartbeat since its claim. False: it is too early for that. */
+  /**
+   * Answers another machine's announcement with our own, unless it came from a member that hears us and has sent a heartbeat since: the
+   * terms decide then. Returns false if the rate limit postpones the defence.
+   */
   #defend(address: Ip, { by, at }: Announced, now: number): boolean {
     const member = this.#link.members.withMac(by)
     if (member !== undefined && member.frameAt >= at && member.leftOutSince === undefined) return true

@@ -5,57 +5,63 @@ import type { HeartbeatEffect } from './effects.ts'
 import type { Failbacks } from './failbacks.ts'
 import type { Probes } from './lan/probes.ts'
 
-/** An address that belongs to a speaker without heartbeats, by MetalLB's rule. */
+/** The owner of an address according to MetalLB's gossip election (gossip-rule.ts), and since when it has been the owner. */
 export interface ByGossip {
   readonly owner: NodeId
   readonly since: number
 }
 
-/** The living nodes from the view of MetalLB's speakers. */
+/** What gossip knows about the nodes. MetalLB's speakers have the same view of which nodes are alive. */
 export interface GossipMembers {
   isAlive(node: NodeId): boolean
-  /** From their metadata. Without gossip: the nodes whose heartbeats were heard. */
+  /** Whether the node's gossip metadata says that it sends heartbeats. Without gossip, the nodes whose heartbeats were heard count. */
   sendsHeartbeats?(node: NodeId): boolean
-  /** Where the way to the pods carries no heartbeats, these two show whether it works: its device is down, or gossip reaches nobody. */
+  /** Whether the device of the gossip address is down. isolation.ts uses this if that device carries no heartbeats. */
   isCutOff?(): boolean
+  /** Whether gossip reaches no other node. */
   isAlone?(): boolean
-  /** The node is gone without a leave. */
+  /** Whether gossip has declared the node dead, without a leave message from it. */
   isLost?(node: NodeId): boolean
-  /** Gossip reaches no other node than this one. */
+  /** Whether gossip is not known to reach any third node, beside this speaker's node and `node`. */
   isAloneWith?(node: NodeId): boolean
 }
 
-/** A link with heartbeats. */
+/** An interface of this node on which heartbeats run. */
 export interface FailoverLink {
   readonly index: number
   readonly carrier: boolean
-  /** The kernel answers probes for this address of the node. */
+  /** The node's own address on the link. Its kernel answers probes for this address, even while the speaker is paused. */
   readonly address?: Ip | undefined
   readonly lacksIpv6?: boolean
   /** Whether the link can probe a node with this address. */
   readonly canAsk?: (ip: Ip) => boolean
-  /** It has a gateway that it can probe. */
+  /** Whether the link has a gateway that it can probe. */
   readonly hasGateway?: boolean
-  /** False: no client and no pod is known to be behind the link. */
+  /** False if no client and no pod is known to be behind the link. Such a link may get a longer heartbeat interval. */
   readonly hasClients?: boolean
-  /** A bond needs this long to notice that its card has failed. */
+  /** How long frames may be lost while a bond notices that its active NIC has failed. */
   readonly gapMs?: number
 }
 
-/** The common facts of all links of the node. */
+/** The state and callbacks that all links of this node share. */
 export interface Common {
   readonly self: Speaker
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot'>
   readonly options: ElectionOptions
+  /** The candidates of every announced address. */
   readonly table: ReadonlyMap<Ip, AddressCandidates>
+  /** The addresses that MetalLB's gossip election decides, instead of heartbeats. */
   readonly byGossip: ReadonlyMap<Ip, ByGossip>
-  /** False: this speaker sends no heartbeats, and MetalLB's rule applies to everything. */
+  /** False if this speaker sends no heartbeats. MetalLB's gossip election then decides every address. */
   readonly electsByHeartbeat: boolean
   readonly probes: Probes
-  /** Whether a feature in use depends on the answers. Switches count every ARP frame, also in a cluster that uses only BGP. */
+  /**
+   * Whether any feature in use needs probes for this purpose. Needless probes are avoided, because switches count every ARP frame, also in
+   * a cluster that uses only BGP.
+   */
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
-  /** The address may have another holder. */
+  /** Reports that the owner of the address may have changed. This causes a `review` effect. */
   readonly markDirty: (address: Ip) => void
   readonly emit: (effect: HeartbeatEffect) => void
 }

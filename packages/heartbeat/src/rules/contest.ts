@@ -1,4 +1,4 @@
-/** The facts and the results of a decision about one address on one link. settle.ts decides. */
+/** The inputs and results of a contest: the decision which node answers for one address on one link. settle.ts makes the decision. */
 import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { HoldSet } from './holds.ts'
@@ -6,53 +6,56 @@ import type { Silence } from './lan/silences.ts'
 import type { LinkMember } from './member.ts'
 import type { StandInEnd } from './stand-ins.ts'
 
-/** An address, and its candidates. */
+/** An address, and the nodes that may answer for it. */
 export interface AddressCandidates {
   readonly address: Ip
-  /** MetalLB's candidates in its order: they decide while the first of them that is alive sends no heartbeats. */
+  /** The candidates in MetalLB's order. If the first living one sends no heartbeats, it owns the address (gossip-rule.ts). */
   readonly candidates: readonly NodeId[]
-  /** The candidates that heartbeats prefer: no cordon, condition or terminating pod counts against them. */
+  /** The candidates that are neither cordoned, nor NetworkUnavailable, nor left with only terminating pods. */
   readonly wanted: { includes(node: NodeId): boolean }
-  /** The last candidates, which have the condition NetworkUnavailable. */
+  /** The candidates that have the condition NetworkUnavailable. They come last in `candidates`. */
   readonly unavailable?: readonly NodeId[] | undefined
   /** These candidates have only terminating pods, while another one has a ready pod. */
   readonly terminating?: readonly NodeId[] | undefined
-  /** The address that gives the order of the nodes: the first of its Service. */
+  /** The address that is hashed to order the nodes. It is the Service's first address, so that all its addresses get the same order. */
   readonly rankedBy: Ip
-  /** Indexes of this node's links for the address. */
+  /** The indexes of this node's links on which the address may be announced. */
   readonly links: Pick<ReadonlySet<number>, 'has'>
 }
 
-/** The state of this speaker for others. */
+/** The state of a speaker, as its heartbeats tell it to the others. */
 export interface Speaker {
   readonly node: NodeId
-  /** Facts are synced, and gossip counts it as alive. */
+  /** The speaker's watch caches are synced, and it has joined gossip. */
   readonly ready: boolean
   readonly leaving: boolean
+  /** The node cannot reach the pods of other nodes (isolation.ts). */
   readonly isolated: boolean
-  /** Gossip connects it with another node. */
+  /** Gossip connects the speaker with at least one other node. */
   readonly gossips?: boolean | undefined
-  /** health.ts explains these two. */
+  /** The bit mask of the health checks that the node passes, or undefined if it runs none (health.ts). */
   readonly passes?: number | undefined
+  /** The node keeps failing a health check that another node passes. */
   readonly sick?: boolean | undefined
-  /** This is a fact of its link. */
+  /** The speaker's link has no IPv6 address. Unlike the other fields, this one differs from link to link. */
   readonly lacksIpv6?: boolean | undefined
-  /** The highest resourceVersion that its watches have reached. A speaker with older facts takes no address back. */
+  /** The highest resourceVersion that the speaker's watches have seen. A speaker with a lower one than the owner starts no failback. */
   readonly revision: bigint
 }
 
 export const isSameState = (a: Speaker, b: Speaker): boolean =>
   a.ready === b.ready && a.leaving === b.leaving && a.isolated === b.isolated && a.sick === b.sick && a.lacksIpv6 === b.lacksIpv6
 
-/** One link, from the view of the rules. */
+/** What a decision may read about one link. A member is another interface whose heartbeats are known there (member.ts). */
 export interface LinkView {
   readonly index: number
+  /** The addresses that this node holds on the link. */
   readonly holds: HoldSet
-  /** Links of that node that are heard here, or that a witness reports as alive. */
+  /** Returns the node's members that are alive on this link, as `lives` defines it. */
   heardOf(node: NodeId): readonly LinkMember[]
-  /** Members that are known to hold the address, in any state. */
+  /** Returns the members that are known to hold the address, including silent and lost ones. */
   linkOwnersOf(address: Ip): Iterable<LinkMember>
-  /** Whether the member is alive here: heard, or reported by a witness. */
+  /** Whether the member is alive: its heartbeats arrive here, or another member that hears it (a witness) relays its state. */
   lives(member: LinkMember): boolean
   mayStandInFor(member: LinkMember): boolean
   standInEndOf(address: Ip): StandInEnd | undefined
@@ -60,28 +63,28 @@ export interface LinkView {
 
 /** Why an address is taken. */
 export type TakeCause =
-  | 'Vacant' // no node held it
+  | 'Vacant' // No node held the address.
   | 'HolderLost'
   | 'HolderLeaving'
-  | 'HolderUnfit' // cordoned, unavailable, without a route, or no candidate any more
-  | 'HolderUnhealthy' // it keeps failing a health check that this node passes
+  | 'HolderUnfit' // The owner is cordoned, NetworkUnavailable, without a route, or no candidate any more.
+  | 'HolderUnhealthy' // The owner keeps failing a health check that this node passes.
   | 'PodsTerminating'
-  | 'WorseLink' // isolated, without IPv6, or a worse card of this node
-  | 'BetterCandidate' // first in the order, and steady for long enough
-  | 'FirstByGossip' // MetalLB's rule, beside speakers without heartbeats
-  | 'StandsIn'
-  | 'SpeakerBack' // its holder stands in for this node
+  | 'WorseLink' // The owner is isolated, lacks IPv6, or is a worse NIC of this node.
+  | 'BetterCandidate' // Failback: this node ranks first, and has been stable for long enough.
+  | 'FirstByGossip' // MetalLB's gossip election has chosen this node.
+  | 'StandsIn' // This node answers with the MAC of an owner whose speaker is absent (stand-ins.ts).
+  | 'SpeakerBack' // The owner has only been standing in for this node.
   | StandInEnd
 
 export type StopCause =
   | 'AnotherHolds'
-  | 'SuccessorHeard' // this speaker is leaving, and another announces the address
+  | 'SuccessorHeard' // This speaker is leaving, and another machine has announced the address.
   | 'FirstByGossip'
   | 'NoCandidate'
-  | 'NotAnnounced' // the address is gone, or not for this link
+  | 'NotAnnounced' // The address is gone, or is no longer announced on this link.
   | 'CarrierLost'
 
-/** `other` is the last holder, or the next one. */
+/** The decision to take an address or to stop answering for it. `other` is the previous owner of a take, or the next owner of a stop. */
 export type Step = { readonly other: LinkMember | undefined } & (
   | { readonly do: 'take'; readonly why: TakeCause }
   | { readonly do: 'stop'; readonly why: StopCause }
@@ -91,38 +94,42 @@ export type WaitReason =
   'BetterCandidates' | 'WorseLink' | 'Proxy' | 'Route' | 'ShortPause' | 'Successor' | 'FormerHolder' | 'Failback'
 
 export interface ElectionOptions {
-  /** A better candidate must be steady for this long before it takes an address back. */
+  /** The failback delay: a better candidate must be stable for this long before it takes an address back. */
   readonly returnAfterMs: number
+  /** Returns MetalLB's hash of a node and an address. The lower hash wins. */
   readonly rank: (node: NodeId, by: Ip) => string
-  /** Among links of this node on one LAN the lowest value answers, then the lowest index. */
+  /** Ranks this node's links for the address. Among links on one LAN, the lowest value answers, and then the lowest index. */
   readonly rankLink?: ((link: number, address: Ip) => number) | undefined
-  /** The link that this node's routes choose for a neighbour with the address. */
+  /** Returns the link through which this node's routes reach a neighbour with that address. */
   readonly routeTo?: ((address: Ip) => number | undefined) | undefined
-  /** The condition NetworkUnavailable of this node has outlasted a restart of its pod network. */
+  /** Whether this node has had the condition NetworkUnavailable for longer than a restart of its pod network takes. */
   readonly staysUnavailable?: (() => boolean) | undefined
-  /** This node's kube-proxy would drop packets for the address. */
+  /** Whether this node's kube-proxy is not ready for the address yet, so that its packets would be dropped. */
   readonly awaitsProxy?: ((address: Ip) => boolean) | undefined
-  /** This node forwards nothing, because the agent of its CNI has not been ready since the boot. This state has no deadline. */
+  /** Whether this node forwards nothing, because its CNI agent has not been ready since the boot. This state has no deadline. */
   readonly lacksCniAgent?: (() => boolean) | undefined
-  /** This node is known to reach the pods of another node than that one. Gossip tells two nodes at different times that they are apart. */
+  /** Whether this node is known to reach the pods of some other node than `node` (see isolation.ts). */
   readonly hasNodeLinkBeside?: ((node: NodeId) => boolean) | undefined
-  /** The cluster has no other speaker, dead or alive. */
+  /** Whether the cluster has no other speaker, dead or alive. */
   readonly isOnlySpeaker?: (() => boolean) | undefined
-  /** This speaker stands in for absent ones. */
+  /** Whether this speaker may answer with the MAC of a node whose speaker is paused or restarting (stand-ins.ts). */
   readonly standsIn?: boolean | undefined
-  /** This speaker declares a restart when it leaves. */
+  /** Whether this speaker's pod is being replaced. If so, its last heartbeats declare a restart, so that another node stands in. */
   readonly isRestarting?: (() => boolean) | undefined
-  /** A cordoned node keeps the addresses that it has. It still comes late for all others. */
+  /** If true, a cordoned node keeps the addresses that it has. It still ranks late for all other addresses. */
   readonly staysOnCordon?: boolean | undefined
-  /** False: a failed health check is only reported. */
+  /** If false, a failed health check is only reported, and moves no address. */
   readonly movesWhenUnhealthy?: boolean | undefined
-  /** A new holder must probe the LAN for a rival first. `mayHaveMissed`: this speaker may not have heard of the address's holder. */
+  /**
+   * Whether a new owner must first probe the LAN for another machine that answers. `mayHaveMissed` says that the address may have an owner
+   * of which this speaker has not heard.
+   */
   readonly needsCheck?: ((link: number, address: Ip, mayHaveMissed: boolean) => boolean) | undefined
-  /** This holder leaves the address to another speaker on the link, or is checking whether it must. */
+  /** Returns why this node does not answer for an address that it holds: another speaker answers, or a check for that is running. */
   readonly silenceOn?: ((link: number, address: Ip) => Silence | undefined) | undefined
 }
 
-/** The facts of one decision. */
+/** Everything that settle.ts needs to decide about one address on one link. */
 export interface Contest {
   readonly me: Speaker
   readonly entry: AddressCandidates

@@ -2,37 +2,37 @@ import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { StopCause, TakeCause, WaitReason } from './contest.ts'
 
-/** The effects of the rules. `link` is an index. */
+/** What the failover rules ask their caller to do or to report. `link` is an interface index. */
 export type HeartbeatEffect =
-  /** To the group, or to one member. */
+  /** Send the heartbeat to the MAC `to`, or else to the multicast group. */
   | { readonly do: 'send'; readonly link: number; readonly heartbeat: Heartbeat; readonly to: Mac | undefined }
-  /** This link holds the address from now on, or has ended its stand-in. `from`: the last holder, or the absent node. */
+  /** This link holds the address from now on, or has ended its stand-in. `from` is the previous owner, or the absent node of a stand-in. */
   | {
       readonly do: 'take'
       readonly link: number
       readonly address: Ip
       readonly why: TakeCause
       readonly from: NodeId | undefined
-      /** Since the last frame of a lost holder. */
+      /** How long the lost owner had been silent. It is set only for the cause `HolderLost`. */
       readonly silentMs: number | undefined
       readonly waitedFor: WaitReason | undefined
-      /** Another speaker may answer for the address, so this one is silent until it has probed the LAN. */
+      /** Another speaker may still answer for the address, so this speaker must probe the LAN before it answers. */
       readonly needsCheck: boolean
     }
-  /** `to`: the new holder. */
+  /** This link no longer holds the address. `to` is the new owner, if it is known. */
   | { readonly do: 'stop'; readonly link: number; readonly address: Ip; readonly why: StopCause; readonly to: NodeId | undefined }
-  /** The address may have other holders. It comes after all `take` and `stop` of one call. */
+  /** Reconcile the address, because its owners may have changed. This effect follows all `take` and `stop` effects of one call. */
   | { readonly do: 'review'; readonly address: Ip }
-  /** Clients may have another entry. */
+  /** Announce the address again, because clients may have cached another MAC. */
   | { readonly do: 'announce'; readonly link: number; readonly address: Ip }
-  /** A machine that is no member has claimed the address: announce it once. */
+  /** Announce the address once, because a machine that sends no heartbeats has announced it. */
   | { readonly do: 'defend'; readonly link: number; readonly address: Ip }
   /** Read the link's counter of received frames, which shows whether anything arrives. */
   | { readonly do: 'count-frames'; readonly link: number }
   | { readonly do: 'probe-gateway'; readonly link: number }
-  /** `isAnonymous`: the sender is 0.0.0.0. */
+  /** Send an ARP or NDP probe to a silent member's kernel. With `isAnonymous`, the sender address is 0.0.0.0. */
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac; readonly isAnonymous: boolean }
-  /** switch-cache.ts explains these two. A test asks for the address of a living member. */
+  /** `greet` and `test-switch` find out whether the switch answers ARP from a cache (switch-cache.ts). `ip` is a living member's own. */
   | { readonly do: 'greet'; readonly link: number }
   | {
       readonly do: 'test-switch'
@@ -41,16 +41,16 @@ export type HeartbeatEffect =
       readonly ip: Ip
       readonly mac: Mac
     }
-  /** The link has a new state, or the member of `node` a new verdict. */
+  /** For the debug log: the link has a new state or, if `node` is set, that node's member has a new verdict. */
   | { readonly do: 'state'; readonly link: number; readonly node: NodeId | undefined; readonly state: string }
   | {
       readonly do: 'verdict'
       readonly link: number
       readonly node: NodeId
-      /** paused: it was lost and is back in the same life. */
+      /** `paused` means that a lost member is back within a few seconds, and that its speaker has not restarted. */
       readonly verdict: 'lost' | 'back' | 'paused'
-      /** How long it was silent. */
+      /** How long the member was silent. */
       readonly silentMs: number
-      /** The node is lost without notice, while our own link works. */
+      /** True if the node was lost without announcing its leave, while our own link works. */
       readonly isFailure: boolean
     }

@@ -1,11 +1,17 @@
 import type { Ip } from '@clarion/inet'
 import { BETWEEN_RETURNS_MS, LONG_AGO } from './timing.ts'
 
-const RETURNS_AT_ONCE = 25
+const FAILBACKS_PER_BATCH = 25
 
-/** All links of the node share these facts for a failback. A loose cable or a flapping pod must move an address only once. */
+/**
+ * The failback state that all links of the node share. A failback returns an address to its best candidate. It is delayed, so that a loose
+ * cable or a flapping pod moves the address only once.
+ */
 export class Failbacks {
-  /** Since when this node is an uncordoned candidate for each address, and has not lost it to another holder. */
+  /**
+   * For each address, since when this node has been a wanted (for example, uncordoned) candidate without losing the address to another
+   * owner.
+   */
   readonly candidateSince = new Map<Ip, number>()
   /** The last time at which this node was isolated, or stopped being less healthy than another. */
   unhealthyAt = LONG_AGO
@@ -16,9 +22,9 @@ export class Failbacks {
     else if (!this.candidateSince.has(address)) this.candidateSince.set(address, now)
   }
 
-  /** Counts one more address against the present portion. False: that portion is full. */
+  /** Rate-limits failbacks: counts one more against the current batch, and returns false if that batch is full. */
   takeTurn(now: number): boolean {
     if (now - this.#portion.at >= BETWEEN_RETURNS_MS) this.#portion = { at: now, count: 0 }
-    return ++this.#portion.count <= RETURNS_AT_ONCE
+    return ++this.#portion.count <= FAILBACKS_PER_BATCH
   }
 }

@@ -52,7 +52,7 @@ function beat(sequence: number, holds: Heartbeat['holds']): Heartbeat {
   }
 }
 
-test('when another holder has stopped, the address is announced once more: clients may have received the other’s announcement last', () => {
+test('when another owner has stopped, the address is announced once more: clients may have received the other’s announcement last', () => {
   let { rules, now } = linkOwner()
   const announced = (effects: readonly HeartbeatEffect[]) => effects.filter(({ do: what }) => what === 'announce')
   expect(announced(rules.heartbeat(LINK, beat(now, []), MAC, now, now))).toEqual([])
@@ -112,8 +112,8 @@ function play(rules: Failover, from: number, ms: number): number {
   return now
 }
 
-/** Node a beside node b, which answers for the address. `isolated`: a has no way to the pods of other nodes. */
-function besideHolder({ isolated = false, candidates = ['b', 'a'], awaitsProxy = (): boolean => false } = {}) {
+/** Node a beside node b, which answers for the address. `isolated`: a cannot reach the pods of other nodes. */
+function besideOwner({ isolated = false, candidates = ['b', 'a'], awaitsProxy = (): boolean => false } = {}) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({
     node: 'a',
@@ -146,7 +146,7 @@ function hearB(rules: Failover, from: number, ms: number, holds: Heartbeat['hold
 }
 
 test('an address that a leaving node has stopped answering for has a successor, which may send no heartbeats: no other node takes it', () => {
-  let { rules, now } = besideHolder()
+  let { rules, now } = besideOwner()
   const leaving: Heartbeat = { ...beat(100, [STOPPED]), leaving: true }
   rules.heartbeat(LINK, leaving, MAC, now, now)
   now = play(rules, now, 900)
@@ -173,7 +173,7 @@ test('a node that left and is back without heartbeats has its addresses again, a
 })
 
 test('after an outage of a whole switch, the address waits for its former node', () => {
-  let { rules, now } = besideHolder()
+  let { rules, now } = besideOwner()
   rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   now += 10_000
   rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
@@ -186,7 +186,7 @@ test('after an outage of a whole switch, the address waits for its former node',
 })
 
 test('after an outage of a whole switch, if the former node does not come back, another takes the address within a second', () => {
-  let { rules, now } = besideHolder()
+  let { rules, now } = besideOwner()
   rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
   now += 10_000
   rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
@@ -199,7 +199,7 @@ test('after an outage of a whole switch, if the former node does not come back, 
 test.each([false, true])(
   'of the addresses of a lost node those are taken first that clients have requested last, with a backlog: %s',
   (hasBacklog) => {
-    const { rules } = besideHolder()
+    const { rules } = besideOwner()
     const holds = Array.from({ length: 300 }, (_, i) => ({ ...HELD, address: `10.0.${i >> 8}.${i & 255}` as Ip }))
     const candidates = ['b', 'a']
     rules.applyTable(
@@ -222,20 +222,20 @@ test.each([false, true])(
   },
 )
 
-test('a node without a way to the pods takes nothing from one that has it, though its facts are newer: it would have to give it back', () => {
-  const { rules } = besideHolder({ isolated: true, candidates: ['a'] })
+test('a node that cannot reach the pods takes nothing from one that can, though its facts are newer: it would have to give it back', () => {
+  const { rules } = besideOwner({ isolated: true, candidates: ['a'] })
   expect(rules.holdsOn(VIP)).toEqual([])
-  expect(besideHolder({ candidates: ['a'] }).rules.holdsOn(VIP)).toEqual([LINK])
+  expect(besideOwner({ candidates: ['a'] }).rules.holdsOn(VIP)).toEqual([LINK])
 })
 
-test('a node without a way to the pods takes what a better candidate leaves unanswered', () => {
-  const { rules, now } = besideHolder({ isolated: true })
+test('a node that cannot reach the pods takes what a better candidate leaves unanswered', () => {
+  const { rules, now } = besideOwner({ isolated: true })
   hearB(rules, now, 1_000, [])
   expect(rules.holdsOn(VIP)).toEqual([LINK])
 })
 
 test.each([true, false])('a speaker that gossip leaves alone is isolated, unless the other one leaves: %s', (leaving) => {
-  const { rules, now: from } = besideHolder()
+  const { rules, now: from } = besideOwner()
   rules.setLinks([{ index: LINK, carrier: true }], LINK, from)
   const now = hearB(rules, from, 6_000, [HELD])
   rules.heartbeat(LINK, { ...beat(now, [HELD]), gossips: true, leaving }, MAC, now, now)
@@ -261,7 +261,7 @@ const entryOf = (address: Ip) => {
 test.each([
   ['before its first heartbeat about it', [VIP, HELD]],
   ['after that', [HELD, VIP]],
-])('the holder of an address is reported if the address came %s, and so is its end', (_, order) => {
+])('the owner of an address is reported if the address came %s, and so is its end', (_, order) => {
   const rules = new Failover({
     ...{ node: 'a', electsByHeartbeat: true, heartbeat: { cluster: '', boot: 'a', intervalMs: 100 }, returnAfterMs: 90_000 },
     rank: (node) => node,
@@ -297,8 +297,8 @@ test('addresses that came and went while a link had no carrier cause no work whe
   expect(rules.wakeAt(later)).toBeGreaterThan(later)
 })
 
-test('the addresses of a holder that says it is leaving are taken at once, however many the round has before them', () => {
-  const { rules, now } = besideHolder()
+test('the addresses of an owner that says it is leaving are taken at once, however many the round has before them', () => {
+  const { rules, now } = besideOwner()
   const others = Array.from({ length: 40 }, (_, i) => ({ ...entryOf(`10.0.0.${i}` as Ip), links: { has: () => false } }))
   rules.applyTable(
     others.map((entry) => ({ do: 'set', entry })),
@@ -309,7 +309,7 @@ test('the addresses of a holder that says it is leaving are taken at once, howev
   expect(rules.tick(later)).toContainEqual(expect.objectContaining({ do: 'take', address: VIP, why: 'HolderLeaving' }))
 })
 
-test('a holder that is no candidate any more stops after two seconds if it hears no successor', () => {
+test('an owner that is no candidate any more stops after two seconds if it hears no successor', () => {
   const { rules, now } = linkOwner()
   rules.applyTable([{ do: 'set', entry: { ...entryOf(VIP), candidates: ['b'], wanted: ['b'] } }], now)
   const later = play(rules, now, 1_900)
@@ -318,8 +318,8 @@ test('a holder that is no candidate any more stops after two seconds if it hears
   expect(rules.holdsOn(VIP)).toEqual([])
 })
 
-test('a node whose kube-proxy is not ready takes nothing from a living holder, but takes what no node answers for', () => {
-  const { rules, now } = besideHolder({ candidates: ['a'], awaitsProxy: () => true })
+test('a node whose kube-proxy is not ready takes nothing from a living owner, but takes what no node answers for', () => {
+  const { rules, now } = besideOwner({ candidates: ['a'], awaitsProxy: () => true })
   expect(rules.holdsOn(VIP)).toEqual([])
   play(rules, now, 500)
   expect(rules.holdsOn(VIP)).toEqual([LINK])
@@ -357,7 +357,7 @@ test('an address that the heartbeats of another node name as its own is not anno
 /** Node b holds the address and falls silent. Its kernel answers from `source`. Returns the times of the probes, and of the takeover. */
 function loseSpeaker(source: Mac | undefined, intervalMs = 100) {
   const [own, probes] = ['192.0.2.12' as Ip, [] as number[]]
-  const { rules, now: start } = besideHolder()
+  const { rules, now: start } = besideOwner()
   rules.heartbeat(LINK, { ...beat(start, [HELD]), address: own, intervalMs }, MAC, start, start)
   let now = start
   for (; rules.holdsOn(VIP).length === 0 && now < start + 5_000; now += 5) {
@@ -410,7 +410,7 @@ test('without gossip, replaced nodes are forgotten after a thousand, and a dead 
 test.each([
   ['a', [LINK]],
   ['b', []],
-])('of two holders with equal terms, the better rank keeps the address: %s', (best, held) => {
+])('of two owners with equal terms, the better rank keeps the address: %s', (best, held) => {
   const { rules, now: begun } = linkOwner((node) => (node === best ? '1' : '2'))
   const now = hearB(rules, begun, 1_000, [])
   const own = rules.tick(now + 100).flatMap((effect) => (effect.do === 'send' ? effect.heartbeat.holds : []))

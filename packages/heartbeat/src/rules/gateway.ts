@@ -1,10 +1,10 @@
-/** The probes of one link's gateway. Its answers show that this node is on the side of the clients. */
+/** Probes the default gateway of one link by ARP or NDP. An answer shows that this node is on the clients' side of any network split. */
 import type { Common } from './common.ts'
 import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
 
-/** A link that loses nine of ten frames gets so many answers in a row once in a thousand tries. */
+/** The gateway is steady after this many answers in a row. A link that loses nine of ten frames gets there once in a thousand tries. */
 const STEADY_ANSWERS = 3
-/** After so many probes without an answer the next ones are not urgent. */
+/** After this many unanswered probes, further probes are sent at the slow pace. */
 const MAX_URGENT = 3
 
 interface GatewayLink {
@@ -14,11 +14,11 @@ interface GatewayLink {
 
 export class Gateway {
   answeredAt = LONG_AGO
-  /** It has answered since its last check. Some gateways ignore probes, and their silence means nothing. */
+  /** Whether the gateway has answered since the last routine `check`. Some gateways ignore probes, and their silence means nothing. */
   isReliable = false
-  /** The time of the oldest probe without an answer. */
+  /** When the oldest unanswered probe was sent. */
   unansweredSince = Number.POSITIVE_INFINITY
-  /** Probes were lost, and at this time the gateway or a member was heard again. A dead gateway never looks like that. */
+  /** When the gateway or a member was last heard again after probes had been lost. That indicates a lossy link, not a dead gateway. */
   lossEndedAt = LONG_AGO
   readonly #common: Common
   readonly #link: GatewayLink
@@ -43,7 +43,7 @@ export class Gateway {
     this.#forgetProbes(at)
   }
 
-  /** Sends a probe if one is due, and returns the time of the next. */
+  /** Sends a probe if one is due, and returns when the next one is due. */
   probe(everyMs: number, now: number): number {
     const { probes } = this.#common
     const slowMs = PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs)
@@ -57,20 +57,20 @@ export class Gateway {
   }
 
   /**
-   * A member is about to be presumed lost. Our port may have opened since the last probe, while the member's is still blocked. Then only the
-   * gateway can show that clients would hear a blind takeover.
+   * Sends an extra probe just before a member is presumed lost. Our switch port may have opened since the last probe, while the member's
+   * port is still blocked. Only the gateway can then show that clients would hear our takeover.
    */
   probeBeforeVerdict(now: number): void {
     if (this.isReliable && now > this.#probedAt && this.#send(now)) this.#probedAt = now
   }
 
-  /** No decision needs the gateway, so earlier probes say nothing about the next silence. */
+  /** Forgets the recent probes and answers. It is called while no decision needs the gateway: they say nothing about the next fault. */
   rest(now: number): void {
     this.#answersInRow = 0
     this.#forgetProbes(now)
   }
 
-  /** Finds out now and then whether the gateway answers while all is well. The nodes of a link take turns. */
+  /** Sends a routine probe once a minute, to learn whether the gateway answers at all. `turnMs` staggers the nodes' first probes. */
   check(turnMs: () => number, now: number): void {
     this.#checkAt ??= now + turnMs()
     if (now < this.#checkAt || !this.#send(now)) return

@@ -1,12 +1,12 @@
 /**
- * MetalLB's rule: the first candidate that lives by gossip owns the address. It applies only if that node or this one sends no heartbeats,
- * as during a migration. Otherwise settle.ts decides.
+ * MetalLB's election: the first candidate that gossip considers alive owns the address. It applies only if that candidate or this speaker
+ * sends no heartbeats, as during a migration from MetalLB. Otherwise settle.ts decides.
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { ByGossip, Common, GossipMembers } from './common.ts'
 
-/** With so many heard nodes, the replaced ones are forgotten. */
+/** When this many senders of heartbeats are remembered, those that are neither candidates nor members any more are forgotten. */
 const MAX_HEARD = 1_000
 
 interface GossipRuleOptions extends Pick<Common, 'table' | 'electsByHeartbeat'> {
@@ -15,13 +15,13 @@ interface GossipRuleOptions extends Pick<Common, 'table' | 'electsByHeartbeat'> 
 }
 
 export class GossipRule {
-  /** It has an entry for each address that this rule decides. */
+  /** The owner of each address that this election decides. Addresses that heartbeats decide have no entry. */
   readonly owners = new Map<Ip, ByGossip>()
   members: GossipMembers = { isAlive: () => false }
   readonly #options: GossipRuleOptions
-  /** Nodes whose heartbeats were heard, while gossip does not tell which speakers send them. */
+  /** The nodes whose heartbeats were heard. This set is used only if no gossip metadata says which speakers send heartbeats. */
   readonly #heard = new Set<NodeId>()
-  /** Nodes whose heartbeats report that they are leaving, until gossip knows it too. */
+  /** The nodes whose heartbeats say that they are leaving, while gossip still lists them as alive. */
   readonly #leaving = new Set<NodeId>()
 
   constructor(options: GossipRuleOptions) {
@@ -33,7 +33,9 @@ export class GossipRule {
     for (const node of this.#leaving) if (!members.isAlive(node)) this.#leaving.delete(node)
   }
 
-  /** Returns whether the sender has begun or ceased to leave. Its last heartbeats may come after its leave in gossip. */
+  /**
+   * Records whether the sender is leaving, and returns true if that has changed. Heartbeats that follow its leave in gossip do not count.
+   */
   noteLeaving({ kind, node, leaving }: Heartbeat): boolean {
     if (kind === 'list') return false // A piece of a list may have the flags of another member.
     const isLeaving = leaving && node !== this.#options.self && this.members.isAlive(node)
@@ -43,7 +45,10 @@ export class GossipRule {
     return true
   }
 
-  /** Returns whether it is news that the node sends heartbeats. A dead candidate must stay known, or this rule would give it addresses. */
+  /**
+   * Records that the node sends heartbeats, and returns true if that is new. A dead candidate must stay recorded: without gossip it counts
+   * as alive, and this election would give it addresses.
+   */
   noteSender(node: NodeId): boolean {
     if (this.members.sendsHeartbeats !== undefined || this.#heard.has(node)) return false
     if (this.#heard.size >= MAX_HEARD) {
@@ -54,7 +59,7 @@ export class GossipRule {
     return true
   }
 
-  /** Returns whether the owner has changed. */
+  /** Runs the election for the address, and returns whether its entry in `owners` has changed. */
   electOwner(address: Ip, now: number): boolean {
     const { self, table, electsByHeartbeat } = this.#options
     const { sendsHeartbeats = (node) => this.#heard.has(node) } = this.members

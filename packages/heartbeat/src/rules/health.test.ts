@@ -65,7 +65,7 @@ test('a check that has never passed here counts only beside a node that passes i
 test('a speaker that has never read the cluster reports that', () =>
   expect(watch(failing(VIEW))(40_000, [VIEW], {})).toBe('ClusterViewStale ReportOnly'))
 
-test('one passed check ends the verdict, and the next failure gets the whole patience', () => {
+test('one passed check ends the verdict, and the next failure gets the whole delay', () => {
   const play = watch(failing())
   for (const _ of [1, 2]) {
     const verdicts = [30_000, 100, 149_900, 100].map((ms) => play(ms, [PROXY], failing()).split(' ')[1])
@@ -104,14 +104,14 @@ test.each([
 test.each([
   [34_000, 'RanksLast'],
   [36_000, 'ReportOnly'],
-])('after the report, the better node fails too for %i ms of the patience: %s', (ms, effect) => {
+])('after the report, the better node fails too for %i ms of the delay: %s', (ms, effect) => {
   const play = watch(failing())
   play(100_000, [PROXY], failing())
   play(ms, [PROXY], failing(PROXY))
   expect(play(50_000, [PROXY], failing())).toBe(`ProxyUnhealthy ${effect}`)
 })
 
-test('a restart of the better node changes nothing, and after its own failure the patience begins again', () => {
+test('a restart of the better node changes nothing, and after its own failure the delay begins again', () => {
   const play = watch(failing())
   const effectAfter = (ms: number, other: object) => play(ms, [FORWARDING], other).split(' ')[1]
   const effects = [effectAfter(7_000, failing()), effectAfter(34_000, {}), effectAfter(1_000, {}), effectAfter(6_000, failing())]

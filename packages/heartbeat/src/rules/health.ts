@@ -1,10 +1,13 @@
 /**
- * The one verdict on this node's health. A check that fails everywhere is no reason to move anything, and many clusters have no port 10256
- * at all. So a failed check counts only beside a better node: one that passes it, and has no fault that weighs more.
+ * Decides whether this node is unhealthy enough to hand its addresses to another node.
  *
- *     passes ── a better node is heard ──▶ worse ── the check's patience ──▶ sick: it ranks last, and a better node takes its addresses
+ * Health is relative. If a check fails on every node, moving addresses helps nobody: many clusters do not serve kube-proxy's health port
+ * 10256 at all. So a failed check counts only while we hear a healthier node, which passes it and has no more severe fault.
  *
- * A speaker that makes no checks is neither better nor worse than any other.
+ *     a check fails ── a healthier node is heard ──▶ worse ── it stays so for `sickAfterMs` ──▶ sick
+ *
+ * A sick node ranks last, so that a healthier one takes its addresses. A speaker that runs no checks is neither healthier nor less healthy
+ * than any other.
  */
 import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
 import {
@@ -16,10 +19,11 @@ import {
   PROXY_RESTART_MS,
 } from './timing.ts'
 
-/** Each check has the name of its failure. */
+/** A health check. It is named after its failure, such as `ForwardingOff`. */
 export type Check = keyof typeof CHECK_BITS
 type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
 
+/** A health problem of this node, and its consequence. Only `RanksLast` moves addresses. */
 export interface HealthVerdict {
   readonly reason: Exclude<Check, 'OtherFamilyOff'> | BootWait | 'Isolated'
   readonly effect: 'RanksLast' | 'NoBetterNode' | 'ReportOnly'
@@ -27,26 +31,28 @@ export interface HealthVerdict {
 
 export interface CheckResults {
   readonly failed: readonly Check[]
-  /** The node has just booted, and its proxy has not answered since, so it has no rules that could serve. */
+  /** The node has just booted and kube-proxy has not been healthy yet, so the kernel has no Service rules. */
   readonly lacksRules: boolean
 }
 
-interface CheckRow {
+interface CheckPolicy {
   readonly check: Check
   readonly reason: HealthVerdict['reason']
+  /** How long this node must be worse than another before the failure is reported. It is also the default of `sickAfterMs`. */
   readonly delayMs: number
-  /** A failure weighs more than all lighter ones together. With 0 it moves nothing. */
+  /** The severity. Each weight exceeds the sum of all smaller ones. A failure of weight 0 never moves an address. */
   readonly weight: number
 }
 
 /**
- * A node without forwarding serves nobody. The rules of a dead proxy serve until pods change, and a missing port may mean only that another
- * proxy runs. A dual-stack node that forwards only its own family serves that one for good.
- *
- * A stale view moves nothing. Kubernetes soon calls the pods of such a node unready, so the others would drop the address of a Service whose
- * only pod runs there. This node would take it again, and one fault would move it four times.
+ * The checks, from the most severe to the least:
+ * - ForwardingOff: without IP forwarding the node serves no traffic.
+ * - ProxyUnhealthy: the rules of a dead kube-proxy work until pods change, and a closed port may only mean that another proxy runs.
+ * - OtherFamilyOff: a dual-stack node forwards only its own IP family, which it can go on serving indefinitely.
+ * - ClusterViewStale is only reported. Kubernetes soon marks the pods of such a node unready, so the others would drop the address of a
+ *   Service whose only pod runs there. This node would take it back, and one fault would move it four times.
  */
-const CHECKS: readonly CheckRow[] = [
+const CHECKS: readonly CheckPolicy[] = [
   { check: 'ForwardingOff', reason: 'ForwardingOff', delayMs: FORWARDING_FAILURE_DELAY_MS, weight: 4 },
   { check: 'ProxyUnhealthy', reason: 'ProxyUnhealthy', delayMs: PROXY_FAILURE_DELAY_MS, weight: 2 },
   { check: 'OtherFamilyOff', reason: 'ForwardingOff', delayMs: FORWARDING_FAILURE_DELAY_MS, weight: 1 },
@@ -54,39 +60,42 @@ const CHECKS: readonly CheckRow[] = [
 ]
 const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) => bits | CHECK_BITS[check], 0)
 
-type Checked = Pick<Heartbeat, 'passes'>
+type NodeChecks = Pick<Heartbeat, 'passes'>
 
-const gradeOf = (passes: number): number =>
+const healthScore = (passes: number): number =>
   CHECKS.reduce((sum, { check, weight }) => (passes & CHECK_BITS[check] ? sum + weight : sum), 0)
 
-/** Whether the first speaker does better in the checks that are worth a move. */
-export const passesMore = ({ passes: better }: Checked, { passes: worse }: Checked): boolean =>
-  better !== undefined && worse !== undefined && gradeOf(better) > gradeOf(worse)
+/** Whether the first node has a higher health score than the second. False if either runs no checks. */
+export const passesMore = ({ passes: better }: NodeChecks, { passes: worse }: NodeChecks): boolean =>
+  better !== undefined && worse !== undefined && healthScore(better) > healthScore(worse)
 
-/** A node that alone fails one of these could break addresses that the other one still serves. */
-const NEEDED_BITS = CHECK_BITS.ClusterViewStale | CHECK_BITS.OtherFamilyOff
+/** Moving addresses to a node that fails one of these checks, from a node that passes it, could break addresses that still work. */
+const MUST_NOT_REGRESS = CHECK_BITS.ClusterViewStale | CHECK_BITS.OtherFamilyOff
 
-/** Whether it can also serve all that the second one serves. */
-export const isHealthier = (better: Checked, worse: Checked): boolean =>
-  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & NEEDED_BITS) === 0
+/** Whether the first node has a higher health score than the second, and can also serve every address that the second serves. */
+export const isHealthier = (better: NodeChecks, worse: NodeChecks): boolean =>
+  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & MUST_NOT_REGRESS) === 0
 
+/** The state of one check that is failing on this node. */
 interface Failure {
-  /** The node is sick when it has been worse for this long. */
+  /** This node is sick once it has been worse than another node for this long. */
   readonly sickAfterMs: number
   readonly since: number
-  /** Better nodes that pass this check were heard during this time. */
+  /** The period from the first to the latest heartbeat of healthier nodes that pass this check. */
   worse: { readonly since: number; readonly until: number } | undefined
-  /** The last heartbeat of a node that is better, or will be again when its proxy has restarted. */
+  /** When we last heard a node that is healthier, or would be if its kube-proxy were up. */
   betterHeardAt: number
 }
 
+/** Tracks the failing checks of this node, and compares them with the heartbeats of other nodes. */
 export class Health {
+  /** What the node still waits for after a boot. It ranks last meanwhile. */
   bootWait: BootWait | undefined
-  /** The bits of the checks that pass now. It is undefined while the node makes no checks. */
+  /** The bit mask of the checks that pass now, or undefined while the node runs no checks. */
   passes: number | undefined
   readonly #mayMove: boolean
   readonly #failures = new Map<Check, Failure>()
-  /** A failure of these checks is news, also if all nodes have it. */
+  /** ClusterViewStale, and every check that has passed here before. Their failures are reported even if no other node is healthier. */
   #expected: number = CHECK_BITS.ClusterViewStale
   #wasWorse = false
 
@@ -111,11 +120,11 @@ export class Health {
     }
   }
 
-  /** Compares this node with the sender of a heartbeat. */
-  compareWith({ passes }: Checked, now: number): void {
+  /** Compares this node with the sender of a heartbeat, and starts or extends the periods in which this node is worse. */
+  compareWith({ passes }: NodeChecks, now: number): void {
     if (passes === undefined) return
     for (const [check, failure] of this.#failures) {
-      const worse = presentWorse(failure, now)
+      const worse = activeWorsePeriod(failure, now)
       failure.worse = this.#isBetterIn(check, passes) ? { since: worse?.since ?? now, until: now } : worse
       if (this.#isBetterIn(check, passes | CHECK_BITS.ProxyUnhealthy)) failure.betterHeardAt = now
     }
@@ -123,16 +132,19 @@ export class Health {
 
   #isBetterIn = (check: Check, passes: number): boolean => (passes & CHECK_BITS[check]) !== 0 && isHealthier({ passes }, this)
 
-  /** Whether this node has stopped being worse than another since the last call. The wait for a failback begins then. */
+  /** Returns true once, when this node has stopped being worse than other nodes. The caller then starts the failback delay. */
   hasCaughtUp(now: number): boolean {
     const wasWorse = this.#wasWorse
-    this.#wasWorse = this.#mayMove && this.#failures.values().some((failure) => presentWorse(failure, now))
+    this.#wasWorse = this.#mayMove && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))
     return wasWorse && !this.#wasWorse
   }
 
   isSick = (now: number): boolean => this.#evaluateChecks(now).some(ranksLast)
 
-  /** Returns the first reason that makes the node rank last, or else the first of any. `isolation` is the effect of that reason, if it applies. */
+  /**
+   * Returns the problem to report. One that makes the node rank last wins; among equals the order is isolation, the wait after a boot, and
+   * failed checks. `isolation` is the consequence of being isolated, or undefined if the node is not.
+   */
   evaluate(isolation: HealthVerdict['effect'] | undefined, now: number): HealthVerdict | undefined {
     const verdicts = this.#evaluateChecks(now)
     if (this.bootWait !== undefined) verdicts.unshift({ reason: this.bootWait, effect: 'RanksLast' })
@@ -145,7 +157,7 @@ export class Health {
     for (const { check, reason, delayMs, weight } of CHECKS) {
       const failure = this.#failures.get(check)
       if (failure === undefined) continue
-      const worse = weight > 0 ? presentWorse(failure, now) : undefined
+      const worse = weight > 0 ? activeWorsePeriod(failure, now) : undefined
       const hasChanged = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= delayMs + LATE_REPORT_MS
       const isSick = this.#mayMove && hasLasted(worse, failure.sickAfterMs)
       if (hasLasted(worse, delayMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
@@ -159,13 +171,16 @@ const ranksLast = ({ effect }: HealthVerdict): boolean => effect === 'RanksLast'
 const hasLasted = (worse: Failure['worse'], ms: number): boolean => worse !== undefined && worse.until - worse.since >= ms
 
 /**
- * Returns the time in which this node has been worse, unless that has ended. Once the fault is worth a report, it outlasts a restart of the
- * better node's speaker, and a sick node also waits for that node's proxy. Otherwise each restart there would bring the traffic back here.
+ * Returns the period in which this node has been worse than another, or undefined if that period has expired.
+ *
+ * It expires soon after the last heartbeat of a healthier node, with two extensions. Once the failure is old enough to be reported, the
+ * period survives a restart of that node's speaker. Once this node is sick, it also survives a restart of that node's kube-proxy. Otherwise
+ * each such restart would move the traffic back here.
  */
-function presentWorse({ worse, sickAfterMs, betterHeardAt }: Failure, now: number): Failure['worse'] {
+function activeWorsePeriod({ worse, sickAfterMs, betterHeardAt }: Failure, now: number): Failure['worse'] {
   if (worse === undefined) return undefined
-  const speakerMs = hasLasted(worse, Math.min(sickAfterMs, PROXY_FAILURE_DELAY_MS)) ? PROXY_FAILURE_DELAY_MS : 0
-  const proxyMs = hasLasted(worse, sickAfterMs) ? PROXY_RESTART_MS : speakerMs
-  const endsAt = Math.min(betterHeardAt + speakerMs, worse.until + proxyMs) + BETTER_NODE_COUNTS_MS
+  const speakerGraceMs = hasLasted(worse, Math.min(sickAfterMs, PROXY_FAILURE_DELAY_MS)) ? PROXY_FAILURE_DELAY_MS : 0
+  const proxyGraceMs = hasLasted(worse, sickAfterMs) ? PROXY_RESTART_MS : speakerGraceMs
+  const endsAt = Math.min(betterHeardAt + speakerGraceMs, worse.until + proxyGraceMs) + BETTER_NODE_COUNTS_MS
   return now < endsAt ? worse : undefined
 }

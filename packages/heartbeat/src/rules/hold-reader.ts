@@ -1,4 +1,4 @@
-/** Reads the holds in the heartbeats and lists of one link's members, and passes each change to the rules that depend on it. */
+/** Reads from a member's heartbeats and lists which addresses it holds, and passes each change to the rules that depend on it. */
 
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
@@ -52,21 +52,27 @@ export class HoldReader {
         this.#deps.standIns.hearLanClaim(this.#link.index, hold.address, member.mac)
   }
 
-  /** The successor of a leaving member may send no heartbeats. Another member may have given way to a node that only it has heard so far. */
+  /**
+   * Whether we may not hear the node that took over an address from this sender. The successor of a leaving member may send no heartbeats,
+   * and any member may have yielded to a node that it hears and we do not.
+   */
   #mayHideSuccessor({ leaving, reports }: Heartbeat): boolean {
     const isStranger = ({ node, arrives }: MemberReport): boolean =>
       arrives && node !== this.#deps.common.self.node && this.#link.heardOf(node).length === 0
     return leaving || reports.some(isStranger)
   }
 
-  /** The other holder has stopped, and its announcement may have been the last. A speaker that listens or was blind may hear of a third holder next. */
+  /**
+   * Announces an address again after another owner has stopped, because clients may have heard that owner last. If our hold is `Unused` or
+   * we are still listening, the announcement is delayed, since we may hear of a third owner next.
+   */
   #announceAsWinner(address: Ip, now: number): void {
     const isUnused = standingOf(this.#link.holds.get(address)?.term ?? 0) === 'Unused'
     if (isUnused || now < this.#link.reception.listeningUntil) this.#link.announcements.announceAll(now)
     else this.#link.announcements.announce(address, now)
   }
 
-  /** Whether the member has taken an address that no node held: for the first time, or before this speaker knew of its Service. */
+  /** Whether the member has taken an address that had no owner: either for the first time, or before this speaker knew of its Service. */
   #isNewHold(address: Ip, { holds }: LinkMember): boolean {
     const hold = holds.get(address)
     const wasHeld =
@@ -77,7 +83,10 @@ export class HoldReader {
     return this.#deps.linkOwners.terms.isFirst(address, hold.term) || !this.#deps.common.failbacks.candidateSince.has(address)
   }
 
-  /** A piece of a member's list, or of the holds of a member that is out of reach here. An empty piece requests the list of this speaker. */
+  /**
+   * Handles a `list` frame. With a report, it relays the holds of a member that we cannot hear. Otherwise it is a piece of the sender's own
+   * list of holds or, if it is empty, a request for ours.
+   */
   readPiece(member: LinkMember, beat: Heartbeat, at: number): void {
     const [about] = beat.reports
     if (about !== undefined) {

@@ -1,18 +1,21 @@
 /**
- * The addresses that a speaker holds on a link, and how others learn of them. Up to NAMED of them stand in each heartbeat. With more, a
- * heartbeat names the changes; count and digest of all addresses show whether a listener has missed one, and it requests the list then.
+ * A hold says that a speaker answers for an address on a link. This file keeps our own holds and those heard from other speakers.
  *
- * A holder declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that
- * the operator prefers, or if its card lacks the route and does not hear the card that has it.
+ * Up to NAMED holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the count and a
+ * digest of all holds, so a receiver notices a missed change, and then requests the full list.
+ *
+ * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that the
+ * operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
 
-/** Addresses in one heartbeat. */
+/** One heartbeat lists at most this many holds. */
 export const NAMED = 40
-/** The number of heartbeats that name a change. */
-const TIMES = 3
+/** Each change is repeated in this many heartbeats. */
+const SENDS_PER_CHANGE = 3
 
+/** What a `HoldSet` stores for each address. */
 export type Kept = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
 
 /** Addresses with their terms, and a digest that does not depend on their order. */
@@ -36,7 +39,7 @@ export class HoldSet {
     return this.#holds.keys()
   }
 
-  /** False: nothing changed. */
+  /** Adds or updates the hold of the address, and returns whether anything has changed. */
   set(address: Ip, { term, declined, standsInFor }: Kept): boolean {
     const before = this.#holds.get(address)
     if (before?.term === term && before.declined === declined && before.standsInFor === standsInFor) return false
@@ -66,12 +69,13 @@ function hash(address: Ip, { term, declined }: Kept): number {
   return h
 }
 
-/** The addresses that this speaker holds on one link, and the part of them for its next heartbeats. */
+/** The holds of this speaker on one link. It also chooses which of them the next heartbeat lists. */
 export class OwnHolds extends HoldSet {
-  /** Former holds, and the time until which heartbeats name them. */
+  /** The holds that have just ended. Heartbeats list them as `stopped` until the time `until`. */
   readonly #stopped = new Map<Ip, { readonly held: Kept; readonly until: number }>()
-  /** The number of further heartbeats that name a change. */
+  /** For each changed address, how many more heartbeats must list it. */
   readonly #changes = new Map<Ip, number>()
+  /** The number of changes that no heartbeat has listed yet. */
   #unsent = 0
 
   override set(address: Ip, kept: Kept): boolean {
@@ -89,14 +93,14 @@ export class OwnHolds extends HoldSet {
     this.#change(address)
   }
 
-  /** Changes that no heartbeat has named: the next one is due at once. */
+  /** Whether some change has not been in any heartbeat yet. The next heartbeat is then due at once. */
   get hasChanges(): boolean {
     return this.#unsent > 0
   }
 
-  isUnsent = (address: Ip): boolean => this.#changes.get(address) === TIMES
+  isUnsent = (address: Ip): boolean => this.#changes.get(address) === SENDS_PER_CHANGE
 
-  /** For the next heartbeat to all; each change is named a few times. */
+  /** Returns the holds for the next multicast heartbeat, and counts them as sent: all holds if they fit, and otherwise the changes. */
   named(now: number): readonly Hold[] {
     for (const [address, { until }] of this.#stopped) if (now >= until) this.#stopped.delete(address)
     if (this.size + this.#stopped.size > NAMED) return this.#changed()
@@ -117,9 +121,9 @@ export class OwnHolds extends HoldSet {
   }
 
   #change(address: Ip): void {
-    if (this.#changes.get(address) !== TIMES) this.#unsent++
-    this.#changes.delete(address) // to the end: the one that has waited longest goes first
-    this.#changes.set(address, TIMES)
+    if (this.#changes.get(address) !== SENDS_PER_CHANGE) this.#unsent++
+    this.#changes.delete(address) // Inserting it again puts it last, so that older changes go first.
+    this.#changes.set(address, SENDS_PER_CHANGE)
   }
 
   #changed(): readonly Hold[] {
@@ -127,7 +131,7 @@ export class OwnHolds extends HoldSet {
     for (const address of addresses) {
       const left = this.#changes.get(address) ?? 0
       this.#changes.delete(address)
-      if (left === TIMES) this.#unsent--
+      if (left === SENDS_PER_CHANGE) this.#unsent--
       if (left > 1) this.#changes.set(address, left - 1)
     }
     return this.#list(addresses)
@@ -136,13 +140,14 @@ export class OwnHolds extends HoldSet {
 
 /** The addresses that another speaker holds on a link, as far as its heartbeats have shown them. */
 export class HeardHolds extends HoldSet {
-  /** Since when its heartbeats have another digest than the known addresses. */
+  /** Since when the member's count or digest has differed from the holds known here. It is undefined while they match. */
   differsSince: number | undefined
-  /** The addresses that it has just stopped answering for. */
+  /** The addresses that the member's last heartbeat listed as stopped. */
   #stopped: ReadonlySet<Ip> = new Set()
+  /** The pieces of the member's full list that have arrived so far. */
   #listing: HoldSet | undefined
 
-  /** Takes the holds of a heartbeat. `changed`: they differ from the known ones. `stopped`: it names them for the first time. */
+  /** Applies a heartbeat. Returns the addresses whose hold has changed, and the holds that it newly lists as stopped. */
   take(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Hold[] } {
     const stopped = heartbeat.holds.filter((hold) => hold.stopped)
     const before = this.#stopped
@@ -159,7 +164,9 @@ export class HeardHolds extends HoldSet {
     return { changed, stopped: stopped.filter(({ address }) => !before.has(address)) }
   }
 
-  /** Takes a piece of the list; addresses that are missing in all pieces are gone. */
+  /**
+   * Applies a piece of the member's full list, and returns the changed addresses. Once the list is complete, holds not in it are removed.
+   */
   takePiece(heartbeat: Heartbeat): Iterable<Ip> {
     const listing = this.#listing ?? new HoldSet()
     this.#listing = listing

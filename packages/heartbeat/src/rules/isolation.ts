@@ -1,10 +1,10 @@
 /**
- * A node is isolated if packets for the pods of other nodes would end at it. Heartbeats on the link of the gossip address show that
- * first. But heartbeats and ARP also pass where no IP packet does, for example when a VPN takes the routes of a node. So a node is isolated too
- * if gossip leaves it alone while two others gossip.
+ * Decides whether this node is isolated: it cannot deliver packets to the pods of other nodes. Heartbeats on the node link (the link of the
+ * gossip address) show that first. But heartbeats and ARP also pass where IP packets do not, for example when a VPN takes over a node's
+ * routes. So a node is also isolated if gossip reaches nobody from here, while two other nodes still gossip.
  *
- * While a speaker doubts its contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault of all
- * isolates no node.
+ * While a speaker doubts its own gossip contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault that
+ * stops gossip on all nodes isolates none of them.
  */
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'
@@ -20,7 +20,6 @@ export interface IsolationContext {
   readonly nodeLink: LinkRules | undefined
 }
 
-/** Whether this node is isolated. */
 export function isIsolated(context: IsolationContext, now: number): boolean {
   const { gossip, nodeLink } = context
   if (nodeLink?.hasCarrier === false) return true
@@ -32,14 +31,17 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
   )
 }
 
-/** Whether this node is known to reach more pods than that one. Gossip tells two nodes at different times that they are apart. */
+/**
+ * Whether this node is known to reach the pods of some other node than `node`. Two nodes that lose each other learn it from gossip at
+ * different times, so the first one to be isolated is not necessarily worse off.
+ */
 export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: NodeId): boolean {
   return (nodeLink !== undefined && nodeLink.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
 }
 
 /**
- * Returns the members of other nodes that are heard on any link, except for those that leave. A leaving speaker ends its gossip before its
- * heartbeats, so it is no evidence that the fault is here.
+ * Returns the members of other nodes that are heard on any link, except for leaving ones. A leaving speaker ends its gossip before its
+ * heartbeats, so missing it in gossip is no sign of a fault on this node.
  */
 export function listStaying({ self, links }: IsolationContext, now: number): readonly LinkMember[] {
   const members = [...links.values()].flatMap((link) => [...link.members.all()])

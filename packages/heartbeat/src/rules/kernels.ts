@@ -1,13 +1,13 @@
 /**
- * A node's kernel forwards without its speaker, so a silent speaker is no reason to move connections. This file probes the own address of
- * such a node on one link. "Speaker absent, kernel answers" is one state with two limits: a speaker that is silent without notice keeps its
- * addresses for GRACE_MS, and one that has declared a restart has a stand-in for STAND_IN_MS.
+ * Probes the kernel of a node whose speaker is silent, by ARP or NDP for the node's own address. The kernel forwards traffic without the
+ * speaker, so while it answers there is no reason to move connections. That has two time limits: a speaker that falls silent without notice
+ * keeps its addresses for GRACE_MS (its grace), and one that has declared a restart gets a stand-in for STAND_IN_MS.
  *
  *     0               150    190    230    270    310    350 ms
  *     last heartbeat  probe  probe  probe  probe  probe  gone      An answer starts this line again.
  *
- * Each answer counts against the ARP limit of the absent node's port. So all speakers share one pace: the one that has got the last answer
- * reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
+ * Each answer counts against the switch's ARP limit for the silent node's port. So all speakers share one pace: the one that got the last
+ * answer reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -24,10 +24,10 @@ import {
 } from './timing.ts'
 import type { OwnLink } from './verdict.ts'
 
-/** This many members probe a silent one. Their heartbeats vouch for it, so the others need not ask. */
+/** This many members probe a silent one. Their heartbeats report the answers, so the other members need not probe. */
 const PROBERS = 3
 const MAX_UNANSWERED = 5
-/** Kernels that are silent together share this many probes, which leaves room for those of the gateway. */
+/** Kernels that are silent at the same time share this many probes, which leaves room in the budget for probes of the gateway. */
 const SHARED_PROBES = 8
 
 interface ProbingLink {
@@ -38,7 +38,7 @@ interface ProbingLink {
 }
 
 export class Kernels {
-  /** The time of the next probe or conclusion. */
+  /** When the next probe is due, or a kernel is to be declared gone. */
   wakeAt = Number.POSITIVE_INFINITY
   readonly #common: Common
   readonly #link: ProbingLink
@@ -51,7 +51,10 @@ export class Kernels {
     this.#hasStandIn = hasStandIn
   }
 
-  /** `source` is the Ethernet source, because a switch may answer for a dead host. False: it is no member's. */
+  /**
+   * Records a kernel's answer, and returns false if it is from no member. The member is matched by the Ethernet `source`, because a switch
+   * may answer for a dead host.
+   */
   hearAnswer(ip: Ip, source: Mac, at: number): boolean {
     const member = [...this.#link.members.all()].find(({ mac, kernel }) => mac === source && kernel.address === ip)
     if (member === undefined) return false
@@ -61,7 +64,9 @@ export class Kernels {
     return true
   }
 
-  /** Of two speakers that have got an answer at the same time, the one with the lower id goes on. */
+  /**
+   * Adopts the kernel answers that another speaker reports. If both of us got an answer at the same time, the lower node id keeps probing.
+   */
   hearReports({ node: reporter, reports }: Heartbeat, at: number): void {
     for (const { node, linkIndex, ageMs, arrives, suspect } of reports) {
       if (arrives || suspect) continue
@@ -73,7 +78,7 @@ export class Kernels {
     }
   }
 
-  /** Updates the state of each kernel, and sends the due probes. True: the next heartbeat has news of a kernel. */
+  /** Updates the state of each kernel, and sends the due probes. Returns true if a heartbeat should report a change at once. */
   tick(now: number): boolean {
     const watched: LinkMember[] = []
     let hasChanged = this.#hasNewAnswer
@@ -88,18 +93,25 @@ export class Kernels {
     this.wakeAt = Number.POSITIVE_INFINITY
     if (!this.#common.needsProbes('verdict')) return hasChanged // The verdicts then come at the end of the grace.
     const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
-    const max = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, share))
-    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt)) this.#probeIfDue(member, max, now)
+    const unansweredLimit = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, share))
+    for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt))
+      this.#probeIfDue(member, unansweredLimit, now)
     return hasChanged
   }
 
+  /**
+   * Whether we watch the member's kernel: the member is overdue, and either we stand in for it, or we are among its probers in its grace.
+   */
   #isWatched(member: LinkMember, now: number): boolean {
     const { node, kernel } = member
     if (kernel.address === undefined || node === this.#common.self.node || !isOverdue(member, now)) return false
     return this.#hasStandIn(member) || (hasGrace(member, now) && this.#countBefore(node, now) < PROBERS)
   }
 
-  /** The probers are the living nodes that follow the silent one in the order of their ids. Speakers that name no address do not probe. */
+  /**
+   * Counts the living nodes whose turn to probe the silent node comes before ours. The turns follow the node ids, beginning after the
+   * silent node and wrapping around. Speakers that name no address of their own do not probe.
+   */
   #countBefore(silent: NodeId, now: number): number {
     const { node: self } = this.#common.self
     const isBetween = (node: NodeId): boolean => (silent < self ? silent < node && node < self : silent < node || node < self)
@@ -116,11 +128,13 @@ export class Kernels {
     return kernel.answeredAt > aliveAt(member) ? 'answers' : 'probed'
   }
 
+  /** Returns when the next probe of the member's kernel is due. */
   #probeAt(member: LinkMember, now: number): number {
     const { kernel, intervalMs } = member
-    if (kernel.unanswered > 0) return kernel.probedAt + againMs(member)
+    if (kernel.unanswered > 0) return kernel.probedAt + retryMs(member)
     const afterAnswer = kernel.answeredAt + PROBE_KERNEL_AFTER_INTERVALS * unhurried(intervalMs)
-    const silentFrom = Math.max(aliveAt(member), this.#link.reception.listeningSince) // After our own absence all members seem silent.
+    // After an interruption of our own all members seem silent, so the silence counts from its end.
+    const silentFrom = Math.max(aliveAt(member), this.#link.reception.listeningSince)
     return Math.max(silentFrom + PROBE_KERNEL_AFTER_INTERVALS * intervalMs, afterAnswer) + this.#deferMs(member, now)
   }
 
@@ -147,14 +161,17 @@ export class Kernels {
   }
 }
 
-/** A kernel that has answered is watched at a pace that the budget permits for a long time. */
-const againMs = (member: LinkMember): number =>
+/**
+ * Returns the pause before an unanswered probe is repeated. A kernel that has answered may be probed for long, so it gets a pace that the
+ * ARP budget can sustain.
+ */
+const retryMs = (member: LinkMember): number =>
   PROBE_KERNEL_AGAIN_INTERVALS * (member.kernel.answeredAt > aliveAt(member) ? unhurried(member.intervalMs) : member.intervalMs)
 
-/** The last of the needed probes gets its time for an answer too. */
+/** Returns when the kernel counts as gone: it has missed MIN_UNANSWERED probes, and the last of them has had time to be answered. */
 function goneAt(member: LinkMember): number {
   const { kernel } = member
   if (kernel.unanswered < MIN_UNANSWERED) return Number.POSITIVE_INFINITY
-  const unansweredAt = kernel.probedAt + (kernel.unanswered === MIN_UNANSWERED ? againMs(member) : 0)
+  const unansweredAt = kernel.probedAt + (kernel.unanswered === MIN_UNANSWERED ? retryMs(member) : 0)
   return Math.max(unansweredAt, kernelSilentAt(member))
 }

@@ -1,4 +1,4 @@
-/** The members of one link that hold each address, in any state, and the highest term that was heard for it. */
+/** An index of one link: which members hold each address (including silent and lost members), and the highest term heard for it. */
 import type { Ip } from '@clarion/inet'
 import type { LinkMember } from './member.ts'
 import { HighestTerms } from './standing.ts'
@@ -14,7 +14,7 @@ export class LinkOwners {
   has = (address: Ip): boolean => this.#byAddress.has(address)
   of = (address: Ip): Iterable<LinkMember> => this.#byAddress.get(address) ?? []
 
-  /** The member's hold of the address has changed. */
+  /** Updates the index after the member has taken the address, dropped it, or changed its term. */
   update(member: LinkMember, address: Ip): void {
     const hold = member.holds.get(address)
     if (hold === undefined) this.#remove(member, address)

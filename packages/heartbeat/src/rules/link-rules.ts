@@ -1,6 +1,8 @@
 /**
- * One link of this node: the members that are heard there, and the addresses that this node answers for. An event costs time only for the
- * addresses of its member.
+ * The failover rules of one link of this node. This class connects the parts: members.ts tracks the other speakers, reception.ts our own
+ * link, settle.ts decides about each address, waits.ts says when, and outbox.ts sends the heartbeats.
+ *
+ * An event about a member costs time only for the addresses of that member. docs/design/failover.md defines the terms.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -63,10 +65,11 @@ export class LinkRules implements LinkView {
   readonly #reader: HoldReader
   readonly #agenda: Agenda
   readonly #waits: Waits
-  /** The state at the last tick. */
+  /** The state of the link at the last tick. */
   #state: LinkState | undefined
+  /** True only during `markAllDirty`, when this speaker has just become ready or the carrier has just returned. */
   #isJustBack = false
-  /** The time at which a lost carrier has cut a check for rivals short. */
+  /** When a loss of the carrier last interrupted a check for rivals (lan/rivals.ts). */
   #checkCutAt = LONG_AGO
   #readySince: number | undefined
   #tickAt = LONG_AGO
@@ -103,14 +106,14 @@ export class LinkRules implements LinkView {
   mayStandInFor = (member: LinkMember): boolean => this.#standIns.mayBegin(this.index, member)
   standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
-  /** The node that answers here, as far as this one knows. */
+  /** Returns the node that answers for the address on this link, as far as this speaker knows. */
   linkOwnerOf(address: Ip): { readonly node: NodeId; readonly holds: HoldSet } | undefined {
     const entry = this.#common.table.get(address)
     if (this.holds.has(address)) return { node: this.#common.self.node, holds: this.holds }
     return entry && winnerOf(this.#contestOf(entry))
   }
 
-  /** The node for which that holder stands in. */
+  /** Returns the absent node for which the owner of the address stands in, if it does. */
   standsInFor = (address: Ip): NodeId | undefined => this.linkOwnerOf(address)?.holds.get(address)?.standsInFor
   /** Whether another node was ever heard here. */
   isShared = (): boolean => this.members.heardAt !== LONG_AGO
@@ -146,14 +149,15 @@ export class LinkRules implements LinkView {
     }
   }
 
-  /** The members learn of a longer interval before they miss a heartbeat. */
+  /** Sets the heartbeat interval. A longer one is sent at once, so that the members learn of it before they miss a heartbeat. */
   setInterval(interval: Interval): void {
     if (interval.ms > this.intervalMs) this.beatNow()
     this.interval = interval
   }
 
+  /** Handles a received heartbeat, request or list. `at` is the time at which the kernel received it. */
   heartbeat(beat: Heartbeat, from: Mac, at: number, now: number): void {
-    if (beat.node === this.#common.self.node && beat.linkIndex === this.index) return // sent back by the network
+    if (beat.node === this.#common.self.node && beat.linkIndex === this.index) return // The network has reflected our own frame.
     this.#noticePause(now)
     this.reception.arrived(at, now)
     const before = this.members.of(beat.node).find(({ linkIndex }) => linkIndex === beat.linkIndex)?.beat
@@ -172,8 +176,9 @@ export class LinkRules implements LinkView {
   }
 
   /**
-   * An unknown speaker has claimed addresses during a long pause of this one. Its proof would come after our answers to waiting requests, so
-   * we believe it. If the frame was a recording, the addresses are vacant when the link is open again.
+   * Handles a heartbeat whose sender has not proven yet that it is no replay. If the frame has waited through a long pause of this speaker,
+   * we believe it and give up the addresses that it holds, because the proof would come only after we had answered the waiting requests. If
+   * it was a replay, those addresses are found vacant once we have listened again.
    */
   unproven({ node, holds }: Heartbeat, at: number, now: number): void {
     if (now - at < GRACE_MS) return
@@ -182,7 +187,7 @@ export class LinkRules implements LinkView {
       if (!stopped && standsInFor === undefined && this.holds.has(address)) this.#stop(address, 'AnotherHolds', node)
   }
 
-  /** Another MAC claims the address. */
+  /** Handles an announcement of the address by another MAC. */
   announced(address: Ip, by: Mac, at: number, now: number): void {
     if (!this.#common.table.has(address)) return
     this.#noticePause(now)
@@ -193,9 +198,9 @@ export class LinkRules implements LinkView {
   }
 
   /**
-   * Returns how long the answer to a request must wait. The request may be the first frame after a cut, in which this node took the address
-   * blindly. The real holder is then heard within an interval. The price is that the true last survivor on a quiet LAN answers that one
-   * request 0.35 s late.
+   * Returns how long the answer to a client's request must wait. It waits only after a blind takeover, which is one that this node made
+   * while it may have been cut off. The request may be the first frame after the cut, and the real owner is then heard within an interval.
+   * The price is that a true last survivor on a quiet LAN answers that one request 0.35 s late.
    */
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)
@@ -211,20 +216,26 @@ export class LinkRules implements LinkView {
     if (now >= this.reception.listeningUntil) this.#updateHold('ClientAnswered', address)
   }
 
-  /** A spare NIC cannot ask, and would take a paused node for dead. It uses the answers on other links, which prove nothing about its own. */
+  /**
+   * Handles a kernel's answer that arrived on any link of this node. A spare NIC without an address cannot probe, and would take a paused
+   * node for dead. So it uses the answers on other links, although they do not prove that its own link works.
+   */
   hearKernel(onLink: number, ip: Ip, source: Mac, at: number, now: number): void {
     const isHere = onLink === this.index
     if (!isHere && this.facts.canAsk?.(ip) === true) return
     if (this.#kernels.hearAnswer(ip, source, at) && isHere) this.reception.kernelAnswered(at, now)
   }
 
-  /** Another link of this node is gone, or has no carrier. */
+  /** Marks another link of this node as lost at once, because that link is gone or has no carrier. */
   lost(linkIndex: number): void {
     const member = this.members.lose(linkIndex)
     if (member !== undefined) this.#markHoldsDirty(member)
   }
 
-  /** The facts about the address changed. A held one is decided at once: two nodes must not answer the next request. */
+  /**
+   * Queues the address to be decided again. An address that we hold is decided at once, so that two nodes do not answer the next request.
+   * So is one that needs no heartbeats: gossip decides it, or it was deleted.
+   */
   markDirty(address: Ip): void {
     const { table, byGossip, electsByHeartbeat } = this.#common
     if (this.holds.has(address) || byGossip.has(address) || !electsByHeartbeat || !table.has(address))
@@ -236,17 +247,20 @@ export class LinkRules implements LinkView {
     for (const address of addresses) this.#agenda.due.add(address)
   }
 
-  /** Only older facts may have kept this speaker from correcting a new address. */
+  /** Queues the newly assigned addresses again after our facts have advanced, because stale facts may have kept us from taking them. */
   markNewDirty = (): void => this.markDirtySoon(this.#waits.listNew())
 
-  /** This speaker has become ready, or the link has its carrier. What MetalLB's rule gives it now may have a holder that it has not heard of. */
+  /**
+   * Decides all addresses again, after this speaker has become ready or the carrier has returned. An address that gossip gives us at this
+   * moment may have an owner of which we have not heard, so it is checked first.
+   */
   markAllDirty(): void {
     this.#isJustBack = true
     for (const address of this.#common.table.keys()) this.markDirty(address)
     this.#isJustBack = false
   }
 
-  /** The facts about this speaker changed: the others are informed at once. */
+  /** Makes the next heartbeat due at once, to tell the members of a change. */
   beatNow(): void {
     this.#outbox.isAsked = true
   }
@@ -254,7 +268,7 @@ export class LinkRules implements LinkView {
   // Time
 
   /**
-   * Each phase reads the results of the one before: kernels get their probes, members their verdicts, and addresses their holders. Then come
+   * Each phase reads the results of the one before: kernels get their probes, members their verdicts, and addresses their owners. Then come
    * announcements and the link's own state. The heartbeat goes last, so that it tells all of this.
    */
   tick(now: number): void {
@@ -279,7 +293,7 @@ export class LinkRules implements LinkView {
     this.#outbox.tick(now)
   }
 
-  /** The time of the next tick if nothing arrives. */
+  /** Returns when the next tick is due, unless a frame arrives before. */
   wakeAt(now: number): number {
     if (!this.hasCarrier || !this.#common.electsByHeartbeat) return Number.POSITIVE_INFINITY
     if (this.#agenda.due.size > 0 && this.#isOpen()) return now
@@ -289,7 +303,10 @@ export class LinkRules implements LinkView {
     return Math.min(waiting, look, this.announcements.wakeAt(now), this.#outbox.wakeAt(now))
   }
 
-  /** Notices a pause of this speaker, before it reads the heartbeats that have waited. Each heartbeat of its own would have woken it. */
+  /**
+   * Advances the link's clock, and detects whether this speaker was paused: its own heartbeats should have woken it earlier. Events call
+   * this first, so that a pause is known before the waiting heartbeats are read.
+   */
   #noticePause(now: number): void {
     const pausedMs = now - this.#now
     this.#now = now
@@ -310,14 +327,17 @@ export class LinkRules implements LinkView {
     if (reach === 'Recovering' && before?.reach === 'Away') this.announcements.announceAll(this.#now)
   }
 
-  /** Applies an event to our hold of the address. Nothing else writes terms. */
+  /** Applies an event (standing.ts) and a change of flags to our hold of the address. No other method writes terms. */
   #updateHold(event: HoldEvent | undefined, address: Ip, change?: Omit<Kept, 'term'>): void {
     const held = this.holds.get(address)
     const term = event === undefined ? held?.term : this.#linkOwners.terms.after(event, address, held?.term)
     if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...change, term })
   }
 
-  /** The node that clients use, as far as this one knows. They have not followed a blind takeover, and they have left a node that is surely lost. */
+  /**
+   * Returns the node that clients probably use for the address. They have not followed a takeover whose hold is still `Unused`, and they
+   * have left a node that is certainly lost.
+   */
   #usedLinkOwnerOf = (address: Ip): NodeId | undefined => {
     const linkOwner = this.linkOwnerOf(address)
     if (linkOwner !== undefined && standingOf(linkOwner.holds.get(address)?.term ?? 0) !== 'Unused') return linkOwner.node
@@ -328,10 +348,10 @@ export class LinkRules implements LinkView {
 
   #isServing = (): boolean => this.hasCarrier && this.#common.self.ready && !this.#common.self.leaving
 
-  /** Whether enough was heard to take addresses from others. */
+  /** Whether this speaker is ready, and has listened for long enough to take addresses on this link. */
   #isOpen(): boolean {
     if (this.#readySince === undefined || !this.#isServing()) return false
-    if (this.#now - this.#readySince < this.intervalMs) return false // better candidates may have become ready at the same moment
+    if (this.#now - this.#readySince < this.intervalMs) return false // Better candidates may have become ready at the same moment.
     return this.#now >= this.reception.listeningUntil && this.members.areKnown(this.#now)
   }
 
@@ -367,7 +387,10 @@ export class LinkRules implements LinkView {
     }
   }
 
-  /** A hold that was just taken, or is being checked, keeps its term. So does a stand-in, which must lose against the speaker that returns. */
+  /**
+   * Returns the event that changes the term of a hold that we keep, if there is one. A hold that was just taken or is being checked keeps
+   * its term. So does a stand-in, which must lose against the returning speaker.
+   */
   #findEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
@@ -378,11 +401,15 @@ export class LinkRules implements LinkView {
       : undefined
   }
 
-  /** A move between nodes that are cut off together needs a term. Once the former holder has stopped, that term must not beat the clients' side. */
+  /**
+   * Whether the link is `Away` and no living member holds the address any more. A move between two nodes that are cut off together needs a
+   * high term. Once the previous owner has stopped, that term must fall, or it would later beat the owner on the clients' side.
+   */
   #isSettledAway(address: Ip): boolean {
     return this.#state?.reach === 'Away' && ![...this.#linkOwners.of(address)].some(this.lives)
   }
 
+  /** Performs the step if its wait is over, and otherwise puts it on the agenda. */
   #stepWhenDue(contest: Contest, step: Step): void {
     const { address } = contest.entry
     const since = this.#agenda.waitsSince(address, step.why) ?? this.#now
@@ -393,7 +420,10 @@ export class LinkRules implements LinkView {
     else this.#stop(address, step.why, step.other?.node)
   }
 
-  /** MetalLB's rule, beside speakers without heartbeats. `gossip`: the owner, if any candidate is alive. */
+  /**
+   * Follows MetalLB's gossip election. `gossip` names the owner, if any candidate is alive. With heartbeats, we keep answering for an
+   * address that we have lost until its new owner announces it, or until HAND_OVER_MS has passed.
+   */
   #followGossip(entry: AddressCandidates, gossip: ByGossip | undefined): void {
     const { self, electsByHeartbeat } = this.#common
     const { address } = entry
@@ -407,37 +437,41 @@ export class LinkRules implements LinkView {
     }
   }
 
-  #take(contest: Contest, cause: TakeCause, last: LinkMember | undefined, waitedFor: WaitReason | undefined): void {
+  /** Makes this link the owner of the address. It does so as a stand-in if the previous owner's node can keep the traffic. */
+  #take(contest: Contest, cause: TakeCause, previous: LinkMember | undefined, waitedFor: WaitReason | undefined): void {
     const { address } = contest.entry
     const [link, now] = [this.index, this.#now]
-    const from = last?.node ?? this.holds.get(address)?.standsInFor
-    const heardAt = last?.lostSince ?? this.#standIns.answeredAt(link, address)
+    const from = previous?.node ?? this.holds.get(address)?.standsInFor
+    const heardAt = previous?.lostSince ?? this.#standIns.answeredAt(link, address)
     const silentMs = cause === 'HolderLost' && heardAt !== undefined ? now - heardAt : undefined
     this.#agenda.waits.delete(address)
     this.#waits.noteSettled(address)
     this.#standIns.release(link, address)
-    const standsIn = last !== undefined && mayStandIn(contest, last)
-    if (standsIn) this.#standIns.begin(link, address, last, now)
-    const needsCheck = this.#needsRivalCheck(address, cause, last, silentMs)
+    const standsIn = previous !== undefined && mayStandIn(contest, previous)
+    if (standsIn) this.#standIns.begin(link, address, previous, now)
+    const needsCheck = this.#needsRivalCheck(address, cause, previous, silentMs)
     const change = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
-    this.#updateHold(this.#nameTake(address, last, needsCheck), address, change)
+    this.#updateHold(this.#nameTake(address, previous, needsCheck), address, change)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
     this.#common.markDirty(address)
   }
 
-  /** Whether another speaker may still answer. A holder whose kernel answered to the end may live behind a filter of heartbeats. */
-  #needsRivalCheck(address: Ip, cause: TakeCause, last: LinkMember | undefined, silentMs = 0): boolean {
+  /**
+   * Whether we must probe the LAN before we answer, because another speaker may still do so. For example, an owner whose kernel answered
+   * until the end of its grace may be alive behind a filter that drops heartbeats.
+   */
+  #needsRivalCheck(address: Ip, cause: TakeCause, previous: LinkMember | undefined, silentMs = 0): boolean {
     if (this.#now - this.#checkCutAt < AFTER_CUT_CHECK_MS) return false
-    const mayLive = cause === 'StandsIn' || (last !== undefined && silentMs >= GRACE_MS && !hasDeadKernel(last))
+    const mayLive = cause === 'StandsIn' || (previous !== undefined && silentMs >= GRACE_MS && !hasDeadKernel(previous))
     const mayHaveMissed = cause === 'Vacant' || (cause === 'FirstByGossip' && this.#isJustBack)
     return mayLive || this.#common.options.needsCheck?.(this.index, address, mayHaveMissed) === true
   }
 
-  /** A take is blind if this speaker does not know that clients can follow it. */
-  #nameTake(address: Ip, last: LinkMember | undefined, needsCheck: boolean): HoldEvent {
+  /** Returns the event that sets the term of a takeover. A takeover is blind if we do not know that clients can follow it. */
+  #nameTake(address: Ip, previous: LinkMember | undefined, needsCheck: boolean): HoldEvent {
     const { self, options } = this.#common
-    const isFromLiving = last !== undefined && this.lives(last)
+    const isFromLiving = previous !== undefined && this.lives(previous)
     const isSilent = needsCheck || options.silenceOn?.(this.index, address) !== undefined
     if (isFromLiving || !(isSilent || this.reception.mayBeCutOff(this.#now))) return 'Taken'
     return this.#waits.formerLinkOwnerOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
@@ -453,17 +487,17 @@ export class LinkRules implements LinkView {
     this.#agenda.due.add(address)
   }
 
-  /** Acts on a member's new verdict, and reports it unless only a witness has ever heard that member. */
-  #followVerdict({ member, verdict: seen, silentMs }: MemberChange): void {
+  /** Acts on a member's new verdict. A loss or return is reported, unless we know the member only through a witness. */
+  #followVerdict({ member, verdict: reported, silentMs }: MemberChange): void {
     const { node, beat } = member
-    if (member.verdict === 'InGrace' || member.verdict === 'MissesUs' || member.verdict === 'Lost' || seen !== undefined)
+    if (member.verdict === 'InGrace' || member.verdict === 'MissesUs' || member.verdict === 'Lost' || reported !== undefined)
       this.#markHoldsDirty(member)
     this.#common.emit({ do: 'state', link: this.index, node, state: member.verdict })
-    if (seen === undefined) return
-    const verdict = seen === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : seen // The silence was on this side.
+    if (reported === undefined) return
+    const verdict = reported === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : reported // The silence was on this side.
     const isFailure = verdict === 'lost' && !beat.leaving && !this.reception.isCutOff(this.#now)
     if (Number.isFinite(silentMs)) this.#common.emit({ do: 'verdict', link: this.index, node, verdict, silentMs, isFailure })
-    if (verdict !== 'lost') this.announcements.announceAll(this.#now) // its clients may have another entry
+    if (verdict !== 'lost') this.announcements.announceAll(this.#now) // Clients on the member's side may have cached another MAC.
   }
 
   #markHoldsDirty(member: LinkMember): void {

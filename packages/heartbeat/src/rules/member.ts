@@ -1,6 +1,8 @@
 /**
- * The members that are heard on a link, and the lost ones. A member is a link of another node, or another link of this one: two cards on
- * one LAN hear each other like two nodes. These are the times of a member that comes, turns deaf, and dies:
+ * The state of one member, and the predicates on it. A member is an interface whose heartbeats arrive on this link: one of another node, or
+ * another NIC of this node on the same LAN. It is "heard" if its heartbeats arrive and report that ours arrive too.
+ *
+ * These are the timestamps of a member that appears, stops receiving our frames, and then dies:
  *
  *     arrivesSince        heardSince         leftOutSince = aliveAt      frameAt           the verdict `Lost`
  *     first heartbeat     it reports ours    it stops reporting ours     last heartbeat    lostSince = aliveAt
@@ -21,37 +23,40 @@ import {
   VERDICT_EXPECTED_INTERVALS,
 } from './timing.ts'
 
-/** Reports in one heartbeat; with so many, a missing member may have had no room. */
+/** One heartbeat reports on at most this many members. A full heartbeat says nothing about the members that it omits. */
 export const REPORTED = 32
 
-/** Probes are counted, not only timed: a pause of this speaker, or a full budget, says nothing about the other node. */
+/**
+ * A kernel must miss this many probes to count as gone. Time alone is not enough, because our own pause or a full ARP budget says nothing
+ * about the other node.
+ */
 export const MIN_UNANSWERED = 2
 
-/** The probes of a member's kernel (kernels.ts). */
+/** The state of our probes of a member's kernel (kernels.ts). */
 export interface Kernel {
-  /** The member's heartbeats have named this address of its own. */
+  /** The member's own address, from its heartbeats. The probes ask for this address. */
   address: Ip | undefined
-  /** undefined: it gets no probes. probed: they have not shown yet whether it answers. */
+  /** The state is undefined while the kernel is not watched, and `probed` until the probes have a result. */
   state: 'probed' | 'answers' | 'gone' | undefined
   probedAt: number
   answeredAt: number
-  /** Another speaker has got that answer, and has reported it. */
+  /** Whether it was another speaker that got the last answer and reported it. That speaker then sends the next probe. */
   isReported: boolean
   unanswered: number
 }
 
-/** This speaker's verdict on a member (verdict.ts). `Lost` lasts until `Heard`, unless it is only presumed. */
+/** This speaker's verdict on a member (verdict.ts). `Lost` lasts until the member is heard again, unless it `isPresumedLost`. */
 export type Verdict =
   | 'Heard' // Its heartbeats arrive, and report ours.
   | 'MissesUs' // Its heartbeats arrive, but ours reach nobody.
   | 'Unjudged' // We have not listened for long enough.
-  | 'Vouched' // A witness hears it.
+  | 'Vouched' // A witness, which is another member that we hear, still hears it.
   | 'InGrace' // Its kernel answers, so its speaker may only be paused.
   | 'AwaitsKernel' // The probes of its kernel have no result yet.
   | 'AwaitsWitness' // A witness has not reported yet.
   | 'AwaitsProof' // No frame has shown yet that our own link works.
   | 'AwaitsGateway' // Most nodes are silent, so we may be the one that is cut off.
-  | 'AwaitsAnswer' // It gets a last request.
+  | 'AwaitsAnswer' // The deadline has passed, and it gets a last request for a sign of life.
   | 'Lost' // Its addresses are vacant.
 
 export interface LinkMember {
@@ -60,43 +65,47 @@ export interface LinkMember {
   mac: Mac
   boot: BootId
   intervalMs: number
-  /** Its last heartbeat. */
+  /** The member's last heartbeat. */
   beat: Heartbeat
-  /** The last sign of life, which is a heartbeat to the group; never, if only a witness knows it. */
+  /** When the member's last multicast heartbeat arrived. It is LONG_AGO if we know the member only through a witness. */
   frameAt: number
-  /** Since when its heartbeats arrive without a gap. */
+  /** Since when the member's heartbeats have been arriving without a gap. */
   arrivesSince: number
-  /** Since when its heartbeats do not report this speaker as heard. */
+  /** Since when the member's heartbeats have failed to report that ours arrive. */
   leftOutSince: number | undefined
-  /** Since when the two have heard each other without a gap. */
+  /** Since when the member and this speaker have heard each other without a gap. */
   heardSince: number
-  /** When the two last heard each other, if it was lost afterwards and has not been heard again. */
+  /** When the member and this speaker last heard each other. It is set from the verdict `Lost` until the member is heard again. */
   lostSince: number | undefined
-  /** It is lost only because the deadline has passed, so it is judged again when frames arrive. */
+  /** The member is `Lost` only because a deadline has passed without evidence. It is evaluated again when frames arrive. */
   isPresumedLost: boolean
-  /** An interruption of this speaker's listening or sending lasted until this time. It counts only until the two hear each other again. */
+  /**
+   * When an interruption of our own listening or sending ended. The member's deadlines count from then, if that is later than `aliveAt`.
+   */
   awaitedSince: number
   verdict: Verdict
-  /** Until this time, a witness's report keeps this unreachable member alive. */
+  /** Until this time the member counts as alive although we cannot hear it, because a witness has relayed its state. */
   relayedUntil: number
-  /** Requests for a sign of life, and for the list of its holds. */
+  /** When we last asked the member for a sign of life. */
   askedAt: number
+  /** When we last asked the member for the full list of its holds. */
   listAskedAt: number
   readonly holds: HeardHolds
   readonly kernel: Kernel
 }
 
-/** Its frames arrive, and its heartbeats report ours. */
+/** Whether frames pass in both directions: the member's heartbeats arrive, and they report ours. */
 export const isHeard = (member: LinkMember, now: number): boolean => arrives(member, now) && now < leftOutAt(member)
 
+/** Whether the member's heartbeats reach us, whether or not ours reach the member. */
 export const arrives = ({ frameAt, intervalMs }: LinkMember, now: number): boolean =>
   now - frameAt < SILENT_AFTER_INTERVALS * intervalMs
 
-/** A member that has just started or returned needs some heartbeats until it reports us. */
+/** Returns when the member counts as not hearing us. One that has just started or returned gets a few intervals to report us. */
 const leftOutAt = ({ leftOutSince = Number.POSITIVE_INFINITY, arrivesSince, intervalMs }: LinkMember): number =>
   Math.max(leftOutSince + LEFT_OUT_INTERVALS * intervalMs, arrivesSince + SILENT_AFTER_INTERVALS * intervalMs)
 
-/** The time at which the two last heard each other. */
+/** Returns when the member and this speaker last heard each other. */
 export const aliveAt = ({ leftOutSince, frameAt }: LinkMember): number => leftOutSince ?? frameAt
 
 export const isOverdue = (member: LinkMember, now: number): boolean =>
@@ -105,7 +114,7 @@ export const isOverdue = (member: LinkMember, now: number): boolean =>
 export const isAskDue = ({ askedAt, intervalMs }: LinkMember, now: number): boolean =>
   now - askedAt >= REQUEST_EVERY_INTERVALS * intervalMs
 
-/** The time of the next check if nothing arrives: for a request, or for a verdict. `asksFrom`: there are no requests before. */
+/** Returns when the member must next be checked for a request or a verdict, if nothing arrives. No request is due before `asksFrom`. */
 export function nextLook(member: LinkMember, now: number, asksFrom: number): number {
   const { verdict, frameAt, intervalMs, askedAt } = member
   if (verdict === 'Lost') return Number.POSITIVE_INFINITY
@@ -115,22 +124,22 @@ export function nextLook(member: LinkMember, now: number, asksFrom: number): num
   return Math.min(asked, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
 }
 
-/** A member's deadlines count from its last heartbeat, or from the end of this speaker's first interruption after it. */
+/** Returns when the member's deadlines start: when it was last heard, or at the end of our own first interruption after that. */
 export const silentSince = (member: LinkMember): number => Math.max(aliveAt(member), member.awaitedSince)
 
-/** A speaker that is silent without notice keeps its addresses meanwhile, if its kernel answers. */
+/** Whether the member is within its grace: the time in which a speaker that fell silent keeps its addresses, if its kernel answers. */
 export const hasGrace = (member: LinkMember, now: number): boolean =>
   member.verdict !== 'Lost' && !member.beat.leaving && now < silentSince(member) + GRACE_MS
 
-/** The member was lost a moment ago, only because a deadline had passed, and no sure verdict has followed. */
+/** Whether the member was recently presumed lost, only because a deadline had passed, and no certain verdict has followed. */
 export const isInDoubt = ({ verdict, isPresumedLost, lostSince = LONG_AGO }: LinkMember, now: number): boolean =>
   (verdict !== 'Lost' || isPresumedLost) && now - lostSince < DELAYS_ANSWERS_FOR_MS
 
-/** Its kernel has got probes since its last heartbeat, and has answered none. */
+/** Whether the member's kernel has been probed since the member was last heard, and has never answered. */
 export const hasDeadKernel = (member: LinkMember): boolean =>
   member.kernel.probedAt > aliveAt(member) && member.kernel.answeredAt <= aliveAt(member)
 
-/** Its kernel has answered since its last heartbeat, and for as long as it got probes. */
+/** Whether the member's kernel has answered since the member was last heard, and has not stopped answering. */
 export const hasLivingKernel = (member: LinkMember): boolean =>
   member.kernel.answeredAt > aliveAt(member) && member.kernel.unanswered < MIN_UNANSWERED
 
@@ -146,7 +155,7 @@ export function reportOf(
 
 export const isFull = ({ reports }: Heartbeat): boolean => reports.length >= REPORTED
 
-/** Takes a heartbeat of a member, known or new. `isHeard` shows afterwards whether it is heard. */
+/** Applies a heartbeat to its member, which is created if it is not `known`. The verdict is left to the caller. */
 export function hear(
   known: LinkMember | undefined,
   beat: Heartbeat,
@@ -157,10 +166,10 @@ export function hear(
   const member = known ?? newMember(beat, from)
   const report = reportOf(beat, self)
   const isGap = !arrives(member, at) || member.boot !== beat.boot
-  const isUnknown = report === undefined && isFull(beat)
+  const mayHaveNoRoomForUs = report === undefined && isFull(beat)
   if (isGap) [member.heardSince, member.arrivesSince] = [at, at]
   member.kernel.address = beat.address ?? beat.restart ?? member.kernel.address
-  if (!isUnknown) {
+  if (!mayHaveNoRoomForUs) {
     if (report?.arrives === true) member.leftOutSince = undefined
     else member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
   }
@@ -193,7 +202,10 @@ export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
   }
 }
 
-/** These reports have no flag set. Each follows the member's usual report, so speakers before 0.6 read nothing new from them. */
+/**
+ * Yields a report without flags for each kernel that answers our own probes. In a heartbeat it follows the member's usual report, so
+ * speakers before 0.6, which read only the first, ignore it.
+ */
 export function* reportKernels(members: Iterable<LinkMember>, now: number): Iterable<MemberReport> {
   for (const { node, linkIndex, kernel } of members)
     if (kernel.state === 'answers' && !kernel.isReported)

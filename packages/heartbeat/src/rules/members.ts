@@ -1,14 +1,13 @@
 /**
- * The members on one link: the contents of their heartbeats, requests for signs of life, verdicts, and the reports of ours.
+ * Tracks the members of one link (member.ts). It reads their heartbeats, asks late ones for a sign of life, applies the verdicts of
+ * verdict.ts, and builds the reports about them that our own heartbeats carry.
  *
- * A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, and gives its verdicts after 2 s.
- *
- * The grace and the wait for a proof begin again only once for each member, however often we are interrupted. A speaker reads all
- * waiting heartbeats before each verdict and each answer to a client, and frames count from the time at which the kernel received
- * them.
- *
- * A new speaker counts only after it has returned a nonce (net/lives.ts). There is one exception: if its heartbeat has waited in our
- * socket for 2 s, we were paused, and its holds end ours at once.
+ * - A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, so its verdicts take the whole grace of 2 s.
+ * - A member's deadlines restart only once, however often this speaker is interrupted.
+ * - The speaker reads all waiting heartbeats before each verdict and each answer to a client. Frames count from the time at which the
+ *   kernel received them.
+ * - A new speaker becomes a member only after it has echoed a nonce (net/lives.ts). But if its heartbeat has waited in our socket for 2 s,
+ *   we were paused, and its holds end ours at once.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -41,14 +40,17 @@ import {
 } from './timing.ts'
 import { evaluateMember, type OwnLink } from './verdict.ts'
 
-/** Only authentic speakers are members: the limit is never reached, unless the key is lost. */
+/** Bounds the memory. Only speakers with the key can become members, so this limit is reached only if the key has leaked. */
 const MAX_MEMBERS = 1_000
-/** Requests in a quarter of an interval: each is answered to all, and when many members are late at once, more traffic makes them later. */
+/**
+ * At most this many members are asked for a sign of life in a quarter of an interval. Each answer is a multicast, and when many members are
+ * late at once, more traffic makes them later still.
+ */
 const MAX_ASKED = 3
 
 export interface MemberChange {
   readonly member: LinkMember
-  /** undefined: the change is no news for the operator. */
+  /** What to report to the operator. It is undefined if the member has neither been lost nor come back. */
   readonly verdict: 'lost' | 'back' | 'paused' | undefined
   readonly silentMs: number
 }
@@ -60,8 +62,9 @@ export class Members {
   readonly #byAddress = new Map<Ip, LinkMember>()
   /** The time of the last heartbeat of another node. */
   heardAt = Number.NEGATIVE_INFINITY
+  /** Where the next heartbeat continues reporting, if there are more members than fit into one. */
   #reported = 0
-  /** More members were silent than may get requests: the next ones follow then. */
+  /** When the next requests for a sign of life may be sent, after more members were due than MAX_ASKED allows. */
   #asksFrom = Number.NEGATIVE_INFINITY
 
   constructor(self: { readonly node: NodeId; readonly linkIndex: number }) {
@@ -77,7 +80,7 @@ export class Members {
   of(node: NodeId): readonly LinkMember[] {
     return this.#byNode.get(node) ?? []
   }
-  /** The members of each other node. */
+  /** Yields the members of each other node, as one array per node. */
   *byOtherNode(): Iterable<readonly LinkMember[]> {
     for (const [node, members] of this.#byNode) if (node !== this.#self.node) yield members
   }
@@ -102,8 +105,10 @@ export class Members {
   }
 
   /**
-   * Only a heartbeat to the group shows life. Requests still pass a filter of multicast, and their answers do not, so members would be lost
-   * and back in turn. undefined: there are too many members.
+   * Applies a received frame, and returns its member with any change of verdict. Returns undefined if there are too many members.
+   *
+   * Only a multicast heartbeat counts as a sign of life. Unicast requests pass a multicast filter while their answers do not, so counting
+   * them would make members flap between lost and back.
    */
   heard(
     beat: Heartbeat,
@@ -128,19 +133,19 @@ export class Members {
     }
   }
 
-  /** The unreachable member that a witness reports as alive. */
+  /** Records that a witness reports a member as alive which we cannot hear. Returns that member, or undefined if there are too many. */
   relayed(beat: Heartbeat, report: MemberReport, at: number): LinkMember | undefined {
     const { node, linkIndex } = report
     const known = this.#find(node, linkIndex)
     if (known === undefined && this.#members.size >= MAX_MEMBERS) return undefined
-    const said = { ...beat, node, linkIndex, reports: [] }
-    const member = known ?? this.#add(newMember(said, '' as Mac))
-    if (member.verdict !== 'Heard') member.beat = said
+    const relayedBeat = { ...beat, node, linkIndex, reports: [] }
+    const member = known ?? this.#add(newMember(relayedBeat, '' as Mac))
+    if (member.verdict !== 'Heard') member.beat = relayedBeat
     member.relayedUntil = at + RELAY_LASTS_INTERVALS * beat.intervalMs
     return member
   }
 
-  /** The link is known to be gone: another one of this node. */
+  /** Marks another link of this node as lost, and returns its member. Returns undefined if it is unknown or was lost already. */
   lose(linkIndex: number): LinkMember | undefined {
     const member = this.#find(this.#self.node, linkIndex)
     if (member === undefined || member.verdict === 'Lost') return undefined
@@ -150,7 +155,7 @@ export class Members {
     return member
   }
 
-  /** This speaker listens again after an interruption, which may have been the reason for the silence of others. */
+  /** Restarts the deadlines of silent members after an interruption of this speaker, which may have been the cause of their silence. */
   awaitAll(now: number): void {
     for (const member of this.#members.values()) {
       if (member.isPresumedLost || member.awaitedSince <= aliveAt(member)) member.awaitedSince = now
@@ -158,20 +163,24 @@ export class Members {
     }
   }
 
-  /** Whether a member may have better holds than ours: it was presumed lost and is being judged again, or its list is missing. */
+  /** Whether a member may have better holds than we know of: it was presumed lost and is being evaluated again, or its list is missing. */
   mayHideHolds(now: number): boolean {
     const needsNewVerdict = ({ verdict, lostSince }: LinkMember) =>
       lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched'
     return this.#members.values().some(needsNewVerdict) || this.lacksList(now)
   }
 
+  /** Whether we are still waiting for the full list of holds of a member that is not lost. */
   lacksList(now: number): boolean {
     const isAwaited = ({ verdict, arrivesSince, holds: { differsSince } }: LinkMember) =>
       verdict !== 'Lost' && differsSince !== undefined && now - Math.max(differsSince, arrivesSince) < AWAIT_BETTER_HOLDS_MS
     return this.#members.values().some(isAwaited)
   }
 
-  /** Judges silent members. `ask`: the member is due for a request. `forget`: it has been lost for long. */
+  /**
+   * Evaluates the silent members, and returns the changed verdicts. Calls `ask` for each member that is due for a request for a sign of
+   * life, and `forget` for each one that is removed because it has been lost for long.
+   */
   look(
     link: OwnLink,
     now: number,
@@ -180,7 +189,7 @@ export class Members {
   ): readonly MemberChange[] {
     const changes: MemberChange[] = []
     const due: LinkMember[] = []
-    let witnesses: readonly LinkMember[] | undefined // when a hundred are silent at once, each is judged by the few others
+    let witnesses: readonly LinkMember[] | undefined // Listed only once, because a hundred members may be silent together.
     for (const member of this.#members) {
       const silentMs = now - member.frameAt
       if (member.verdict === 'Lost') {
@@ -204,14 +213,17 @@ export class Members {
     return changes
   }
 
-  /** The time at which `look` may have another result, if nothing arrives. */
+  /** Returns when `look` may next have another result, if nothing arrives. */
   nextLook(now: number): number {
     let next = Number.POSITIVE_INFINITY
     for (const member of this.#members.values()) next = Math.min(next, nextLook(member, now, this.#asksFrom))
     return next
   }
 
-  /** For the next heartbeat: silent ones first, then the others in turn. This speaker vouches for one whose kernel answers its probes. */
+  /**
+   * Returns the reports for our next heartbeat: overdue members first, then the others in turn. A member in its grace whose kernel answers
+   * is reported as heard with age 0, so that speakers that do not probe it keep waiting too.
+   */
   reports(now: number): readonly MemberReport[] {
     const silent: MemberReport[] = []
     const others: MemberReport[] = []
@@ -225,8 +237,9 @@ export class Members {
       if (suspect) silent.push(report)
       else others.push(report)
     }
+    // A kernel is not reported while its node's heartbeats are on time, because that report would hide that the speaker is back.
     for (const report of reportKernels(this.#members.values(), now))
-      if (!others.some(({ node }) => node === report.node)) silent.push(report) // It would hide that a speaker is back.
+      if (!others.some(({ node }) => node === report.node)) silent.push(report)
     const room = REPORTED - silent.length
     if (room <= 0) return silent.slice(0, REPORTED)
     if (others.length <= room) return [...silent, ...others]
@@ -235,8 +248,8 @@ export class Members {
   }
 
   /**
-   * Pairs of members that are heard here and do not hear each other, if this speaker must inform them: `to` must learn the holds of `of`,
-   * or both would answer for an address.
+   * Yields the pairs of members that we hear but that do not hear each other, if we are the witness in charge. We must relay the holds of
+   * `of` to `to`, or both would answer for the same address.
    */
   *apart(now: number): Iterable<{ readonly to: LinkMember; readonly of: LinkMember }> {
     const heard = [...this.#members.values()].filter((member) => isHeard(member, now))
@@ -255,6 +268,7 @@ export class Members {
     return this.of(node).find((member) => member.linkIndex === linkIndex)
   }
 
+  /** Stores the member's verdict, and returns the change, or undefined if the verdict is the same as before. */
   #applyVerdict(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
     if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt) // Our stall must not use up its grace.
     if (verdict === member.verdict) return undefined
@@ -265,21 +279,22 @@ export class Members {
     return { member, verdict: isNew ? 'lost' : undefined, silentMs: now - aliveAt(member) }
   }
 
+  /** Whether no node with a lower id than ours is heard by both members. Only that witness relays between them. */
   #isFirstWitness(a: LinkMember, b: LinkMember, heard: readonly LinkMember[]): boolean {
     const { node } = this.#self
     return !heard.some((c) => c.node < node && reportOf(a.beat, c)?.heard && reportOf(b.beat, c)?.heard)
   }
 
-  /** Those whose last request is the oldest. */
+  /** Chooses the due members that may be asked now, within MAX_ASKED. Those that were asked longest ago go first. */
   #mayAsk(due: readonly LinkMember[], now: number): readonly LinkMember[] {
     if (due.length === 0) return due
-    const recently = this.#members.values().reduce((count, member) => count + (isAskDue(member, now) ? 0 : 1), 0)
-    const room = Math.max(0, MAX_ASKED - recently)
+    const recentlyAsked = this.#members.values().reduce((count, member) => count + (isAskDue(member, now) ? 0 : 1), 0)
+    const room = Math.max(0, MAX_ASKED - recentlyAsked)
     if (due.length > room) this.#asksFrom = now + REQUEST_NEXT_AFTER_MS
     return due.toSorted((a, b) => a.askedAt - b.askedAt).slice(0, room)
   }
 
-  /** A witness passes on no holds of a paused member, but it vouches for that one's kernel. */
+  /** Keeps a relayed member alive while its speaker is paused. The witness then relays no holds, but reports that the kernel answers. */
   #followVouching({ reports, intervalMs }: Heartbeat, at: number): void {
     for (const { node, linkIndex, suspect, ageMs } of reports) {
       const member = suspect && ageMs === 0 ? this.#find(node, linkIndex) : undefined
@@ -313,14 +328,17 @@ export class Members {
   }
 }
 
-/** A cut that has just ended looks like a quiet LAN until the next heartbeat, so a last request comes right before the verdict. */
+/**
+ * Whether to ask the member for a sign of life. It gets a last request right before it is presumed lost, because a cut that has just ended
+ * looks like a quiet LAN until the next heartbeat.
+ */
 function needsAsk({ verdict, frameAt, intervalMs }: LinkMember, { side }: OwnLink, now: number): boolean {
   const silent = (now - frameAt) / intervalMs
   const isGivenUp = verdict === 'Lost' || (silent >= GIVE_UP_AFTER_INTERVALS && !side.isOutnumbered)
   return verdict === 'AwaitsAnswer' || (silent >= OVERDUE_AFTER_INTERVALS && !isGivenUp)
 }
 
-/** It has not heard the other for as long as a verdict takes. */
+/** Whether the heartbeat shows that its sender does not receive the heartbeats of `other`. */
 function leavesOut(beat: Heartbeat, other: LinkMember): boolean {
   const report = reportOf(beat, other)
   return report === undefined ? !isFull(beat) : !report.arrives

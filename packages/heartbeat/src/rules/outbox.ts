@@ -1,4 +1,4 @@
-/** The outgoing heartbeats of one link: the regular ones, changes at once, and lists in pieces. */
+/** Sends the heartbeats of one link: the regular ones, extra ones after a change, and full lists of holds in pieces. */
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, HeartbeatKind } from '../wire/heartbeat.ts'
@@ -15,12 +15,13 @@ import {
   REQUEST_LIST_EVERY_INTERVALS,
 } from './timing.ts'
 
-/** Frames beside the regular heartbeat at once, and until the next: a socket's queue has room for some hundred. */
-const AT_ONCE = 10
+/** One burst has at most this many frames beside the regular heartbeat, because a socket's queue has room for only a few hundred. */
+const MAX_PER_BURST = 10
 
-interface List {
+/** A full list of holds that is being sent to one member. `addresses` are those that remain to be sent. */
+interface PendingList {
   readonly to: Mac
-  /** The member that it is about; undefined: this speaker. */
+  /** The member whose holds are relayed, or undefined for this speaker's own holds. */
   readonly of: LinkMember | undefined
   readonly holds: HoldSet
   readonly addresses: Ip[]
@@ -38,10 +39,10 @@ interface SendingLink {
 export class Outbox {
   readonly #common: Common
   readonly #link: SendingLink
-  readonly #lists: List[] = []
+  readonly #lists: PendingList[] = []
   #beatAt = LONG_AGO
   #pausedUntil = LONG_AGO
-  /** A member that gets a request for a sign of life. */
+  /** Whether a heartbeat is due at once, because a member has asked for a sign of life or this speaker's state has changed. */
   isAsked = false
 
   constructor(common: Common, link: SendingLink) {
@@ -55,7 +56,10 @@ export class Outbox {
     return this.#link.holds.hasChanges || this.#lists.length > 0 ? Math.min(regular, Math.max(now, this.#pausedUntil)) : regular
   }
 
-  /** Between the heartbeats of others: reading hundreds of them takes longer than the others may wait. */
+  /**
+   * Sends our heartbeat if it is late. It is called between received heartbeats, because reading hundreds of them can take longer than the
+   * other speakers wait for ours.
+   */
   beatIfLate(now: number): void {
     const lateMs = now - this.#beatAt - this.#link.intervalMs
     if (lateMs >= BEAT_LATE_INTERVALS * this.#link.intervalMs) this.#beat(now)
@@ -64,17 +68,17 @@ export class Outbox {
   tick(now: number): void {
     const { holds, members } = this.#link
     this.#requestLists(now)
-    const isDue = now >= this.#beatAt + this.#link.interval.sendsEveryMs // as in wakeAt, so that both round alike
+    const isDue = now >= this.#beatAt + this.#link.interval.sendsEveryMs // The same expression as in `wakeAt`, so that both round alike.
     if (isDue || this.isAsked) this.#beat(now)
     if (isDue) for (const { to, of } of members.apart(now)) this.queueList(to.mac, of)
     if (now < this.#pausedUntil) return
-    let left = AT_ONCE
+    let left = MAX_PER_BURST
     for (; holds.hasChanges && left > 0; left--) this.#beat(now)
     for (; this.#lists.length > 0 && left > 0; left--) this.#sendPiece(now)
     if (left === 0) this.#pausedUntil = now + BETWEEN_BURSTS_MS
   }
 
-  /** A request for a sign of life. Speakers before 0.4 also count it as a heartbeat, so it has the reports. */
+  /** Asks a member for a sign of life. The request carries our reports, because speakers before 0.4 also treat it as a heartbeat. */
   ask({ mac }: LinkMember, now: number): void {
     this.#send({ ...this.#header('ask', this.#link.holds), reports: this.#link.members.reports(now) }, mac)
   }
@@ -90,7 +94,7 @@ export class Outbox {
     }
   }
 
-  /** The holds of this speaker, or of a member that the receiver cannot hear. */
+  /** Queues a full list of holds for the member at `to`: our own, or those of the member `of`, which the receiver cannot hear. */
   queueList(to: Mac, of?: LinkMember): void {
     if (this.#lists.some((list) => list.to === to && list.of === of)) return
     const { holds } = of ?? this.#link
@@ -119,7 +123,7 @@ export class Outbox {
     this.#send(of === undefined ? piece : { ...piece, ...this.#about(of, now) }, to)
   }
 
-  /** Another member's own state, passed on. */
+  /** Returns the fields that make a list describe the member `of`, instead of this speaker. */
   #about(of: LinkMember, now: number): Partial<Heartbeat> {
     const { node, linkIndex, frameAt } = of
     const { ready, leaving, isolated, passes, sick, lacksIpv6, revision } = of.beat
@@ -162,7 +166,7 @@ export class Outbox {
       holdDigest: digest,
       reports: [],
       holds: [],
-      sequence: 0, // the port counts
+      sequence: 0, // The port fills this in.
       nonce: undefined,
       restart: self.leaving && options.isRestarting?.() === true ? address : undefined,
     }

@@ -1,11 +1,11 @@
 /**
- * Orders the candidates for one address on one link: by the operator's objects, by what their links can serve, and then by MetalLB's
- * order.
+ * Orders the candidates for one address on one link. Each gets a tier, which adds up penalties from the Kubernetes objects, its health and
+ * its link. The lowest tier wins, and MetalLB's order decides within a tier.
  *
- * Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All speakers must rank alike, so they
- * also count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
+ * Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All speakers must rank alike, so they also
+ * count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
  *
- * Among the cards of one node, the one with the route to the address comes first, then one in its subnet, then one with any address.
+ * Among the NICs of one node, the one with the route to the address comes first, then one in its subnet, then one with any address.
  */
 import { familyOf } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
@@ -13,8 +13,9 @@ import type { AddressCandidates, Contest, Speaker } from './contest.ts'
 import type { LinkMember } from './member.ts'
 
 /**
- * Whether replies to the clients on this link leave by another one. Take a node with two cards on one switch, whose first card loses its cable.
- * The second card hears the clients, but the route to them stays on the first. The other nodes' addresses show whose LAN a link is on.
+ * Whether replies to the clients on this link would leave through another link. Take a node with two NICs on one switch, whose first NIC
+ * loses its cable: the second hears the clients, but the route to them stays on the first. The own addresses of the other nodes that are
+ * heard here show which LAN this link is on.
  */
 export function lacksRoute({ me, entry, link, options: { routeTo } }: Contest): boolean {
   const routed = routeTo?.(entry.address)
@@ -25,14 +26,17 @@ export function lacksRoute({ me, entry, link, options: { routeTo } }: Contest): 
 
 export const isServing = ({ ready, leaving }: Speaker): boolean => ready && !leaving
 
-/** Whether a node that comes late keeps the addresses that it has. Only that node itself times its condition NetworkUnavailable. */
+/**
+ * Whether a node that ranks late may keep the addresses that it has. Only the node itself decides when its condition NetworkUnavailable has
+ * lasted too long.
+ */
 export function mayStay({ me, entry, options }: Contest, node: NodeId): boolean {
   if (entry.terminating?.includes(node)) return false
   if (entry.unavailable?.includes(node)) return node !== me.node || options.staysUnavailable?.() !== true
   return options.staysOnCordon === true && entry.candidates.includes(node)
 }
 
-/** Whether the node is a candidate, and neither a cordon, its condition nor the end of its pods counts against it. */
+/** Whether the Kubernetes objects give the node no penalty: it is in `entry.wanted`, or it has the address and `mayStay`. */
 export function isWanted(contest: Contest, node: NodeId): boolean {
   const { me, entry, link } = contest
   if (entry.wanted.includes(node)) return true
@@ -50,10 +54,11 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
 /** A node without a health port may still forward, so a sick one comes before those that are known not to. */
 export const [CORDONED, SICK, UNAVAILABLE, TERMINATING, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 4, 8, 16, 32, 64]
 
-/** Preferences order the candidates and never remove one: cordoned nodes come late, and nodes that cannot serve come last. */
+/** Returns the sum of the speaker's penalties; lower is better. A penalty only makes a candidate rank later, and never removes it. */
 export const tierOf = (contest: Contest, speaker: Speaker): number =>
   Math.min(NO_CANDIDATE, dislikeOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + handicapOf(contest.entry, speaker))
 
+/** Returns the penalty that the Kubernetes objects give the node. */
 export function dislikeOf(contest: Contest, node: NodeId): number {
   const { candidates, unavailable, terminating } = contest.entry
   if (isWanted(contest, node)) return 0
@@ -62,10 +67,11 @@ export function dislikeOf(contest: Contest, node: NodeId): number {
   return candidates.includes(node) ? CORDONED : NO_CANDIDATE
 }
 
+/** Returns the penalty for what the speaker's network cannot serve: it is isolated, or lacks IPv6 for an IPv6 address. */
 export const handicapOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
   (isolated ? ISOLATED : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
 
-/** How long this link waits for better candidates that are heard here: one interval of theirs for each. */
+/** Returns how long this link lets better candidates go first: one heartbeat interval for each better one that is alive here. */
 export function betterCandidatesMs(contest: Contest, candidates: readonly NodeId[] = contest.entry.candidates): number {
   const { me, link } = contest
   const myTier = tierOf(contest, me)

@@ -1,4 +1,4 @@
-/** When a node is sure that clients reach it. Only then does it delete the statuses of former owners. */
+/** When a node knows that clients reach it. Only then does it delete the statuses of former owners. */
 import type { Ip, Mac } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import type { Heartbeat } from '../wire/heartbeat.ts'
@@ -14,7 +14,7 @@ const BEAT: Heartbeat = {
   reports: [{ node: 'a', linkIndex: WAY.index, ageMs: 10, arrives: true, heard: true, suspect: false }],
 }
 
-/** Frames arrive on the first link all the time. The returned function passes time, and says whether that link is sure. */
+/** Frames arrive on the first link all the time. The returned function passes time, and says whether that link is known to reach clients. */
 function stage(nodeLink = WAY.index) {
   const heartbeat = { cluster: '', boot: 'a', intervalMs: 100 }
   const rules = new Failover({ node: 'a', electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: String })
@@ -36,7 +36,7 @@ function stage(nodeLink = WAY.index) {
   }
 }
 
-test('a link with a gateway is sure only while the last check of the gateway had an answer', () => {
+test('a link with a gateway reaches clients only while the last check of the gateway had an answer', () => {
   const isSureAfter = stage()
   const links = [{ ...WAY, hasGateway: true }]
   for (const _ of ['first time', 'second time']) {
@@ -45,7 +45,7 @@ test('a link with a gateway is sure only while the last check of the gateway had
   }
 })
 
-test('a node that hears nobody is not sure while it lacks one of its networks', () => {
+test('a node that hears nobody reaches no clients while it lacks one of its networks', () => {
   const isSureAfter = stage()
   const unplugged = { ...OTHER, carrier: false }
   expect(isSureAfter(5_000, [WAY, unplugged])).toBe(false)
@@ -58,7 +58,7 @@ test.each([
   [[], false],
   [['b'], true],
   [['b', 'c'], false],
-] as const)('a link that is not the way to the pods has lost the nodes %j; it is sure: %s', (nodes, reachesClients) => {
+] as const)('a link that is not the node link has lost the nodes %j; it reaches clients: %s', (nodes, reachesClients) => {
   const isSureAfter = stage(OTHER.index)
   isSureAfter(5_000, [WAY, OTHER], ...nodes)
   expect(isSureAfter(5_000, [WAY, OTHER])).toBe(reachesClients)

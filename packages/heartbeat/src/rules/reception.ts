@@ -1,14 +1,15 @@
 /**
- * What this speaker knows of its own link. It doubts itself first: after a start, a new carrier, a pause of its own or a silence it may have
- * missed anything. Then it listens for 3.5 intervals, judges nobody and takes nothing.
+ * Tracks whether our own link works, because a speaker must doubt itself before it doubts others. After an interruption (a start, a new
+ * carrier, a pause of the speaker, or a gap in the received frames) it may have missed anything. It then listens for 3.5 intervals, in
+ * which it declares no member lost and takes no address.
  *
  * Take a node that is cut off for a second. The first frame after the cut would prove that its link works, while no member has been heard
  * for a second. Without the wait it would take all of their addresses, a moment before their next heartbeats.
  *
- * While members are overdue, the gateway and the link's counter show whether frames arrive.
+ * While members are overdue, probes of the gateway and the link's receive counter show whether frames arrive.
  *
- * A takeover is always announced once. Its repetitions go out only while the link is `Open` and frames arrive. Otherwise a blind node
- * would mislead the clients at the moment when its cut ends.
+ * A takeover is always announced once. The announcement is repeated only while the link is `Open` and frames arrive. Otherwise a node that
+ * took addresses while cut off would mislead the clients at the moment when its cut ends.
  */
 import type { Announcements } from './announcements.ts'
 import type { Common, FailoverLink } from './common.ts'
@@ -34,9 +35,12 @@ import type { OwnLink } from './verdict.ts'
 const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
 
 export interface LinkState {
-  /** A listening speaker judges nobody and takes nothing. */
+  /** Whether the speaker may decide. While it is `Listening`, it declares no member lost and takes no address. */
   readonly hearing: 'Down' | 'Listening' | 'Open'
-  /** Away: cut off for so long that the others may have taken our addresses. Recovering: a better hold may not have been heard yet. */
+  /**
+   * Whether clients probably reach this link. `Away` means cut off for so long that other nodes may have taken our addresses. `Recovering`
+   * means that the link works again, but a better hold may not have been heard yet.
+   */
   readonly reach: 'Away' | 'CutOff' | 'Recovering' | 'Confirmed'
 }
 
@@ -56,21 +60,27 @@ export class Reception implements OwnLink {
   readonly #gateway: Gateway
   readonly #common: Common
   readonly #link: ReceivingLink
-  /** No frame has arrived since the carrier came at this time. Spanning tree blocks a new port. */
+  /** When the carrier came up, for as long as no frame has arrived since. Spanning tree blocks a new port for a while. */
   #blockedSince: number | undefined
-  /** Interruptions that come before the listening has ended belong to one doubt. */
+  /**
+   * The current period of doubt: when it began, when its last interruption ended, and how long we listened before that. Interruptions that
+   * come before the listening has ended belong to the same period.
+   */
   #doubt = { since: LONG_AGO, resumedAt: LONG_AGO, listenedMs: 0 }
   #carrierLostAt = LONG_AGO
-  /** The last heartbeat before the last gap in the frames. */
+  /** When the last heartbeat of another node arrived before the latest gap in the frames. */
   #heardBeforeGapAt = LONG_AGO
+  /** When a member's kernel last answered on this link. */
   #kernelAt = LONG_AGO
+  /** When the link's receive counter was last read. */
   #countedAt = LONG_AGO
-  /** The last time at which the link counted as working without a new proof. */
+  /** When the link last counted as working without a new proof (see `#isTrusted`). */
   #trustedAt = LONG_AGO
-  /** The last times at which the link was cut off, and at which it was not. */
+  /** When the link was last cut off. */
   #cutOffAt = LONG_AGO
+  /** When the link was last not cut off. */
   #workedAt = LONG_AGO
-  /** The shortest interval among the members that were heard last. Frames should arrive that often. */
+  /** The shortest interval among the members that were on time at the last frame. Frames should arrive at least that often. */
   #paceMs: number | undefined
   #wakeAt = Number.POSITIVE_INFINITY
 
@@ -83,7 +93,10 @@ export class Reception implements OwnLink {
 
   // Results
 
-  /** The listening begins again after each interruption. From the deadline on, its earlier parts count too. */
+  /**
+   * When the current listening began. Each interruption restarts it. Once the doubt has reached its deadline, the time listened between
+   * earlier interruptions counts too, so that a speaker that stalls often still gets to decide.
+   */
   get listeningSince(): number {
     const { since, resumedAt, listenedMs } = this.#doubt
     return Math.min(resumedAt, Math.max(since + this.#doubtMs - this.#listeningMs, resumedAt - listenedMs))
@@ -96,7 +109,6 @@ export class Reception implements OwnLink {
     )
   }
 
-  /** The first condition that fits counts, for each field. */
   stateAt(now: number): LinkState {
     const hearing = !this.#link.facts.carrier ? 'Down' : now < this.listeningUntil ? 'Listening' : 'Open'
     if (now - this.#workedAt >= GRACE_MS) return { hearing, reach: 'Away' }
@@ -105,43 +117,48 @@ export class Reception implements OwnLink {
     return { hearing, reach: isSteady ? 'Confirmed' : 'Recovering' }
   }
 
-  /** Nothing arrives, although the gateway gets probes. */
+  /** Whether no frame at all has arrived for so long that a probe of the gateway should have been answered. */
   isQuiet = (now: number): boolean => now - Math.max(this.arrivedAt, this.#trustedAt) >= this.#unansweredMs
 
-  /** This speaker would have heard of a better holder, so it may repeat its announcements. */
+  /** Whether announcements may be repeated. They may if this speaker would have heard of a better owner by now. */
   mayRepeat = (now: number): boolean =>
     !this.isQuiet(now) && now >= Math.max(this.listeningUntil, this.side.apartAt + this.#listeningMs) && !this.mayBeStale(now)
 
-  /** This speaker is just back, and lacks the list of a member that may have taken its addresses. */
+  /** Whether this speaker has just come back, and still lacks the list of a member that may have taken its addresses. */
   mayBeStale = (now: number): boolean =>
     now - Math.max(this.#cutOffAt, this.listeningSince) < AWAIT_BETTER_HOLDS_MS && this.#link.members.lacksList(now)
 
-  /** Neither another node nor the gateway is heard. */
+  /** Whether neither another node nor the gateway is heard on this link. */
   isIsland = (now: number): boolean =>
     !this.#link.members.hearsOthers(now) && now - Math.max(this.#gateway.answeredAt, this.#trustedAt) >= this.#unansweredMs
 
-  /** The link is an island by the best evidence that it has. Without a gateway, only a lack of all frames shows that. */
+  /**
+   * Whether the clients probably cannot reach this link: we are on the wrong side of a split (side.ts), or nobody answers us. On a link
+   * without a gateway, nobody answering counts only if no frame arrives at all.
+   */
   isCutOff(now: number): boolean {
-    const hasNoEcho = this.#link.facts.hasGateway === true ? now - this.#kernelAt >= this.#unansweredMs : this.isQuiet(now)
-    return this.side.isApart || (hasNoEcho && this.isIsland(now))
+    const getsNoAnswer = this.#link.facts.hasGateway === true ? now - this.#kernelAt >= this.#unansweredMs : this.isQuiet(now)
+    return this.side.isApart || (getsNoAnswer && this.isIsland(now))
   }
 
-  /** A link that was cut off a moment ago, and misses most nodes again, has probably failed again. */
+  /**
+   * Like `isCutOff`, but also true if a link that has not yet recovered from a cut misses most nodes again: it has probably failed again.
+   */
   mayBeCutOff(now: number): boolean {
     return this.isCutOff(now) || (this.side.isOutnumbered && this.stateAt(now).reach !== 'Confirmed')
   }
 
   /**
-   * Clients are known to reach this link. Without another node or the gateway, arriving frames show that only if one node at most is missing.
-   * They show nothing on a link that was never shared, such as a device of the pod network, unless it `isNodeLink`. Nor do they while
-   * this node `lacksNetwork`: the missing node may serve the clients there.
+   * Whether clients are known to reach this link. If neither another node nor the gateway is heard, arriving frames prove that only if at
+   * most one node is missing. They prove nothing on a link that never had members, such as a device of the pod network, unless it
+   * `isNodeLink`. Nor do they if this node `lacksNetwork` (another link with an address is down): the missing node may serve clients there.
    */
   reachesClients({ isNodeLink, lacksNetwork }: Readonly<Record<'isNodeLink' | 'lacksNetwork', boolean>>, now: number): boolean {
     const { members } = this.#link
     const { hearing, reach } = this.stateAt(now)
     if (hearing !== 'Open' || reach !== 'Confirmed') return false
     const missesGateway = this.#link.facts.hasGateway === true && !this.#gateway.isReliable
-    if (missesGateway) return false // Nothing else shows a group of nodes that it is cut off.
+    if (missesGateway) return false // Only the gateway can show a group of nodes that it is cut off.
     if (!this.isIsland(now)) return true
     const [missing = [], ...further] = members.byOtherNode()
     const mayBeMute = missing.some((member) => arrives(member, now))
@@ -150,7 +167,7 @@ export class Reception implements OwnLink {
 
   // Events
 
-  /** After a long loss the whole switch may be just back, so nothing that was heard before counts. */
+  /** Handles the return of the carrier. After a long loss the whole switch may have just come back, so earlier listening does not count. */
   noteCarrier(now: number): void {
     this.#listenAgain(now - this.#carrierLostAt < this.#doubtMs ? this.#carrierLostAt : Infinity, now)
     this.carrierSince = now
@@ -167,7 +184,7 @@ export class Reception implements OwnLink {
     if (pausedMs >= GRACE_MS) this.#cutOffAt = now
   }
 
-  /** A frame of any kind came in at `at`, or later. */
+  /** Records that a frame of any kind has arrived, at the time `at` or later. If it ends a silence, the listening begins again. */
   arrived(at: number, now: number): void {
     if (at <= this.arrivedAt && this.#blockedSince === undefined) return
     const isResuming = this.#endsSilence(at)
@@ -192,7 +209,7 @@ export class Reception implements OwnLink {
 
   // Time
 
-  /** The verdicts of this tick read the result. */
+  /** Updates which side of a network split we are on, and whether we are mute. It must run before the verdicts of the same tick. */
   countNodes(now: number): void {
     const { members, facts, intervalMs } = this.#link
     this.side.update(members.byOtherNode(), facts.hasGateway === true, intervalMs, now)
@@ -200,8 +217,8 @@ export class Reception implements OwnLink {
   }
 
   /**
-   * All nodes that we receive leave us out, and no probe has had an answer since. They may all be deaf, so one of them must hear another, or a
-   * gateway must have answered lately.
+   * Whether this link is mute: it receives but cannot send. That is assumed if no node that we receive reports us, and no probe has been
+   * answered since. Those nodes could also all be deaf, so one of them must hear another, or the gateway must have answered lately.
    */
   #isMute(now: number): boolean {
     const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAt)
@@ -212,7 +229,7 @@ export class Reception implements OwnLink {
       missing.push(member)
     }
     const hadGateway = now - this.#gateway.answeredAt < 2 * CHECK_GATEWAY_EVERY_MS
-    const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // Otherwise the takeover from a deaf holder would wait.
+    const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // Otherwise a takeover from a deaf owner would wait.
     return haveProbesHadTime && (hadGateway || hearEachOther(missing))
   }
 
@@ -248,14 +265,20 @@ export class Reception implements OwnLink {
     return this.#wakeAt
   }
 
-  /** Nobody could take the addresses of a cluster's only speaker, so each answer of the gateway proves its link for a minute. */
+  /**
+   * Whether the link needs no new proof. Nobody could take the addresses of a cluster's only speaker, so there each answer of the gateway
+   * counts for a minute.
+   */
   #isTrusted(now: number): boolean {
     const { answeredAt } = this.#gateway
     const isProven = answeredAt >= this.carrierSince && now - answeredAt < CHECK_GATEWAY_EVERY_MS
     return isProven && this.#link.members.size === 0 && this.#common.options.isOnlySpeaker?.() === true
   }
 
-  /** A speaker that has run too briefly for two ticks has still read its frames, so each part counts for an interval at least. */
+  /**
+   * Restarts the listening after an interruption. The time listened before it counts as at least one interval, because a speaker that ran
+   * too briefly for two ticks has still read its frames.
+   */
   #listenAgain(interruptedAt: number, now: number): void {
     const { since, resumedAt, listenedMs } = this.#doubt
     const partMs = Math.max(interruptedAt - resumedAt, this.#link.intervalMs)
@@ -266,6 +289,7 @@ export class Reception implements OwnLink {
     this.#link.members.awaitAll(now)
   }
 
+  /** Finds out whether frames arrive while no member is heard: reads the receive counter, and probes the gateway. */
   #examineLink(isUrgent: boolean, now: number): void {
     const { index: link, intervalMs, facts } = this.#link
     const { needsProbes, emit } = this.#common
@@ -280,8 +304,8 @@ export class Reception implements OwnLink {
   }
 
   /**
-   * A short silence counts once, until a member is heard again. On a LAN with few frames each of them would end one, and this speaker would
-   * never judge its dead neighbour.
+   * Whether a frame at this time ends a gap after which we must listen again. A short gap counts only once until a member is heard again.
+   * Otherwise, on a LAN with few frames, every frame would restart the listening, and a dead neighbour would never be declared lost.
    */
   #endsSilence(at: number): boolean {
     const { members, intervalMs } = this.#link

@@ -2,9 +2,9 @@ import type { Ip } from '@clarion/inet'
 
 const MAX_REQUESTED = 1_000
 
-/** Addresses that clients have requested lately: from this node, or from a holder whose heartbeats name them. */
+/** The addresses that clients have recently asked for, here or at another owner whose heartbeats say so. A failover moves them first. */
 export class Requested {
-  /** The latest at the end. */
+  /** The addresses in the order of their last request, the latest last. */
   readonly #addresses = new Set<Ip>()
   #latest: Ip | undefined
 
@@ -18,7 +18,7 @@ export class Requested {
 
   has = (address: Ip): boolean => this.#addresses.has(address)
 
-  /** The same addresses in another order: the latest requested one first. */
+  /** Returns the given addresses with the requested ones first, beginning with the most recent request. */
   first(addresses: Iterable<Ip>): Iterable<Ip> {
     const all = new Set(addresses)
     return new Set([...[...this.#addresses].reverse().filter((address) => all.has(address)), ...all])

@@ -1,6 +1,8 @@
 /**
- * Decides whether this speaker takes one address on one link, or stops answering for it. The `settle…` functions are the table of
- * failover.md#who-answers, and the conditions of its rows follow them. waits.ts says when a step is due.
+ * Decides whether this speaker takes one address on one link, or stops answering for it. The `settle…` functions implement the table in
+ * docs/design/failover.md#who-answers, and the conditions of its rows follow them. waits.ts says when the resulting step is due.
+ *
+ * "Owner" always means the owner on this link. ranking.ts defines the tiers and penalties that are compared here.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -21,18 +23,22 @@ import {
   tierOf,
 } from './ranking.ts'
 
+/** Returns the step that this link should take for the address, or undefined if nothing should change. */
 export function settle(contest: Contest): Step | undefined {
   const { me, entry, link } = contest
-  const mine = link.holds.get(entry.address)
-  if (mine !== undefined) return settleHeld(contest, mine.term) ?? settleStandIn(contest, mine.standsInFor)
+  const ownHold = link.holds.get(entry.address)
+  if (ownHold !== undefined) return settleHeld(contest, ownHold.term) ?? settleStandIn(contest, ownHold.standsInFor)
   if (!isServing(me) || !entry.candidates.includes(me.node)) return undefined
   const linkOwner = winnerOf(contest)
   if (linkOwner === undefined) return settleVacant(contest)
-  const why = settleBeside(contest, linkOwner)
+  const why = settleAgainstOwner(contest, linkOwner)
   return why && { do: 'take', why, other: linkOwner }
 }
 
-/** The address is vacant when each member that held it is lost. Until then a silent holder can only get a stand-in. */
+/**
+ * Decides about an address without a living owner. It is vacant once every member that held it is `Lost`. Until then we can only stand in
+ * for a silent owner.
+ */
 function settleVacant(contest: Contest): Step | undefined {
   const linkOwners = [...contest.link.linkOwnersOf(contest.entry.address)]
   const [silent, second] = linkOwners.filter(({ verdict }) => verdict !== 'Lost')
@@ -40,14 +46,14 @@ function settleVacant(contest: Contest): Step | undefined {
   return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
 }
 
-/** Returns the reason to take the address from a living holder. The first row that fits counts. */
-function settleBeside(contest: Contest, linkOwner: LinkMember): TakeCause | undefined {
+/** Returns the reason to take the address from a living owner, or undefined to leave it there. */
+function settleAgainstOwner(contest: Contest, linkOwner: LinkMember): TakeCause | undefined {
   const { me, entry } = contest
   const standsInFor = linkOwner.holds.get(entry.address)?.standsInFor
   if (standsInFor === me.node) return 'SpeakerBack'
   if (cannotBeHeard(contest, linkOwner)) return undefined
   if (!isServing(linkOwner.beat)) return 'HolderLeaving'
-  if (standsInFor !== undefined) return undefined // No client uses the stand-in's node, and it judges the absent one itself.
+  if (standsInFor !== undefined) return undefined // No client uses the stand-in's node, and the stand-in watches the absent node itself.
   if (cannotForwardYet(contest, linkOwner)) return undefined
   if (relieves(contest, linkOwner)) return 'HolderUnhealthy'
   if (staysForHealth(contest, linkOwner)) return undefined
@@ -63,7 +69,7 @@ function settleHeld(contest: Contest, term: number): Step | undefined {
   return lacksCandidates(contest) ? { do: 'stop', why: 'NoCandidate', other: undefined } : undefined
 }
 
-/** A stand-in ends by taking the address once more, for its own node. A leaving one leaves that to its successor. */
+/** Ends our stand-in when that is due, by taking the address again with our own MAC. A leaving speaker leaves this to its successor. */
 function settleStandIn(contest: Contest, absent: NodeId | undefined): Step | undefined {
   const { me, entry, link } = contest
   if (absent === undefined || me.leaving) return undefined
@@ -71,7 +77,10 @@ function settleStandIn(contest: Contest, absent: NodeId | undefined): Step | und
   return why && { do: 'take', why, other: undefined }
 }
 
-/** Whether clients may go on sending to the node of an absent holder. They do not send there if it is a stand-in itself. */
+/**
+ * Whether we may answer with the MAC of an absent owner, so that clients keep sending to its node. That owner must be fit to keep the
+ * address, and must be no stand-in itself, because clients do not send to a stand-in's node.
+ */
 export function mayStandIn(contest: Contest, linkOwner: LinkMember): boolean {
   const { entry, link, options } = contest
   const { declined, standsInFor } = linkOwner.holds.get(entry.address) ?? {}
@@ -81,8 +90,8 @@ export function mayStandIn(contest: Contest, linkOwner: LinkMember): boolean {
 }
 
 /**
- * Our NIC seems not to send, so a takeover would be announced late, and mislead clients. Only a leaving holder without another successor is
- * worth that risk.
+ * Whether we must not take the address because our NIC seems unable to send. The takeover would be announced late, and mislead clients.
+ * That risk is accepted only if the owner is leaving and hears no other successor.
  */
 function cannotBeHeard({ entry, link }: Contest, { verdict, beat }: LinkMember): boolean {
   const canTake = (node: NodeId): boolean =>
@@ -90,7 +99,10 @@ function cannotBeHeard({ entry, link }: Contest, { verdict, beat }: LinkMember):
   return verdict === 'MissesUs' && (isServing(beat) || beat.reports.some(({ node, heard }) => heard && canTake(node)))
 }
 
-/** This node waits for its proxy. Or it lacks the route or its CNI, and so takes only from a holder that is no candidate. */
+/**
+ * Whether this node cannot serve the address yet. While it waits for kube-proxy, it takes nothing from a serving owner. While it lacks the
+ * route or its CNI agent, it takes only from an owner that is no candidate.
+ */
 function cannotForwardYet(contest: Contest, { node }: LinkMember): boolean {
   const { entry, options } = contest
   const servesWorse = lacksRoute(contest) || options.lacksCniAgent?.() === true
@@ -99,13 +111,13 @@ function cannotForwardYet(contest: Contest, { node }: LinkMember): boolean {
 
 const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
 
-/** This node passes the check that keeps failing on the holder, and is not worse in another way. */
+/** Whether this node should relieve a sick owner: it is healthier, and ranks better apart from its own health. */
 const relieves = (contest: Contest, { beat }: LinkMember): boolean =>
   beat.sick === true && isHealthier(contest.me, beat) && tierIfWell(contest, contest.me) < tierOf(contest, beat)
 
 /**
- * Whether this node only ranks better because it is not sick yet. It may have the holder's fault since a moment later, or its speaker may have
- * restarted beside a healthier holder. The address would then move again.
+ * Whether the address stays with its owner because this node only seems healthier. It may have developed the owner's fault a moment later,
+ * or its speaker may have restarted beside a healthier owner. It would soon be sick too, and the address would move again.
  */
 function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): boolean {
   const { me, entry, options } = contest
@@ -116,22 +128,22 @@ function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): bo
 }
 
 /**
- * Whether the operator's objects take the address from its holder, which takes effect at once. The holder must come to the same result, or
- * it takes the address back. So newer facts are not enough for a speaker whose link is worse.
+ * Whether the Kubernetes objects, such as a cordon, take the address from its owner. Such a move has no failback delay. The owner must come
+ * to the same result, or it would take the address back. So newer facts suffice only if both links can serve equally well.
  */
 function isUnwanted(contest: Contest, { node, beat, holds }: LinkMember): boolean {
   const { me, entry } = contest
   if (node === me.node) return false
   const isBetter = tierOf(contest, me) < tierOf(contest, beat)
   const hasDeclined = holds.get(entry.address)?.declined === true && beat.revision >= me.revision
-  const knowsMore = isWanted(contest, node) && isWanted(contest, me.node) // our facts have no reason for it yet
-  if (hasDeclined && (isBetter || knowsMore)) return true
+  const ownerKnowsMore = isWanted(contest, node) && isWanted(contest, me.node) // Our facts do not show yet why the owner declines.
+  if (hasDeclined && (isBetter || ownerKnowsMore)) return true
   return handicapOf(entry, me) === handicapOf(entry, beat) && me.revision > beat.revision && isBetter
 }
 
 /**
- * Whether the holder serves worse than this link would. That must last before it counts: when a switch of the cluster network is back, all
- * nodes are isolated, and the first one that notices the end would take the addresses of the others.
+ * Whether the owner's link serves worse than this one would. waits.ts requires that to last: when a switch of the cluster network comes
+ * back, all nodes are isolated, and the first one to recover would otherwise take the addresses of the others.
  */
 function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): boolean {
   const { me, entry, link, options } = contest
@@ -140,7 +152,10 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
   return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
 }
 
-/** This link is the best candidate, by facts as new as the holder's. A holder with NetworkUnavailable decides itself when to go. */
+/**
+ * Whether this link is the best candidate, by facts at least as new as the owner's. An owner with NetworkUnavailable is left alone, because
+ * it decides itself when to give the address up.
+ */
 function isFailback(contest: Contest, { node, beat }: LinkMember): boolean {
   const { me, entry } = contest
   const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
@@ -148,15 +163,16 @@ function isFailback(contest: Contest, { node, beat }: LinkMember): boolean {
 }
 
 const losesTo = (contest: Contest, other: LinkMember, term: number): boolean =>
-  isBefore(contest, holdOf(other, contest.entry.address), { node: contest.me.node, linkIndex: contest.link.index, term })
+  winsAgainst(contest, holdOf(other, contest.entry.address), { node: contest.me.node, linkIndex: contest.link.index, term })
 
-/** This node is no candidate any more, and hears none that could succeed it. */
+/** Whether this node is no candidate any more, and hears no candidate that could succeed it. */
 const lacksCandidates = ({ me, entry, link }: Contest): boolean =>
   !entry.candidates.some((node) => node === me.node || link.heardOf(node).length > 0)
 
 /**
- * Whether this holder asks others to take the address: it is no candidate, its packets get lost, or it hears one that the operator prefers.
- * If it hears the card with the route, that card takes the address, which so stays on this node.
+ * Whether this owner asks other nodes to take the address: it is no candidate, it cannot forward or reply, or it hears a candidate that the
+ * operator prefers. A NIC without the route does not decline if it hears the NIC that has it, because that NIC takes the address, which
+ * then stays on this node.
  */
 export function declines(contest: Contest): boolean {
   const { me, entry, link, options } = contest
@@ -169,13 +185,14 @@ export function declines(contest: Contest): boolean {
   return entry.candidates.some((node) => link.heardOf(node).some(isBetter) && isPreferred(node))
 }
 
-/** The one of the living holders that keeps the address. */
+/** Returns the living member that wins the address among those that hold it. Our own hold is not considered. */
 export function winnerOf(contest: Contest): LinkMember | undefined {
   const { entry, link } = contest
   let winner: LinkMember | undefined
   for (const member of link.linkOwnersOf(entry.address)) {
     if (!link.lives(member)) continue
-    if (winner === undefined || isBefore(contest, holdOf(member, entry.address), holdOf(winner, entry.address))) winner = member
+    if (winner === undefined || winsAgainst(contest, holdOf(member, entry.address), holdOf(winner, entry.address)))
+      winner = member
   }
   return winner
 }
@@ -192,8 +209,8 @@ const holdOf = ({ node, linkIndex, holds }: LinkMember, address: Ip): Hold => ({
   term: holds.get(address)?.term ?? 0,
 })
 
-/** Of two holders the higher term wins, then the lower hash, then the better link. */
-function isBefore(contest: Contest, a: Hold, b: Hold): boolean {
+/** Whether hold `a` wins against hold `b`. The higher term wins, then the lower hash of the node, then the better link. */
+function winsAgainst(contest: Contest, a: Hold, b: Hold): boolean {
   const { me, entry, options } = contest
   if (a.term !== b.term) return a.term > b.term
   if (a.node !== b.node) return options.rank(a.node, entry.rankedBy) < options.rank(b.node, entry.rankedBy)

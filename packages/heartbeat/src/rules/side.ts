@@ -1,16 +1,16 @@
 /**
- * When nodes are silent, either they have failed, or this node has lost them together with the clients. Two guests of one hypervisor still
- * hear each other after its uplink has failed, so a witness proves nothing. The gateway tells the two sides apart, and without one the
- * larger side is right.
+ * Decides which side of a network split this node is on. When nodes fall silent, either they have failed, or this node has been cut off
+ * from them and from the clients. Hearing some other node proves nothing: two guests of one hypervisor still hear each other after its
+ * uplink has failed. So the clients are assumed to be on the gateway's side or, without a gateway, on the larger side.
  *
- * A gateway is reliable if it has answered since its last check. A speaker is outnumbered in these cases, until the gateway has
- * answered three times in a row:
+ * A gateway is reliable if it has answered since its last routine check. A speaker is outnumbered, and delays its verdicts, in these cases,
+ * until the gateway has answered three times in a row:
  * - Most nodes are silent at once.
  * - Exactly half of four or more nodes are silent, and the gateway is reliable, so that its answer can decide.
  * - The other one of two nodes is silent, the gateway is reliable, and our link has shown in the last 10 s that it loses frames:
  *   probes of the gateway went unanswered, and then it heard again.
  *
- * It is apart in these cases:
+ * A speaker is apart, and takes addresses only with the lowest term, in these cases:
  * - A fifth of the nodes or more are missing, and a reliable gateway does not answer.
  * - There is no reliable gateway, most nodes are missing, and another node is still heard.
  *
@@ -29,15 +29,18 @@ import {
 } from './timing.ts'
 import type { OwnSide } from './verdict.ts'
 
-/** The gateway gets probes if one of so many nodes is missing. So one failure costs it four answers at most, in a cluster of any size. */
+/**
+ * The gateway is consulted if at least one in this many nodes is missing. So a single failure costs it at most four answers, in a cluster
+ * of any size.
+ */
 const MISSING_ONE_OF = 5
 
-/** Counts of the other nodes of a link. Those that have left with notice are in none of them. */
+/** Counts the other nodes of a link. Nodes that have announced their leave are not counted at all. */
 interface Census {
   heard: number
-  /** They send no heartbeats, and have no sure verdict yet. */
+  /** The nodes whose heartbeats are overdue, and that are not certainly lost yet. */
   silent: number
-  /** They send no heartbeats, and their kernel does not answer either. */
+  /** The nodes whose heartbeats are overdue, and whose kernel does not answer either. */
   missing: number
   all: number
 }
@@ -45,23 +48,25 @@ interface Census {
 export class Side implements OwnSide {
   isOutnumbered = false
   isApart = false
-  /** The last time at which this node was apart from nodes that it has just lost. */
+  /** When this node was last apart from nodes that it had just lost. */
   apartAt = LONG_AGO
+  /** Whether the gateway must be probed in every interval, because a decision waits for its answer. */
   needsGateway = false
   readonly #gateway: Gateway
   #census: Census = { heard: 0, silent: 0, missing: 0, all: 0 }
-  /** A further node became silent at this time. Older answers of the gateway may be from before a cut. */
+  /** When the number of silent or missing nodes last grew. Older answers of the gateway may date from before the cut. */
   #shrunkAt = LONG_AGO
 
   constructor(gateway: Gateway) {
     this.#gateway = gateway
   }
 
+  /** Whether no node is awaiting a verdict, and no decision needs the gateway. */
   get isCalm(): boolean {
     return this.#census.silent === 0 && !this.needsGateway
   }
 
-  /** `nodes` has the members of each other node. */
+  /** Counts the nodes again, and updates the flags. `nodes` has one array of members for each other node. */
   update(nodes: Iterable<readonly LinkMember[]>, hasGateway: boolean, intervalMs: number, now: number): void {
     const [gateway, before] = [this.#gateway, this.#census]
     this.#census = countNodes(nodes, now)
@@ -69,21 +74,23 @@ export class Side implements OwnSide {
     if (silent > before.silent || missing > before.missing) this.#shrunkAt = now
     const trustsGateway = hasGateway && gateway.isReliable
     const hasAnswer = gateway.answeredAt >= this.#shrunkAt
-    const ours = heard + 1
+    const nodesOnOurSide = heard + 1
 
-    const isMinority = silent > ours
-    const isTie = silent === ours
-    const isLossy = now - gateway.lossEndedAt < LOSSY_FOR_MS // One of two nodes doubts itself only then, or each failover would wait.
-    const gatewayBreaksTie = trustsGateway && (ours > 1 || isLossy)
+    const isMinority = silent > nodesOnOurSide
+    const isTie = silent === nodesOnOurSide
+    // One of two nodes doubts itself only on a lossy link. Otherwise every failover between two nodes would wait.
+    const isLossy = now - gateway.lossEndedAt < LOSSY_FOR_MS
+    const gatewayBreaksTie = trustsGateway && (nodesOnOurSide > 1 || isLossy)
     const isSmaller = isMinority || (isTie && gatewayBreaksTie)
     this.isOutnumbered = isSmaller && !(hasAnswer && gateway.isSteady)
 
-    const staysApart = this.isApart && trustsGateway && heard <= before.heard // Lost members are forgotten after a minute.
+    // Lost members are forgotten after a minute, and then no longer count as missing. That must not end the state.
+    const staysApart = this.isApart && trustsGateway && heard <= before.heard
     const mayBeApart = trustsGateway ? MISSING_ONE_OF * missing > all : heard > 0 && 2 * missing > all + 1
-    const isOverdue = now - gateway.unansweredSince >= GATEWAY_ANSWERS_WITHIN_INTERVALS * intervalMs
-    const hasStopped = this.isOutnumbered && isOverdue // One answer may have come between two faults.
-    const lacksAnswer = (mayBeApart || staysApart) && (!hasAnswer || hasStopped)
-    this.isApart = lacksAnswer && (isOverdue || !hasGateway)
+    const isGatewayOverdue = now - gateway.unansweredSince >= GATEWAY_ANSWERS_WITHIN_INTERVALS * intervalMs
+    const gatewayHasStopped = this.isOutnumbered && isGatewayOverdue // A single answer may have come between two faults.
+    const lacksAnswer = (mayBeApart || staysApart) && (!hasAnswer || gatewayHasStopped)
+    this.isApart = lacksAnswer && (isGatewayOverdue || !hasGateway)
     this.needsGateway = lacksAnswer || (this.isOutnumbered && missing > 0)
     if (this.isApart && missing > 0 && now - this.#shrunkAt < QUIET_WHILE_APART_MS) this.apartAt = now
   }

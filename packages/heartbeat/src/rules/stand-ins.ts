@@ -1,10 +1,10 @@
 /**
- * While a speaker is replaced, restarted or paused, the next holder of its addresses stands in: it answers with the absent node's MAC, so
- * connections stay where they are. kernels.ts watches the absent node, and this file says when a stand-in must end.
+ * While a speaker is replaced, restarted or paused, the next candidate stands in for it: it answers ARP and NDP with the absent node's MAC,
+ * so connections stay where they are. kernels.ts watches the absent node, and this file says when a stand-in must end.
  *
- * Only a terminating pod declares a restart, because a node's shutdown sends SIGTERM too. An undeclared stand-in keeps its hold
- * unconfirmed, so a holder that was paused briefly wins. A stand-in ends by taking the address again: for a `StandInEnd`, or when the
- * operator's objects reject the absent node.
+ * A speaker declares a restart only if its pod is terminating, because a node's shutdown sends SIGTERM too. A stand-in for an undeclared
+ * absence keeps a low term, so an owner that was only paused briefly wins again. A stand-in ends by taking the address with its own MAC:
+ * for a `StandInEnd`, or when the Kubernetes objects no longer want the absent node.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, NodeId } from '../wire/heartbeat.ts'
@@ -13,27 +13,30 @@ import { aliveAt, type LinkMember } from './member.ts'
 import { REPEATED_WITHIN_MS, STAND_IN_MS, UNDECLARED_STAND_IN_MS } from './timing.ts'
 
 export type StandInEnd =
-  | 'HolderLost' // The absent node answers no probes, or its leave has reached us by heartbeats only.
+  | 'HolderLost' // The absent node answers no probes, or it is leaving and gossip has lost it without a leave message.
   | 'StandInTimeUp'
   | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
   | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
 
+/** A stand-in ends when one client has asked this often for one address within REPEATED_WITHIN_MS. */
 const MAX_REQUESTS = 3
-/** The MACs of clients come from outside. */
+/** Bounds the remembered requests, because any machine on the LAN can invent client MACs. */
 const MAX_REMEMBERED = 10_000
 
-/** The card of an absent node on one link. */
+/** The NIC of an absent node on one link. */
 interface Nic {
   readonly member: LinkMember
-  /** This speaker answers for these addresses with the card's MAC. */
+  /** This speaker answers for these addresses with the NIC's MAC. */
   readonly addresses: Set<Ip>
+  /** The addresses for which clients may have learnt another MAC than this NIC's. */
   readonly claimedOnLan: Set<Ip>
 }
 
+/** One absent speaker for which we stand in, on any number of links. `end` is set once all its stand-ins must end. */
 interface Absence {
   readonly boot: BootId
   readonly until: number
-  /** The cards by the index of our link. */
+  /** The absent node's NICs, by the index of our link on which each is heard. */
   readonly nics: Map<number, Nic>
   /** The times of the last requests, by link, address and client. */
   readonly requests: Map<string, readonly number[]>
@@ -41,11 +44,11 @@ interface Absence {
 }
 
 export interface StandInDeps {
-  /** The link of the gossip address, and the node's members there. */
+  /** Returns our node link (the link of the gossip address), and the given node's members on it. */
   readonly findPathTo: (node: NodeId) => { readonly link: number; readonly members: readonly LinkMember[] } | undefined
-  /** Gossip works here, and has lost the node without its leave. */
+  /** Whether gossip works on this node, but has lost the given node without a leave message. */
   readonly lacksIp: (node: NodeId) => boolean
-  /** `endOf` has a result for these addresses now. */
+  /** Called when the stand-in for these addresses must end. `endOf` then returns the reason. */
   readonly onEnd: (link: number, addresses: Iterable<Ip>) => void
 }
 
@@ -57,7 +60,7 @@ export class StandIns {
     this.#deps = deps
   }
 
-  /** A speaker is absent if it has declared a restart, or if it is silent while its kernel answers. */
+  /** Whether a stand-in for the member may begin. Its speaker must have declared a restart, or be silent while its kernel answers. */
   mayBegin(link: number, member: LinkMember): boolean {
     const { node, boot, beat, verdict, kernel } = member
     const isAbsent = verdict === 'Heard' ? beat.restart !== undefined : verdict === 'InGrace' && kernel.address !== undefined
@@ -83,6 +86,7 @@ export class StandIns {
 
   // Frames
 
+  /** Counts a client's request. A client that keeps asking does not accept our answers, which ends the stand-in. */
   hearRequest(link: number, address: Ip, client: Mac, now: number): void {
     const { absence, nic } = this.#find(link, address) ?? {}
     if (absence === undefined || nic?.member.verdict === 'InGrace') return // A client that polls must not shorten the grace.
@@ -94,7 +98,7 @@ export class StandIns {
     if (requests.size > MAX_REMEMBERED) for (const oldest of requests.keys().take(1)) requests.delete(oldest)
   }
 
-  /** Clients may send to this MAC. */
+  /** Records that clients may have learnt this MAC for the address. Unless it is the absent node's MAC, the address's stand-in ends. */
   hearLanClaim(link: number, address: Ip, mac: Mac): void {
     const { nic } = this.#find(link, address) ?? {}
     if (nic === undefined || nic.member.mac === mac) return
@@ -127,7 +131,7 @@ export class StandIns {
     return found?.nic.claimedOnLan.has(address) ? 'AddressClaimed' : found?.absence.end
   }
 
-  /** The time at which the absent node last answered on all of its cards. */
+  /** Returns the last time by which all watched NICs of the absent node had shown a sign of life. */
   answeredAt(link: number, address: Ip): number | undefined {
     const nics = this.#find(link, address)?.absence.nics
     return nics && Math.min(...nics.values().map(({ member }) => Math.max(member.kernel.answeredAt, aliveAt(member))))
@@ -148,7 +152,9 @@ export class StandIns {
   }
 }
 
-/** Returns the card that gets the probes on the link: the first one that has named an address of its own there. */
+/**
+ * Returns the absent node's NIC that is probed on the link, and adds the member if there is none. A member needs an own address for that.
+ */
 function watchNic({ boot, nics }: Absence, link: number, member: LinkMember): Nic | undefined {
   if (member.kernel.address === undefined || member.boot !== boot) return undefined
   if (!nics.has(link)) nics.set(link, { member, addresses: new Set(), claimedOnLan: new Set() })

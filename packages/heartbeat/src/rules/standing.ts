@@ -1,13 +1,16 @@
 /**
- * The holder with the higher term keeps the address. It should be the one that the clients have used. A takeover raises the term
- * above all that were heard, but a node that is cut off takes addresses too, and a successor that has restarted has heard no terms. So the two
- * lowest terms say that a holder doubts itself.
+ * The terms of holds. When two owners of an address hear each other, the higher term wins, and that should be the owner that clients use. A
+ * takeover normally picks a term above all that were heard. But a node that is cut off takes addresses too, and a successor that has
+ * restarted has heard no terms. So the two lowest terms are reserved for owners that doubt themselves.
  */
 import type { Ip } from '@clarion/inet'
 
 /**
- * Unused: no client is known to use this holder. Doubted: clients have used it, but it seems cut off, so it wins only against those that took
- * the address while a whole switch was away. Confirmed: its term was the highest when it got it.
+ * What a term says about its owner:
+ * - Unused (0): no client is known to use this owner.
+ * - Doubted (1): clients have used it, but it seems cut off. It wins only against nodes that took the address while a whole switch was
+ *   down.
+ * - Confirmed (2 or more): its term was the highest known when it was chosen.
  */
 export type Standing = 'Unused' | 'Doubted' | 'Confirmed'
 
@@ -19,38 +22,38 @@ export const standingOf = (term: number): Standing =>
 
 const always = (next: Standing) => ({ none: next, Unused: next, Doubted: next, Confirmed: next })
 
-/** The next standing by event and present standing. A missing one changes nothing. */
+/** For each event, the next standing by the present one (`none` without a hold). A standing that is not listed stays as it is. */
 const TRANSITIONS = {
   Taken: always('Confirmed'),
   TakenBlind: always('Unused'), // The link is cut off, or outnumbered while it recovers, or a rival may answer.
   RetakenBlind: always('Doubted'), // The address was ours before the carrier went.
   ClientAnswered: { Unused: 'Doubted' },
-  LinkAway: { Confirmed: 'Doubted' }, // The link becomes Away, or is Away when the former holder stops.
+  LinkAway: { Confirmed: 'Doubted' }, // The link becomes Away, or is Away when the former owner stops.
   LongPause: { Doubted: 'Unused', Confirmed: 'Unused' },
   RivalAnswers: { Doubted: 'Unused', Confirmed: 'Unused' },
-  // Never for a stand-in. A better hold must have had its chance: no verdict is open again, and no member's list is awaited.
+  // Never happens to a stand-in. It requires that a better hold would have been heard: no verdict is reopened, and no list is awaited.
   LinkConfirmed: { Unused: 'Confirmed', Doubted: 'Confirmed' },
 } as const
 
 export type HoldEvent = keyof typeof TRANSITIONS
 
-/** The limit of remembered addresses that are gone: they may come back. */
+/** The terms of about this many removed addresses are remembered, because the addresses may come back. */
 const MAX_GONE = 10_000
 
-/** The highest term of each address so far: a takeover raises it. */
+/** Remembers the highest term of each address, so that a takeover can choose a higher one. */
 export class HighestTerms {
   readonly #terms = new Map<Ip, number>()
   readonly #isThere: (address: Ip) => boolean
   #fullAt = MAX_GONE
 
-  /** `isThere`: the cluster has the address, or a member holds it. */
+  /** `isThere` returns whether the address is still in use: the cluster has it, or a member holds it. */
   constructor(isThere: (address: Ip) => boolean) {
     this.#isThere = isThere
   }
 
   of = (address: Ip): number => this.#terms.get(address) ?? 0
 
-  /** Whether a hold with this term is the first of the address. */
+  /** Whether a hold with this term is the first that the address has had. */
   isFirst = (address: Ip, term: number): boolean =>
     term === FIRST_TERM || (term === TERMS.Unused && this.of(address) < FIRST_TERM)
 

@@ -1,7 +1,7 @@
 /**
- * Finds out whether the switch of one link answers from a cache, as an EVPN leaf does. Only such a link needs two frames that harm others: a
- * node that is just checking its own address takes a probe from 0.0.0.0 for a conflict (RFC 5227 §2.1.1), and some routers answer each router
- * solicitation to all hosts.
+ * Finds out whether the switch of one link answers ARP from a cache, as an EVPN leaf does. Only such a link needs two kinds of frames that
+ * do harm elsewhere. One is a probe from 0.0.0.0, which a node that is just checking its own address takes for a conflict (RFC 5227
+ * §2.1.1). The other is a router solicitation, which some routers answer to all hosts. There are three tests:
  *
  *     test        the frame                                                    shows
  *     greeting    a request for the gateway, sent to the speakers' group       to its receivers, that no leaf keeps requests back
@@ -22,14 +22,20 @@ import {
 
 export type SwitchTest = 'greeting' | 'decoy' | 'anonymous'
 
-/** Unknown: the link has no IPv4 gateway or no other speaker, a speaker is older than 0.10, or a leaf keeps only broadcasts back. */
+/**
+ * The kind stays `Unknown` if the link has no IPv4 gateway or no other speaker, if a speaker is older than 0.10, or if a leaf only
+ * suppresses broadcasts.
+ */
 export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 
-/** A single answer may be that of the node itself, to a request that our kernel has sent at the same moment. */
+/** This many answered decoys prove a cache. A single answer may be the node's own, to a request that our kernel sent at the same moment. */
 const DECOYS_FOR_PROOF = 3
-/** A filter may log each request from 0.0.0.0, and a switch floods each decoy, so the tests end where nothing suggests a cache. */
+/**
+ * The tests stop after this many frames unless something suggests a cache: a filter may log each probe from 0.0.0.0, and a switch floods
+ * each decoy.
+ */
 const MAX_TESTS = { decoy: 3, anonymous: 5 } as const
-/** A virtual machine may move to another leaf, so a greeting counts only until two further ones are missing. */
+/** A greeting expires once two further ones are missing, because a virtual machine may move to another leaf. */
 const GREETING_LASTS_PAUSES = 2.5
 
 /** The pause between the rounds of tests grows by this factor. */
@@ -49,10 +55,11 @@ export class SwitchCache {
   #turn = 0
   #answeredDecoys = 0
   #passesAnonymous = false
-  /** The next tests go to this member, because the cache has answered for it. */
+  /** The member for which the cache has just answered. The next test asks for this member again. */
   #cached: LinkMember | undefined
   #wasPlain = false
   #round = { at: LONG_AGO, pauseMs: FIRST_SWITCH_TEST_PAUSE_MS }
+  /** When the next decoy or anonymous test is due. */
   #requestAt = Number.POSITIVE_INFINITY
 
   constructor(common: Common, link: TestedLink) {
@@ -60,7 +67,7 @@ export class SwitchCache {
     this.#link = link
   }
 
-  /** The last survivor keeps what it knew. */
+  /** Returns what is known about the switch. When all other speakers are gone, the last result is kept. */
   kindAt(now: number): SwitchKind {
     if (this.#isCaching) return 'Caching'
     const others = this.#listOthers()
@@ -68,18 +75,18 @@ export class SwitchCache {
     return isPlain ? 'Plain' : 'Unknown'
   }
 
-  /** Only a probe from 0.0.0.0 shows whether a kernel lives, and that form is known to pass. */
+  /** Whether kernels must be probed from 0.0.0.0: a cache would answer any other probe, and this form is known to get through. */
   get needsAnonymousProbes(): boolean {
     return this.#passesAnonymous
   }
 
-  /** A speaker has started, and knows nothing of the switch. It may also be the first one behind another leaf. */
+  /** Restarts the tests for a speaker that has just started. It needs our greeting, and it may be the first one behind another leaf. */
   noteNewMember(): void {
     this.#sent = { decoy: 0, anonymous: 0 }
     this.#round.pauseMs = FIRST_SWITCH_TEST_PAUSE_MS
   }
 
-  /** The greeting of this MAC has arrived, or a request for its node was answered. */
+  /** Records a test result for the member with this MAC: its greeting has arrived, or a test request for its address was answered. */
   hear(test: SwitchTest, mac: Mac, now: number): void {
     const member = this.#link.members.withMac(mac)
     if (member === undefined) return
@@ -92,7 +99,7 @@ export class SwitchCache {
     }
   }
 
-  /** The caller ticks only while the link is calm, because the probes of a silent node need the port's budget. */
+  /** Sends the next greeting or test if it is due. The caller skips this while a node is silent, whose probes need the ARP budget. */
   tick(now: number): void {
     const { index: link, members, facts } = this.#link
     const pauseMs = Math.max(this.#round.pauseMs, members.size * SWITCH_TEST_MS_PER_MEMBER)
@@ -109,7 +116,10 @@ export class SwitchCache {
     return this.#answeredDecoys >= DECOYS_FOR_PROOF
   }
 
-  /** A leaf answers only for nodes behind other leaves, and those are the ones whose greetings are missing. */
+  /**
+   * Sends a decoy or an anonymous test. It prefers members whose greetings are missing, because a leaf answers only for nodes behind other
+   * leaves, and those are the ones whose greetings it suppresses.
+   */
   #sendRequest(now: number): void {
     const test = this.#isCaching ? 'anonymous' : 'decoy'
     const cached = this.#cached
@@ -130,7 +140,10 @@ export class SwitchCache {
       this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: kernel.address, mac })
   }
 
-  /** A spare card without an address cannot greet, so it counts only if its node has no other card here. */
+  /**
+   * Returns the members of other nodes. A spare NIC without an IPv4 address cannot greet, so it counts only if its node has no NIC here
+   * that can.
+   */
   #listOthers(): readonly LinkMember[] {
     const hasIpv4 = ({ kernel: { address } }: LinkMember): boolean => address !== undefined && familyOf(address) === 'ipv4'
     return [...this.#link.members.byOtherNode()].flatMap((nics) => (nics.some(hasIpv4) ? nics.filter(hasIpv4) : nics))

@@ -1,6 +1,6 @@
 /**
- * All times of the rules. An interval is the time between two heartbeats: 100 ms by default. Times about another member count in that
- * member's intervals, so speakers with different profiles work together.
+ * All durations of the failover rules. An interval is the time between two heartbeats: 100 ms by default. Durations that concern another
+ * member count in that member's intervals, so speakers with different profiles work together.
  *
  *     0               1.15              1.5                3.5                      1.4 s                   2 s
  *     last heartbeat  the member and    its kernel gets    lost, if its kernel is   lost, although nothing  lost, although its
@@ -11,134 +11,153 @@
 /** The time of something that has never happened. */
 export const LONG_AGO = Number.NEGATIVE_INFINITY
 
-/** Times that wait for a switch, a kernel or gossip count in this interval, which the profile `fastest` does not shorten. */
+/**
+ * Returns the interval, but at least 100 ms. Waits for a switch, a kernel or gossip use it, so the profile `fastest` does not shorten them.
+ */
 export const unhurried = (intervalMs: number): number => Math.max(intervalMs, 100)
 
 // Intervals
 
-/** Intervals that the budget of frames asks for are multiples of this time, so that they do not change with each new member. */
+/** An interval that is lengthened for many members is a multiple of this, so that it does not change with each new member. */
 export const INTERVAL_STEP_MS = 20
-/** A bond may need more, but then gossip would notice a dead node before heartbeats do. */
+/** Caps the interval on a bond. With a longer one, gossip would notice a dead node before heartbeats do. */
 export const LONGEST_BOND_INTERVAL_MS = 1_000
-/** A gap in a link's frames may last this long. The silence is one interval longer, and a busy node gets one more before the verdict. */
+/** A bond's gap may last this many intervals. The silence is one interval longer, and a busy node gets one more before the verdict. */
 export const BOND_GAP_INTERVALS = 1.5
 
 // Verdicts
 
-/** One heartbeat is overdue, so its sender gets a request for a sign of life. */
+/** After this long a member's heartbeat is overdue, and the member is asked for a sign of life. */
 export const OVERDUE_AFTER_INTERVALS = 1.15
-/** The request is repeated, because one in ten gets no answer at 5 % loss. */
+/** The request for a sign of life is repeated this often, because at 5 % frame loss one in ten gets no answer. */
 export const REQUEST_EVERY_INTERVALS = 0.25
 /** Members that got no request, because too many were overdue, have their next chance after this time. */
 export const REQUEST_NEXT_AFTER_MS = 10
-/** Three heartbeats and their requests are missing, so the member may be lost. A speaker that doubts itself listens for as long. */
+/**
+ * A member may be declared lost after this silence, in which three heartbeats are missing. After an interruption of its own, a speaker
+ * listens for equally long.
+ */
 export const SILENT_AFTER_INTERVALS = 3.5
-/** Witnesses report a loss about as soon as we notice it, so we look for their reports more often until then. */
+/** A silent member is checked more often until this time, because the other members report its loss about as soon as we notice it. */
 export const VERDICT_EXPECTED_INTERVALS = 5
 /** A member that is silent for this long gets no more requests, unless we are outnumbered, and our heartbeats stop reporting it. */
 export const GIVE_UP_AFTER_INTERVALS = 10
 /** A member does not hear us if its reports leave us out for this long. */
 export const LEFT_OUT_INTERVALS = 2
-/** The report of a witness counts until its next heartbeat is overdue. */
+/** A witness (another member that reports on a silent one) counts for this long after its last heartbeat. */
 export const WITNESS_FRESH_INTERVALS = 1.4
 /** Without a witness, a frame that arrives this long after a silence began proves that our own link works. */
 export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
 /**
- * Every doubt of this speaker about its own link ends after this time, and before gossip could give its verdict. A link without any frame
- * is then taken for a quiet LAN. It counts as cut off by then, so its takeovers are blind.
+ * Returns how long a speaker may doubt its own link. The doubt ends before gossip could declare a node dead. A link without any frame is
+ * then taken for a quiet LAN. It counts as cut off by then, so its takeovers get the lowest term.
  */
 export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), LONGEST_DOUBT_MS)
 const LONGEST_DOUBT_MS = 3_000
 /**
- * A speaker that misses most nodes at once, and gets no steady answers from a gateway, judges none of them for this long. It keeps sending
- * requests, so a link that loses nine of ten frames gets an answer in time. With a longer wait an outage could exceed gossip's by over 2 s.
+ * Returns how long a speaker delays its verdicts if it misses most nodes at once and gets no steady answers from a gateway. It keeps
+ * sending requests, so a link that loses nine of ten frames gets an answer in time. A longer wait could make an outage over 2 s longer than
+ * with gossip alone.
  */
 export const outnumberedMs = (intervalMs: number): number => Math.min(17 * unhurried(intervalMs), LONGEST_DOUBT_MS)
-/** A speaker that nobody hears believes the members that it receives for this long. Drivers reset a stalled NIC after 5 to 20 s. */
+/** A speaker that nobody hears counts the members that it receives as alive for this long. Drivers reset a stalled NIC after 5 to 20 s. */
 export const LONGEST_MUTE_MS = 30_000
-/** A member that is back after a longer silence was not paused; its cable was out. */
+/** A member that returns after a longer silence than this is reported as back, not as paused: its cable was probably out. */
 export const LONGEST_PAUSE_MS = 5_000
 export const FORGET_MEMBER_AFTER_MS = 60_000
-/** Two looks at the members are this far apart for each of them: among a hundred one is always late, and each look costs the more. */
+/**
+ * The pause between two checks of the members grows by this much per member. Among a hundred, one is always late, and each check costs
+ * more.
+ */
 export const LOOK_MS_PER_MEMBER = 0.25
 
 // Our own link
 
 /** This speaker was paused if its timer is this late. */
 export const PAUSED_AFTER_INTERVALS = 1
-/** No frame has arrived for this long. A shorter cut cannot cost a member enough heartbeats for a verdict. */
+/** A gap of this length in the received frames is an interruption. A shorter cut cannot cost a member enough heartbeats for a verdict. */
 export const SILENCE_INTERVALS = 2
 /** The gateway gets a probe this often while no member is heard, and in each interval while a decision waits for its answer. */
 export const PROBE_GATEWAY_EVERY_INTERVALS = 5
-/** A probe of the gateway and its repetition are without an answer after this time, which is before the verdict. */
+/** The gateway's answer is overdue after this time, which covers one repeated probe and ends before the verdict on a member. */
 export const GATEWAY_ANSWERS_WITHIN_INTERVALS = 1.5
-/** A blind holder listens before it answers for this long after the silence began. Ten seconds after a fault, no client may have to wait. */
+/**
+ * After a takeover from an owner that is only presumed lost, answers to clients may be delayed until its silence is this old. Ten seconds
+ * after a fault, no client may have to wait.
+ */
 export const DELAYS_ANSWERS_FOR_MS = 9_000
 /** A link counts as lossy for this long after it has lost probes of the gateway. */
 export const LOSSY_FOR_MS = 10_000
 /**
- * A node that is apart repeats no announcement for this long, because a short cut may end meanwhile. After that it must repeat them: it may
- * be the survivor of a node that died together with the router, and a client may have missed its first frame.
+ * A node that finds itself cut off from the clients (side.ts) repeats no announcement for this long, because a short cut may end meanwhile.
+ * After that it must repeat them: it may be the survivor of a node that died together with the router, and a client may have missed its
+ * first frame.
  */
 export const QUIET_WHILE_APART_MS = 3_000
-/** While all is well the gateway gets a probe this often, which shows whether it answers at all. The nodes begin one after the other. */
+/** While all is well the gateway gets a probe this often, which shows whether it answers at all. */
 export const CHECK_GATEWAY_EVERY_MS = 60_000
+/** The nodes of a link send their first routine probes of the gateway this far apart. */
 export const CHECK_GATEWAY_TURN_MS = 200
-/** Gossip meets a node within this time after its heartbeats are back. Only then does a speaker that stays alone count as isolated. */
+/** Gossip reconnects to a node within this time after its heartbeats are back. Only a speaker that stays alone for longer is isolated. */
 export const GOSSIP_MEETS_WITHIN_MS = 5_000
-/** The link has worked for this long, and no better hold was heard, so our holds are not in doubt any more. */
+/** Our holds are confirmed once the link has worked for this long and no better hold was heard. */
 export const CONFIRMED_AFTER_INTERVALS = 15
 
 // Health
 
-/** Forwarding is read every 2 s. So after a fault of all nodes, each has noticed it before the first one is sick. */
+/** A node without forwarding is sick after this time. The check runs every 2 s, so all nodes notice a common fault before one is sick. */
 export const FORWARDING_FAILURE_DELAY_MS = 6_000
-/** A failing proxy or a stale view is reported after this time. A booted node whose proxy has written no rules then ranks last. */
+/** A failing kube-proxy or a stale watch cache is reported after this time. A booted node without Service rules then ranks last. */
 export const PROXY_FAILURE_DELAY_MS = 30_000
 /**
- * The kernel keeps the rules of a proxy that has worked, and they serve through a restart, an image pull or an upgrade. This patience still
- * ends before Kubernetes evicts the pods of an unready node, which it does after 300 s.
+ * A node whose kube-proxy has worked before is sick only after this time, because the kernel's rules keep serving through a restart, an
+ * image pull or an upgrade. It is shorter than the 300 s after which Kubernetes evicts the pods of an unready node.
  */
 export const PROXY_RESTART_MS = 180_000
-/** A failure without a better node is reported this much later, so that the comparison with the others has its result first. */
+/** A failed check is reported this much later if no node is healthier, so that the comparison with other nodes finishes first. */
 export const LATE_REPORT_MS = 3_000
-/** A better node counts for this long after its last heartbeat, so that a pause of its speaker does not start the patience again. */
+/** A healthier node counts for this long after its last heartbeat, so that a pause of its speaker does not restart our failure delay. */
 export const BETTER_NODE_COUNTS_MS = 5_000
 
 // The kernel of an absent speaker
 
-/** The kernel gets a probe this long after its last sign of life. */
+/** A member's kernel gets a probe this long after the last heartbeat or the last answer. */
 export const PROBE_KERNEL_AFTER_INTERVALS = 1.5
 /** A probe without an answer is repeated this soon, so that five fit in before the verdict. */
 export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
-/** One speaker probes a kernel that answers. The others begin if its report is this late, and are spread over as much time again. */
+/** Only one speaker probes a kernel that answers. The others join in if its report is this late, staggered over as much time again. */
 export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
 /** Answers to two speakers that are this close together count as simultaneous. */
 export const SAME_ANSWER_MS = 30
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
-/** Another node stands in for a silent speaker after this time. With its check for rivals it answers the second request of a Linux client. */
+/** A stand-in for a silent speaker waits this long. Even with its check for rivals, it then answers a Linux client's second request. */
 export const STAND_IN_AFTER_MS = 350
-/** An undeclared stand-in ends when gossip would have given its verdict. The kubelet has restarted a crashed speaker by then. */
+/**
+ * A stand-in for a speaker that declared no restart ends after this time, when gossip would have declared the node dead. The kubelet has
+ * restarted a crashed speaker by then.
+ */
 export const UNDECLARED_STAND_IN_MS = 5_000
-/** A speaker that has declared a restart and is not back by then may not come at all. */
+/** A stand-in for a speaker that declared a restart ends after this time, because that speaker may not come back at all. */
 export const STAND_IN_MS = 60_000
-/** A client keeps an answer that it has accepted for longer than this. */
+/** A client caches an accepted answer for longer than this. If it asks repeatedly within this time, it is ignoring our answers. */
 export const REPEATED_WITHIN_MS = 10_000
 
 // The switch
 
-/** A new member is greeted this soon after the last round of tests. The pause then grows. */
+/** The first pause between rounds of switch tests, which applies again after a new member appears. Later pauses are longer. */
 export const FIRST_SWITCH_TEST_PAUSE_MS = 500
 export const SWITCH_TESTS_EVERY_MS = 60_000
-/** Every speaker reads each greeting, so all of them together send at most ten a second. */
+/**
+ * The pause between rounds is at least this much per member. Every speaker reads each greeting, so all together send at most ten a second.
+ */
 export const SWITCH_TEST_MS_PER_MEMBER = 100
 /** The frames of one round are this far apart, so that no answer is taken for that of the next test. */
 export const BETWEEN_SWITCH_TESTS_MS = 200
 
 // Holds
 
-/** A heartbeat that is this late is sent between two that are read. */
+/** If our own heartbeat is this late, it is sent in the middle of reading those of others. */
 export const BEAT_LATE_INTERVALS = 0.3
 /** Frames beside the regular heartbeat go out in bursts, with this pause between them. */
 export const BETWEEN_BURSTS_MS = 5
@@ -147,48 +166,56 @@ export const REQUEST_LIST_AFTER_INTERVALS = 1.5
 export const REQUEST_LIST_EVERY_INTERVALS = 5
 /** We wait this long for the list of a living member before we take any address. */
 export const AWAIT_LIST_INTERVALS = 10
-/** We wait this long for it before we confirm a hold or announce it again: the list may have a better one. We answer meanwhile. */
+/**
+ * We wait this long for a member's list before we confirm a hold or announce it again, because the list may have a better hold. We answer
+ * clients meanwhile.
+ */
 export const AWAIT_BETTER_HOLDS_MS = 10_000
-/** A witness repeats the holds of a member that we cannot hear in each interval, so one repetition may be lost. */
+/** A relayed member counts as alive for this long. The witness relays its holds in each interval, so one repetition may be lost. */
 export const RELAY_LASTS_INTERVALS = 2
 
 // Moves
 
-/** A node has stopped answering, and we may not hear its successor. The address is not vacant for this long. */
+/** After a member has given an address up to a successor that we may not hear, we wait this long before we treat it as vacant. */
 export const AWAIT_SUCCESSOR_INTERVALS = 10
-/** The ports of a switch return one by one. We wait for an address's former holder this long after our port or any member is back. */
+/** The ports of a switch return one by one. We wait for an address's former owner this long after our port or any member is back. */
 export const AWAIT_PORTS_INTERVALS = 7
-/** The former holder is back, and needs this time to listen and to take its addresses. */
+/** Once an address's former owner is heard again, it gets this long to listen and to take the address back. */
 export const AWAIT_FORMER_OWNER_INTERVALS = 10
-/** A node whose kube-proxy is not ready lets others go first for this long. A leaving holder answers for a second. */
+/** A node whose kube-proxy or CNI is not ready lets others go first for this long. A leaving owner keeps answering for a second. */
 export const AWAIT_PROXY_MS = 500
-/** A link that the replies to clients do not leave by lets others go first for this long. */
+/** A link lets other candidates go first for this long if its replies to clients would leave through another link. */
 export const AWAIT_ROUTE_MS = 700
-/** A former holder that was without a carrier for this long may have missed a move, so it waits for a newer one. */
+/** A former owner that had no carrier for this long may have missed a move, so it waits AWAIT_NEWER_OWNER_INTERVALS for a newer owner. */
 export const FORMER_HOLD_LASTS_MS = 10_000
 export const AWAIT_NEWER_OWNER_INTERVALS = 3
-/** A holder that must give an address up waits this long for a successor whose heartbeats it does not hear. */
+/** An owner that must give an address up waits this long for a successor whose heartbeats it does not hear. */
 export const HAND_OVER_MS = 2_000
-/** The announcement of a successor may be heard this long before gossip gives the reason for it. */
+/** A successor's announcement counts even if it arrives this long before gossip tells us that the address has moved. */
 export const EARLY_ANNOUNCEMENT_MS = 500
-/** A better candidate takes a new address from its first holder within this time. Later, clients have connections. */
+/**
+ * Within this time a better candidate takes a new address from its first owner without a failback delay. Later, clients have connections.
+ */
 export const CORRECT_WITHIN_MS = 3_000
-/** Addresses return in portions this far apart, because each move costs every speaker some work. */
+/** Failbacks happen in batches this far apart, because each move costs every speaker some work. */
 export const BETWEEN_RETURNS_MS = 100
-/** All addresses are settled again within this time, because time alone changes the result too. */
+/** The periodic resync decides all addresses again within this time, because a decision can change with time alone. */
 export const SETTLE_ROUND_MS = 2_000
 
 // Announcements
 
-/** After a member is back, its better holds are heard within this time. Then we announce the rest again. */
+/** After a member is back, we wait this long to hear its better holds. Then we announce the addresses that we still hold. */
 export const ANNOUNCE_AGAIN_AFTER_INTERVALS = 2
-/** A heartbeat explains another node's announcement within this time. Otherwise we defend the address. */
+/** After another machine has announced our address, we wait this long for a heartbeat that explains it. Then we defend the address. */
 export const DEFEND_AFTER_INTERVALS = 3
-/** A member that does not hear us announces every 1.1 s, and each announcement misleads our clients. */
+/** The rate limit for defending an address. A member that does not hear us announces every 1.1 s, and misleads our clients each time. */
 export const DEFEND_AGAINST_MEMBER_EVERY_MS = 1_000
-/** RFC 5227 §2.4: two hosts that defend an address more often flood the LAN. */
+/** An address is defended against a foreign host at most this often. Otherwise the two could flood the LAN (RFC 5227 §2.4). */
 export const DEFEND_EVERY_MS = 10_000
-/** A silence is common on a LAN without other speakers. Announcements after it take a tenth of the link's budget at most. */
+/**
+ * The rate limit for announcing all addresses after a silence, which is common on a LAN without other speakers. It grows with the number of
+ * addresses, so that these announcements take at most a tenth of the link's budget.
+ */
 export const AFTER_SILENCE_EVERY_MS = 10_000
 export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 
@@ -198,31 +225,36 @@ export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 export const PROBE_WINDOW_MS = 1_000
 /** After this time without an announcement the next one goes before routine probes. */
 export const LATE_ANNOUNCEMENT_MS = 500
-/** Each probe delays the next of its kind by this time. New addresses share 1,000 frames a second with their first announcements. */
+/** Each probe delays the next one of its pace by this time. New addresses share 1,000 frames a second with their first announcements. */
 export const PROBE_SPACING_MS = { new: 1, contested: 2, taken: 20, routine: 125 } as const
 
 // Rivals
 
-/** A probe has its answers after 200 ms. A check takes this time once, and once more for each better candidate that may answer first. */
+/**
+ * The duration of a check for rivals. A probe has its answers after 200 ms. The time is added again for each better candidate that may
+ * answer first.
+ */
 export const CHECK_MS = 300
-/** No check would end on a link that flaps, so one that a lost carrier has cut short is not repeated for this long. */
+/**
+ * After a lost carrier has interrupted a check for rivals, checks are skipped for this long. Otherwise none would end on a flapping link.
+ */
 export const AFTER_CUT_CHECK_MS = 10_000
-/** While nothing happens, a few addresses get a probe in turn this often. */
+/** A few held addresses are probed for rivals this often, in turn. */
 export const SAMPLE_EVERY_MS = 500
-/** A rival needs less than this to notice us and to become silent. */
+/** The unit of the delays after which an owner yields to a rival. A rival needs less than this to notice us and fall silent. */
 export const FAILURE_DELAY_STEP_MS = 700
 /** Conclusions about a link last this long: that it has rivals, and which MAC a node's address has. */
 export const LINK_CONCLUSION_LASTS_MS = 10_000
 
 // Conflicts
 
-/** An address is checked this long after a takeover: all announcements were sent by then, and the last holder has stopped. */
+/** An address is checked this long after a takeover: all announcements were sent by then, and the last owner has stopped. */
 export const CHECK_TAKEN_AFTER_MS = 5_000
-/** An address is checked this long after another machine has claimed it: in a planned move that is the next holder. */
+/** An address is checked this long after another machine has claimed it: in a planned move that is the next owner. */
 export const CHECK_LAN_CLAIM_AFTER_MS = 1_000
 /** A conflict is checked this often. It ends with the second probe without an answer. */
 export const CHECK_CONFLICT_EVERY_MS = 5_000
-/** A machine is judged anew when it has neither answered nor announced for this long. */
+/** What we know about a possible ARP proxy is forgotten when it has neither answered nor announced for this long. */
 export const PROXY_CONCLUSION_LASTS_MS = 600_000
 
 // Verification
@@ -233,11 +265,14 @@ export const VERIFY_AGAIN_MS = 2_000
 
 // Silences
 
-/** A silence lasts until the next probe for its address is due, and for this time more. */
+/** A silence (lan/silences.ts) lasts this much longer than the time until the next probe that could renew it. */
 export const SILENCE_SLACK_MS = 2_000
-/** A change may cause an announcement, which takes time, and heartbeats must go out in between. */
+/** The pause between batches of changed silences. Each change may cause an announcement, and heartbeats must go out in between. */
 export const BETWEEN_CHANGES_MS = 2
-/** Thousands of silences may expire at different times, and each search for them takes a millisecond. */
+/** Expired silences are searched for at most this often. Thousands may expire at different times, and each search takes a millisecond. */
 export const BETWEEN_SEARCHES_MS = 50
-/** The report of a silence outlasts the verdict about its sender, and the time until the sender names the address again. */
+/**
+ * A member's report that it leaves an address to another machine stays valid for this long, plus the time to declare that member lost and
+ * the time until it would name the address again.
+ */
 export const LEFT_LASTS_MS = 3_000

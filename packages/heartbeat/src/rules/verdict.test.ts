@@ -27,7 +27,7 @@ function member(node: string, at: number, ...of: readonly MemberReport[]): LinkM
 describe('a silent member', () => {
   const silent = member('b', NOW - 360)
   const withKernel = (kernel: Partial<LinkMember['kernel']>, of = silent) => ({ ...of, kernel: { ...of.kernel, ...kernel } })
-  const judge = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
+  const evaluate = (witnesses: readonly LinkMember[], arrivedAt = NOW - 10, listeningSince = 0, of = silent, now = NOW) =>
     evaluateMember(
       of,
       witnesses,
@@ -46,7 +46,7 @@ describe('a silent member', () => {
     ['Lost', 'the others do not hear it', [denies]],
     ['AwaitsWitness', 'the report is too old', [member('c', NOW - 200, report('b', false))]],
     ['Lost', 'no other node is heard and frames arrive', []],
-  ] as const)('is %s if %s', (verdict, _, witnesses) => expect(judge(witnesses)).toBe(verdict))
+  ] as const)('is %s if %s', (verdict, _, witnesses) => expect(evaluate(witnesses)).toBe(verdict))
 
   test('is lost for an outnumbered speaker after 1.7 s and a last request', () => {
     const link = { arrivedAt: NOW, muteAt: -Infinity, listeningSince: 0, side: { isOutnumbered: true, isApart: true } }
@@ -54,28 +54,28 @@ describe('a silent member', () => {
     expect([after(1_300, NOW), after(1_400, NOW), after(1_400, NOW + 1_395)]).toEqual(['AwaitsGateway', 'AwaitsAnswer', 'Lost'])
   })
 
-  test('is not judged by a speaker that has only begun to listen', () => {
-    expect([NOW - 340, NOW - 360].map((since) => judge([denies], NOW - 10, since))).toEqual(['Unjudged', 'Lost'])
+  test('is not evaluated by a speaker that has only begun to listen', () => {
+    expect([NOW - 340, NOW - 360].map((since) => evaluate([denies], NOW - 10, since))).toEqual(['Unjudged', 'Lost'])
   })
 
   test.each([
     ['probed', 'AwaitsKernel'],
     ['answers', 'InGrace'],
     ['gone', 'Lost'],
-  ] as const)('whose kernel is %s is %s', (state, verdict) => expect(judge([], NOW, 0, withKernel({ state }))).toBe(verdict))
+  ] as const)('whose kernel is %s is %s', (state, verdict) => expect(evaluate([], NOW, 0, withKernel({ state }))).toBe(verdict))
 
   test('needs a proof that is newer than the last answer of its kernel', () => {
     const paused = withKernel({ state: 'gone', answeredAt: NOW - 400 }, member('b', NOW - 900))
-    expect([NOW - 400, NOW - 200].map((arrivedAt) => judge([], arrivedAt, 0, paused))).toEqual(['AwaitsProof', 'Lost'])
+    expect([NOW - 400, NOW - 200].map((arrivedAt) => evaluate([], arrivedAt, 0, paused))).toEqual(['AwaitsProof', 'Lost'])
   })
 
   test('with a longer interval is not lost on a quiet LAN before our link counts as cut off', () => {
     const steady = { ...silent, intervalMs: 200, askedAt: NOW + 9_000 }
-    expect([1_700, 2_500].map((ms) => judge([], NOW - 360, 0, steady, NOW + ms))).toEqual(['AwaitsProof', 'Lost'])
+    expect([1_700, 2_500].map((ms) => evaluate([], NOW - 360, 0, steady, NOW + ms))).toEqual(['AwaitsProof', 'Lost'])
   })
 
   test('is lost on a quiet LAN after 1.4 s and a last request', () => {
-    const after = (ms: number, askedAt: number) => judge([], NOW - 360, 0, { ...silent, askedAt }, NOW + ms)
+    const after = (ms: number, askedAt: number) => evaluate([], NOW - 360, 0, { ...silent, askedAt }, NOW + ms)
     expect([after(1_000, NOW), after(1_200, NOW), after(1_200, NOW + 1_195)]).toEqual(['AwaitsProof', 'AwaitsAnswer', 'Lost'])
   })
 })

@@ -1,4 +1,7 @@
-/** Judges a silent member from the reports of witnesses, the answers of its kernel, and our own link (failover.md#members). */
+/**
+ * Decides whether a silent member is lost (docs/design/failover.md#members). The evidence is the state of our own link, the answers of the
+ * member's kernel, and the reports of witnesses, which are the other members that we hear.
+ */
 import type { Ip } from '@clarion/inet'
 import {
   aliveAt,
@@ -24,10 +27,10 @@ import {
   WITNESS_FRESH_INTERVALS,
 } from './timing.ts'
 
-/** The last report of a witness about a silent member. */
+/** What a witness's last heartbeat says about a silent member. `Denies`: it does not hear the member either. `Pending`: it is unknown. */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
 
-/** The facts about this speaker and the nodes that it hears (side.ts). */
+/** This speaker's side of a possible network split (side.ts). */
 export interface OwnSide {
   /** Most nodes are silent, and no gateway answers steadily. */
   readonly isOutnumbered: boolean
@@ -37,16 +40,16 @@ export interface OwnSide {
 
 /** The facts about this speaker's own link. */
 export interface OwnLink {
-  /** The time of the last frame of any type. */
+  /** When the last frame of any type arrived. */
   readonly arrivedAt: number
   /** This speaker may have missed everything before this time. */
   readonly listeningSince: number
   readonly side: OwnSide
-  /** The last time at which frames arrived, while ours seemed to reach nobody. */
+  /** When this link was last mute: frames arrived, but ours seemed to reach nobody. */
   readonly muteAt: number
 }
 
-/** Returns the first verdict that fits a silent member. `witnesses` are the heard members of other nodes. */
+/** Returns the verdict on a member that is not heard. `witnesses` are the heard members of other nodes. */
 export function evaluateMember(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   if (missesUs(member, link, now)) return 'MissesUs'
   const verdict = weighEvidence(member, witnesses, link, now)
@@ -60,29 +63,30 @@ export function evaluateMember(member: LinkMember, witnesses: readonly LinkMembe
 }
 
 /**
- * This node hears the member, while nobody hears or answers this node. Its own NIC has probably stopped sending, and an announcement would
- * wait in the queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it doubts its own holds
- * after the grace. An earlier doubt proves nothing, because a hold that was just taken has one too.
+ * Whether we receive the member while nobody hears or answers us. Our NIC has then probably stopped sending, and an announcement would wait
+ * in its queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it lowers the terms of its holds
+ * after the grace. A low term before that proves nothing, because a hold that was just taken can have one too.
  */
 function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
   const { beat, holds, intervalMs } = member
-  const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After the stall, the member needs a moment to report us again.
+  const wasMute = now - muteAt < SILENT_AFTER_INTERVALS * intervalMs // After a stall, it takes a moment to report us again.
   if (!wasMute || !arrives(member, now) || now >= aliveAt(member) + LONGEST_MUTE_MS) return false
   if (now < aliveAt(member) + GRACE_MS) return true
   const isConfirmed = (address: Ip): boolean => standingOf(holds.get(address)?.term ?? 0) === 'Confirmed'
   return holds.size === 0 || beat.reports.some(({ heard }) => heard) || Iterator.from(holds.addresses()).some(isConfirmed)
 }
 
+/** Returns the verdict from the witnesses and the member's kernel. Any sign of life outweighs a witness that misses the member. */
 function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], link: OwnLink, now: number): Verdict {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
   if (now - link.listeningSince < verdictMs) return 'Unjudged'
-  const said = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
-  if (said.has('HearsIt')) return 'Vouched'
+  const testimonies = new Set(witnesses.map((witness) => testimonyOf(witness, member, now)))
+  if (testimonies.has('HearsIt')) return 'Vouched'
   const kernel = hasGrace(member, now) ? member.kernel.state : undefined
-  if (kernel === 'answers' || said.has('KernelAnswers')) return 'InGrace'
+  if (kernel === 'answers' || testimonies.has('KernelAnswers')) return 'InGrace'
   if (kernel === 'probed') return 'AwaitsKernel'
-  if (said.has('Denies')) return 'Lost'
-  if (said.has('Pending')) return 'AwaitsWitness'
+  if (testimonies.has('Denies')) return 'Lost'
+  if (testimonies.has('Pending')) return 'AwaitsWitness'
   // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
   // The same holds for heartbeats that arrived while we were mute, and have stopped since.
   const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)

@@ -1,10 +1,11 @@
 /**
- * When a step of settle.ts is due on one link. Each wait has a name, and the latest one counts.
+ * Says when a step that settle.ts has decided is due on one link. All candidates see a vacant address at the same moment, so each waits for
+ * those that should go first. Every wait has a name, which the log shows.
  *
- * timing.ts has the reasons for most of them. These are the others:
- * - `WorseLink` lasts as long as a verdict, so that a fault of all nodes reaches the taker too.
- * - `Failback` counts the time in which this node was a candidate, had its carrier, heard the holder and did not lose the address. New
- *   facts do not shorten it.
+ * timing.ts has the reasons for most waits. These are the others:
+ * - `WorseLink` lasts as long as a verdict takes, so that a fault of all nodes has time to reach this node too.
+ * - `Failback` counts the time in which this node was a candidate, had its carrier, heard the owner and did not lose the address. New facts
+ *   do not shorten it.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -33,7 +34,7 @@ import {
 
 export interface Wait {
   readonly at: number
-  /** undefined: the step has no wait. */
+  /** The wait that determines `at`, or undefined if the step need not wait. */
   readonly because: WaitReason | undefined
 }
 
@@ -45,15 +46,17 @@ interface WaitingLink {
 export class Waits {
   readonly #link: WaitingLink
   readonly #failbacks: Failbacks
-  /** Until when each new address may be corrected, in the order of time. */
+  /** Until when a better candidate may take each newly assigned address without a failback delay. The earliest time is first. */
   readonly #newUntil = new Map<Ip, number>()
   /** Until when each address that a member has given up waits for a successor that we may not hear. */
   readonly #successorUntil = new Map<Ip, number>()
-  /** The holders from before the carrier went, mostly with its whole switch, and the time of that. */
+  /** The owner of each address before our carrier was lost, which mostly happens when the whole switch goes down. */
   readonly #formerLinkOwners = new Map<Ip, NodeId>()
+  /** When the carrier was lost. */
   #cutAt = LONG_AGO
-  /** The nodes that were heard since the carrier came back, and the time at which the last port came back. */
+  /** When each node was heard again after the carrier came back. */
   readonly #backAt = new Map<NodeId, number>()
+  /** When the latest switch port came back: our own, or that of any member. */
   #lastBackAt = LONG_AGO
 
   constructor(link: WaitingLink, failbacks: Failbacks) {
@@ -61,7 +64,10 @@ export class Waits {
     this.#failbacks = failbacks
   }
 
-  /** `since`: the step has had its reason since then. A failback that is not due has no time, because the next round looks again. */
+  /**
+   * Returns when the step is due. `since` is when it was first decided. A failback that is not due yet gets the time Infinity, because the
+   * periodic resync looks at it again.
+   */
   earliestStep(contest: Contest, step: Step, since: number, now: number): Wait {
     const { entry, link, me } = contest
     const { address } = entry
@@ -69,50 +75,59 @@ export class Waits {
     if (link.holds.has(address)) return { at: since, because: undefined }
     if (step.why === 'BetterCandidate' && !this.#mayFailBack(contest, step, now)) return { at: Infinity, because: 'Failback' }
     const delays = listDelays(contest, step).filter(([, ms]) => ms > 0)
-    const sum = { at: delays.reduce((at, [, ms]) => at + ms, since), because: delays.at(-1)?.[0] }
-    if (step.why !== 'Vacant' && step.why !== 'HolderLost') return sum
+    const afterDelays = { at: delays.reduce((at, [, ms]) => at + ms, since), because: delays.at(-1)?.[0] }
+    if (step.why !== 'Vacant' && step.why !== 'HolderLost') return afterDelays
     const former = this.#formerLinkOwners.get(address)
     const waits: readonly Wait[] = [
       { at: since, because: undefined },
-      ...(former === me.node ? [] : [sum]),
+      ...(former === me.node ? [] : [afterDelays]),
       { at: this.#successorUntil.get(address) ?? LONG_AGO, because: 'Successor' },
       { at: former === undefined ? LONG_AGO : this.#awaitFormer(former, me.node, since), because: 'FormerHolder' },
     ]
     return waits.reduce((latest, wait) => (wait.at > latest.at ? wait : latest))
   }
 
-  /** The node that held the address when the carrier went, for as long as the address waits for it. */
+  /** Returns the node that held the address when the carrier was lost, for as long as the address waits for that node. */
   formerLinkOwnerOf = (address: Ip): NodeId | undefined => this.#formerLinkOwners.get(address)
 
-  /** The addresses that may still be corrected. */
+  /** Returns the newly assigned addresses, which a better candidate may still take without a failback delay. */
   listNew = (): Iterable<Ip> => this.#newUntil.keys()
 
   // Events
 
-  /** Another speaker has just taken an address that had no holder. It may only have learnt of it earlier, and no client has a connection yet. */
+  /**
+   * Records that another speaker has just taken an address that had no owner. It may only have learnt of the address before a better
+   * candidate did. No client has a connection yet, so the address may still move for free.
+   */
   noteNew(address: Ip, now: number): void {
     this.#newUntil.delete(address)
     this.#newUntil.set(address, now + CORRECT_WITHIN_MS)
   }
 
-  /** The winner may be the best candidate by facts that this speaker does not have. Without a new wait the two would take turns without end. */
+  /**
+   * Restarts the failback delay after we have lost the address to another owner. That owner may be the best candidate by facts that we do
+   * not have, and without a new delay the two would take turns without end.
+   */
   noteLost(address: Ip, now: number): void {
     const { candidateSince } = this.#failbacks
     if (candidateSince.has(address)) candidateSince.set(address, now)
     this.#newUntil.delete(address)
   }
 
-  /** The sender of the heartbeat has stopped answering for the address, and we may not hear its successor. */
+  /** Records that the heartbeat's sender has given the address up to a successor that we may not hear. */
   noteHandOver(address: Ip, { intervalMs }: Heartbeat, at: number): void {
     this.#successorUntil.set(address, at + AWAIT_SUCCESSOR_INTERVALS * unhurried(intervalMs))
   }
 
-  /** The address is taken, or gone. */
+  /** Ends the wait for a successor, because we have taken the address or it is no longer announced here. */
   noteSettled(address: Ip): void {
     this.#successorUntil.delete(address)
   }
 
-  /** A link that flaps keeps its former holders. They are as old as the first cut, unless the link has held addresses since. */
+  /**
+   * Remembers the owner of each address when the carrier is lost. On a flapping link this memory dates from the first loss, unless the link
+   * has held addresses since.
+   */
   noteCarrierLost(
     addresses: Iterable<Ip>,
     linkOwnerOf: (address: Ip) => NodeId | undefined,
@@ -128,7 +143,10 @@ export class Waits {
     }
   }
 
-  /** A member that pauses soon after its return must listen again, so it gets that time once more. */
+  /**
+   * Records when a member is heard again after the carrier came back. One that pauses soon after its return must listen again, so its wait
+   * restarts.
+   */
   noteHeard({ node, arrivesSince }: LinkMember, at: number): void {
     if (this.#formerLinkOwners.size === 0) return
     const backAt = this.#backAt.get(node)
@@ -136,7 +154,10 @@ export class Waits {
     if (at < this.#lastBackAt + doubtMs(this.#link.intervalMs)) this.#backAt.set(node, Math.max(backAt ?? at, arrivesSince))
   }
 
-  /** Forgets what no wait needs any more. Our own port may come back long after its carrier. */
+  /**
+   * Forgets expired waits. The wait for other ports counts from the start of our listening, because our own port may open long after its
+   * carrier.
+   */
   tick(now: number): void {
     const { intervalMs, reception } = this.#link
     const ownPortAt = Math.min(reception.listeningUntil - SILENT_AFTER_INTERVALS * intervalMs, now)
@@ -150,6 +171,7 @@ export class Waits {
     }
   }
 
+  /** Whether a failback is due: the address is still new, or this node has been stable for the failback delay and the batch has room. */
   #mayFailBack({ entry: { address }, options }: Contest, { other }: Step, now: number): boolean {
     if (now < (this.#newUntil.get(address) ?? LONG_AGO)) return true
     const { candidateSince, unhealthyAt } = this.#failbacks
@@ -162,7 +184,10 @@ export class Waits {
     return now - steadySince >= options.returnAfterMs && this.#failbacks.takeTurn(now)
   }
 
-  /** A node that was away for long may have missed a move, so it lets a holder with a newer memory go first. */
+  /**
+   * Returns until when the address waits for its former owner. If that is this node and it was away for long, it may have missed a move, so
+   * it lets a more recent owner go first.
+   */
   #awaitFormer(former: NodeId, self: NodeId, since: number): number {
     const intervalMs = unhurried(this.#link.intervalMs)
     if (former === self)
@@ -174,7 +199,7 @@ export class Waits {
   }
 }
 
-/** The waits that add up, in milliseconds. */
+/** Returns the delays of a takeover that add up, each with its name and its milliseconds. */
 function listDelays(contest: Contest, { why, other }: Step): readonly (readonly [WaitReason, number])[] {
   const { me, entry, options } = contest
   const verdictMs = SILENT_AFTER_INTERVALS * (other?.intervalMs ?? 0)

@@ -118,7 +118,7 @@ export class LanStage {
   }
 
   /** Another node holds the address. */
-  hearHolder(address: Ip, node: string): void {
+  hearOwner(address: Ip, node: string): void {
     this.#targets.set(address, node)
     this.lan.reviewLinkOwners(address, this.now)
   }

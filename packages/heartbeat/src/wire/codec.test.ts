@@ -236,7 +236,7 @@ const anyIgnored = fc.record<IgnoredAnnouncement>({
   times: fc.nat(127),
 })
 
-test('any heartbeat comes back, in the DataView twin’s reading too, and fits', () =>
+test('any heartbeat comes back, in the DataView decoder’s reading too, and fits', () =>
   fc.assert(
     fc.property(anyHeartbeat, (heartbeat) => {
       const bytes = encodeHeartbeat(heartbeat, both)
@@ -281,7 +281,7 @@ test('requested addresses', () =>
     }),
   ))
 
-/** The twin knows no optional parts, as speakers that are older than these. Those without heartbeats have no socket for this EtherType. */
+/** The DataView decoder knows no optional parts, as speakers that are older than these. Those without heartbeats have no socket for this EtherType. */
 test('a speaker that does not know the optional parts reads the rest of the heartbeat', () =>
   fc.assert(
     fc.property(anyHeartbeat, fc.array(anyIgnored, { maxLength: 4 }), (heartbeat, ignored) => {

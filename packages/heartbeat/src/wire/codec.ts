@@ -1,5 +1,6 @@
 /**
- * A heartbeat, the payload of an Ethernet frame of EtherType 0x88B5 (IEEE 802: local experimental) to the group 03:43:4c:41:00:01.
+ * Encodes and decodes a heartbeat. It is the payload of an Ethernet frame of EtherType 0x88B5 (IEEE 802: local experimental), which
+ * normally goes to the multicast group 03:43:4c:41:00:01.
  *
  *     0         1      2       3       4        6          8         16     24     32         38     42         50      54       58      66        67      68
  *     | version | kind | flags | codes | length | interval | cluster | node | boot | sequence | link | revision | holds | digest | nonce | reports | holds | … |
@@ -7,10 +8,11 @@
  *     a report: | node, 8 | link, 4 | arrives, heard, suspect: 3 bits; age in ms: 13 bits |
  *     a hold:   | IPv6, prefix as before, declined, stopped: 4 bits; term: 28 bits | address: 4, 16 or the last 8 |
  *
- * Optional parts follow the holds (parts.ts). `length` counts from the version to the first code. Later releases add fields before the
- * codes, and readers skip unknown ones; `version` changes only if that is not enough. One code follows for each key that the sender
- * accepts, so that keys can be changed while speakers run: the first 16 bytes of HMAC-SHA-256 (RFC 2104 §5) over all before them. Padding
- * may follow.
+ * Optional parts follow the holds (parts.ts), and then come the authentication codes. `length` counts from the version to the first code.
+ * Later releases add fields before the codes, and readers skip unknown ones; `version` changes only if that is not enough.
+ *
+ * There is one code for each key that the sender accepts, so that keys can be rotated while speakers run. A code is the first 16 bytes of
+ * the HMAC-SHA-256 (RFC 2104 §5) of everything before the codes. Padding may follow.
  */
 import { type Drop, drop, ipBytes, ipFromBytes, ipv4At, type Mac, putU16, putU32, startsWith, u8, u16, u32 } from '@clarion/inet'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
@@ -19,21 +21,21 @@ import { idAt, putId } from './ids.ts'
 import { decodeParts, encodeParts } from './parts.ts'
 
 export const ETHERTYPE_HEARTBEAT = 0x88b5
-/** A group address that is locally administered: it has the letters C, L and A. */
+/** The multicast MAC of heartbeats. It is locally administered, and 43:4c:41 spells CLA. */
 export const HEARTBEAT_GROUP = '03:43:4c:41:00:01' as Mac
 export const MAX_REPORTS = 32
 const MAX_HOLDS = 40
-/** The limit of a frame, with its Ethernet header. */
+/** The maximum size of a frame, including its Ethernet header. */
 export const MAX_BYTES = 1_200
 
 const VERSION = 1
-const HEADER = 68
-const REPORT = 14
-/** The place of the sender's node id, for filters of frames. */
+const HEADER_BYTES = 68
+const REPORT_BYTES = 14
+/** The offset of the sender's node id in the payload, for code that filters frames by sender. */
 export const NODE_OFFSET = 16
-const CODE = 16
+const CODE_BYTES = 16
 const NO_NONCE = '0000000000000000'
-/** An old key, a new one, and the one after it. */
+/** A frame is signed with at most three keys: an old one, a new one, and the one after that. */
 const MAX_CODES = 3
 
 const KINDS: readonly HeartbeatKind[] = ['beat', 'ask', 'echo', 'list']
@@ -56,16 +58,19 @@ const DECLINED = 0x2000_0000
 const STOPPED = 0x1000_0000
 const MAX_TERM = 0x0fff_ffff
 
-/** HMAC-SHA-256 (RFC 2104): 32 bytes. */
+/** A function that returns the 32 bytes of HMAC-SHA-256 (RFC 2104). */
 export type Hmac<Key = Uint8Array> = (key: Key, bytes: Uint8Array) => Uint8Array
 
 export interface Authentication<Key = Uint8Array> {
-  /** The accepted ones, at most three. */
+  /** The accepted keys, at most three. */
   readonly keys: readonly Key[]
   readonly hmac: Hmac<Key>
 }
 
-/** Returns the part of `b` that it has written. Holds without room are left out: count and digest show that there are more. */
+/**
+ * Encodes and signs a heartbeat into `b`, and returns the part that it has written. Holds that do not fit are left out; the count and the
+ * digest show the receiver that there are more.
+ */
 export function encodeHeartbeat<Key>(
   heartbeat: Heartbeat,
   { keys, hmac }: Authentication<Key>,
@@ -73,7 +78,7 @@ export function encodeHeartbeat<Key>(
 ): Uint8Array {
   const signing = keys.slice(0, MAX_CODES)
   const parts = encodeParts(heartbeat)
-  const max = MAX_BYTES - ETHERNET_HEADER - signing.length * CODE - parts.length
+  const holdsLimit = MAX_BYTES - ETHERNET_HEADER - signing.length * CODE_BYTES - parts.length
   const reports = heartbeat.reports.slice(0, MAX_REPORTS)
   b[0] = VERSION
   b[1] = KINDS.indexOf(heartbeat.kind)
@@ -99,22 +104,22 @@ export function encodeHeartbeat<Key>(
   putU32(b, 54, heartbeat.holdDigest)
   putId(b, 58, heartbeat.nonce ?? NO_NONCE)
   b[66] = reports.length
-  let at = HEADER
+  let at = HEADER_BYTES
   for (const report of reports) {
     putReport(b, at, report)
-    at += REPORT
+    at += REPORT_BYTES
   }
-  let before: Uint8Array | undefined
+  let previousIpv6: Uint8Array | undefined
   let holds = 0
   for (const hold of heartbeat.holds.slice(0, MAX_HOLDS)) {
     const address = ipBytes(hold.address)
-    const isSame = address.length === 16 && before !== undefined && startsWith(address, before.subarray(0, 8))
-    const written = isSame ? address.subarray(8) : address
-    if (at + 4 + written.length > max) break
-    putU32(b, at, holdFlags(hold, address.length === 16, isSame) + Math.min(hold.term, MAX_TERM))
+    const sharesPrefix = address.length === 16 && previousIpv6 !== undefined && startsWith(address, previousIpv6.subarray(0, 8))
+    const written = sharesPrefix ? address.subarray(8) : address
+    if (at + 4 + written.length > holdsLimit) break
+    putU32(b, at, holdFlags(hold, address.length === 16, sharesPrefix) + Math.min(hold.term, MAX_TERM))
     b.set(written, at + 4)
     at += 4 + written.length
-    if (address.length === 16) before = address
+    if (address.length === 16) previousIpv6 = address
     holds++
   }
   b[67] = holds
@@ -124,33 +129,33 @@ export function encodeHeartbeat<Key>(
   const signed = b.subarray(0, at)
   for (const key of signing) {
     const code = hmac(key, signed)
-    for (let i = 0; i < CODE; i++) b[at++] = u8(code, i)
+    for (let i = 0; i < CODE_BYTES; i++) b[at++] = u8(code, i)
   }
   return b.subarray(0, at)
 }
 
-/** A foreign frame costs no hash; an unauthentic one is not decoded. */
+/** Checks and decodes a heartbeat. The cluster id is checked before the signature, so a frame of another cluster costs no HMAC. */
 export function decodeHeartbeat<Key>(
   b: Uint8Array,
   cluster: string,
   { keys, hmac }: Authentication<Key>,
 ): Heartbeat | Drop<HeartbeatWireDrop> {
-  if (b.length < HEADER) return drop('heartbeat-truncated')
+  if (b.length < HEADER_BYTES) return drop('heartbeat-truncated')
   if (u8(b, 0) !== VERSION) return drop('heartbeat-other-version')
   const length = u16(b, 4)
   const codes = u8(b, 3)
-  if (length < HEADER || codes > MAX_CODES) return drop('heartbeat-malformed')
-  if (b.length < length + codes * CODE) return drop('heartbeat-truncated')
+  if (length < HEADER_BYTES || codes > MAX_CODES) return drop('heartbeat-malformed')
+  if (b.length < length + codes * CODE_BYTES) return drop('heartbeat-truncated')
   if (idAt(b, 8) !== cluster) return drop('heartbeat-foreign-cluster')
   const signed = b.subarray(0, length)
-  if (!keys.some((key) => holdsCode(b, length, codes, hmac(key, signed)))) return drop('heartbeat-not-authentic')
+  if (!keys.some((key) => hasMatchingCode(b, length, codes, hmac(key, signed)))) return drop('heartbeat-not-authentic')
   return decodeBody(signed, cluster) ?? drop('heartbeat-malformed')
 }
 
 function decodeBody(b: Uint8Array, cluster: string): Heartbeat | undefined {
   const kind = KINDS[u8(b, 1)]
   const intervalMs = u16(b, 6)
-  const holdsFrom = HEADER + u8(b, 66) * REPORT
+  const holdsFrom = HEADER_BYTES + u8(b, 66) * REPORT_BYTES
   if (kind === undefined || intervalMs === 0 || holdsFrom > b.length) return undefined
   const named = holdsAt(b, holdsFrom, u8(b, 67))
   if (named === undefined) return undefined
@@ -185,10 +190,10 @@ function putReport(b: Uint8Array, at: number, { node, linkIndex, ageMs, arrives,
   putU16(b, at + 12, (arrives ? ARRIVES : 0) | (heard ? HEARD : 0) | (suspect ? SUSPECT : 0) | age)
 }
 
-/** In a loop: most of what a heartbeat costs its readers. */
+/** Decodes the member reports. It uses a plain loop, because they are most of the cost of reading a heartbeat. */
 function reportsAt(b: Uint8Array, count: number): readonly MemberReport[] {
   const reports: MemberReport[] = []
-  for (let i = 0; i < count; i++) reports.push(reportAt(b, HEADER + i * REPORT))
+  for (let i = 0; i < count; i++) reports.push(reportAt(b, HEADER_BYTES + i * REPORT_BYTES))
   return reports
 }
 
@@ -204,11 +209,11 @@ function reportAt(b: Uint8Array, at: number): MemberReport {
   }
 }
 
-function holdFlags({ declined, stopped }: Hold, isIpv6: boolean, isSame: boolean): number {
-  return (isIpv6 ? IS_IPV6 : 0) + (isSame ? SAME_PREFIX : 0) + (declined ? DECLINED : 0) + (stopped ? STOPPED : 0)
+function holdFlags({ declined, stopped }: Hold, isIpv6: boolean, sharesPrefix: boolean): number {
+  return (isIpv6 ? IS_IPV6 : 0) + (sharesPrefix ? SAME_PREFIX : 0) + (declined ? DECLINED : 0) + (stopped ? STOPPED : 0)
 }
 
-/** undefined: they do not fit. */
+/** Decodes `count` holds, and returns them with the offset after them. Returns undefined if they are truncated or malformed. */
 function holdsAt(
   b: Uint8Array,
   from: number,
@@ -221,10 +226,10 @@ function holdsAt(
   while (holds.length < count) {
     const word = u32(b, at)
     const isIpv6 = word >= IS_IPV6
-    const isSame = isIpv6 && (word & SAME_PREFIX) !== 0
-    const end = at + 4 + (isIpv6 && !isSame ? 16 : isIpv6 ? 8 : 4)
+    const sharesPrefix = isIpv6 && (word & SAME_PREFIX) !== 0
+    const end = at + 4 + (isIpv6 && !sharesPrefix ? 16 : isIpv6 ? 8 : 4)
     if (end > b.length) return undefined
-    if (isSame) ipv6?.set(b.subarray(at + 4, end), 8)
+    if (sharesPrefix) ipv6?.set(b.subarray(at + 4, end), 8)
     else if (isIpv6) ipv6 = new Uint8Array(b.subarray(at + 4, end))
     const address = isIpv6 ? ipv6 && ipFromBytes(ipv6) : ipv4At(b, at + 4)
     if (address === undefined) return undefined
@@ -234,12 +239,12 @@ function holdsAt(
   return { holds, end: at }
 }
 
-/** In constant time, wherever they differ. */
-function holdsCode(b: Uint8Array, at: number, codes: number, expected: Uint8Array): boolean {
+/** Whether one of the frame's codes equals the expected one. The comparison takes constant time, wherever the bytes differ. */
+function hasMatchingCode(b: Uint8Array, at: number, codes: number, expected: Uint8Array): boolean {
   let found = false
-  for (let from = at; from < at + codes * CODE; from += CODE) {
+  for (let from = at; from < at + codes * CODE_BYTES; from += CODE_BYTES) {
     let difference = 0
-    for (let i = 0; i < CODE; i++) difference |= u8(b, from + i) ^ u8(expected, i)
+    for (let i = 0; i < CODE_BYTES; i++) difference |= u8(b, from + i) ^ u8(expected, i)
     if (difference === 0) found = true
   }
   return found

@@ -1,103 +1,112 @@
 import type { Ip, Mac } from '@clarion/inet'
 
-/** First 8 bytes of the SHA-256 of a node's name, as 16 hexadecimal digits. */
+/** The first 8 bytes of the SHA-256 of a node's name, as 16 hexadecimal digits. */
 export type NodeId = string
 
-/** One life of a speaker: 8 random bytes, as 16 hexadecimal digits. */
+/** Identifies one run of a speaker's process: 8 random bytes, as 16 hexadecimal digits. */
 export type BootId = string
 
 /**
- * beat: sent every interval to the group. ask: a beat to one silent member, which answers at once. echo: proves that an unknown boot id is
- * alive, by returning its nonce. list: all holds, in pieces, to the member that requested them.
+ * The kinds of frames:
+ * - beat: the regular heartbeat, sent to the multicast group in every interval.
+ * - ask: asks one silent member to send a beat at once. With a nonce, it challenges an unknown boot id instead.
+ * - echo: returns the nonce of a challenge, which proves that the sender's frames are no replay.
+ * - list: a piece of a full list of holds, sent to one member. An empty one requests the receiver's list.
  */
 export type HeartbeatKind = 'beat' | 'ask' | 'echo' | 'list'
 
-/** The health checks of a node, each by the name of its failure. */
+/** The bit of each health check in `Heartbeat.passes`. A check is named after its failure. */
 export const CHECK_BITS = { ForwardingOff: 1, ProxyUnhealthy: 2, ClusterViewStale: 4, OtherFamilyOff: 8 } as const
 
-/** The state of a speaker and of the sending link. The sender is a link of a node, not the node. */
+/** One frame, with the state of a speaker and of the link that sends it. A node sends separate heartbeats on each of its links. */
 export interface Heartbeat {
   readonly kind: HeartbeatKind
-  /** Its facts are synced and it is a member of the gossip cluster. Otherwise it is a witness, not a candidate. */
+  /** The sender's watch caches are synced and it has joined gossip. Until then it reports on other members, but takes no address. */
   readonly ready: boolean
   readonly leaving: boolean
-  /** It has no way to the pods of other nodes. */
+  /** The sender's node cannot reach the pods of other nodes. */
   readonly isolated: boolean
-  /** Gossip connects it with another node. Speakers before 0.5 do not say so. */
+  /** Gossip connects the sender with at least one other node. Speakers before 0.5 never set this. */
   readonly gossips?: boolean | undefined
-  /** The CHECK_BITS of the checks that its node passes. Speakers before 0.10 make none. */
+  /** The CHECK_BITS of the health checks that the sender's node passes. Speakers before 0.10 run no checks. */
   readonly passes?: number | undefined
-  /** It keeps failing a check that another node passes. Speakers before 0.10 ignore that, so they take nothing from it. */
+  /**
+   * The sender keeps failing a health check that another node passes. Speakers before 0.10 ignore this flag, and take no address for it.
+   */
   readonly sick?: boolean | undefined
   /** The sending link has no IPv6 address at all, so its kernel drops IPv6 packets. */
   readonly lacksIpv6?: boolean | undefined
-  /** From the UID of Service default/kubernetes, 16 hexadecimal digits. */
+  /** The cluster id: 16 hexadecimal digits, derived from the UID of Service default/kubernetes. */
   readonly cluster: string
   readonly node: NodeId
   readonly linkIndex: number
   readonly boot: BootId
-  /** Counts the frames of this boot id on this link. */
+  /** A number that grows with each frame of this boot id, for the replay check. */
   readonly sequence: number
   readonly intervalMs: number
-  /** The highest resourceVersion that its watches have reached. */
+  /** The highest resourceVersion that the sender's watches have seen. */
   readonly revision: bigint
-  /** For all addresses that it holds on this link: their number, and a digest that does not depend on their order. */
+  /** The number of all addresses that the sender holds on this link, even if `holds` lists only some. */
   readonly holdCount: number
+  /** A hash of all these holds, which does not depend on their order. */
   readonly holdDigest: number
-  /** About members on this link: suspects first, then holders. */
+  /** What the sender knows about the other members on this link. Overdue members come first. */
   readonly reports: readonly MemberReport[]
   readonly holds: readonly Hold[]
   /** The nonce that `ask` requests and `echo` returns: 8 bytes as 16 hexadecimal digits. */
   readonly nonce: string | undefined
-  /** Missing in heartbeats of speakers that do not know it. */
+  /** Other speakers' takeovers that the LAN has not learnt. Older speakers never send this field. */
   readonly ignored?: readonly IgnoredAnnouncement[]
   readonly left?: readonly LeftAddress[]
-  /** Addresses of this speaker that clients have just requested: after its failure they are taken first. */
+  /** Addresses that clients have just requested from the sender. If the sender fails, these are taken over first. */
   readonly requested?: readonly Ip[] | undefined
-  /** The sender's kernel answers probes for this address of its own, also while its speaker is slow. */
+  /** The node's own address on the link. Its kernel answers probes for this address, even while the speaker is paused. */
   readonly address?: Ip | undefined
-  /** The sender's pod is being replaced. Its node goes on forwarding, and answers probes for this address of its own. */
+  /** Set if the sender's pod is being replaced while its node keeps forwarding. The value is the node's own address, for probes. */
   readonly restart?: Ip | undefined
 }
 
-/** The sender holds the address, and does not answer: another machine does (annotation clarion.dev/conflict: yield). */
+/**
+ * An address that the sender holds but does not answer for, because the machine with this MAC does: a rival speaker, or a host to which it
+ * yields (annotation clarion.dev/conflict: yield).
+ */
 export interface LeftAddress {
   readonly address: Ip
   readonly mac: Mac
 }
 
-/** The sender has sent requests for an address of another speaker, and another machine has answered: clients do not reach the holder. */
+/** The sender has probed an address of another speaker, and the machine with this MAC has answered. So clients do not reach the owner. */
 export interface IgnoredAnnouncement {
   readonly address: Ip
   readonly mac: Mac
-  /** Since the last takeover, up to 127. */
+  /** How many probes a wrong MAC has answered since the last takeover, up to 127. */
   readonly times: number
 }
 
-/** A report without any flag is about the member's kernel: it has answered a probe of the sender `ageMs` ago. */
+/** What the sender knows about one member. A report without any flag says that the member's kernel answered a probe `ageMs` ago. */
 export interface MemberReport {
   readonly node: NodeId
   readonly linkIndex: number
-  /** Milliseconds since its last authentic frame, at the time of the report. */
+  /** The milliseconds since the sender received the member's last heartbeat. */
   readonly ageMs: number
-  /** Its frames arrive. */
+  /** The member's heartbeats reach the sender. */
   readonly arrives: boolean
-  /** Its frames arrive, and its heartbeats report ours. Or its speaker is silent, and its kernel answers: the age is 0 then. */
+  /** The member and the sender hear each other. With `suspect` and age 0 it means instead that only the member's kernel answers. */
   readonly heard: boolean
-  /** It is silent, and members that hear it should report that. */
+  /** The member's heartbeat is overdue at the sender. */
   readonly suspect: boolean
 }
 
 /** An address that the sender answers for on this link. */
 export interface Hold {
   readonly address: Ip
-  /** Raised by each takeover. */
+  /** If two speakers hold the address, the higher term wins. A normal takeover raises it (rules/standing.ts). */
   readonly term: number
-  /** By its own facts the sender is no candidate. */
+  /** The sender asks other nodes to take the address, for example because it is no candidate any more. */
   readonly declined: boolean
-  /** It held the address until a moment ago. */
+  /** The sender held the address until a moment ago, and no longer does. */
   readonly stopped: boolean
-  /** The sender answers with the MAC of this node. The digest omits the field, so it changes only together with the term. */
+  /** The sender answers with the MAC of this absent node. The digest omits this field, so it may change only together with the term. */
   readonly standsInFor?: NodeId | undefined
 }
 

@@ -1,5 +1,6 @@
 /**
- * Optional parts of a heartbeat, after the holds: | part, 1 | length, 2 | … |. Readers skip parts that they do not know.
+ * Encodes and decodes the optional parts of a heartbeat, which follow the holds: | part, 1 | length, 2 | … |. Readers skip parts that they
+ * do not know. Sizes are in bytes.
  *
  *     1, ignored announcements:              | IPv6: 1 bit; times: 7 bits | MAC, 6 | address, 4 or 16 | …
  *     2, addresses left to other machines:   the same, times 0
@@ -13,7 +14,7 @@ import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, u8, u16 } f
 import type { Heartbeat, Hold, IgnoredAnnouncement, NodeId } from './heartbeat.ts'
 import { idAt, putId } from './ids.ts'
 
-const HEADER = 3
+const HEADER_BYTES = 3
 const IGNORED = 1
 const LEFT = 2
 const REQUESTED = 3
@@ -21,57 +22,57 @@ const RESTART = 4
 const STAND_INS = 5
 const ADDRESS = 6
 const HEALTH = 7
-const NODE_ID = 8
-const STAND_IN = NODE_ID + 5
+const NODE_ID_BYTES = 8
+const STAND_IN_BYTES = NODE_ID_BYTES + 5
 const IS_IPV6 = 0x80
 const MAX_TIMES = 0x7f
-/** The limit for each kind in one heartbeat: the longest frame has room for no more. */
+/** One heartbeat carries at most this many ignored announcements, and as many left addresses. The longest frame has no room for more. */
 export const MAX_IN_PART = 4
 
-/** The same for requested addresses. */
+/** One heartbeat names at most this many requested addresses. */
 export const MAX_REQUESTED = 8
 
-/** The same for nodes that the sender stands in for. */
+/** One heartbeat names at most this many absent nodes for which the sender stands in. */
 export const MAX_ABSENT = 8
 
 type Draft = { -readonly [K in keyof Heartbeat]: Heartbeat[K] }
 
-/** Empty without optional parts: the heartbeat is then the same as that of older speakers. */
+/** Returns the bytes of the optional parts. Without any, the result is empty and the heartbeat looks like that of an older speaker. */
 export function encodeParts({ ignored, left, requested, restart, address, passes, holds }: Heartbeat): readonly number[] {
   const bytes: number[] = []
   const add = (part: number, body: ArrayLike<number>): void => {
     if (body.length > 0) bytes.push(part, body.length >> 8, body.length & 0xff)
     for (let i = 0; i < body.length; i++) bytes.push(body[i] ?? 0)
   }
-  if (ignored !== undefined) add(IGNORED, machinesOf(ignored))
-  if (left !== undefined) add(LEFT, machinesOf(left.map((one) => ({ ...one, times: 0 }))))
-  if (requested !== undefined) add(REQUESTED, addressesOf(requested))
+  if (ignored !== undefined) add(IGNORED, encodeMachines(ignored))
+  if (left !== undefined) add(LEFT, encodeMachines(left.map((machine) => ({ ...machine, times: 0 }))))
+  if (requested !== undefined) add(REQUESTED, encodeAddresses(requested))
   if (restart !== undefined) add(RESTART, ipBytes(restart))
-  if (holds.some(({ standsInFor }) => standsInFor !== undefined)) add(STAND_INS, standInsOf(holds))
+  if (holds.some(({ standsInFor }) => standsInFor !== undefined)) add(STAND_INS, encodeStandIns(holds))
   if (address !== undefined) add(ADDRESS, ipBytes(address))
   if (passes !== undefined) add(HEALTH, [passes])
   return bytes
 }
 
-function addressesOf(all: readonly Ip[]): readonly number[] {
+function encodeAddresses(all: readonly Ip[]): readonly number[] {
   return all.slice(0, MAX_REQUESTED).flatMap((address) => {
     const bytes = ipBytes(address)
     return [bytes.length, ...bytes]
   })
 }
 
-function machinesOf(all: readonly IgnoredAnnouncement[]): readonly number[] {
+function encodeMachines(all: readonly IgnoredAnnouncement[]): readonly number[] {
   return all.slice(0, MAX_IN_PART).flatMap(({ address, mac, times }) => {
     const bytes = ipBytes(address)
     return [(bytes.length === 16 ? IS_IPV6 : 0) | Math.min(times, MAX_TIMES), ...macBytes(mac), ...bytes]
   })
 }
 
-function standInsOf(holds: readonly Hold[]): readonly number[] {
+function encodeStandIns(holds: readonly Hold[]): readonly number[] {
   const entries = new Map<NodeId, Uint8Array>()
   for (const [i, { standsInFor }] of holds.entries()) {
     if (standsInFor === undefined) continue
-    const entry = entries.get(standsInFor) ?? new Uint8Array(STAND_IN)
+    const entry = entries.get(standsInFor) ?? new Uint8Array(STAND_IN_BYTES)
     putId(entry, 0, standsInFor)
     entry[byteOfHold(i)] = u8(entry, byteOfHold(i)) | bitOfHold(i)
     entries.set(standsInFor, entry)
@@ -79,33 +80,36 @@ function standInsOf(holds: readonly Hold[]): readonly number[] {
   return [...entries.values()].slice(0, MAX_ABSENT).flatMap((entry) => [...entry])
 }
 
-const byteOfHold = (i: number): number => NODE_ID + (i >> 3)
+const byteOfHold = (i: number): number => NODE_ID_BYTES + (i >> 3)
 const bitOfHold = (i: number): number => 0x80 >> (i & 7)
 
-/** Adds the parts from this offset on. undefined: a known part is malformed. Bytes that are no whole part belong to a later release. */
+/**
+ * Decodes the parts from the offset `from` into `beat`. Returns undefined if a known part is malformed. Trailing bytes that form no whole
+ * part are ignored, because they belong to a later release.
+ */
 export function decodeParts(b: Uint8Array, from: number, beat: Draft): Heartbeat | undefined {
-  for (let at = from; at + HEADER <= b.length; ) {
-    const end = at + HEADER + u16(b, at + 1)
+  for (let at = from; at + HEADER_BYTES <= b.length; ) {
+    const end = at + HEADER_BYTES + u16(b, at + 1)
     if (end > b.length) break
-    if (end > at + HEADER && !decodePart(u8(b, at), b.subarray(at + HEADER, end), beat)) return undefined
+    if (end > at + HEADER_BYTES && !decodePart(u8(b, at), b.subarray(at + HEADER_BYTES, end), beat)) return undefined
     at = end
   }
   return beat
 }
 
-/** False: the part is malformed. */
+/** Decodes one part into `beat`, and returns false if it is malformed. */
 function decodePart(part: number, body: Uint8Array, beat: Draft): boolean {
   const set = <K extends keyof Draft>(field: K, value: Draft[K] | undefined): boolean => {
     if (value !== undefined) beat[field] = value
     return value !== undefined
   }
-  if (part === IGNORED) return set('ignored', machinesIn(body))
+  if (part === IGNORED) return set('ignored', decodeMachines(body))
   if (part === LEFT)
     return set(
       'left',
-      machinesIn(body)?.map(({ address, mac }) => ({ address, mac })),
+      decodeMachines(body)?.map(({ address, mac }) => ({ address, mac })),
     )
-  if (part === REQUESTED) return set('requested', addressesIn(body))
+  if (part === REQUESTED) return set('requested', decodeAddresses(body))
   if (part === RESTART) return set('restart', ipFromBytes(body))
   if (part === ADDRESS) return set('address', ipFromBytes(body))
   if (part === HEALTH) return set('passes', u8(body, 0))
@@ -113,15 +117,17 @@ function decodePart(part: number, body: Uint8Array, beat: Draft): boolean {
 }
 
 function withStandIns(b: Uint8Array, holds: readonly Hold[]): readonly Hold[] | undefined {
-  if (b.length % STAND_IN !== 0) return undefined
-  const entries = Array.from({ length: b.length / STAND_IN }, (_, n) => b.subarray(n * STAND_IN, (n + 1) * STAND_IN))
+  if (b.length % STAND_IN_BYTES !== 0) return undefined
+  const entries = Array.from({ length: b.length / STAND_IN_BYTES }, (_, n) =>
+    b.subarray(n * STAND_IN_BYTES, (n + 1) * STAND_IN_BYTES),
+  )
   return holds.map((hold, i) => {
-    const entry = entries.find((one) => (u8(one, byteOfHold(i)) & bitOfHold(i)) !== 0)
+    const entry = entries.find((standIn) => (u8(standIn, byteOfHold(i)) & bitOfHold(i)) !== 0)
     return entry === undefined ? hold : { ...hold, standsInFor: idAt(entry, 0) }
   })
 }
 
-function addressesIn(b: Uint8Array): readonly Ip[] | undefined {
+function decodeAddresses(b: Uint8Array): readonly Ip[] | undefined {
   const addresses: Ip[] = []
   for (let at = 0; at < b.length; ) {
     const end = at + 1 + u8(b, at)
@@ -133,7 +139,7 @@ function addressesIn(b: Uint8Array): readonly Ip[] | undefined {
   return addresses
 }
 
-function machinesIn(b: Uint8Array): readonly IgnoredAnnouncement[] | undefined {
+function decodeMachines(b: Uint8Array): readonly IgnoredAnnouncement[] | undefined {
   const machines: IgnoredAnnouncement[] = []
   for (let at = 0; at < b.length; ) {
     const from = at + 1 + MAC_LENGTH

@@ -1,4 +1,4 @@
-/** Sends the announcements that rules/announcement-schedule.ts and rules/refresh.ts make due, on one timer. */
+/** Sends the announcements (gratuitous ARP and its IPv6 equivalent) when rules/announcement-schedule.ts and rules/refresh.ts say so. */
 import { familyOf, type Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { encodeAnnouncement } from '../rules/announcement.ts'
@@ -18,21 +18,25 @@ import { isReady, type ResponderView } from './link-socket.ts'
 import { DUMMY_IP } from './neighbour.ts'
 import type { QuestionOptions, Questions } from './questions.ts'
 
-/** The part of a link's budget for refreshing, and the frames per address. */
+/** Periodic refreshes may use this share of a link's budget for repetitions. */
 const REFRESH_SHARE = 1 / 4
+/** One refresh of an address takes this many frames. */
 const REFRESH_FRAMES = 2
 const NOT_DUE = Number.POSITIVE_INFINITY
 
 export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'port'> {
   readonly budget?: AnnouncementBudget
   readonly maxRouterEntries?: RouterFacts['maxEntries']
-  /** Each address is announced once more within this time. undefined: only after events. */
+  /** Each address is announced again within this period. If it is undefined, addresses are announced only after events. */
   readonly refreshMs?: number | undefined
-  /** False: another node may serve on the link that this one has not heard. Only the first frame of an announcement goes out then. */
+  /**
+   * Whether announcements may be repeated on the link. If not, only their first frame is sent, because we may not have heard a better
+   * owner.
+   */
   readonly mayRepeat?: (link: string) => boolean
-  /** True: no leaf with a cache lies between the nodes of the link, so its router gets no solicitations. */
+  /** Whether no EVPN leaf with a cache lies between the nodes of the link. Its router then gets no router solicitations. */
   readonly isPlain?: (link: string) => boolean
-  /** True: a link without an address can ask the router from the dummy address. Otherwise it must ask from 0.0.0.0. */
+  /** Whether a link without an address can probe the router from DUMMY_IP. Otherwise it must probe from 0.0.0.0. */
   readonly answersDummy?: (link: string, router: Ip) => boolean
   readonly onAnnounced: (address: Ip, link: string) => void
 }
@@ -65,19 +69,22 @@ export class Announcements {
     if (this.#mayAnnounce(link, address)) this.schedule.start(link, address)
   }
 
-  /** Announces the address again in all rounds, because clients may have a wrong entry. Without a link, it does so on all. */
+  /** Announces the address again in all rounds, because clients may have cached a wrong MAC. Without a `link`, it does so on all links. */
   repeat(address: Ip, link?: string): void {
     for (const name of this.#listLinks(address, link)) this.schedule.remind(name, address)
     this.sendSoon()
   }
 
-  /** Announces it once more, except where it is being announced anyway. */
+  /** Announces the address in one more round. Where it is being announced anyway, its next round serves for that. */
   repeatOnce(address: Ip, link?: string): void {
     for (const name of this.#listLinks(address, link)) this.schedule.correct(name, address, this.#options.clock.now())
     this.sendSoon()
   }
 
-  /** Tells the gateways that are not `known`. DHCP and router advertisements bring the default route some seconds after the carrier. */
+  /**
+   * Announces the addresses again whose router is a gateway that was not `known` before. DHCP and router advertisements bring the default
+   * route some seconds after the carrier.
+   */
   tellNewRouters(link: Link, known: readonly Ip[], addresses: readonly Ip[]): void {
     const withNew = { ...link, gateways: link.gateways.filter((gateway) => !known.includes(gateway)) }
     for (const address of addresses)
@@ -85,7 +92,7 @@ export class Announcements {
         this.schedule.correct(link.name, address, this.#options.clock.now())
   }
 
-  /** A machine has answered a request from the address. Returns whether it is the router, and has acknowledged an announcement. */
+  /** Handles an answer to a request that we sent from the address. Returns whether it is the router's awaited acknowledgement. */
   acknowledge(link: string, router: Ip, address: Ip): boolean {
     this.#prefixes.hearAnswer(link, router, address)
     const isAwaited = this.schedule.acknowledge(link, router, address, this.#options.clock.now())
@@ -107,7 +114,10 @@ export class Announcements {
     this.cancelTimer = this.#wakeAt === NOT_DUE ? () => {} : clock.after(Math.max(0, this.#wakeAt - clock.now()), this.sendDue)
   }
 
-  /** Sends them unless the timer does so within a millisecond, because thousands of addresses may change in one turn. */
+  /**
+   * Sends the due frames now, unless the timer fires within a millisecond anyway. Thousands of addresses may change in one turn of the
+   * event loop.
+   */
   sendSoon(): void {
     if (this.#wakeAt > this.#options.clock.now() + 1) this.sendDue()
   }
@@ -120,22 +130,23 @@ export class Announcements {
     else if (socket.send(encodeAnnouncement(due, socket.link.mac))) this.#options.onAnnounced(address, link)
   }
 
+  /** Probes the router from the node's own address. If it answers, the requests that it has not acknowledged are sent again. */
   async #probeRouter(link: string, router: Ip): Promise<void> {
     const sender = this.#options.answersDummy?.(link, router) ? DUMMY_IP : undefined
     const answers = await this.#questions.whoHas([router], link, sender)
     if (!answers.has(router)) return
     this.schedule.hearRouter(link, router, this.#options.clock.now())
     this.sendSoon()
-    const terms = { link, waitMs: PROBE_MS, counts: () => false }
+    const probeOptions = { link, waitMs: PROBE_MS, counts: () => false }
     for (const source of this.#prefixes.listUnproven(link, router, this.schedule.listIgnored()))
-      void this.#questions.probe([router], { ...terms, frameOf: ({ mac }) => requestFrom(source, mac, router) })
+      void this.#questions.probe([router], { ...probeOptions, frameOf: ({ mac }) => requestFrom(source, mac, router) })
   }
 
   #mayAnnounce = (link: string, address: Ip): boolean => !this.#view.isQuiet && this.#view.standInOf(address, link) === undefined
 
-  /** Returns the links on which the address may be announced now: all of them, or the named one. */
+  /** Returns the links on which the address may be announced now. With `only`, no other link is considered. */
   #listLinks(address: Ip, only?: string): readonly string[] {
-    const ready = [...this.#view.sockets].flatMap(([name, own]) => (isReady(own[familyOf(address)]) ? name : []))
+    const ready = [...this.#view.sockets].flatMap(([name, linkSockets]) => (isReady(linkSockets[familyOf(address)]) ? name : []))
     return ready.filter(
       (name) => (only ?? name) === name && this.#view.answersOn(name, address) && this.#mayAnnounce(name, address),
     )

@@ -1,21 +1,28 @@
 /**
- * A switch with ARP suppression answers a probe from its cache, also in the name of a node that is dead or has given the address up. It
- * forwards a probe that is sent to one MAC. So an answer counts only when its MAC has answered such a probe too.
+ * Confirms that an answer to our probe comes from the machine itself. A switch with ARP suppression answers broadcast probes from its
+ * cache, even for a node that is dead or has given the address up. But it forwards a unicast probe. So an answer counts only once its MAC
+ * has answered a unicast probe too.
  *
- * A second probe for every answer would exceed the limits of ARP inspection. One confirmation therefore vouches for all answers of its MAC
- * for a few seconds. After a MAC has missed one, each of its answers needs its own.
+ * A second probe for every answer would exceed the limits of ARP inspection. So after one confirmation, all answers of that MAC are trusted
+ * for a few seconds. After a MAC has failed a confirmation it is doubted, and each of its answers needs its own.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/link/net'
 
-/** A cache answers a probe to all within this time, so that its answer is not taken for the confirmation. */
+/** A cache answers a broadcast within this time. The unicast probe waits that long, so that the cache's answer cannot confirm it. */
 const CACHE_ANSWERS_WITHIN_MS = 20
-/** A frame may be lost, so there are several tries within the wait for answers. Each is followed by one of these pauses. */
+/** The pause after each unicast probe. There are several tries, because a frame may be lost. */
 const PAUSES_MS = [60, 60, 120]
-/** Addresses are probed in turn. These times differ, so that it is not always the same address that vouches for the others. */
+/**
+ * How long a confirmed MAC is trusted. The times vary, because addresses are probed in turn, and a fixed time could always pick the same
+ * address for the confirmation.
+ */
 const TRUST_MS = [2_100, 3_100, 2_600]
 const DOUBT_MS = 10_000
-/** Answers come from outside. Beyond this many checks they count unconfirmed, and beyond this many machines the oldest is forgotten. */
+/**
+ * Bounds the memory, because any machine can send answers. Beyond this many running checks, answers count unconfirmed. Beyond this many
+ * remembered MACs, the oldest is forgotten.
+ */
 const MAX_AT_ONCE = 500
 
 export interface HeardAnswer {
@@ -26,7 +33,7 @@ export interface HeardAnswer {
 
 interface Check {
   readonly answer: HeardAnswer
-  /** The answers that count if this check succeeds, by address. */
+  /** The callbacks of the answers that count if this check succeeds, by address. */
   readonly held: Map<Ip, () => void>
   probedAllAt: number
   probedAloneAt: number
@@ -44,7 +51,7 @@ export class Confirmations {
     this.#probeAlone = probeAlone
   }
 
-  /** Calls `count` as soon as the answer is known to come from the machine itself, or never. */
+  /** Calls `count` as soon as the answer is known to come from the machine itself. If that is never shown, it is never called. */
   hear(answer: HeardAnswer, count: () => void): void {
     const standing = this.#standingOf(answer)
     const key = standing === 'doubted' ? `${machineOf(answer)} ${answer.address}` : machineOf(answer)
@@ -55,10 +62,10 @@ export class Confirmations {
     if (!isConfirmation) return
     this.#checks.delete(key)
     if (standing === undefined) this.#setTrust(answer, 'trusted', TRUST_MS[this.#confirmed++ % TRUST_MS.length] ?? 0)
-    for (const countHeld of check.held.values()) countHeld()
+    for (const countAnswer of check.held.values()) countAnswer()
   }
 
-  /** The next answers for the address may come from a cache again. */
+  /** Records a broadcast probe for the address, because the next answers may then come from a cache again. */
   noteProbeToAll(link: string, address: Ip): void {
     for (const check of this.#checks.values())
       if (check.answer.address === address && check.answer.link === link) check.probedAllAt = this.#clock.now()

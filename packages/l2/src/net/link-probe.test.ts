@@ -93,7 +93,7 @@ test('asks a node at its MAC, also after the socket was closed for idleness', ()
   expect(told).toEqual([0, 10_000].map((at) => `192.0.2.12 from ${router.mac} on 2 @${at}`))
 })
 
-test('finds a gateway that has moved to another card', () => {
+test('finds a gateway that has moved to another NIC', () => {
   const { told, router, look } = lan()
   look()
   router.mac = mac('02:00:00:00:00:02')

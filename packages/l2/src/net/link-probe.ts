@@ -1,10 +1,10 @@
 /**
- * Finds out whether a link carries frames, and whether its gateway answers. It runs while no other speaker is heard there:
+ * Finds out whether a link carries frames, and whether its gateway answers. Failover needs that when other speakers fall silent:
  *
  *     probe.askGateway(eth0.index)    → onGateway(2, 5017.3)   the next hop of the default route has answered
  *     probe.countFrames(eth0.index)   → onArrival(2, 5000)     some frame has arrived since the count before
  *
- * It also asks the kernels of nodes whose speaker is silent. switch-tests.ts has the frames that show which form of that request the link needs.
+ * It also probes the kernels of nodes whose speaker is silent. switch-tests.ts finds out which form of that probe the link needs.
  */
 
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
@@ -13,20 +13,23 @@ import { canAsk, findGatewayToAsk, type Link } from '@clarion/link/rules'
 import { type Answer, type Neighbour, openNeighbour } from './neighbour.ts'
 import { type SwitchTestOptions, SwitchTests } from './switch-tests.ts'
 
-/** After a gateway has answered, only that one gets requests. After so many without an answer, all get them, to find its new place. */
-const UNANSWERED = 2
-/** The socket for a node is closed so long after the last request. */
+/**
+ * A gateway that has answered is probed by unicast. After this many unanswered probes they are broadcast again, in case its MAC has
+ * changed.
+ */
+const MAX_UNANSWERED_UNICASTS = 2
+/** The socket for probing a node is closed this long after the last probe. */
 const IDLE_MS = 5_000
 
 export interface LinkProbeOptions {
   readonly open: OpenPacketSocket
   readonly counters: LinkCounters
   readonly clock: Clock
-  /** By the link's index; `at`: the time of the answer. */
+  /** Called when the link's gateway has answered. `at` is the time of the answer. */
   readonly onGateway: (linkIndex: number, at: number) => void
-  /** `at`: the earliest possible time of the frame. */
+  /** Called when the link's receive counter has grown. `at` is the earliest time at which the frame can have arrived. */
   readonly onArrival: (linkIndex: number, at: number) => void
-  /** `source`: the Ethernet source of the answer. */
+  /** Called when a node's kernel has answered. `source` is the Ethernet source of the answer. */
   readonly onNode: (linkIndex: number, ip: Ip, source: Mac, at: number) => void
   readonly group: SwitchTestOptions['group']
   readonly onSwitchTest: (linkIndex: number, ...passed: Parameters<SwitchTestOptions['onPassed']>) => void
@@ -34,28 +37,29 @@ export interface LinkProbeOptions {
 }
 
 export interface LinkProbe {
-  /** The links to check. Each new one costs some milliseconds at its first call only. */
+  /** Sets the links to probe. Opening the sockets of a new link takes some milliseconds, and a known link costs nothing. */
   setLinks(links: readonly Link[]): void
-  /** It costs some ten microseconds. */
+  /** Reads the link's receive counter, and calls `onArrival` if it has grown. This takes some tens of microseconds. */
   countFrames(linkIndex: number): void
   askGateway(linkIndex: number): void
-  /** The link has no address from which to ask this gateway, and the gateway has answered the dummy address. */
+  /** Whether the link has no address from which to probe this gateway, and the gateway has answered a probe from DUMMY_IP. */
   answersDummy(linkIndex: number, gateway: Ip): boolean
-  /** Sends the ARP request for the gateway to the group. */
+  /** Sends a greeting: an ARP request for the gateway, addressed to the speakers' multicast group (see switch-tests.ts). */
   greet(linkIndex: number): void
   testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
-  /** `isAnonymous`: the request has 0.0.0.0 as its sender. */
+  /** Probes the kernel of a node by unicast. With `isAnonymous`, the sender address is 0.0.0.0. */
   askNode(linkIndex: number, ip: Ip, mac: Mac, isAnonymous?: boolean): void
   close(): void
 }
 
-interface Probed {
+interface ProbedLink {
   link: Link
-  /** undefined: the link has no gateway. */
+  /** The socket for probing the gateway, or undefined if the link has no gateway. */
   gateway: Neighbour | undefined
   readonly nodes: Map<Ip, { readonly neighbour: Neighbour; readonly cancelIdle: () => void }>
   gatewayMac: Mac | undefined
   unanswered: number
+  /** The link's receive counter, as it was read at `lookedAt`. */
   received: number | undefined
   lookedAt: number
   readonly tests: SwitchTests
@@ -63,7 +67,7 @@ interface Probed {
 
 export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
   const { open, counters, clock, onGateway, onArrival, onNode, onSwitchTest, onFault } = options
-  const probed = new Map<number, Probed>()
+  const probed = new Map<number, ProbedLink>()
 
   const fail = (link: Link, why: unknown): void => {
     stop(link.index)
@@ -77,16 +81,16 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       onClosed: (why) => fail(link, why),
     })
   const hearGateway = (index: number, mac: Mac, at: number): void => {
-    const asked = probed.get(index)
-    if (asked === undefined) return
-    asked.gatewayMac = mac
-    asked.unanswered = 0
+    const state = probed.get(index)
+    if (state === undefined) return
+    state.gatewayMac = mac
+    state.unanswered = 0
     onGateway(index, at)
   }
   const start = (link: Link) => {
     try {
       const gateway = findGatewayToAsk(link)
-      const asked: Probed = {
+      const state: ProbedLink = {
         link,
         gateway: undefined,
         nodes: new Map(),
@@ -100,27 +104,27 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
           onClosed: (why) => fail(link, why),
         }),
       }
-      probed.set(link.index, asked)
-      asked.gateway = gateway && listen(link, gateway, ({ mac }, at) => hearGateway(link.index, mac, at))
+      probed.set(link.index, state)
+      state.gateway = gateway && listen(link, gateway, ({ mac }, at) => hearGateway(link.index, mac, at))
     } catch (error) {
       fail(link, error)
     }
   }
   const stop = (index: number) => {
-    const asked = probed.get(index)
-    if (asked === undefined) return
+    const state = probed.get(index)
+    if (state === undefined) return
     probed.delete(index)
-    asked.gateway?.close()
-    asked.tests.close()
-    for (const ip of asked.nodes.keys()) closeNode(asked, ip)
+    state.gateway?.close()
+    state.tests.close()
+    for (const ip of state.nodes.keys()) closeNode(state, ip)
   }
 
   return {
     setLinks(links) {
       const next = new Map(links.map((link) => [link.index, link]))
       for (const [index, { link }] of probed) {
-        const now = next.get(index)
-        if (now?.mac !== link.mac || !asksAlike(now, link)) stop(index)
+        const updated = next.get(index)
+        if (updated?.mac !== link.mac || !asksAlike(updated, link)) stop(index)
       }
       for (const link of links) {
         const known = probed.get(link.index)
@@ -129,46 +133,46 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
       }
     },
     countFrames(index) {
-      const asked = probed.get(index)
-      if (asked === undefined) return
-      const { lookedAt } = asked
+      const state = probed.get(index)
+      if (state === undefined) return
+      const { lookedAt } = state
       const received = counters.received(index)
-      if (received !== undefined && asked.received !== undefined && received > asked.received) onArrival(index, lookedAt)
-      asked.received = received
-      asked.lookedAt = clock.now()
+      if (received !== undefined && state.received !== undefined && received > state.received) onArrival(index, lookedAt)
+      state.received = received
+      state.lookedAt = clock.now()
     },
     askGateway(index) {
-      const asked = probed.get(index)
-      asked?.gateway?.ask(asked.link, asked.unanswered++ < UNANSWERED ? asked.gatewayMac : undefined)
+      const state = probed.get(index)
+      state?.gateway?.ask(state.link, state.unanswered++ < MAX_UNANSWERED_UNICASTS ? state.gatewayMac : undefined)
     },
     answersDummy(index, gateway) {
-      const asked = probed.get(index)
-      return asked?.gatewayMac !== undefined && findGatewayToAsk(asked.link) === gateway && !canAsk(asked.link, gateway)
+      const state = probed.get(index)
+      return state?.gatewayMac !== undefined && findGatewayToAsk(state.link) === gateway && !canAsk(state.link, gateway)
     },
     greet(index) {
-      const asked = probed.get(index)
-      const gateway = asked && findGatewayToAsk(asked.link)
-      if (gateway !== undefined && familyOf(gateway) === 'ipv4') asked?.gateway?.ask(asked.link, options.group)
+      const state = probed.get(index)
+      const gateway = state && findGatewayToAsk(state.link)
+      if (gateway !== undefined && familyOf(gateway) === 'ipv4') state?.gateway?.ask(state.link, options.group)
     },
     testSwitch(index, test, ip, mac) {
-      const asked = probed.get(index)
-      if (asked === undefined) return
+      const state = probed.get(index)
+      if (state === undefined) return
       try {
-        asked.tests.request(test, asked.link, ip, mac)
+        state.tests.request(test, state.link, ip, mac)
       } catch (error) {
-        fail(asked.link, error)
+        fail(state.link, error)
       }
     },
     askNode(index, ip, mac, isAnonymous) {
-      const asked = probed.get(index)
-      if (asked === undefined || !canAsk(asked.link, ip)) return
-      const { link, nodes, tests } = asked
+      const state = probed.get(index)
+      if (state === undefined || !canAsk(state.link, ip)) return
+      const { link, nodes, tests } = state
       tests.abort()
       try {
         const neighbour =
           nodes.get(ip)?.neighbour ?? listen(link, ip, ({ source }, at) => onNode(index, ip, source, at), isAnonymous)
         nodes.get(ip)?.cancelIdle()
-        nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(asked, ip)) })
+        nodes.set(ip, { neighbour, cancelIdle: clock.after(IDLE_MS, () => closeNode(state, ip)) })
         neighbour.ask(link, mac)
       } catch (error) {
         fail(link, error)
@@ -180,13 +184,13 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
   }
 }
 
-/** Both links ask the same gateway, and both or neither have an address for that. */
-function asksAlike(one: Link, other: Link): boolean {
-  const gateway = findGatewayToAsk(one)
-  return gateway === findGatewayToAsk(other) && (gateway === undefined || canAsk(one, gateway) === canAsk(other, gateway))
+/** Whether both versions of a link probe the same gateway, and both or neither have an address to probe it from. */
+function asksAlike(link: Link, other: Link): boolean {
+  const gateway = findGatewayToAsk(link)
+  return gateway === findGatewayToAsk(other) && (gateway === undefined || canAsk(link, gateway) === canAsk(other, gateway))
 }
 
-function closeNode({ nodes }: Probed, ip: Ip): void {
+function closeNode({ nodes }: ProbedLink, ip: Ip): void {
   nodes.get(ip)?.cancelIdle()
   nodes.get(ip)?.neighbour.close()
   nodes.delete(ip)

@@ -4,40 +4,43 @@ import type { Link } from '@clarion/link/rules'
 import type { Table } from '../rules/table.ts'
 
 /**
- * How long everything passes after an address was added: one new filter serves all addresses that are added together. With 10,000 addresses
- * making it takes 8 ms.
+ * After an address is added, the socket accepts all frames for this long, and then gets a new kernel filter. So one filter serves all
+ * addresses that are added together. Building it takes 8 ms for 10,000 addresses.
  */
-const SETTLE_MS = 500
+const FILTER_DELAY_MS = 500
 
 /** RFC 8200 §5: with a smaller MTU the kernel turns IPv6 off on the link, and forgets the groups of all sockets. */
 const IPV6_MTU = 1_280
 
-/** The packet socket of one link, reopened after a loss, and its filter. */
+/** The packet socket of one link and address family, with its kernel filter. `update` reopens it after a failure. */
 export interface LinkSocket {
   readonly link: Link
   isOpen(): boolean
-  /** The present state of the link; opens the socket if there is none, if its MAC changed, or if it has IPv6 again. */
+  /** Applies the link's present state. Opens a new socket if there is none, if the MAC has changed, or if the link has IPv6 again. */
   update(link: Link): void
-  /** False: there is no socket, or the kernel refused the frame. */
+  /** Sends a frame. Returns false if there is no socket, or if the kernel refused the frame. */
   send(frame: Uint8Array): boolean
-  /** Sends the answer to the frame that `onFrame` has, and to equal ones until `forgetAnswers`. False as for `send`. */
+  /**
+   * Answers the frame that `onFrame` is handling. The native addon then answers identical frames by itself, until `forgetAnswers`. Returns
+   * false if the answer could not be sent.
+   */
   answer(encode: () => Uint8Array): boolean
   forgetAnswers(): void
-  /** An address was added: frames that request it pass from this moment on. */
+  /** Opens the filter after an address was added, so that frames for it pass from this moment on. */
   widen(): void
-  /** An address was removed: frames that request it pass a while longer, and are dropped above. */
+  /** Schedules a new filter after an address was removed. Until then its frames still pass, and the responder drops them. */
   narrow(): void
-  /** Does nothing without a socket. */
+  /** Joins a multicast group. It does nothing while there is no socket. */
   join(group: Mac): void
   leave(group: Mac): void
   kernelDrops(): number
   close(): void
 }
 
-/** Frames can leave: there is a socket and a carrier. */
+/** Whether frames can be sent: the socket is open, and its link has a carrier. */
 export const isReady = (socket: LinkSocket): boolean => socket.isOpen() && socket.link.carrier
 
-/** The responder's sockets and addresses, which its parts only read. */
+/** A read-only view of the responder's sockets and addresses, for its receiver, announcements and probes. */
 export interface ResponderView {
   /** Each link has a socket for ARP and one for neighbour discovery. */
   readonly sockets: ReadonlyMap<string, Readonly<Record<Family, LinkSocket>>>
@@ -46,9 +49,10 @@ export interface ResponderView {
   readonly portMacs: ReadonlySet<Mac>
   /** The MACs of all links and ports. */
   readonly ownMacs: ReadonlySet<Mac>
+  /** The speaker is leaving: it still answers, but announces nothing. */
   readonly isQuiet: boolean
   answersOn(link: string, address: Ip): boolean
-  /** The MAC of the absent node that the answers for the address name. */
+  /** Returns the MAC of the absent node, if this node stands in for it and answers for the address with that MAC. */
   standInOf(address: Ip, link: string): Mac | undefined
 }
 
@@ -59,10 +63,10 @@ export interface LinkSocketOptions {
   readonly match: (link: string) => FrameMatch
   readonly onFrame: (socket: LinkSocket, bytes: Uint8Array, ageMs: number) => void
   readonly onDrop: (why: FrameDrop, count: number) => void
-  /** There is no socket any more, or none could be opened. */
+  /** Called when the socket has failed, or could not be opened. */
   readonly onFault: (link: string, why: string) => void
   readonly onGroupRefused: (link: string, why: string) => void
-  /** There is a new socket: the groups must be joined again. */
+  /** Called for each new socket, whose multicast groups must be joined again. */
   readonly onOpened?: () => void
 }
 
@@ -70,25 +74,25 @@ export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkS
   let link = first
   let socket: PacketSocket | undefined
   let passesAll = false
-  let cancelSettle: (() => void) | undefined
+  let cancelFilterTimer: (() => void) | undefined
 
-  const settle = (): void => {
-    cancelSettle = undefined
+  const applyFilter = (): void => {
+    cancelFilterTimer = undefined
     passesAll = false
     socket?.match(options.match(link.name))
   }
-  const settleSoon = (): void => {
-    cancelSettle ??= options.clock.after(SETTLE_MS, settle)
+  const applyFilterSoon = (): void => {
+    cancelFilterTimer ??= options.clock.after(FILTER_DELAY_MS, applyFilter)
   }
-  const lost = (why: string): void => {
+  const onLost = (why: string): void => {
     socket = undefined
-    cancelSettle?.()
-    cancelSettle = undefined
+    cancelFilterTimer?.()
+    cancelFilterTimer = undefined
     options.onFault(link.name, why)
   }
   const close = (): void => {
-    cancelSettle?.()
-    cancelSettle = undefined
+    cancelFilterTimer?.()
+    cancelFilterTimer = undefined
     socket?.close()
     socket = undefined
   }
@@ -98,14 +102,14 @@ export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkS
         etherType: options.etherType,
         onFrame: (frame) => options.onFrame(self, frame.bytes, frame.ageMicros / 1_000),
         onDrop: options.onDrop,
-        onClosed: lost,
+        onClosed: onLost,
         onJoined: (_, fault) => fault && options.onGroupRefused(link.name, fault.message),
       })
     } catch (error) {
-      lost(textOf(error))
+      onLost(textOf(error))
       return
     }
-    settle()
+    applyFilter()
     options.onOpened?.()
   }
   const self: LinkSocket = {
@@ -115,7 +119,7 @@ export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkS
     isOpen: () => socket !== undefined,
     update(next) {
       const hasIpv6Again = link.mtu < IPV6_MTU && next.mtu >= IPV6_MTU
-      if (next.mac !== link.mac || hasIpv6Again) close() // a socket recognizes its own frames by the MAC at its opening
+      if (next.mac !== link.mac || hasIpv6Again) close() // A socket recognizes its own frames by the MAC that it was opened with.
       link = next
       if (socket === undefined) open()
     },
@@ -126,10 +130,10 @@ export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkS
       if (socket === undefined) return
       if (!passesAll) socket.match(undefined)
       passesAll = true
-      settleSoon()
+      applyFilterSoon()
     },
     narrow() {
-      if (socket !== undefined) settleSoon()
+      if (socket !== undefined) applyFilterSoon()
     },
     join: (group) => socket?.join(group),
     leave: (group) => socket?.leave(group),

@@ -1,4 +1,4 @@
-/** Asks one neighbour for its own address, by ARP or neighbour discovery. An answer shows that its kernel runs and that frames pass. */
+/** Probes one neighbour for its own address, by ARP or NDP. An answer shows that its kernel runs, and that frames pass both ways. */
 import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac, macAt } from '@clarion/inet'
 import type { OpenPacketSocket } from '@clarion/link/net'
 import { canAsk, type Link } from '@clarion/link/rules'
@@ -13,18 +13,18 @@ import { decodeNdpFrame, encodeNdpFrame } from '../wire/ndp.ts'
 const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
 /**
- * A link without IPv4 asks from the dummy address of RFC 7600. After a request from 0.0.0.0 a router may give its address up, and the
- * address of another link could draw the node's own traffic to this one.
+ * The sender address of probes on a link without IPv4: the dummy address of RFC 7600. A request from 0.0.0.0 could make a router give its
+ * address up, and the address of another link could draw the node's own traffic to this link.
  */
 export const DUMMY_IP = '192.0.0.8' as Ip
 
 export interface Neighbour {
-  /** Without the neighbour's MAC the request goes to all. */
+  /** Sends one probe to the MAC `to`. If that is undefined, the probe is a broadcast, or a multicast in IPv6. */
   ask(from: Link, to: Mac | undefined): void
   close(): void
 }
 
-/** `mac` is the one that the answer names, and `source` the one that has sent the frame. */
+/** A neighbour's answer. `mac` is the MAC that the answer names, and `source` is the Ethernet source of the frame. */
 export interface Answer {
   readonly mac: Mac
   readonly source: Mac
@@ -32,13 +32,15 @@ export interface Answer {
 
 export interface NeighbourOptions {
   readonly open: OpenPacketSocket
-  /** ARP requests have 0.0.0.0 as their sender, and only the answers to these count. */
+  /** If true, ARP requests are sent from 0.0.0.0, and only answers to such requests count. */
   readonly isAnonymous?: boolean
   readonly onAnswer: (answer: Answer, ageMs: number) => void
   readonly onClosed: (why: string) => void
 }
 
-/** Like the kernel, it takes any address of the link if none is in the neighbour's subnet. */
+/**
+ * Returns the sender address for a probe. Like the kernel, it falls back to any address of the link if none is in the neighbour's subnet.
+ */
 const sourceFor = ({ addresses }: Link, ip: Ip): Ip =>
   ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip ?? DUMMY_IP
 
@@ -56,10 +58,10 @@ export function openNeighbour(
       const mac = answerOf(ip, bytes, onlyTo)
       if (mac !== undefined) onAnswer({ mac, source: macAt(bytes, 6) }, ageMicros / 1_000)
     },
-    onDrop() {}, // the responder's socket counts the same frames
+    onDrop() {}, // The responder's socket counts the same frames.
     onClosed,
   })
-  // Floods of requests, and all other IPv6 packets, must wake no program.
+  // Filter in the kernel, so that floods of requests and all other IPv6 packets do not wake this process.
   if (isIpv6) socket.match({ offsets: [NDP_TARGET], width: 16, set: [ipBytes(ip)] })
   else socket.filterGroups({ offset: 0, words: [] })
   return { ask: (from, to) => void socket.send(requestOf(from, ip, to, isAnonymous)), close: () => socket.close() }
@@ -78,7 +80,7 @@ function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean
   return encodeArpFrame({ destination: to ?? BROADCAST_MAC, arp })
 }
 
-/** The MAC of the neighbour, if the frame is its answer. */
+/** Returns the neighbour's MAC if the frame is its answer. With `onlyTo`, an ARP reply counts only if it is addressed to that IP. */
 function answerOf(ip: Ip, bytes: Uint8Array, onlyTo: Ip | undefined): Mac | undefined {
   if (familyOf(ip) === 'ipv6') {
     const frame = decodeNdpFrame(bytes)

@@ -1,4 +1,6 @@
-/** Probes the LAN for the other machines that have an address, and hears their claims. */
+/**
+ * Probes the LAN for other machines that have an address. A question is one batch of probes, together with the answers that it collects.
+ */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
@@ -10,31 +12,31 @@ import { PROBE_MS } from '../rules/router-requests.ts'
 import { Confirmations } from './confirmations.ts'
 import { isReady, type LinkSocket, type ResponderView } from './link-socket.ts'
 
-/** Addresses in one call: a switch may close a port that sends more requests. */
+/** One call probes at most this many addresses, because a switch may shut down a port that sends more requests. */
 export const PROBES_AT_ONCE = 100
-/** How long the responder waits for answers to its probes, before it announces a new address. */
+/** How long a probe for conflicts waits for answers. A new address is announced only after this time. */
 export const CONFLICT_MS = 200
 
-/** By address, the MACs that have answered, each with its link; an address without an answer is missing. */
+/** For each address, the MACs that have answered, each with its link. An address without an answer has no entry. */
 export type Answers = ReadonlyMap<Ip, ReadonlyMap<Mac, string>>
 
 export interface QuestionOptions {
   readonly clock: Clock
   readonly port?: PortBudget
-  /** At most once a second per address and link. */
+  /** Called when another machine uses one of our addresses. foreign.ts limits how often. */
   readonly onForeign: (foreign: Foreign) => void
 }
 
-interface Terms {
-  /** Without a link, the probes go out on all. */
+interface ProbeOptions {
+  /** The link to probe on, or undefined for all links. */
   readonly link: string | undefined
   readonly waitMs: number
   readonly frameOf: (link: Link, address: Ip) => Uint8Array
-  /** `isConfirmed`: the answer comes from the machine itself, and not from the cache of a switch. */
+  /** Whether an answer belongs in the result. `isConfirmed` says that it comes from the machine itself, and not from a switch's cache. */
   readonly counts: (answer: LanClaim, isConfirmed: boolean) => boolean
 }
 
-interface Question extends Terms {
+interface Question extends ProbeOptions {
   readonly asked: ReadonlySet<Ip>
   readonly answers: Map<Ip, Map<Mac, string>>
 }
@@ -57,8 +59,9 @@ export class Questions {
   }
 
   /**
-   * Sends probes whose answers no client receives. Proxies of neighbour discovery do not count, because clients prefer the answer of this
-   * node. Neither does the cache of a switch, but another link of this node does. The addresses `ofHosts` are asked for as a client does.
+   * Finds the other machines that have these addresses, with probes whose answers no client receives. NDP proxies do not count, because
+   * clients prefer this node's answer. A switch's cache does not count either, but another link of this node does. The addresses in
+   * `ofHosts` are requested as a client would, because a host may give up its address after a probe from 0.0.0.0.
    */
   findConflicts(
     addresses: readonly Ip[],
@@ -66,37 +69,38 @@ export class Questions {
     signature?: Mac,
     ofHosts?: ReadonlyMap<Ip, Mac | 'all'>,
   ): Promise<Answers> {
-    const frameOf: Terms['frameOf'] = (from, address) => {
+    const frameOf: ProbeOptions['frameOf'] = (from, address) => {
       const to = ofHosts?.get(address)
       return to === undefined ? quietQuestionOf(from, address, signature) : questionToHost(to, from, address, signature)
     }
-    const counts: Terms['counts'] = ({ isProxy }, isConfirmed) => isConfirmed && !isProxy
+    const counts: ProbeOptions['counts'] = ({ isProxy }, isConfirmed) => isConfirmed && !isProxy
     return this.probe(addresses, { link, waitMs: CONFLICT_MS, frameOf, counts })
   }
 
-  /** Asks on one link as a client does, by default from an address of that link. */
+  /** Requests the addresses on one link as a client would. The sender is an address of that link, unless `sender` is given. */
   whoHas(addresses: readonly Ip[], link: string, sender?: Ip): Promise<Answers> {
-    const counts: Terms['counts'] = ({ senderMac }) => !this.#view.ownMacs.has(senderMac)
-    const frameOf: Terms['frameOf'] = sender === undefined ? questionOf : ({ mac }, address) => requestFrom(sender, mac, address)
+    const counts: ProbeOptions['counts'] = ({ senderMac }) => !this.#view.ownMacs.has(senderMac)
+    const frameOf: ProbeOptions['frameOf'] =
+      sender === undefined ? questionOf : ({ mac }, address) => requestFrom(sender, mac, address)
     return this.probe(addresses, { link, waitMs: PROBE_MS, frameOf, counts })
   }
 
-  /** Probes the first PROBES_AT_ONCE addresses, and resolves after the time for answers. */
-  async probe(addresses: readonly Ip[], terms: Terms): Promise<Answers> {
-    const question: Question = { ...terms, asked: new Set(addresses.slice(0, PROBES_AT_ONCE)), answers: new Map() }
+  /** Probes the first PROBES_AT_ONCE addresses, and resolves with the answers after `waitMs`. */
+  async probe(addresses: readonly Ip[], options: ProbeOptions): Promise<Answers> {
+    const question: Question = { ...options, asked: new Set(addresses.slice(0, PROBES_AT_ONCE)), answers: new Map() }
     const widened = new Set<LinkSocket>()
     this.#open.add(question)
     for (const address of question.asked) {
-      for (const [name, own] of this.#view.sockets) {
-        const socket = own[familyOf(address)]
-        if (!isReady(socket) || (terms.link ?? name) !== name) continue
-        if (!this.#view.answersOn(name, address)) widened.add(socket) // Claims of our own addresses pass the filter anyway.
+      for (const [name, linkSockets] of this.#view.sockets) {
+        const socket = linkSockets[familyOf(address)]
+        if (!isReady(socket) || (options.link ?? name) !== name) continue
+        if (!this.#view.answersOn(name, address)) widened.add(socket) // Frames about our own addresses pass the filter anyway.
         if (widened.has(socket)) socket.widen()
         this.#confirmations.noteProbeToAll(name, address)
-        socket.send(terms.frameOf(socket.link, address))
+        socket.send(options.frameOf(socket.link, address))
       }
     }
-    await new Promise<void>((resolve) => this.#options.clock.after(terms.waitMs, resolve))
+    await new Promise<void>((resolve) => this.#options.clock.after(options.waitMs, resolve))
     this.#open.delete(question)
     for (const socket of widened) socket.narrow()
     return question.answers
@@ -105,7 +109,10 @@ export class Questions {
   isAsked = (address: Ip): boolean => this.#open.values().some(({ asked }) => asked.has(address))
   listAsked = (): readonly Ip[] => Array.from(this.#open, ({ asked }) => [...asked]).flat()
 
-  /** Returns the claim if it is to be reported now. An answer that may come from a switch's cache is reported when it is confirmed. */
+  /**
+   * Handles a frame in which a machine says that it has an address, and returns it if the caller should report it now. An answer that may
+   * come from a switch's cache is confirmed first, and then reported through `onForeign`.
+   */
   hearLanClaim(lanClaim: LanClaim, link: string, isFromOther: boolean): Foreign | undefined {
     const { senderIp: address, senderMac: mac } = lanClaim
     const mayBeCached = lanClaim.isAnswer === true && isFromOther && isHost(mac)

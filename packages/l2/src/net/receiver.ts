@@ -1,4 +1,4 @@
-/** Reads ARP and NDP frames for the responder. A request is answered between two calls of the socket, in one turn. */
+/** Handles the ARP and NDP frames that the responder receives. A request is normally answered synchronously, in the socket's callback. */
 
 import { drop, type Ip, isDrop, type Mac } from '@clarion/inet'
 import type { FrameDrop } from '@clarion/link/net'
@@ -14,31 +14,34 @@ import type { Announcements } from './announcements.ts'
 import type { LinkSocket, ResponderView } from './link-socket.ts'
 import { CONFLICT_MS, type QuestionOptions, type Questions } from './questions.ts'
 
-/** Why a frame, or an address, got no answer or announcement. */
+/** Why a received frame got no answer. */
 export type ResponderDrop =
   | FrameDrop
   | ArpFrameDrop
   | AnswerDrop
   | NdpFrameDrop
   | NdpAnswerDrop
-  | 'arp-link-without-carrier' // a frame came before the event of the carrier, or before the speaker has rejoined
+  | 'arp-link-without-carrier' // The frame came before the carrier event, or before the speaker has rejoined.
   | 'ndp-link-without-carrier'
   | 'arp-answer-not-sent' // the kernel refused the answer
   | 'ndp-answer-not-sent'
 
-/** Further requests are answered without a delay. */
+/** At most this many answers are delayed at a time. Further requests are answered at once. */
 const MAX_DELAYED = 1_000
 
 export interface ReceiverOptions extends QuestionOptions {
-  /** Reads frames that may show another answering node: before each answer, because a late one must not contradict it. */
+  /**
+   * Called before each answer, to read waiting heartbeats. They may show that another node has taken the address, which a late answer must
+   * not contradict.
+   */
   readonly beforeAnswer?: () => void
   /** Returns how long the answer for the address must wait. */
   readonly delayAnswer?: (address: Ip, link: string) => number
   readonly onDrop: (why: ResponderDrop, count: number) => void
   readonly onAnswered: (address: Ip, link: string, asker: Mac) => void
-  /** A request for the address has a signature (rules/question.ts), or other bytes in its place. */
+  /** Called for a request that may carry another speaker's signature (rules/question.ts). The bytes may also be something else. */
   readonly onSigned?: (address: Ip, from: Mac, signature: Mac) => void
-  /** A stand-in has got a request. False: it comes from a speaker, whose checks must get the MAC of this node. */
+  /** Called for a request that we answer as a stand-in. Returns false if it comes from a speaker, whose checks must get our own MAC. */
   readonly onStandInRequest?: (address: Ip, link: string, from: Mac) => boolean
 }
 
@@ -57,14 +60,14 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
   const { table, standInOf, questions, announcements } = state
   let delayed = 0
 
-  /** Notes that a machine claims an address. Returns the claim if it is to be reported as foreign. */
+  /** Records that a machine says it has an address. Returns the result to report, if it is a foreign machine with one of our addresses. */
   const hearLanClaim = (lanClaim: LanClaim, link: string): Foreign | undefined => {
     const isFromOther = !state.ownMacs.has(lanClaim.senderMac) && lanClaim.isProxy !== true
     if (isFromOther && state.answersOn(link, lanClaim.senderIp)) announcements.schedule.noteLanClaim(link, lanClaim.senderIp)
     return questions.hearLanClaim(lanClaim, link, isFromOther)
   }
 
-  /** `reply` decides at its own time, because the address may be gone after a delay. */
+  /** Calls `reply` at once, or after the delay that the caller asks for. `reply` must decide only then, because the address may be gone. */
   const replyWhenDue = (socket: LinkSocket, address: Ip, reply: (on: LinkSocket) => void): void => {
     const isOurs = table.has(address)
     if (isOurs) options.beforeAnswer?.()
@@ -77,11 +80,15 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     options.clock.after(ms, () => {
       delayed--
       options.beforeAnswer?.()
-      reply({ ...socket, answer: (encode) => socket.send(encode()) }) // `answer` belongs to the frame that the socket is delivering.
+      // `socket.answer` works only for the frame that the socket is delivering, so a delayed answer is an ordinary send.
+      reply({ ...socket, answer: (encode) => socket.send(encode()) })
     })
   }
 
-  /** A stand-in keeps its own Ethernet source, so switches learn nothing wrong. */
+  /**
+   * Sends an ARP reply. A stand-in names the absent node's MAC in it, but keeps its own Ethernet source so that switches learn nothing
+   * wrong.
+   */
   const sendArp = (socket: LinkSocket, answer: ArpFrame): boolean => {
     const { name, mac } = socket.link
     const absent = standInOf(answer.arp.senderIp, name)
@@ -90,7 +97,9 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     return socket.send(encodeArpFrame({ ...answer, arp: { ...answer.arp, senderMac: isClient ? absent : mac } }, mac))
   }
 
-  /** The answer to a duplicate check goes to all clients, whoever has asked. */
+  /**
+   * Sends an NDP answer. A stand-in always names the absent node's MAC in the answer to a duplicate check, because all clients receive it.
+   */
   const sendNdp = (socket: LinkSocket, answer: Advertisement): boolean => {
     const { name, mac } = socket.link
     const absent = standInOf(answer.target, name)
@@ -111,7 +120,8 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     if (isReplyToUs && announcements.acknowledge(link.name, senderIp, targetIp)) return
     const lanClaim = hearLanClaim({ senderIp, senderMac, isAnswer: op === ARP_REPLY && senderIp !== targetIp }, link.name)
     const signature = signatureOf(query)
-    const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS // Its speaker waits no longer, and a pause collects dozens.
+    // The speaker that signed an old probe no longer waits for the answer, and dozens of such probes queue up during a pause.
+    const isOverdueProbe = signature !== undefined && ageMs >= CONFLICT_MS
     replyWhenDue(socket, targetIp, (on) => {
       const answer = on.link.carrier ? answerArp(query, on.link, table, state.portMacs) : drop('arp-link-without-carrier')
       if (isDrop(answer)) onDrop(answer.drop, 1)
@@ -144,7 +154,10 @@ export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): R
     if (lanClaim !== undefined) onForeign(lanClaim)
   }
 
-  /** A link without an IPv6 address can only send probes, and their answers look like announcements. */
+  /**
+   * Converts an advertisement. A link without an IPv6 address can only probe from `::`, and the answers to that look like announcements, so
+   * they count as answers while such a probe is open.
+   */
   const lanClaimOf = ({ target, sourceMac, linkMac = sourceMac, override, solicited }: Advertisement, link: Link): LanClaim => {
     const isProbed = questions.isAsked(target) && ownAddress(link.addresses, target) === undefined
     return { senderIp: target, senderMac: linkMac, isProxy: !override, isAnswer: solicited || isProbed }

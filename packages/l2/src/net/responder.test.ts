@@ -57,7 +57,7 @@ describe('answering', () => {
     sockets.on('eth0').receive(request(OTHER))
     expect(sockets.on('eth0').sent.map(read)).toContainEqual(answer(OTHER, eth0.mac))
   })
-  test('also reaches a client that refreshes its entry with the MAC of a card: a bond in balance-alb gives each client one of them', () => {
+  test('also reaches a client that refreshes its entry with the MAC of a NIC: a bond in balance-alb gives each client one of them', () => {
     const { responder, sockets, drops } = testResponder()
     const nic = link('eth1', 7, { master: eth0.index })
     responder.setLinks([eth0], [nic])
@@ -222,7 +222,7 @@ describe('reports', () => {
     responder.announce(VIP, 'all')
     const lanClaim = encodeArpFrame(announcement('reply', VIP, CLIENT.mac))
     sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, eth1.mac))) // our other link, on the same LAN
-    sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, nic.mac))) // a card of our bond
+    sockets.on('eth0').receive(encodeArpFrame(announcement('reply', VIP, nic.mac))) // a NIC of our bond
     expect(foreign).toEqual([])
     for (let i = 0; i < 5; i++) sockets.on('eth0').receive(lanClaim)
     expect(foreign).toEqual([{ address: VIP, mac: CLIENT.mac, link: 'eth0' }])

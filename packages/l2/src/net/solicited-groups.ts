@@ -1,4 +1,6 @@
-/** The groups of a link for its announced IPv6 addresses. Addresses with the same last three bytes share one. */
+/**
+ * Joins the solicited-node multicast groups of a link's announced IPv6 addresses. Addresses with the same last three bytes share a group.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 import { solicitedNodeGroup } from '../wire/ndp.ts'
 import type { LinkSocket } from './link-socket.ts'
@@ -6,7 +8,7 @@ import type { LinkSocket } from './link-socket.ts'
 export interface SolicitedGroups {
   add(address: Ip): void
   delete(address: Ip): void
-  /** The socket is new: it has no groups. */
+  /** Joins all groups again, after the link's socket was reopened. */
   joinAgain(): void
 }
 

@@ -1,20 +1,23 @@
-/** The frames that show whether a link's switch answers from a cache. The rules of @clarion/heartbeat decide when they are sent, and what follows. */
+/**
+ * Sends and receives the frames that show whether a link's switch answers ARP from a cache. switch-cache.ts in @clarion/heartbeat explains
+ * the three tests (greeting, decoy and anonymous), schedules them, and draws the conclusions.
+ */
 import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
 import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
 import { canAsk } from '@clarion/link/rules'
 import { decodeArpFrame } from '../wire/index.ts'
 import { type Answer, openNeighbour } from './neighbour.ts'
 
-/** A kernel ignores a request to this MAC, which is reserved for documentation (RFC 9542 §2.1.4). */
+/** The destination of a decoy. No kernel accepts a frame to this MAC, which is reserved for documentation (RFC 9542 §2.1.4). */
 const UNUSED_MAC = '00:00:5e:00:53:ff' as Mac
 const ANSWERS_WITHIN_MS = { decoy: 100, anonymous: 1_000 } as const
 
 export interface SwitchTestOptions {
   readonly open: OpenPacketSocket
   readonly clock: Clock
-  /** Greetings go to this group, because other hosts need not see them. */
+  /** The speakers' multicast MAC. Greetings go there, because other hosts need not see them. */
   readonly group: Mac
-  /** `mac` is that of the node that has greeted, or that was asked for. */
+  /** Called when a greeting has arrived or a test request was answered. `mac` belongs to the node that greeted or was asked for. */
   readonly onPassed: (test: 'greeting' | 'decoy' | 'anonymous', mac: Mac) => void
   readonly onClosed: (why: string) => void
 }
@@ -61,7 +64,7 @@ export class SwitchTests {
     neighbour.ask(link, isAnonymous ? mac : UNUSED_MAC)
   }
 
-  /** The answer to another request for a node would look like that to the test. */
+  /** Ends the running test. Call it before a probe of a node, whose answer would be mistaken for the answer to the test. */
   abort = (): void => this.#endRequest()
 
   close(): void {

@@ -1,12 +1,14 @@
 /**
- * Decides which announcements are due on which link. After an address is taken over it is announced at 0, 1.1, 2.2, 3.3 and 4.4 s
- * (announcement.ts has the frames of each round), and its router gets a request until it answers (router-requests.ts).
+ * Decides which announcements are due on which link. After a takeover an address is announced in five rounds, at 0, 1.1, 2.2, 3.3 and 4.4 s
+ * (announcement.ts has the frames of each). Its router also gets a request until it answers (router-requests.ts).
  *
- * Switches guard themselves against storms, so every link has a budget: the first frame of each address, the one that moves clients, goes at
- * the takeover rate, all others share a lower one. If the budget is short, addresses that another machine has claimed get their first frame
- * before the others. The requests to the router follow, then the first updates for other leaves, then the frame that has waited longest.
+ * Switches guard themselves against storms, so every link has two rate limits. The first frame of each address, which is the one that moves
+ * clients, goes at the takeover rate, and all other frames share a lower rate. If frames must wait, addresses that another machine has
+ * claimed get their first frame before the others. Then come the requests to the router, the first updates for other EVPN leaves, and last
+ * the frame that has waited longest.
  *
- * A few addresses stay below the limit of ARP inspection: all frames but the first wait for room in the budget that they share with probes.
+ * While only a few addresses are being announced, the link also stays below the limit of ARP inspection: all frames but the first wait for
+ * room in the port's budget, which they share with probes.
  */
 import { familyOf, type Ip } from '@clarion/inet'
 import { type Announcement, type AnnouncementForm, PLAIN_SCHEDULES, ROUNDS, ROUTED_SCHEDULES } from './announcement.ts'
@@ -15,24 +17,26 @@ import { createRateLimit, type RateLimit } from './rate-limit.ts'
 import { AFTER_FIRST_FRAMES_MS, RouterRequests } from './router-requests.ts'
 
 export const ROUND_INTERVAL_MS = 1_100
-const BURST_SECONDS = 0.05 // a timer late by 50 ms loses nothing
+const BURST_SECONDS = 0.05 // A timer that is 50 ms late can still catch up.
 
-/** Frames per second and link. */
+/** The rate limits of one link in frames per second: `takeover` for the first frame of each address, and `other` for all the rest. */
 export interface AnnouncementBudget {
   readonly takeover: number
   readonly other: number
 }
 
-/** Switches may limit ARP frames (network.md#switches). */
+/** The default rates. They are limited because switches may limit ARP frames (docs/network.md#switches). */
 export const DEFAULT_BUDGET: AnnouncementBudget = { takeover: 1_000, other: 100 }
 
 /**
- * A reminder is the first frame for an address that was ours before, and that nobody has claimed. A follow-up is a request to the router or
- * the first update, without which some clients do not move. A repetition is any further frame.
+ * The kinds of frames that wait for the port's budget:
+ * - reminder: the first frame for an address that was already ours, and that no other machine has claimed.
+ * - follow-up: a request to the router or the first update, without which some clients do not move.
+ * - repetition: any further frame.
  */
 type WaitingFrame = 'reminder' | 'follow-up' | 'repetition'
 
-/** The ARP frames of a link's port, which a switch counts whatever their purpose. */
+/** The budget of ARP frames on a link's switch port. Announcements and probes share it, because the switch counts them all. */
 export interface PortBudget {
   roomAt(link: string, frame: WaitingFrame): number
   count(link: string, now: number): void
@@ -40,9 +44,9 @@ export interface PortBudget {
 
 export interface RouterFacts {
   routerOf(link: string, address: Ip): Ip | undefined
-  /** The router gets a request from this address only if it has fewer entries because of this node. */
+  /** Returns the limit of neighbour entries that this node may cause in the router. At the limit, a new address sends it no request. */
   maxEntries(link: string, address: Ip): number
-  /** No leaf with a cache lies between the nodes of the link. */
+  /** Whether no EVPN leaf with a cache lies between the nodes of the link. */
   readonly isPlain?: ((link: string) => boolean) | undefined
 }
 
@@ -50,46 +54,50 @@ const AT_ONCE = Number.NEGATIVE_INFINITY
 const NEVER = Number.POSITIVE_INFINITY
 const UNLIMITED_PORT: PortBudget = { roomAt: () => AT_ONCE, count() {} }
 const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, maxEntries: () => 0 }
-/** The first frames of more addresses exceed the limit of a port anyway, even if half of them are of IPv6. */
+/** With more addresses than this, the port's budget is ignored. Their first frames exceed a port's limit anyway, even if half are IPv6. */
 const FEW_ADDRESSES = 24
 
 type Frame =
   | Announcement
-  /** `address` is the router's, and the sender is the node's own. The answer goes to `hearRouter`. */
+  /** A probe of the router at `address`, sent from the node's own address. Pass its answer to `hearRouter`. */
   | { readonly form: 'router-probe'; readonly address: Ip }
 
 export type DueAnnouncement = Frame & { readonly link: string }
 
-/** The router answers the node's own probes on the link, but not the requests from this address. */
+/** A router that answers the node's own probes on the link, but ignores the requests that are sent from this address. */
 export interface IgnoredRequest {
   readonly link: string
   readonly address: Ip
   readonly router: Ip
 }
 
-/** `now` in ms, never going back. */
+/** The announcements of all links. `now` is in milliseconds, and must never go back. */
 export interface AnnouncementSchedule {
-  /** Begins, or begins again: clients may have a wrong entry for the address. One that waits for its first frame keeps its place. */
+  /** Starts announcing the address, or starts again from the first round. An address that waits for its first frame keeps its place. */
   start(link: string, address: Ip): void
-  /** The same for an address that clients should know already. Its first frame may wait for the port's budget. */
+  /** Like `start`, for an address that clients should know already. Its first frame may wait for the port's budget. */
   remind(link: string, address: Ip): void
-  /** Another machine claims the address, so clients have a wrong entry: its next first frame goes before those of other addresses. */
+  /** Records that another machine has claimed the address. Clients now have a wrong MAC, so its next first frame goes before all others. */
   noteLanClaim(link: string, address: Ip): void
-  /** One round, soon; if the address is being announced anyway, its next one. An unanswered request to the router is repeated too. */
+  /**
+   * Schedules one round, or uses the next round if the address is being announced anyway. An unanswered request to the router is repeated.
+   */
   refresh(link: string, address: Ip, now: number): void
-  /** The same with the frames of a first round, because the router and other leaves may have a wrong entry too. */
+  /** Like `refresh`, but with the frames of a first round, because the router and other leaves may have a wrong MAC too. */
   correct(link: string, address: Ip, now: number): void
-  /** A machine has answered a request from the address. Returns whether that is an awaited answer of its router. */
+  /** Handles an answer to a request that was sent from the address. Returns whether it is the router's awaited acknowledgement. */
   acknowledge(link: string, router: Ip, address: Ip, now: number): boolean
   hearRouter(link: string, router: Ip, now: number): void
-  /** Ends the requests to all other routers of the link. */
+  /** Ends the requests to every router of the link that is not among `gateways`. */
   keepRouters(link: string, gateways: readonly Ip[]): void
   listIgnored(): readonly IgnoredRequest[]
   stop(link: string, address: Ip): void
   stopLink(link: string): void
-  /** The frames to send now. They count as sent, and so do all but the first of an address on a link that may not repeat. */
+  /**
+   * Returns the frames to send now, and counts them as sent. On a link that may not repeat, all but an address's first frame are skipped.
+   */
   due(now: number, mayRepeat?: (link: string) => boolean): readonly DueAnnouncement[]
-  /** The time for the next call of `due`, possibly in the past; undefined: nothing is waiting. */
+  /** Returns when to call `due` next, which may be in the past. Returns undefined if nothing is waiting. */
   wakeAt(): number | undefined
 }
 
@@ -140,24 +148,24 @@ export function createAnnouncementSchedule(
 
 interface ScheduledAnnouncement {
   readonly address: Ip
-  /** With a router it follows the routed schedule. */
+  /** The router that the address's updates are for. If it is set, the address normally follows ROUTED_SCHEDULES. */
   router: Ip | undefined
   /** The number of rounds that have begun. */
   round: number
   roundStart: number
-  /** The frames that are left of this round. */
+  /** The frames of the current round that remain to be sent. */
   forms: readonly AnnouncementForm[]
-  /** Clients may have a wrong entry, so the next round has the frames of a first one. */
+  /** Whether the next round has the frames of a first round, because clients may have a wrong MAC. */
   isNew: boolean
-  /** Its first frame was sent. */
+  /** Whether the first frame has been sent, so that further frames are repetitions. */
   isRepeated: boolean
-  /** The queue in which it waits for its first frame. */
+  /** The queue in which the announcement waits for its first frame, or undefined once that is sent. */
   waitsIn: Queue<ScheduledAnnouncement> | undefined
-  /** Removed from its queue when it reaches the front. */
+  /** A stopped announcement stays in its queue, and is dropped when it reaches the front. */
   stopped: boolean
 }
 
-/** Returns false if the frame is a repetition that was held back. */
+/** Sends a frame. Returns false if it was skipped, because it is a repetition on a link that may not repeat. */
 type Send = (frame: Frame, isRepetition: boolean) => boolean
 
 /** The next frame of a queue, and its due time. */
@@ -166,6 +174,7 @@ interface Step {
   take(send: Send, now: number): void
 }
 
+/** The announcements of one link. Each waits in the queue for its next frame, and a `Step` is the frame at the front of a queue. */
 class LinkSchedule {
   readonly requests = new Map<Ip, RouterRequests>()
   readonly #link: string
@@ -174,14 +183,14 @@ class LinkSchedule {
   readonly #takeoverRate: RateLimit
   readonly #otherRate: RateLimit
   readonly #running = new Map<Ip, ScheduledAnnouncement>()
-  readonly #claimedOnLan = new Set<Ip>() // by another machine, since the last request of ours
-  // A beacon is in one queue at a time, and each queue is in the order of its due times.
-  readonly #first = createQueue<ScheduledAnnouncement>() // nothing sent yet
-  readonly #urgent = createQueue<ScheduledAnnouncement>() // the same, for claimed addresses
-  readonly #reminders = createQueue<ScheduledAnnouncement>() // the same, for addresses that were ours before
-  readonly #updates = createQueue<ScheduledAnnouncement>() // the first update is next
-  readonly #begun = createQueue<ScheduledAnnouncement>() // another frame of this round is next
-  readonly #rounds = createQueue<ScheduledAnnouncement>() // waits for its next round
+  readonly #claimedOnLan = new Set<Ip>() // Claimed by another machine since our last round.
+  // An announcement is in one queue at a time, and each queue is in the order of its due times.
+  readonly #first = createQueue<ScheduledAnnouncement>() // The first frame is next.
+  readonly #urgent = createQueue<ScheduledAnnouncement>() // The first frame is next, and another machine has claimed the address.
+  readonly #reminders = createQueue<ScheduledAnnouncement>() // The first frame is next, and the address was already ours.
+  readonly #updates = createQueue<ScheduledAnnouncement>() // The first update is next.
+  readonly #begun = createQueue<ScheduledAnnouncement>() // Another frame of the current round is next.
+  readonly #rounds = createQueue<ScheduledAnnouncement>() // A new round is next.
 
   constructor(link: string, budget: AnnouncementBudget, port: PortBudget, routers: RouterFacts) {
     this.#link = link
@@ -231,13 +240,14 @@ class LinkSchedule {
     )
   }
 
+  /** Whether the frames of this address count against the port's ARP budget. */
   sharesBudget = (address: Ip): boolean => this.#running.size <= FEW_ADDRESSES && familyOf(address) === 'ipv4'
 
-  /** Nothing runs and the budget is full again: a link that flaps has no more of it than another. */
+  /** Whether this schedule can be dropped. Its rate limits must be full again, or a link that flaps would get a new burst each time. */
   isIdle(now: number): boolean {
     for (const [router, requests] of this.requests) if (requests.isIdle(now)) this.requests.delete(router)
-    const isRested = this.#takeoverRate.forgottenAt() <= now && this.#otherRate.forgottenAt() <= now
-    return isRested && this.#running.size + this.#claimedOnLan.size + this.requests.size === 0
+    const areRatesFull = this.#takeoverRate.forgottenAt() <= now && this.#otherRate.forgottenAt() <= now
+    return areRatesFull && this.#running.size + this.#claimedOnLan.size + this.requests.size === 0
   }
 
   sendDue(now: number, send: Send): void {
@@ -258,7 +268,7 @@ class LinkSchedule {
   // The next frames, in the order of their priority
 
   #listFirstSteps = (): readonly Step[] => {
-    const queue = [this.#urgent, this.#first].find((one) => head(one) !== undefined)
+    const queue = [this.#urgent, this.#first].find((candidate) => head(candidate) !== undefined)
     if (queue !== undefined) return this.#stepOf(queue, () => AT_ONCE)
     return this.#stepOf(this.#reminders, ({ address }) => this.#whenRoom(address, AT_ONCE, 'reminder'))
   }
@@ -298,28 +308,30 @@ class LinkSchedule {
     return [{ at: this.#whenRoom(router, at, address === undefined ? 'repetition' : 'follow-up'), take }]
   }
 
+  /** Returns the time `at`, or the later time from which the port's budget has room for the frame. */
   #whenRoom(address: Ip, at: number, frame: WaitingFrame): number {
     return this.sharesBudget(address) ? Math.max(at, this.#port.roomAt(this.#link, frame)) : at
   }
 
-  // One beacon
+  // One announcement
 
+  /** Sends the announcement's next frame, and moves it to the queue for the frame after that. */
   #sendNext(announcement: ScheduledAnnouncement, send: Send, now: number): void {
     const beginsRound = announcement.forms.length === 0
     const isNew = beginsRound && announcement.isNew
-    const [form = 'request', ...left] = beginsRound ? this.#beginRound(announcement, now) : announcement.forms
+    const [form = 'request', ...remaining] = beginsRound ? this.#beginRound(announcement, now) : announcement.forms
     const { address, router, isRepeated } = announcement
     if (form !== 'update') send({ form, address }, isRepeated || form === 'reply')
     else if (router !== undefined) send({ form, address, router }, true)
     announcement.isRepeated ||= beginsRound
-    announcement.forms = left
-    if (isNew && left[0] === 'update') this.#updates.push(announcement)
-    else if (left.length > 0) this.#begun.push(announcement)
+    announcement.forms = remaining
+    if (isNew && remaining[0] === 'update') this.#updates.push(announcement)
+    else if (remaining.length > 0) this.#begun.push(announcement)
     else if (announcement.round < ROUNDS || announcement.isNew) this.#rounds.push(announcement)
     else this.#running.delete(address)
   }
 
-  /** Returns the frames of the round. */
+  /** Starts the announcement's next round, and returns its frames. */
   #beginRound(announcement: ScheduledAnnouncement, now: number): readonly AnnouncementForm[] {
     const { address, isNew, round } = announcement
     if (isNew) announcement.router = this.#tellRouter(address, now)
@@ -328,14 +340,18 @@ class LinkSchedule {
     announcement.roundStart = now
     announcement.isNew = false
     announcement.waitsIn = undefined
-    // Nodes behind one leaf cannot tell that IPv4 clients behind another one need updates. In IPv6 only the nodes' own leaves learn from them.
+    // IPv4 always gets updates, because nodes behind one leaf cannot tell whether clients behind another one need them. In IPv6 only the
+    // nodes' own leaves learn from updates, so a plain switch needs none.
     const isPlain =
       announcement.router === undefined || (familyOf(address) === 'ipv6' && this.#routers.isPlain?.(this.#link) === true)
     const schedules = isPlain ? PLAIN_SCHEDULES : ROUTED_SCHEDULES
     return schedules[familyOf(address)][isNew ? 0 : round] ?? []
   }
 
-  /** Returns the router if the address gets updates. One of IPv6 creates an entry too, so it has the same bound as the requests. */
+  /**
+   * Starts the request to the address's router. Returns the router if the address gets updates. An IPv6 update also creates an entry in the
+   * router, so it is subject to the same limit as the requests.
+   */
   #tellRouter(address: Ip, now: number): Ip | undefined {
     const router = this.#routers.routerOf(this.#link, address)
     if (router === undefined) return undefined
@@ -359,7 +375,7 @@ class LinkSchedule {
   }
 }
 
-/** The first that was not stopped. */
+/** Returns the first announcement of the queue that was not stopped, and drops the stopped ones before it. */
 function head(queue: Queue<ScheduledAnnouncement>): ScheduledAnnouncement | undefined {
   let announcement = queue.peek()
   while (announcement?.stopped) {

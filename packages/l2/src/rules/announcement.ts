@@ -7,13 +7,15 @@ import { ndpAnnouncement } from './answer-ndp.ts'
 import { requestFrom } from './question.ts'
 
 /**
+ * The forms of an announcement:
+ *
  *     form      IPv4                             IPv6
  *     request   a gratuitous request             an unsolicited advertisement
  *     reply     a gratuitous reply
  *     update    a request for 255.255.255.255    a router solicitation
  *
- * An EVPN leaf that runs Linux passes only the update to the other leaves. Hosts correct an entry from its sender (RFC 826, "Packet
- * Reception"), but in IPv6 only routers do (RFC 4861 §6.2.6).
+ * An EVPN leaf that runs Linux passes only the update on to the other leaves. Hosts correct their entry from its sender fields (RFC 826,
+ * "Packet Reception"), but in IPv6 only routers do (RFC 4861 §6.2.6).
  */
 export type AnnouncementForm = 'request' | 'reply' | 'update'
 
@@ -28,8 +30,9 @@ export const PLAIN_SCHEDULES: Readonly<Record<Family, Schedule>> = {
 }
 
 /**
- * For an address in the subnet of a router, which may be a leaf. The request to that router is the tenth ARP frame. Its answer ends no
- * round, because a leaf answers before the other leaves have learned anything. Linux ignores an update for a second after a change.
+ * The rounds for an address in the subnet of a router, which may be an EVPN leaf. IPv4 has nine frames, and the request to the router is
+ * the tenth. The router's answer ends no round, because a leaf answers before the other leaves have learned anything. Linux ignores an
+ * update for a second after an entry has changed.
  */
 export const ROUTED_SCHEDULES: Readonly<Record<Family, Schedule>> = {
   ipv4: [['request', 'update', 'reply'], ['request', 'update'], ['request'], ['update'], ['request', 'reply']],
@@ -52,9 +55,9 @@ export function encodeAnnouncement(frame: Announcement, mac: Mac): Uint8Array {
 }
 
 /**
- * Announces the address to all hosts. There are two forms, because devices differ: the request moves an entry at once on every tested
- * system; Linux accepts a reply as an announcement only if its target is its sender (MetalLB's has the broadcast address there, and is
- * ignored for a second after the last update).
+ * Builds a gratuitous ARP. There are two forms, because devices differ. The request moves an entry at once on every tested system. Linux
+ * accepts the reply as an announcement only if its target MAC is its sender MAC. MetalLB's reply has the broadcast address there, and is
+ * ignored for a second after the entry's last update.
  */
 export function announcement(form: 'request' | 'reply', address: Ip, mac: Mac): ArpFrame {
   const [op, targetMac] = form === 'request' ? ([ARP_REQUEST, BROADCAST_MAC] as const) : ([ARP_REPLY, mac] as const)

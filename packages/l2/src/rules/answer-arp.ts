@@ -3,13 +3,13 @@ import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import type { ArpFrame } from '../wire/arp-frame.ts'
 import { includes, type Table } from './table.ts'
 
-/** Why a request was not answered. Log field, metric label and tests share this value. */
+/** Why an ARP frame was not answered. The same value appears in the log field and in the metric label. */
 export type AnswerDrop =
   | 'arp-not-a-request'
   | 'arp-not-sent-to-us' // neither broadcast nor to an address of this node
   | 'arp-sent-by-us' // our own announcement, sent back by the network
-  | 'arp-sender-not-a-host' // a group address or none: the answer would go to many
-  | 'arp-announces' // claims the address and needs no answer: a leaving owner must not answer its successor
+  | 'arp-sender-not-a-host' // a multicast or zero MAC, so the answer would go to many hosts
+  | 'arp-announces' // a gratuitous ARP, which needs no answer: a leaving owner must not answer its successor
   | 'arp-not-announced'
   | 'arp-announced-on-other-links'
 
@@ -20,9 +20,11 @@ export interface AnsweringLink {
 }
 
 /**
- * The answer to a request: to its sender alone, from the address of the link. Probes (sender 0.0.0.0, RFC 5227) are answered too: they
- * check whether the address is in use, and it is. `cards`: MACs of the ports of bonds. In balance-alb a bond writes one of them into each
- * answer, and the client sends its next request there.
+ * Returns the reply to an ARP request, or the reason to drop it. The reply is unicast to the sender, and names the link's MAC. Probes
+ * (sender 0.0.0.0, RFC 5227) are answered too: they check whether the address is in use, and it is.
+ *
+ * `nics` are the MACs of the ports of bonds. In balance-alb a bond writes one of them into each reply, and the client sends its next
+ * request there.
  */
 export function answerArp(
   query: ArpFrame,
@@ -54,7 +56,7 @@ export function answerArp(
 
 const NO_NICS: ReadonlySet<Mac> = new Set()
 
-/** IEEE 802: the lowest bit of the first byte marks a group; its digit is the second of the text. */
+/** Whether the MAC is multicast or broadcast. IEEE 802 marks that by the lowest bit of the first byte, so the second hex digit is odd. */
 export const isGroup = (mac: Mac): boolean => !'02468ace'.includes(mac.charAt(1))
 
 export const isHost = (mac: Mac): boolean => !isGroup(mac) && mac !== '00:00:00:00:00:00'

@@ -7,14 +7,17 @@ import { includes, type Table } from './table.ts'
 export type NdpAnswerDrop =
   | 'ndp-not-a-solicitation'
   | 'ndp-not-sent-to-us' // neither to a group nor to the link's own address
-  | 'ndp-sender-not-a-host' // a group address or none: the answer would go to many
+  | 'ndp-sender-not-a-host' // a multicast or zero MAC, so the answer would go to many hosts
   | 'ndp-not-announced'
   | 'ndp-announced-on-other-links'
 
 /**
- * The answer to a solicitation: to its sender alone, and to all nodes if a duplicate check has no address yet. Multicast and unicast
- * solicitations are answered alike: clients that know the address send unicast ones before they forget it. `override`: the client replaces
- * another MAC that it knows. A speaker that hands the address over answers without it, so its successor's answer wins in any order.
+ * Returns the answer to a neighbour solicitation, or the reason to drop it. The answer is unicast to the sender, except that a duplicate
+ * check, which has no sender address, is answered to all nodes. Unicast solicitations are answered like multicast ones, because clients
+ * send them to renew an entry.
+ *
+ * With `override`, the client replaces another MAC that it has cached. A speaker that hands the address over answers without it, so that
+ * its successor's answer wins whichever arrives first.
  */
 export function answerNdp(
   query: NdpFrame,
@@ -38,7 +41,7 @@ export function answerNdp(
   }
 }
 
-/** Announces the address to all nodes. Clients with an entry change it at once; others send a solicitation when they need it. */
+/** Builds an unsolicited advertisement to all nodes. Clients with an entry update it at once; the others ask when they need the address. */
 export const ndpAnnouncement = (target: Ip, mac: Mac, override = true): Advertisement => ({
   kind: 'advertisement',
   destinationMac: ALL_NODES.mac,
@@ -52,7 +55,7 @@ export const ndpAnnouncement = (target: Ip, mac: Mac, override = true): Advertis
   override,
 })
 
-/** Checks whether another machine has the address, as a host does before it takes it (RFC 4862 §5.4.2). */
+/** Builds the solicitation with which a host checks whether another machine has an address (duplicate check, RFC 4862 §5.4.2). */
 export function ndpProbe(target: Ip, mac: Mac): Solicitation {
   const group = solicitedNodeGroup(target)
   return { kind: 'solicitation', destinationMac: group.mac, sourceMac: mac, source: NO_ADDRESS, destination: group.ip, target }

@@ -3,35 +3,37 @@ import { includes, type Table } from './table.ts'
 
 const QUIET_MS = 1_000
 
-/** Another machine claims an address of ours. */
+/** A report that another machine uses one of our addresses. */
 export interface Foreign {
   readonly address: Ip
   readonly mac: Mac
   readonly link: string
-  /** It has answered a request of this node. Missing: it has spoken unasked. */
+  /** Set if the machine has answered a request of this node. Otherwise it has sent the frame unasked. */
   readonly isAnswer?: true
 }
 
-/** A machine claims an address. */
+/** A frame in which a machine says that it has an address: any ARP frame, by its sender fields, or a neighbour advertisement. */
 export interface LanClaim {
   readonly senderIp: Ip
   readonly senderMac: Mac
-  /** It answers for others: a neighbour advertisement that does not replace a known entry (RFC 4861 §7.2.8). */
+  /** The machine answers as a proxy: its neighbour advertisement does not override a known entry (RFC 4861 §7.2.8). */
   readonly isProxy?: boolean
-  /** It answers a request of this node, so frames pass both ways. */
+  /** The frame answers a request of this node, so frames pass both ways. */
   readonly isAnswer?: boolean
 }
 
-/** Notices foreign owners of announced addresses, and reports each address at most once a second on a link: answers apart from other claims. */
+/**
+ * Notices other machines that use an announced address. Per address and link, it reports one answer and one other frame a second at most.
+ */
 export interface ForeignWatch {
-  /** `ours`: the MACs of all our links, because two of them may be on one LAN. `now` in ms. */
+  /** Returns the report for a frame, if one is due. `ours` has the MACs of all our links, because two of them may be on one LAN. */
   see(lanClaim: LanClaim, link: string, table: Table, ours: ReadonlySet<Mac>, now: number): Foreign | undefined
-  /** No longer announced: forget it. */
+  /** Forgets an address that is no longer announced. */
   forget(address: Ip): void
 }
 
 export function createForeignWatch(): ForeignWatch {
-  const reported = new Map<Ip, Map<string, number>>() // only addresses in the table: a stranger cannot make it grow
+  const reported = new Map<Ip, Map<string, number>>() // Keyed only by our own addresses, so outsiders cannot make it grow.
   return {
     see({ senderIp: address, senderMac: mac, isAnswer }, link, table, ours, now) {
       const links = table.get(address)

@@ -1,4 +1,4 @@
-/** The frames that request the owner of an address. */
+/** Builds the ARP and NDP requests with which a speaker asks who has an address. They differ in sender and destination. */
 import { BROADCAST_MAC, cidrContains, cidrOf, familyOf, type Ip, ipToInt, type Mac } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { ARP_REQUEST } from '../wire/arp.ts'
@@ -10,26 +10,32 @@ import { ndpProbe } from './answer-ndp.ts'
 const NO_MAC = '00:00:00:00:00:00' as Mac
 const NO_IP = '0.0.0.0' as Ip // RFC 5227 §1.1: the sender of a probe has no address
 
-/** A request of a host without an address, before it takes one: no cache learns from it. */
+/** Builds the probe that a host sends before it takes an address. It has no sender address, so no cache learns anything from it. */
 function probeOf(address: Ip, mac: Mac): Uint8Array {
   return familyOf(address) === 'ipv6' ? encodeNdpFrame(ndpProbe(address, mac)) : arpRequest(address, mac, NO_IP)
 }
 
-/** A request of a client, from an address of the link: switches that answer for others answer only these. Without an address it is a probe. */
+/**
+ * Builds a request as a client sends it, from an address of the link, because switches that answer from a cache answer only those. A link
+ * without a suitable address sends a probe without a sender instead.
+ */
 export function questionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
   const source = ownAddress(addresses, address)
   return source === undefined ? probeOf(address, mac) : requestFrom(source, mac, address)
 }
 
-/** An ordinary request to all. The host that has `address` notes that `source` is at this MAC. */
+/** Builds an ordinary broadcast or multicast request. The host that has `address` learns from it that `source` is at this MAC. */
 export function requestFrom(source: Ip, mac: Mac, address: Ip): Uint8Array {
   if (familyOf(address) === 'ipv4') return arpRequest(address, mac, source)
   return encodeNdpFrame({ ...ndpProbe(address, mac), source, linkMac: mac })
 }
 
 /**
- * Hosts answer an IPv6 probe to all nodes, which would send clients to them; a question from an address is answered to this speaker alone.
- * Hosts ignore the `signature`: it is the nonce of a solicitation, or the target MAC of a request (RFC 826, RFC 5227 §2.1.1).
+ * Builds a request whose answer no client receives. In IPv4 it is a probe from 0.0.0.0. In IPv6 it comes from an address of the link if
+ * there is one, because a probe from `::` is answered to all nodes, which would send clients to the answering host.
+ *
+ * The `signature` lets other speakers recognize the sender. Hosts ignore it: it travels as the nonce of a solicitation, or as the target
+ * MAC of an ARP request (RFC 826, RFC 5227 §2.1.1).
  */
 export function quietQuestionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresses'>, address: Ip, signature?: Mac): Uint8Array {
   if (familyOf(address) === 'ipv4') return arpRequest(address, mac, NO_IP, signature)
@@ -41,14 +47,20 @@ export function quietQuestionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresse
   })
 }
 
-/** The same question to one MAC. A solicitation keeps the IP address of its group, because the kernel of a speaker would forward any other. */
+/**
+ * Builds the request of `quietQuestionOf` as a unicast to one MAC. A solicitation keeps its multicast IP destination, because the kernel of
+ * a speaker's node would forward a packet to any other.
+ */
 export function quietQuestionTo(to: Mac, link: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
   const frame = quietQuestionOf(link, address)
   putMac(frame, 0, to)
   return frame
 }
 
-/** A client's request for an address that a host may defend. Only a link without an address in that subnet must send it from 0.0.0.0. */
+/**
+ * Builds a client's request for an address that a host may have, and might give up after a probe from 0.0.0.0. Only a link without an
+ * address in that subnet must still send it from 0.0.0.0.
+ */
 export function questionToHost(to: Mac | 'all', link: Pick<Link, 'mac' | 'addresses'>, address: Ip, signature?: Mac): Uint8Array {
   const source = familyOf(address) === 'ipv4' ? ownAddress(link.addresses, address) : undefined
   const frame =
@@ -57,19 +69,23 @@ export function questionToHost(to: Mac | 'all', link: Pick<Link, 'mac' | 'addres
   return frame
 }
 
-/** A signature begins with 02. A client leaves the target MAC empty, or puts the broadcast address or its frame's destination there. */
+/**
+ * Returns the target MAC of an ARP request if it may be a speaker's signature, which begins with 02. A client leaves that field empty, or
+ * puts the broadcast address or its frame's destination there.
+ */
 export const signatureOf = ({ destination, arp: { op, targetMac } }: ArpFrame): Mac | undefined =>
   op === ARP_REQUEST && targetMac.startsWith('02:') && targetMac !== destination ? targetMac : undefined
 
 /**
- * From the same network, or the first of the family: an IPv6 link always has one that begins with fe80. Never the requested address itself,
- * which may have been left on an interface: such a request announces it.
+ * Returns the link's own address from which to ask for `address`: one in the same subnet or, for IPv6, else the first one, since an IPv6
+ * link always has a link-local address. It never returns `address` itself, which may have been left on an interface, because a request from
+ * it would announce it.
  */
 export function ownAddress(addresses: Link['addresses'], address: Ip): Ip | undefined {
   const family = familyOf(address)
   const own = addresses.filter(({ ip }) => familyOf(ip) === family && ip !== address)
-  const near = own.find(({ ip, prefixLength }) => cidrContains(cidrOf(family, ipToInt(ip), prefixLength), address))
-  return (near ?? (family === 'ipv6' ? own[0] : undefined))?.ip
+  const inSubnet = own.find(({ ip, prefixLength }) => cidrContains(cidrOf(family, ipToInt(ip), prefixLength), address))
+  return (inSubnet ?? (family === 'ipv6' ? own[0] : undefined))?.ip
 }
 
 const arpRequest = (targetIp: Ip, senderMac: Mac, senderIp: Ip, targetMac = NO_MAC): Uint8Array =>

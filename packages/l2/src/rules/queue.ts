@@ -1,8 +1,8 @@
-/** First in, first out, in constant time for any length. */
+/** A first-in, first-out queue whose operations take amortized constant time at any length. */
 export interface Queue<T> {
   push(item: T): void
   peek(): T | undefined
-  /** Removes the item of `peek`. */
+  /** Removes the item that `peek` returns. */
   skip(): void
 }
 

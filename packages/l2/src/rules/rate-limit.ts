@@ -1,14 +1,14 @@
-/** A token bucket as one number, the moment up to which passed items are accounted for (ITU-T I.371, GCRA). Times in ms. */
+/** A token bucket that stores only one number: the time up to which passed items are paid for (GCRA, ITU-T I.371). Times are in ms. */
 export interface RateLimit {
-  /** Whether one more may pass now; if so, it is counted. */
+  /** Takes a token, and returns false if none is available now. */
   take(now: number): boolean
-  /** The time from which the next may pass. */
+  /** Returns the time from which `take` succeeds. */
   readyAt(): number
-  /** The time from which it is the same as a new one. */
+  /** Returns the time from which the bucket is full again, so that it can be discarded. */
   forgottenAt(): number
 }
 
-/** In any stretch of t seconds no more than `burst + t * perSecond` pass. */
+/** Creates a limit that passes at most `burst + t * perSecond` items in any t seconds. */
 export function createRateLimit(perSecond: number, burst: number): RateLimit {
   const interval = 1_000 / perSecond
   const slack = interval * (burst - 1)

@@ -1,6 +1,6 @@
 /**
- * Announces the addresses regularly, for switches and routers that forget them: all in turn, one after another, within a period. With many
- * addresses a round takes longer, because the rate is limited.
+ * Schedules periodic announcements, for switches and routers that forget addresses. The addresses take turns, spread evenly over a period.
+ * With many addresses a round takes longer than the period, because the rate is limited.
  */
 import type { Ip } from '@clarion/inet'
 
@@ -9,19 +9,19 @@ export interface RefreshTerms {
   readonly perSecond: number
 }
 
-/** `now` in ms, never going back. */
+/** The schedule of periodic announcements. `now` is in milliseconds, and must never go back. */
 export interface Refresh {
-  /** The addresses to announce now; after a pause at most one. */
+  /** Returns the address to announce now, if any. Turns that were missed during a pause are not made up for. */
   due(now: number): readonly Ip[]
-  /** undefined: there is no address. */
+  /** Returns when the next address is due, or undefined if there is no address. */
   wakeAt(): number | undefined
 }
 
-/** `addresses` may change at any time: new ones come last in the round. */
+/** Creates the schedule. `addresses` may change at any time, and new addresses come last in the round. */
 export function createRefresh(addresses: Pick<ReadonlyMap<Ip, unknown>, 'keys' | 'size'>, terms: RefreshTerms): Refresh {
   let round = addresses.keys()
-  let last: number | undefined
-  const pause = () => Math.max(terms.periodMs / addresses.size, 1_000 / terms.perSecond)
+  let lastAt: number | undefined
+  const pauseMs = () => Math.max(terms.periodMs / addresses.size, 1_000 / terms.perSecond)
   const next = (): Ip | undefined => {
     const { value, done } = round.next()
     if (done !== true) return value
@@ -30,16 +30,16 @@ export function createRefresh(addresses: Pick<ReadonlyMap<Ip, unknown>, 'keys' |
   }
   return {
     due(now) {
-      if (addresses.size === 0) last = undefined
-      else if (last === undefined)
-        last = now // it has just been announced
-      else if (now >= last + pause()) {
-        last = now
+      if (addresses.size === 0) lastAt = undefined
+      else if (lastAt === undefined)
+        lastAt = now // it has just been announced
+      else if (now >= lastAt + pauseMs()) {
+        lastAt = now
         const address = next()
         return address === undefined ? [] : [address]
       }
       return []
     },
-    wakeAt: () => (last === undefined || addresses.size === 0 ? undefined : last + pause()),
+    wakeAt: () => (lastAt === undefined || addresses.size === 0 ? undefined : lastAt + pauseMs()),
   }
 }

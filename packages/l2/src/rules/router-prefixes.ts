@@ -1,18 +1,19 @@
 /**
- * A link-local gateway is in every IPv6 subnet of its link, but FreeBSD and VPP ignore solicitations from a prefix that they lack. That is no
- * filter against spoofing. So an ignored request is reported only after the router has answered the node's own address in the same prefix.
+ * Avoids false reports that an IPv6 router filters our requests. A link-local gateway counts as the router of every prefix on its link, but
+ * FreeBSD and VPP ignore solicitations from a prefix that they do not have. That is no anti-spoofing filter. So an ignored request is
+ * reported only after the router has answered the node's own address in the same prefix.
  */
 import type { Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import type { IgnoredRequest } from './announcement-schedule.ts'
 import { ownAddress } from './question.ts'
 
-/** Links and their addresses come and go. */
+/** The remembered probes are cleared above this number, because links and their addresses come and go. */
 const MAX_REMEMBERED = 1_000
 
 export class RouterPrefixes {
   readonly #linkOf: (name: string) => Link | undefined
-  /** Whether the router has answered, for each source that it was asked from. */
+  /** For each link, router and source address that was probed, whether the router has answered. */
   readonly #asked = new Map<string, boolean>()
 
   constructor(linkOf: (name: string) => Link | undefined) {
@@ -21,10 +22,10 @@ export class RouterPrefixes {
 
   isKnownToRouter = (request: IgnoredRequest): boolean => this.#findUnproven(request) === undefined
 
-  /** Returns the node's own addresses from which the router must be asked now. */
+  /** Returns the node's own addresses from which the router must be probed now, and records them as probed. */
   listUnproven(link: string, router: Ip, ignored: readonly IgnoredRequest[]): ReadonlySet<Ip> {
-    const requests = ignored.filter((one) => one.link === link && one.router === router)
-    const sources = new Set(requests.flatMap((one) => this.#findUnproven(one) ?? []))
+    const requests = ignored.filter((request) => request.link === link && request.router === router)
+    const sources = new Set(requests.flatMap((request) => this.#findUnproven(request) ?? []))
     if (this.#asked.size > MAX_REMEMBERED) this.#asked.clear()
     for (const source of sources) this.#asked.set(keyOf(link, router, source), false)
     return sources
@@ -34,7 +35,10 @@ export class RouterPrefixes {
     if (this.#asked.has(keyOf(link, router, to))) this.#asked.set(keyOf(link, router, to), true)
   }
 
-  /** The usual probe of the router has proven its own source. */
+  /**
+   * Returns the node's own address in the request's prefix, unless the router is known to answer it. The source of the ordinary router
+   * probe needs no further proof.
+   */
   #findUnproven({ link, router, address }: IgnoredRequest): Ip | undefined {
     const own = this.#linkOf(link)?.addresses ?? []
     const source = ownAddress(own, address)

@@ -1,33 +1,37 @@
 /**
- * Some routers drop announcements, or take only a few each second. They still note the sender of a request for their own address (RFC 826;
- * RFC 4861 §7.2.3). So the owner sends such a request from the announced address, and the router's answer acknowledges it.
+ * Tells the router of a takeover by a request for its own address. Some routers drop announcements, or accept only a few each second, but
+ * still learn the sender of such a request (RFC 826; RFC 4861 §7.2.3). So the owner sends one from the announced address, and the router's
+ * answer acknowledges it.
  *
  *     requests ── some lack an answer ──▶ back-off ──▶ a probe from the node's own address ── the router answers ──▶ those requests again
  *
- * The probe keeps a cut-off node from repeating its claims, and it tells a dead router from a filter against spoofing.
+ * The probe keeps a node that is cut off from repeating its requests, and it tells a dead router from an anti-spoofing filter.
  *
  * That filter is reported as `routerNotAnswering` after 8 to 15 s. router-prefixes.ts has a further condition for link-local routers.
  *
- * The answer for an IPv6 address also reaches the node's kernel. If that forwards, it solicits the IP three times and drops the
- * packet. These frames create no entry on other nodes, so a move causes no loop. Two nodes can still learn each other as the neighbour
- * for the IP, from a ping or from a leaf's cache. They then pass the answer back and forth until its hop limit ends, like any packet
- * that belongs to no Service. The table of `clarion pools -o nftables` drops it at once.
+ * The answer for an IPv6 address also reaches the node's kernel. If the kernel forwards, it solicits the IP three times and drops the
+ * packet. These frames create no entry on other nodes, so a move causes no loop. Two nodes can still learn each other as the neighbour for
+ * the IP, from a ping or from a leaf's cache. They then pass the answer back and forth until its hop limit ends, like any packet that
+ * belongs to no Service. The table of `clarion pools -o nftables` drops it at once.
  */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 
-/** The requests follow the first frames of all addresses that move together, because those frames cannot wait for a budget. */
+/**
+ * Requests and updates wait this long, so that they follow the first frames of all addresses that move together. Those frames cannot wait
+ * for a budget, so they must be counted first.
+ */
 export const AFTER_FIRST_FRAMES_MS = 5
-/** How long the responder waits for answers to its requests. */
+/** How long a probe in the form of a client's request waits for answers. */
 export const PROBE_MS = 300
 const FIRST_BACKOFF_MS = 200
 const LONGEST_BACKOFF_MS = 8_000
 const REPEAT_FOR_MS = 60_000
 /** A Linux router forgets an unused entry after this time (gc_stale_time). */
 const ENTRY_LASTS_MS = 60_000
-/** A router that has answered some requests this recently is probably limiting the others. */
+/** A router that has acknowledged some requests this recently is probably rate-limiting the others. */
 const LIMITING_FOR_MS = 1_000
-/** An address is reported when the router has answered this many probes, and no request in between. */
+/** An address is reported as ignored once the router has answered this many probes without acknowledging a request in between. */
 const MAX_IGNORED = 5
 
 /** Each request may create an entry in the router, and Linux has room for 1,024. All speakers together use half of that. */
@@ -44,7 +48,10 @@ export function shareRouterEntries(
   return Math.floor(MAX_ROUTER_ENTRIES / sharing) + (isRequested ? MAX_REQUESTED_ENTRIES : 0)
 }
 
-/** Returns a gateway whose subnet has the address, since other routers would log the request. A link-local one is in every subnet of its link. */
+/**
+ * Returns the gateway to tell about the address: one in the address's subnet, because other routers would log the request. A link-local
+ * gateway counts as being in every IPv6 subnet of its link.
+ */
 export function findRouter({ addresses, routed = [], gateways }: Link, address: Ip): Ip | undefined {
   if (gateways.length === 0 || gateways.includes(address)) return undefined
   const subnets = [...addresses, ...routed]
@@ -56,7 +63,7 @@ export function findRouter({ addresses, routed = [], gateways }: Link, address: 
 
 interface OpenRequest {
   readonly repeatsUntil: number
-  /** It has left the link since the router's last answer to a probe. */
+  /** Whether the request has been sent since the router last answered a probe. */
   isSent: boolean
   ignored: number
 }
@@ -64,9 +71,11 @@ interface OpenRequest {
 /** The requests to one router on one link. `now` is in ms, and never goes back. */
 export class RouterRequests {
   readonly router: Ip
-  /** The addresses that may have an entry in the router because of us, with the time of its end. The oldest is first. */
+  /** The addresses for which our requests may have created an entry in the router, with its expiry. The oldest is first. */
   readonly #entries = new Map<Ip, number>()
+  /** The requests that the router has not acknowledged yet. */
   readonly #open = new Map<Ip, OpenRequest>()
+  /** The open requests that are queued for sending, with their due times. */
   readonly #due = new Map<Ip, number>()
   #backoffMs = FIRST_BACKOFF_MS
   #probeAt = NEVER
@@ -78,7 +87,9 @@ export class RouterRequests {
     this.router = router
   }
 
-  /** Returns false, and sends nothing, if the router would have more than `maxEntries` because of us. */
+  /**
+   * Queues a request from the address. Returns false, and queues nothing, if we would cause more than `maxEntries` entries in the router.
+   */
   begin(address: Ip, maxEntries: number, now: number): boolean {
     this.#forgetEntries(now)
     if (!this.#entries.delete(address) && this.#entries.size >= maxEntries) return false
@@ -90,7 +101,7 @@ export class RouterRequests {
     return true
   }
 
-  /** Sends the request once more, unless it was acknowledged. */
+  /** Queues the address's request again, unless it was acknowledged or is already queued. */
   repeat(address: Ip, at: number): void {
     if (this.#open.has(address) && !this.#due.has(address)) this.#due.set(address, at)
   }
@@ -105,7 +116,7 @@ export class RouterRequests {
     this.#due.clear()
   }
 
-  /** Returns whether the answer was awaited. */
+  /** Ends the address's request because the router has answered it. Returns false if no request was open. */
   acknowledge(address: Ip, now: number): boolean {
     if (!this.#open.has(address)) return false
     this.stop(address)
@@ -115,7 +126,7 @@ export class RouterRequests {
     return true
   }
 
-  /** The router has answered the probe from the node's own address. */
+  /** Queues the unacknowledged requests again, because the router has answered the probe from the node's own address. */
   hearProbeAnswer(now: number): void {
     const hasAcknowledgedSome = this.#acknowledgedAt >= this.#probeAnsweredAt && this.#acknowledgedAt !== LONG_AGO
     this.#probeAnsweredAt = now
@@ -126,13 +137,15 @@ export class RouterRequests {
     }
   }
 
-  /** The next frame and its time. Without an address it is the probe. */
+  /** Returns the next frame and its due time: a request from `address` or, without an address, the probe. */
   next(): { readonly address?: Ip; readonly at: number } | undefined {
     for (const [address, at] of this.#due) return { address, at }
     return this.#open.size > 0 && this.#probeAt < this.#repeatsUntil ? { at: this.#probeAt } : undefined
   }
 
-  /** `isSent` is false if the request was held back, which says nothing about the router. */
+  /**
+   * Records that the request's turn has come. `isSent` is false if it was skipped, and a missing answer then says nothing about the router.
+   */
   noteRequest(address: Ip, isSent: boolean, now: number): void {
     const request = this.#open.get(address)
     if (request !== undefined) request.isSent ||= isSent
@@ -145,13 +158,16 @@ export class RouterRequests {
     this.#probeAt = now + PROBE_MS + this.#backoffMs
   }
 
-  /** Until this time, other frames would use up what the router takes. They must not wait for an address that it never answers. */
+  /**
+   * Until when other frames should wait, because they would use up the router's rate limit. An address that the router keeps ignoring does
+   * not make them wait.
+   */
   get limitsUntil(): number {
     const isAwaited = this.#open.values().some(({ isSent, ignored }) => isSent && ignored === 0)
     return isAwaited ? this.#acknowledgedAt + LIMITING_FOR_MS : LONG_AGO
   }
 
-  /** The router answers this node, but not the requests from these addresses. */
+  /** Returns the addresses whose requests the router ignores, although it answers this node's probes. */
   listIgnored(): readonly Ip[] {
     return [...this.#open].flatMap(([address, { ignored }]) => (ignored >= MAX_IGNORED ? address : []))
   }

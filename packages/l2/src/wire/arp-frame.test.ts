@@ -69,7 +69,7 @@ describe('compared with plainer ways', () => {
         expect(isDrop(frame) ? undefined : frame).toEqual(plain)
       }),
     ))
-  test('reads the same as the DataView twin, for any bytes', () =>
+  test('reads the same as the DataView decoder, for any bytes', () =>
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.boolean(), (noise, headed) => {
         const bytes = noise.slice()

@@ -10,7 +10,7 @@ import { type Arp, type ArpDrop, arpAt, putArp } from './arp.ts'
 import { putMac } from './put-mac.ts'
 import { repeatedMacAt } from './repeated.ts'
 
-/** ARP as it goes over the wire. Nothing depends on the Ethernet source of a received frame. */
+/** An ARP packet in its Ethernet frame. The Ethernet source is left out, because no decision about a received frame depends on it. */
 export interface ArpFrame {
   readonly destination: Mac
   readonly arp: Arp
@@ -18,7 +18,7 @@ export interface ArpFrame {
 
 export type ArpFrameDrop = ArpDrop | 'arp-in-no-frame' | 'arp-other-ethertype'
 
-/** In place, because every request passes here: `decodeArp` of `decodeEthernet`, without intermediate values. */
+/** Decodes an ARP frame. It reads the Ethernet header in place, without intermediate objects, because every request passes here. */
 export function decodeArpFrame(b: Uint8Array): ArpFrame | Drop<ArpFrameDrop> {
   if (b.length < ETHERNET_HEADER) return drop('arp-in-no-frame')
   if (u16(b, 12) !== ETHERTYPE_ARP) return drop('arp-other-ethertype')
@@ -26,7 +26,7 @@ export function decodeArpFrame(b: Uint8Array): ArpFrame | Drop<ArpFrameDrop> {
   return isDrop(arp) ? arp : { destination: repeatedMacAt(b, 0), arp }
 }
 
-/** The whole frame in one piece, padded to Ethernet's shortest: every answer passes here. */
+/** Encodes an ARP frame, padded to Ethernet's minimum size. It writes into a single buffer, because every answer passes here. */
 export function encodeArpFrame({ destination, arp }: ArpFrame, source: Mac = arp.senderMac): Uint8Array {
   const b = new Uint8Array(ETHERNET_SHORTEST)
   putMac(b, 0, destination)

@@ -83,7 +83,7 @@ describe('frames that are not ARP for IPv4 over Ethernet', () => {
   test('27 bytes', () => expect(decodeArp(new Uint8Array(27))).toEqual({ drop: 'arp-truncated' }))
 })
 
-describe('compared with the DataView twin', () => {
+describe('compared with the DataView decoder', () => {
   test('encodes the same bytes, and decodes them back', () =>
     fc.assert(
       fc.property(anyArp, (arp) => {

@@ -25,12 +25,12 @@ export interface Arp {
 
 export type ArpDrop = 'arp-truncated' | 'arp-not-ipv4-over-ethernet'
 
-/** Bytes past 28 are Ethernet padding. */
+/** Decodes an ARP packet. Bytes after the first 28 are Ethernet padding, and are ignored. */
 export function decodeArp(b: Uint8Array): Arp | Drop<ArpDrop> {
   return arpAt(b, 0)
 }
 
-/** Reads the packet at its place in the frame. */
+/** Decodes the ARP packet that begins at this offset of a frame. */
 export function arpAt(b: Uint8Array, offset: number): Arp | Drop<ArpDrop> {
   if (b.length < offset + ARP_LENGTH) return drop('arp-truncated')
   if (u32(b, offset) !== HTYPE_PTYPE || u16(b, offset + 4) !== HL_PL) return drop('arp-not-ipv4-over-ethernet')
@@ -43,19 +43,19 @@ export function arpAt(b: Uint8Array, offset: number): Arp | Drop<ArpDrop> {
   }
 }
 
-export function encodeArp(p: Arp): Uint8Array {
+export function encodeArp(arp: Arp): Uint8Array {
   const b = new Uint8Array(ARP_LENGTH)
-  putArp(b, 0, p)
+  putArp(b, 0, arp)
   return b
 }
 
-/** Writes the packet into a frame. */
-export function putArp(b: Uint8Array, offset: number, p: Arp): void {
+/** Writes the ARP packet at this offset of a frame. */
+export function putArp(b: Uint8Array, offset: number, arp: Arp): void {
   putU32(b, offset, HTYPE_PTYPE)
   putU16(b, offset + 4, HL_PL)
-  putU16(b, offset + 6, p.op)
-  putMac(b, offset + 8, p.senderMac)
-  putU32(b, offset + 14, ipv4Int(p.senderIp))
-  putMac(b, offset + 18, p.targetMac)
-  putU32(b, offset + 24, ipv4Int(p.targetIp))
+  putU16(b, offset + 6, arp.op)
+  putMac(b, offset + 8, arp.senderMac)
+  putU32(b, offset + 14, ipv4Int(arp.senderIp))
+  putMac(b, offset + 18, arp.targetMac)
+  putU32(b, offset + 24, ipv4Int(arp.targetIp))
 }

@@ -1,8 +1,8 @@
 import { u8, u16 } from '@clarion/inet'
 
 /**
- * RFC 1071: the one's complement of the sum of 16-bit words, an odd byte at the end counting as a word; 0 if the checksum is among them and
- * correct. `more`: the sum of further parts, such as a pseudo-header (RFC 8200 §8.1).
+ * Computes the Internet checksum (RFC 1071): the one's complement of the sum of 16-bit words, with an odd last byte padded to a word. The
+ * result is 0 if the bytes include a correct checksum. `more` is the sum of further words, such as a pseudo-header (RFC 8200 §8.1).
  */
 export function checksum(b: Uint8Array, from = 0, to = b.length, more = 0): number {
   let sum = more

@@ -1,10 +1,10 @@
 /**
- * An ICMP or ICMPv6 echo without a header of IP, as a raw socket sends it: RFC 792, RFC 4443 §4.1 and §4.2.
+ * An ICMP or ICMPv6 echo message without its IP header, as a raw socket sends it: RFC 792, RFC 4443 §4.1 and §4.2.
  *
  *     0      1      2          4    6          8
  *     | type | code | checksum | id | sequence | data …
  *
- * ICMPv6 has the addresses in its checksum. Linux computes and verifies it (RFC 3542 §3.1), so that here it is 0 and ignored.
+ * The ICMPv6 checksum covers the IP addresses. Linux computes and verifies it (RFC 3542 §3.1), so this file writes 0 and ignores it.
  */
 import { type Drop, drop, type Family, putU16, u8, u16 } from '@clarion/inet'
 import { checksum } from './checksum.ts'
@@ -12,7 +12,7 @@ import { checksum } from './checksum.ts'
 const TYPES = { ipv4: { request: 8, reply: 0 }, ipv6: { request: 128, reply: 129 } } as const
 const LENGTH = 8
 
-/** Its data is ignored, and our requests have none. */
+/** The header of an echo request or reply. The payload is ignored, and our own requests have none. */
 export interface EchoMessage {
   readonly family: Family
   readonly kind: 'request' | 'reply'

@@ -16,7 +16,7 @@ const ROUTER_SOLICITATION = 133
 const SOLICITATION = 135
 const ADVERTISEMENT = 136
 const ICMPV6 = 58 // IANA, protocol numbers
-const HOP_LIMIT = 255 // RFC 4861 §7.1: no router has passed it on
+const HOP_LIMIT = 255 // RFC 4861 §7.1: this value proves that no router has forwarded the packet.
 const SOURCE = 22
 const DESTINATION = 38
 const MESSAGE = 54
@@ -35,15 +35,15 @@ interface Addressed {
   readonly sourceMac: Mac
   readonly source: Ip
   readonly destination: Ip
-  /** The target address. */
+  /** The address that is asked for or advertised. */
   readonly target: Ip
-  /** From its option: the MAC of the sender, or of the machine with the target. */
+  /** The link-layer address option: the sender's MAC in a solicitation, and the target's MAC in an advertisement. */
   readonly linkMac?: Mac
 }
 
 export interface Solicitation extends Addressed {
   readonly kind: 'solicitation'
-  /** Six bytes, written like a MAC. Longer nonces are ignored. */
+  /** The nonce option, if it has six bytes, written like a MAC. Longer nonces are ignored. */
   readonly nonce?: Mac
 }
 
@@ -73,7 +73,7 @@ export type NdpFrameDrop =
   | 'ndp-check-with-mac'
   | 'ndp-solicited-to-group'
 
-/** Bytes past the length in the header are padding; unknown options are ignored. */
+/** Validates and decodes a solicitation or advertisement. Unknown options, and padding beyond the IPv6 payload length, are ignored. */
 export function decodeNdpFrame(b: Uint8Array): NdpFrame | Drop<NdpFrameDrop> {
   const why = refusalOf(b)
   if (why !== undefined) return drop(why)
@@ -149,8 +149,9 @@ export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
 }
 
 /**
- * RFC 4861 §4.1. The frame goes to all routers, and the packet in it to one address, which all leaves of a fabric share. Nodes count as
- * routers too, and would otherwise keep an entry that sends stray packets in a circle after the next move.
+ * Encodes a router solicitation (RFC 4861 §4.1). The frame goes to the MAC of all routers, but the packet in it goes to the router's own
+ * address, which all leaves of a fabric share. Nodes count as routers too. They would otherwise keep an entry for the source, which sends
+ * stray packets in a circle after the next move.
  */
 export function encodeRouterSolicitation(source: Ip, sourceMac: Mac, router: Ip): Uint8Array {
   const b = withHeaders({ destinationMac: ALL_ROUTERS_MAC, sourceMac, source, destination: router }, 2 * OPTION_UNIT)
@@ -159,7 +160,7 @@ export function encodeRouterSolicitation(source: Ip, sourceMac: Mac, router: Ip)
   return withChecksum(b)
 }
 
-/** Returns a frame with room for a message of this length. */
+/** Returns a frame with its Ethernet and IPv6 headers filled in, and room for an ICMPv6 message of this length. */
 function withHeaders(frame: Omit<Addressed, 'target'>, length: number): Uint8Array {
   const b = new Uint8Array(MESSAGE + length)
   putMac(b, 0, frame.destinationMac)
@@ -188,7 +189,7 @@ function putOption(b: Uint8Array, at: number, type: number, value: Mac): void {
 const ALL_ROUTERS_MAC = '33:33:00:00:00:02' as Mac
 export const ALL_NODES = { ip: 'ff02::1' as Ip, mac: '33:33:00:00:00:01' as Mac }
 
-/** The group for solicitations of an address (RFC 4291 §2.7.1): it ends in the address's last three bytes. */
+/** Returns the multicast group to which solicitations for the address go. It ends in the address's last three bytes (RFC 4291 §2.7.1). */
 export function solicitedNodeGroup(address: Ip): { readonly ip: Ip; readonly mac: Mac } {
   const group = GROUP_PREFIX_BYTES.slice()
   group.set(ipBytes(address).subarray(13), 13)

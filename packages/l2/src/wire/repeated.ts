@@ -1,10 +1,11 @@
 /**
- * Texts of repeated addresses, made once: on a LAN the same few clients request the same few addresses. A slot forgets its former address,
- * so strangers cost time but never memory.
+ * Caches the strings of MACs and IP addresses that are read from frames, because on a LAN the same few clients request the same few
+ * addresses. The caches have a fixed size, and a new address evicts the one in its slot. So a flood of other addresses costs time, but
+ * never memory.
  */
 import { type Ip, ipFromBytes, ipv4At, type Mac, macAt, u16, u32 } from '@clarion/inet'
 
-// Powers of two. Clients of a LAN, and the addresses of a large cluster.
+// The cache sizes are powers of two. They suffice for the clients of a LAN, and for the addresses of a large cluster.
 const MAC_SLOTS = 4_096
 const IP_SLOTS = 16_384
 
@@ -13,7 +14,7 @@ const macs: Mac[] = []
 const ipKeys = new Float64Array(IP_SLOTS).fill(-1)
 const ips: Ip[] = []
 
-/** `macAt`, without making a known text again. */
+/** Reads a MAC like `macAt`, but reuses the cached string if there is one. */
 export function repeatedMacAt(b: Uint8Array, offset: number): Mac {
   const low = u32(b, offset + 2)
   const key = u16(b, offset) * 2 ** 32 + low
@@ -21,27 +22,27 @@ export function repeatedMacAt(b: Uint8Array, offset: number): Mac {
   const known = macs[slot]
   if (macKeys[slot] === key && known !== undefined) return known
   macKeys[slot] = key
-  const made = macAt(b, offset)
-  macs[slot] = made
-  return made
+  const text = macAt(b, offset)
+  macs[slot] = text
+  return text
 }
 
-/** `ipv4At`, without making a known text again. */
+/** Reads an IPv4 address like `ipv4At`, but reuses the cached string if there is one. */
 export function repeatedIpv4At(b: Uint8Array, offset: number): Ip {
   const key = u32(b, offset)
   const slot = slotOf(key, IP_SLOTS)
   const known = ips[slot]
   if (ipKeys[slot] === key && known !== undefined) return known
   ipKeys[slot] = key
-  const made = ipv4At(b, offset)
-  ips[slot] = made
-  return made
+  const text = ipv4At(b, offset)
+  ips[slot] = text
+  return text
 }
 
 const ipv6Keys = new Uint32Array(4 * IP_SLOTS)
 const ipv6s: Ip[] = []
 
-/** The IPv6 address of sixteen bytes, without making a known text again. */
+/** Reads an IPv6 address, and reuses the cached string if there is one. */
 export function repeatedIpv6At(b: Uint8Array, offset: number): Ip {
   const slot = slotOf(u32(b, offset + 12), IP_SLOTS)
   const known = ipv6s[slot]
@@ -52,14 +53,14 @@ export function repeatedIpv6At(b: Uint8Array, offset: number): Ip {
     ipv6Keys[4 * slot + i] = word
   }
   if (known !== undefined && isSame) return known
-  const made = ipFromBytes(b.subarray(offset, offset + 16)) ?? NO_IPV6
-  ipv6s[slot] = made
-  return made
+  const text = ipFromBytes(b.subarray(offset, offset + 16)) ?? NO_IPV6
+  ipv6s[slot] = text
+  return text
 }
 
 const NO_IPV6 = '::' as Ip
 
-/** The last bits differ most. */
+/** Returns the cache slot of a key. It mainly uses the low bits, in which addresses differ most. */
 function slotOf(key: number, slots: number): number {
   return (key ^ (key >>> 14)) & (slots - 1)
 }

@@ -1,4 +1,4 @@
-/** Names the machine behind a MAC that answers for an address, or claims it. All rules of this folder use this one judgement. */
+/** Identifies the machine behind a MAC that answers for an address or announces it. All rules in this folder share this classification. */
 import { type Ip, type Mac, parseIp } from '@clarion/inet'
 import { LINK_CONCLUSION_LASTS_MS } from '../timing.ts'
 import type { LanFacts, ProbeAnswers } from './facts.ts'
@@ -6,8 +6,8 @@ import { Proxies } from './proxies.ts'
 
 export type AnswererKind =
   | 'Own' // a link of this node, or a port of its bond
-  | 'Rival' // a speaker that the election does not count on this link
-  | 'Counted' // a speaker whose heartbeats name the address, or may name it
+  | 'Rival' // a speaker that is not part of our election on this link (rivals.ts)
+  | 'Counted' // a speaker whose heartbeats say that it holds the address, or whose holds we do not all know
   | 'Node' // the kernel of another node, which has the address on an interface
   | 'Proxy' // a machine that answers for every address
   | 'Host' // any other machine
@@ -16,11 +16,14 @@ export interface Answerer {
   readonly kind: AnswererKind
   readonly mac: Mac
   readonly link: number
-  /** The node of the cluster, where its name is known. */
+  /** The name of the machine's node, if it is known to be a node of this cluster. */
   readonly node: string | undefined
 }
 
-/** The MACs that answer for the own addresses of speakers. Only they identify a speaker that sends neither heartbeats nor metadata. */
+/**
+ * The MACs that have answered for the node addresses of other speakers on one link. They are the only way to identify a speaker that sends
+ * neither heartbeats nor gossip metadata.
+ */
 interface Neighbours {
   nodes: ReadonlyMap<Mac, string | undefined>
   readonly until: number
@@ -40,26 +43,30 @@ export class Answerers {
     if (links.isOurs(mac)) return { kind: 'Own', mac, link, node: this.#facts.node }
     const neighbours = this.#neighbours.get(link)?.nodes
     const node = speakers.nodeOf(mac) ?? neighbours?.get(mac)
-    const named = (kind: AnswererKind): Answerer => ({ kind, mac, link, node })
+    const withKind = (kind: AnswererKind): Answerer => ({ kind, mac, link, node })
     const isRival = node === undefined ? neighbours?.has(mac) === true || hasStrangers() : this.isUncounted(node, link, mac)
-    if (isRival) return named('Rival')
-    if (election.mayAnswer(address).has(mac)) return named('Counted')
-    if (node !== undefined) return named('Node')
-    return named(this.proxies.has(mac, now) ? 'Proxy' : 'Host')
+    if (isRival) return withKind('Rival')
+    if (election.mayAnswer(address).has(mac)) return withKind('Counted')
+    if (node !== undefined) return withKind('Node')
+    return withKind(this.proxies.has(mac, now) ? 'Proxy' : 'Host')
   }
 
   identifyAll(address: Ip, answers: ProbeAnswers, now: number): readonly Answerer[] {
     return Array.from(answers.get(address) ?? [], ([mac, link]) => this.identify(address, mac, link, now))
   }
 
-  /** Neither heartbeats on the link nor MetalLB's rule settle addresses between that node and this one. */
+  /**
+   * Whether the node is outside our election: neither heartbeats on this link nor MetalLB's gossip election arbitrate between it and us.
+   */
   isUncounted(node: string, link: number, mac?: Mac): boolean {
     const { speakers, election, ids, sendsHeartbeats } = this.#facts
     const isByGossip = speakers.isAlive(node) && (!sendsHeartbeats || speakers.sendsHeartbeats(node) === false)
     return !isByGossip && !speakers.isLeaving(node) && !election.livesOn(link, ids.idOf(node), mac)
   }
 
-  /** An unknown MAC among the answers may be a speaker's. Returns the addresses whose probes can show that, once in ten seconds. */
+  /**
+   * Returns the node addresses to probe if `answers` has an unknown MAC, which may be a speaker's. It does so at most once in ten seconds.
+   */
   listSpeakersToProbe(link: number, answers: ProbeAnswers, now: number): readonly Ip[] {
     const { speakers, links } = this.#facts
     const known = this.#neighbours.get(link)
@@ -70,7 +77,10 @@ export class Answerers {
     return addresses.filter((ip) => links.isInSubnet(link, ip))
   }
 
-  /** A machine that answers for several speakers, or for this one, is a proxy. */
+  /**
+   * Learns the speakers' MACs from the probes of their node addresses. A MAC that answers for several, or for ours, is a proxy and is
+   * skipped.
+   */
   learnSpeakers(link: number, answers: ProbeAnswers): void {
     const others = this.#facts.speakers.others()
     const pairs = [...answers].flatMap(([ip, macs]) => Array.from(macs.keys(), (mac) => ({ ip, mac })))

@@ -31,10 +31,10 @@ describe('an address that no speaker has answered for', () => {
     expect(on.take(VIP)).toBe(false)
     expect([on.pass(60_000), on.reported]).toEqual([['0 probe 1', `200 announce ${VIP}`], []])
   })
-  test('is also checked by a better candidate that takes it from its first holder', () => {
+  test('is also checked by a better candidate that takes it from its first owner', () => {
     const on = stage('warn', [])
     on.add([VIP])
-    on.hearHolder(VIP, 'b')
+    on.hearOwner(VIP, 'b')
     on.pass(100)
     expect(on.take(VIP)).toBe(false)
   })
@@ -63,7 +63,7 @@ describe('is announced at once and checked afterwards:', () => {
       'an address that another speaker has answered for',
       (on) => {
         on.add([VIP])
-        on.hearHolder(VIP, 'b')
+        on.hearOwner(VIP, 'b')
         on.pass(3_000)
       },
     ],
@@ -85,7 +85,7 @@ describe('is announced at once and checked afterwards:', () => {
     const checked = `${on.now + 5_000} probe 1`
     expect([on.take(VIP), on.pass(60_000)]).toEqual([true, [checked]])
   })
-  test('an address of a lost node, although no holder was heard for it', () => {
+  test('an address of a lost node, although no owner was heard for it', () => {
     const on = stage()
     on.add([VIP])
     expect(on.take(VIP, { mayBeNew: false })).toBe(true)
@@ -132,7 +132,7 @@ describe('another machine answers', () => {
     on.add([VIP], OLD)
     expect([on.take(VIP), on.pass(9_000)]).toEqual([true, ['5000 probe 1', `5200 withdraw ${VIP}`]])
   })
-  test('yield: the next holder learns of it, and checks the LAN before it announces', () => {
+  test('yield: the next owner learns of it, and checks the LAN before it announces', () => {
     const [linkOwner, next] = [stage('yield'), stage('yield')]
     for (const on of [linkOwner, next]) on.add([VIP], OLD)
     linkOwner.take(VIP)
@@ -183,7 +183,7 @@ describe('another node has the address on an interface, and its kernel answers',
     expect(on.pass(1_000)).toEqual(['0 probe 1', `200 announce ${VIP}`])
     expect([on.reported, mayRepeat(on)]).toEqual([[conflict('warn', NODE_B, 'b')], true])
   })
-  test.each(['stops', 'begins'])('a holder that %s during the check is none', (step) => {
+  test.each(['stops', 'begins'])('an owner that %s during the check is none', (step) => {
     const on = stage('warn', [NODE_B])
     on.counted = new Set(step === 'stops' ? [NODE_B] : [])
     on.add([VIP], OLD)
@@ -294,7 +294,7 @@ describe('a host that may give its address up', () => {
   test.each([
     [PRINTER, PRINTER],
     [NODE_C, 'all'],
-  ])('is known to the successor: a last holder that left it to %s makes it ask %s', (mac, aim) => {
+  ])('is known to the successor: a last owner that left it to %s makes it ask %s', (mac, aim) => {
     const on = stage('yield')
     on.add([VIP], OLD)
     on.lan.hearHeartbeat(LINK, { ...BEAT, left: [{ address: VIP, mac }] }, on.now)
@@ -339,7 +339,7 @@ describe('a host that may give its address up', () => {
     const on = stage('yield')
     on.heard.delete('b')
     on.add([VIP], OLD)
-    for (const linkOwner of ['b', 'c']) on.hearHolder(VIP, linkOwner)
+    for (const linkOwner of ['b', 'c']) on.hearOwner(VIP, linkOwner)
     on.lan.hearHeartbeat(LINK, { ...BEAT, left }, on.now)
     on.pass(10_000)
     expect(aims(on, 'verification')).toHaveLength(times)

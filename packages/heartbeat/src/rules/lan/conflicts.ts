@@ -1,14 +1,15 @@
 /**
- * Other machines that answer for an address of this cluster: a printer, a host with a fixed address, a node that has it on an interface. An
- * address that no speaker has answered for is checked before it is announced, all others afterwards. The pool decides what follows
- * (annotation clarion.dev/conflict). Without that annotation the node's own gateway keeps its address, because the whole LAN depends on it.
+ * Detects IP conflicts: other machines that answer for an address of this cluster, such as a printer, a host with a static address, or a
+ * node that has it on an interface. A new address is probed before it is announced, and all others afterwards. The pool's annotation
+ * clarion.dev/conflict decides what follows. Without it we only warn, except that we yield the address of the node's own gateway, because
+ * the whole LAN depends on that.
  *
  *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again by unicast, while another machine answers
  *       └───── had before ──▶ announced ── 5 s ──▶ probed
  *
- * Probes come from the node's own address if it has one in the subnet. The confirmation of an answer may come from 0.0.0.0, because it
- * is unicast, and goes to a machine that has just shown that its own check is over. Heartbeats name yielded addresses, so a successor
- * checks them before it announces.
+ * Probes come from the node's own address if it has one in the subnet. The probe that confirms an answer may come from 0.0.0.0, because it
+ * is unicast, and goes to a machine that has just shown that its own duplicate check is over. Heartbeats name the addresses that we yield,
+ * so that a successor checks them before it announces.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { CHECK_CONFLICT_EVERY_MS, CHECK_LAN_CLAIM_AFTER_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
@@ -18,6 +19,7 @@ import type { LanDeps } from './deps.ts'
 import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
 
+/** How long each kind of check waits before its probe is sent. probes.ts explains the kinds. */
 const WAITS_MS = {
   new: 0,
   taken: CHECK_TAKEN_AFTER_MS,
@@ -26,33 +28,40 @@ const WAITS_MS = {
 } as const
 type Check = keyof typeof WAITS_MS
 const CHECKS: readonly Check[] = ['new', 'taken', 'claimed', 'conflict']
-/** Other probes share the budget, so a backlog may take this many times as long as at its own pace. */
+/** A backlog of probes may take this many times as long as at its own pace, because other probes share the budget. */
 const BACKLOG_SLOWDOWN = 4
 
 interface Conflict extends Machine {
   readonly policy: ConflictPolicy
-  /** The machine has not answered the last probe. */
+  /** Whether the machine has missed the last probe. A second miss ends the conflict. */
   readonly isMissed: boolean
 }
 
 export class ConflictCheck {
+  /** Knows which addresses are not new any more. */
   readonly before = new AnsweredBefore()
   readonly #deps: LanDeps
   readonly #conflicts = new Map<Ip, Conflict>()
-  /** The speakers that might answer for each address when its probe was sent. One of them may stop before the answers are read. */
+  /**
+   * For each probe, the speakers that might have answered when it was sent. One of them may give the address up before the answers are
+   * evaluated, and must not count as a conflict then.
+   */
   readonly #counted = new WeakMap<Probe, ReadonlyMap<Ip, ReadonlySet<Mac>>>()
 
   constructor(deps: LanDeps) {
     this.#deps = deps
   }
 
-  /** The pool of the address may have another policy. */
+  /** Checks the address again after its table entry has changed, because its pool may now have another conflict policy. */
   applyEntry(address: Ip, now: number): void {
     const isHeldGateway = this.#yieldsToGateway(address) && this.#deps.election.holdsOn(address).length > 0
     if (this.#conflicts.has(address) || isHeldGateway) this.#probe('claimed', address, now)
   }
 
-  /** This speaker has taken the address. `isLeft`: its last holder left it to another machine. */
+  /**
+   * Schedules the check of an address that this speaker has taken. If the check must come first, the address stays silent until then.
+   * `isLeft` says that the previous owner had yielded the address to another machine.
+   */
   checkTaken(address: Ip, { mayBeNew, isLeft }: { readonly mayBeNew: boolean; readonly isLeft: boolean }, now: number): void {
     const { silences, knowsSpeakers } = this.#deps
     if (silences.in('all').has(address)) return
@@ -63,21 +72,22 @@ export class ConflictCheck {
     if (mustWait) silences.renew(address, 'all', { why: 'BeingChecked', until })
   }
 
-  /** This speaker does not hold the address any more. */
+  /** Ends the checks and any conflict of an address that this speaker no longer holds. */
   forget(address: Ip, now: number): void {
     this.#deps.probes.cancel(CHECKS, 'all', address)
     this.#end(address, now)
   }
 
-  /** Returns the policy in force if a machine outside the cluster has the address. */
+  /** Returns the policy in force if a machine outside the cluster has the address, and otherwise undefined. */
   policyAgainstHost(address: Ip): ConflictPolicy | undefined {
     const conflict = this.#conflicts.get(address)
     return conflict?.node === undefined ? conflict?.policy : undefined
   }
 
   /**
-   * Says where the probes go for addresses that another machine may have. That includes each address that is being checked for rivals,
-   * because nobody may have announced it yet. A search for rivals must still reach them while this node answers.
+   * Returns `Probe.ofHosts`: the addresses of the probe that another machine may have, each with the destination for its request. That
+   * includes every address that is being checked for rivals, because nobody may have announced it yet. While this node answers for an
+   * address, a search for rivals is always a broadcast, so that it reaches them too.
    */
   aim({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
     const { silences, links } = this.#deps
@@ -91,7 +101,7 @@ export class ConflictCheck {
     return ofHosts
   }
 
-  /** Returns the machine that has answered our last probe, or that of the last holder. */
+  /** Returns the MAC of the machine that has answered our last probe, or else of the one that the previous owner has reported. */
   #findHost(address: Ip, now: number): Mac | undefined {
     const { election, left, speakers } = this.#deps
     const conflict = this.#conflicts.get(address)
@@ -100,9 +110,10 @@ export class ConflictCheck {
     return reported.find((mac) => speakers.nodeOf(mac) === undefined)
   }
 
+  /** Reacts to another machine that uses one of our addresses: defends the address in a known conflict, and otherwise probes it. */
   checkLanClaim(address: Ip, lanClaimant: Answerer, isAnswer: boolean, now: number): void {
     const { answerers, knowsSpeakers } = this.#deps
-    if (!isMachine(lanClaimant)) return
+    if (!canConflict(lanClaimant)) return
     if (!isAnswer) answerers.proxies.noteAnnouncement(lanClaimant.mac, now)
     if (this.#conflicts.has(address)) this.#defend(address, now)
     else if (knowsSpeakers() && !answerers.proxies.has(lanClaimant.mac, now)) this.#probe('claimed', address, now)
@@ -118,7 +129,9 @@ export class ConflictCheck {
       const links = election.holdsOn(address)
       if (links.length === 0) continue
       const wasCounted = ({ mac }: Answerer): boolean => this.#counted.get(probe)?.get(address)?.has(mac) === true
-      const others = answerers.identifyAll(address, answers, now).filter((one) => links.includes(one.link) && !wasCounted(one))
+      const others = answerers
+        .identifyAll(address, answers, now)
+        .filter((answerer) => links.includes(answerer.link) && !wasCounted(answerer))
       const machine = this.#chooseMachine(others, address, now)
       if (machine === undefined) this.#noteFree(address, now)
       else this.#noteConflict(address, machine, now)
@@ -128,10 +141,13 @@ export class ConflictCheck {
   #policyOf = (address: Ip): ConflictPolicy =>
     this.#deps.table.get(address)?.conflict ?? (this.#deps.links.isGateway(address) ? 'yield' : 'warn')
 
-  /** Such an address is checked before each takeover and for as long as it is held, also beside MetalLB or a router with proxy ARP. */
+  /**
+   * Whether the address is that of our gateway, and we yield it. Such an address is checked before each takeover and for as long as it is
+   * held, even beside MetalLB or a router with proxy ARP.
+   */
   #yieldsToGateway = (address: Ip): boolean => this.#deps.links.isGateway(address) && this.#policyOf(address) === 'yield'
 
-  /** Returns the time by which the answers are certainly there. */
+  /** Queues a probe, and returns the time by which its answers will certainly have arrived. */
   #probe(check: Check, address: Ip, now: number): number {
     const { probes } = this.#deps
     const at = now + WAITS_MS[check]
@@ -139,17 +155,20 @@ export class ConflictCheck {
     return at + BACKLOG_SLOWDOWN * probes.backlogMs(check, 'all') + SILENCE_SLACK_MS
   }
 
-  /** A node of this cluster counts only if no other machine answers. Several may answer each time, in any order: the known one stays. */
+  /**
+   * Picks the answering machine that counts as the conflict. A node of this cluster counts only if no other machine answers. Several may
+   * answer each probe in any order, so the one that we already know is preferred.
+   */
   #chooseMachine(others: readonly Answerer[], address: Ip, now: number): Answerer | undefined {
     const known = this.#conflicts.get(address)?.mac
     const order = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
     const ordered = others.toSorted((a, b) => order(a) - order(b))
-    if (this.#yieldsToGateway(address)) return ordered.find((one) => one.node === undefined || one.kind === 'Node')
-    const machines = this.#deps.knowsSpeakers() ? ordered.filter(isMachine) : []
+    if (this.#yieldsToGateway(address)) return ordered.find((answerer) => answerer.node === undefined || answerer.kind === 'Node')
+    const machines = this.#deps.knowsSpeakers() ? ordered.filter(canConflict) : []
     return machines.find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
   }
 
-  /** Counts the answer, and returns whether its machine answers for every address. */
+  /** Counts the machine's answer, and returns whether it is an ARP proxy. If this answer has proven that, its earlier conflicts end. */
   #provesProxy({ mac, link }: Answerer, address: Ip, now: number): boolean {
     const { table, answerers, emit } = this.#deps
     const addresses = answerers.proxies.noteAnswer(mac, table.get(address)?.service ?? '', address, now)
@@ -161,7 +180,9 @@ export class ConflictCheck {
     return answerers.proxies.has(mac, now)
   }
 
-  /** No other machine has answered. A known one gets a second probe, because a frame may be lost. */
+  /**
+   * Handles a probe that no other machine has answered. A known conflict ends only after a second such probe, because a frame may be lost.
+   */
   #noteFree(address: Ip, now: number): void {
     const conflict = this.#conflicts.get(address)
     if (conflict === undefined || conflict.isMissed) this.#end(address, now)
@@ -171,8 +192,8 @@ export class ConflictCheck {
 
   #noteConflict(address: Ip, { mac, link, node }: Answerer, now: number): void {
     const { silences, answerers, emit } = this.#deps
-    const wanted = this.#policyOf(address)
-    const policy = wanted === 'yield' && node !== undefined ? 'warn' : wanted // the Service is for the nodes
+    const poolPolicy = this.#policyOf(address)
+    const policy = poolPolicy === 'yield' && node !== undefined ? 'warn' : poolPolicy // We never yield to a node, because nodes serve the Service.
     const wasSilent = silences.in('all').has(address)
     const before = this.#conflicts.get(address)
     if (before !== undefined && before.mac !== mac) answerers.proxies.noteGone(before.mac, address, now)
@@ -182,7 +203,7 @@ export class ConflictCheck {
     if (isNew) emit({ do: 'report-conflict', address, machine: { mac, link, node }, policy })
   }
 
-  /** The conflict lasts until the next probe for the address. */
+  /** Stores the conflict and queues its next probe. With the policy `yield`, we stay silent until that probe has its answers. */
   #keepConflict(address: Ip, conflict: Conflict, now: number): void {
     const { silences } = this.#deps
     this.#conflicts.set(address, conflict)
@@ -206,5 +227,5 @@ export class ConflictCheck {
   }
 }
 
-/** Speakers settle their addresses by the election, or as rivals. */
-const isMachine = ({ kind }: Answerer): boolean => kind === 'Node' || kind === 'Proxy' || kind === 'Host'
+/** Whether the answerer can be a conflict. Speakers cannot, because the election or rivals.ts arbitrates between them. */
+const canConflict = ({ kind }: Answerer): boolean => kind === 'Node' || kind === 'Proxy' || kind === 'Host'

@@ -5,7 +5,7 @@ import type { Probes } from './probes.ts'
 import type { Repeats } from './repeats.ts'
 import type { Silences } from './silences.ts'
 
-/** The facts, and the parts that all policies share. */
+/** What the rivals, conflicts and verification rules share: the facts, and the helpers that lan.ts creates. */
 export interface LanDeps extends LanFacts {
   readonly answerers: Answerers
   readonly probes: Probes

@@ -1,4 +1,4 @@
-/** The facts that the rules of this folder read, and their effects. Nodes have their names here, and links their indexes. */
+/** The inputs and effects of the rules in this folder. Nodes are identified by name here, and links by interface index. */
 import type { Ip, Mac } from '@clarion/inet'
 import type { NodeId } from '../../wire/heartbeat.ts'
 import type { Failover } from '../failover.ts'
@@ -12,33 +12,34 @@ export interface LanEntry {
   readonly conflict?: ConflictPolicy | undefined
 }
 
-/** The other speakers, as gossip and the list of pods show them. */
+/** What gossip and the list of speaker pods know about the other speakers. */
 export interface KnownSpeakers {
-  /** Gossip reaches no other speaker. */
+  /** Whether gossip reaches no other speaker. */
   readonly isAlone: boolean
+  /** `own` is this speaker's address in the list of speaker pods. */
   readonly listed: { readonly own?: Ip | undefined }
   nodeOf(mac: Mac): string | undefined
   isAlive(node: string): boolean
   isLeaving(node: string): boolean
-  /** undefined: the node is no gossip member. */
+  /** Whether the node's gossip metadata says that it sends heartbeats. Returns undefined if the node is no gossip member. */
   sendsHeartbeats(node: string): boolean | undefined
   nicsOf(node: string): readonly { readonly mac: Mac; readonly lacksIpv6: boolean }[]
-  /** The nodes by their addresses. The address stands for a node whose name is not known. */
+  /** Maps the address of each other speaker to its node's name. If the name is not known, the address maps to itself. */
   others(): ReadonlyMap<string, string>
 }
 
 export interface OwnLinks {
   at(link: number): { readonly mac: Mac } | undefined
   isOurs(mac: Mac): boolean
-  /** A default route of this node leads to the address. */
+  /** Whether the address is the next hop of one of this node's default routes. */
   isGateway(address: Ip): boolean
   lacksIpv6(link: number): boolean
   isInSubnet(link: number, address: Ip): boolean
-  /** Among links on one LAN the lowest value answers. */
+  /** Ranks this node's links for the address. Among links on one LAN, the lowest value answers. */
   rank(link: number, address: Ip): number
 }
 
-type Elected =
+type ElectionQueries =
   | 'holdsOn'
   | 'heldOn'
   | 'heardOn'
@@ -53,22 +54,22 @@ type Elected =
 export interface LanFacts {
   readonly node: string
   readonly table: ReadonlyMap<Ip, LanEntry>
-  readonly election: Pick<Failover, Elected>
+  readonly election: Pick<Failover, ElectionQueries>
   readonly ids: { idOf(node: string): NodeId; nameOf(id: NodeId): string }
   readonly speakers: KnownSpeakers
   readonly links: OwnLinks
   readonly sendsHeartbeats: boolean
-  /** All speakers send heartbeats, so their MACs are known. */
+  /** Whether all speakers send heartbeats, so that their MACs are known. */
   readonly knowsSpeakers: () => boolean
-  /** A speaker with another gossip key exists. Its MAC may be any. */
+  /** Whether a speaker with another gossip key exists. Any unknown MAC could then be that speaker's. */
   readonly hasStrangers: () => boolean
   readonly random: () => number
 }
 
-/** The MACs that have answered a probe, by address. Each has the link on which it was heard. */
+/** For each probed address, the MACs that have answered, each with the link on which its answer arrived. */
 export type ProbeAnswers = ReadonlyMap<Ip, ReadonlyMap<Mac, number>>
 
-/** Another machine that has an address of this cluster. `node`: it is that node of the cluster. */
+/** Another machine that uses an address of this cluster. `node` is set if that machine is a node of the cluster. */
 export interface Machine {
   readonly mac: Mac
   readonly link: number
@@ -80,9 +81,9 @@ export type LanEffect =
   | { readonly do: 'probe'; readonly probe: Probe }
   /** Announce the address again. Without a link, on all of its links. */
   | { readonly do: 'repeat'; readonly address: Ip; readonly link: number | undefined; readonly rounds: 'all' | 'one' }
-  /** A silence of the address has begun or ended. */
+  /** Reconcile the address, because a silence (silences.ts) has begun or ended for it. */
   | { readonly do: 'review'; readonly address: Ip }
-  /** Without a machine the conflict has ended. */
+  /** Report an IP conflict or, if `machine` is undefined, its end. */
   | {
       readonly do: 'report-conflict'
       readonly address: Ip
@@ -90,7 +91,7 @@ export type LanEffect =
       readonly policy: ConflictPolicy
     }
   | { readonly do: 'report-proxy'; readonly mac: Mac; readonly link: number; readonly addresses: readonly Ip[] }
-  /** Another machine has answered `times` probes since `holder` took the address. */
+  /** Report that the LAN has ignored a takeover: another machine has answered `times` probes since `linkOwner` took the address. */
   | {
       readonly do: 'report-ignored'
       readonly address: Ip

@@ -1,4 +1,4 @@
-/** Goes round a collection that changes, a few items at a time. */
+/** Iterates round-robin over a collection that may change, a few items per call. */
 export class InTurn<T> {
   readonly #all: () => Iterable<T>
   #rest: IteratorObject<T> = [].values()

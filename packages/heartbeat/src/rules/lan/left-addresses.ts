@@ -1,6 +1,6 @@
 /**
- * Addresses that their holder leaves to another machine. Its heartbeats name them in turn, so that the next holder checks them before it
- * announces, and so that the others know who answers.
+ * Exchanges the "left" addresses: those that an owner holds but leaves to another machine, because of an IP conflict or a rival. The
+ * owner's heartbeats name them in turn, so that the next owner checks them before it announces, and so that the others know who answers.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, LeftAddress } from '../../wire/heartbeat.ts'
@@ -19,13 +19,13 @@ export class LeftAddresses {
     this.#silences = silences
   }
 
-  /** The machine to which another speaker leaves the address on the link. */
+  /** Returns the MAC of the machine to which another speaker leaves the address on the link. */
   machineOf(address: Ip, link: number, now: number): Mac | undefined {
     const heard = this.#heard.get(address)?.get(link)
     return heard !== undefined && heard.until > now ? heard.mac : undefined
   }
 
-  /** Only addresses of the `table` are kept, which bounds their number. */
+  /** Records the left addresses of a heartbeat. Only those in the `table` are kept, which bounds the memory. */
   hear(link: number, { left, holdCount, intervalMs }: Heartbeat, table: Pick<ReadonlySet<Ip>, 'has'>, now: number): void {
     for (const { address, mac } of left ?? []) {
       const until = now + LEFT_LASTS_MS + (SILENT_AFTER_INTERVALS + holdCount / MAX_IN_PART) * intervalMs
@@ -37,6 +37,7 @@ export class LeftAddresses {
     this.#heard.delete(address)
   }
 
+  /** Adds the next few addresses that this speaker leaves to other machines to an outgoing heartbeat. */
   addTo(link: number, heartbeat: Heartbeat): Heartbeat {
     const scopes: readonly Scope[] = [link, 'all']
     if (scopes.every((scope) => this.#silences.in(scope).size === 0)) {

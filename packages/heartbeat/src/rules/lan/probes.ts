@@ -1,6 +1,6 @@
 /**
- * The one queue of this speaker's ARP and NDP probes, and the one budget of each link. Switches commonly shut a port that sends more than 15
- * ARP frames in a second. Frames that can wait leave room for those that cannot, and for the port's answers to other speakers:
+ * Queues this speaker's ARP and NDP probes, and keeps the ARP budget of each link. Switches commonly shut down a port that sends more than
+ * 15 ARP frames in a second. Frames that can wait leave room for those that cannot, and for the port's answers to other speakers:
  *
  *     frame                                                    waits while the last second has
  *     the first announcement of a taken or claimed address     never
@@ -12,7 +12,8 @@
  *     a repetition of an announcement                          8 frames
  *     a test of the switch                                     6 frames
  *
- * Two announcements a second pass in spite of probes. After a takeover that has exceeded the limit anyway, nothing waits for this budget.
+ * Two announcements a second get through even while probes fill the budget. After a takeover of so many addresses that it has exceeded the
+ * limit anyway, nothing waits for this budget.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
@@ -20,16 +21,16 @@ import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } fro
 /** The index of a link, or all links. */
 export type Scope = number | 'all'
 
-/** The purposes of probes in the order of their priority, each with its pace. */
+/** The purposes of probes, from the highest priority to the lowest, each with its pace (a key of PROBE_SPACING_MS). */
 const PACES = {
   new: 'new', // No speaker has answered for the address yet.
-  rival: 'contested', // Another speaker may answer for it.
-  speakers: 'contested', // The own addresses of the other speakers show their MACs.
-  sample: 'routine', // It is the address's turn in the search for rivals.
-  claimed: 'routine', // Another machine has claimed it.
-  conflict: 'routine', // Another machine has answered for it before.
-  taken: 'taken', // This speaker has announced it without a check.
-  verification: 'taken', // Another speaker has taken it.
+  rival: 'contested', // Another speaker may answer for the address.
+  speakers: 'contested', // The node addresses of the other speakers are probed to learn their MACs.
+  sample: 'routine', // It is the address's turn in the periodic search for rivals.
+  claimed: 'routine', // Another machine has announced the address or answered for it.
+  conflict: 'routine', // The address has a known conflict.
+  taken: 'taken', // This speaker has announced the address without checking it first.
+  verification: 'taken', // Another speaker has taken the address.
 } as const
 
 export type Purpose = keyof typeof PACES
@@ -37,9 +38,12 @@ type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
+/** A frame of each kind waits while the last second has this many frames. The table at the top of the file explains them. */
 const MAX_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
 const MAX_BEFORE_LATE_ANNOUNCEMENT = 13
-/** The frames of more addresses exceed the limit anyway. */
+/**
+ * Up to this many addresses can stay within a switch's limit. With more, their frames exceed it anyway, and are not kept within the budget.
+ */
 const FEW = 15
 
 export interface Probe {
@@ -47,16 +51,17 @@ export interface Probe {
   readonly scope: Scope
   readonly addresses: readonly Ip[]
   /**
-   * A machine may have these addresses as its own, and may give one up after two probes to all from 0.0.0.0. So the speaker asks for them as
-   * a client does: at this MAC, or at all.
+   * The addresses that another machine may have as its own. Such a machine may give its address up after two broadcast probes from 0.0.0.0.
+   * So these addresses are requested as a client would: at the given MAC, or by broadcast for `all`.
    */
   readonly ofHosts?: ReadonlyMap<Ip, Mac | 'all'>
 }
 
+/** The queue of the probes with one purpose and scope. */
 interface Lane {
   readonly purpose: Purpose
   readonly scope: Scope
-  /** The addresses with their due times. All of a lane wait equally long, so they are in the order of time. */
+  /** The addresses with their due times. All addresses of a lane wait equally long, so the earliest is first. */
   readonly waiting: Map<Ip, number>
   nextAt: number
 }
@@ -72,7 +77,7 @@ export class Probes {
   /** The frames of the last second that count against a budget, the oldest first. */
   #sent: readonly Sent[] = []
 
-  /** An address that waits already keeps its place. */
+  /** Queues a probe of the address for the time `at`. An address that is already queued keeps its place. */
   want(purpose: Purpose, scope: Scope, address: Ip, at: number): void {
     const { waiting } = this.#findLane(purpose, scope) ?? this.#addLane(purpose, scope)
     if (!waiting.has(address)) waiting.set(address, at)
@@ -82,12 +87,12 @@ export class Probes {
     for (const purpose of purposes) this.#findLane(purpose, scope)?.waiting.delete(address)
   }
 
-  /** Returns the time that the waiting probes of this purpose need at their own pace. */
+  /** Returns how long the queued probes of this purpose will take at their own pace. */
   backlogMs(purpose: Purpose, scope: Scope): number {
     return (this.#findLane(purpose, scope)?.waiting.size ?? 0) * PROBE_SPACING_MS[PACES[purpose]]
   }
 
-  /** Counts a probe of a single machine, which its caller sends. False: the budget has no room before `roomAt`. */
+  /** Reserves room for one frame that the caller sends itself. Returns false if the budget is full; `roomAt` says until when. */
   take(kind: 'kernel' | 'gateway' | 'test', link: number, now: number): boolean {
     if (this.roomAt(kind, link) > now) return false
     this.#count({ scope: link, kind, at: now })
@@ -108,7 +113,7 @@ export class Probes {
     return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MAX_BEFORE_LATE_ANNOUNCEMENT)))
   }
 
-  /** Returns the probes to send now. They count as sent. */
+  /** Removes and returns the probes that are due now, and counts them as sent. */
   takeDue(now: number): readonly Probe[] {
     const due = this.#lanes.flatMap((lane) => (this.#dueAt(lane, now) <= now ? this.#takeFrom(lane, now) : []))
     if (due.length > 0) this.#lanes = this.#lanes.filter(({ waiting, nextAt }) => waiting.size > 0 || nextAt > now)
@@ -119,7 +124,10 @@ export class Probes {
     return this.#lanes.reduce((next, lane) => Math.min(next, this.#dueAt(lane, now)), Number.POSITIVE_INFINITY)
   }
 
-  /** After a failure, the probes of the dead node fill most of the budget. At other times our own kernel may have to answer such probes. */
+  /**
+   * Returns when a follow-up announcement may be sent. It gets the higher limit after a failure, when probes of the dead node fill most of
+   * the budget. At other times it leaves room, because our own kernel may have to answer such probes.
+   */
   #followUpAt(scope: Scope): number {
     const frames = this.#sent.filter((sent) => sent.scope === scope || sent.scope === 'all')
     if (frames.length > FEW) return LONG_AGO
@@ -147,6 +155,7 @@ export class Probes {
     return { purpose, scope, addresses }
   }
 
+  /** Returns the lane's pace. Checks after a takeover slow down to the routine pace if they are few, or while a kernel is being probed. */
   #paceOf({ purpose, scope, waiting }: Lane, now: number): Pace {
     const pace = PACES[purpose]
     if (pace !== 'taken') return pace
@@ -174,10 +183,10 @@ export class Probes {
   }
 }
 
-/** Returns the time from which each link of the scope has fewer than `most` of the frames in its last second. */
+/** Returns the time from which each link of the scope has fewer than `max` of these frames within the last second. */
 function findRoom(frames: readonly Sent[], scope: Scope, max: number): number {
   const scopes = scope === 'all' ? new Set(frames.map((sent) => sent.scope)) : [scope]
-  const fullSince = (one: Scope): number =>
-    frames.filter((sent) => sent.scope === one || sent.scope === 'all').at(-max)?.at ?? LONG_AGO
+  const fullSince = (link: Scope): number =>
+    frames.filter((sent) => sent.scope === link || sent.scope === 'all').at(-max)?.at ?? LONG_AGO
   return Math.max(LONG_AGO, ...Array.from(scopes, fullSince)) + PROBE_WINDOW_MS
 }

@@ -1,15 +1,17 @@
-/** Tells machines that answer for every address, such as routers with proxy ARP, from hosts that have an address of ours. */
+/** Tells ARP proxies, such as routers that answer for every address, from hosts that really have one of our addresses. */
 import type { Ip, Mac } from '@clarion/inet'
 import { PROXY_CONCLUSION_LASTS_MS } from '../timing.ts'
 
-/** A machine that answers for more Services answers for every address. */
-const MAX_OF_HOST = 2
+/** A machine that answers for the addresses of more Services than this counts as a proxy. */
+const MAX_SERVICES_OF_HOST = 2
 const MAX_MACHINES = 1_000
 
 interface Machine {
-  /** The first Services that it answers for, each with an address. */
+  /** The first few Services for which the machine has answered, each with one address. */
   readonly services: Map<string, Ip>
-  /** A proxy only answers. Another cluster with the same pool also announces. */
+  /**
+   * Whether the machine has announced one of our addresses. A proxy only answers, whereas another cluster with the same pool announces too.
+   */
   announces: boolean
   until: number
 }
@@ -19,13 +21,13 @@ export class Proxies {
 
   has(mac: Mac, now: number): boolean {
     const machine = this.#find(mac, now)
-    return machine !== undefined && !machine.announces && machine.services.size > MAX_OF_HOST
+    return machine !== undefined && !machine.announces && machine.services.size > MAX_SERVICES_OF_HOST
   }
 
-  /** Returns the addresses that show the machine to be a proxy, if this answer is the one that does. */
+  /** Records an answer. If it is the one that proves the machine to be a proxy, returns the addresses that make up the proof. */
   noteAnswer(mac: Mac, service: string, address: Ip, now: number): readonly Ip[] | undefined {
     const { services } = this.#renew(mac, now)
-    if (services.size > MAX_OF_HOST) return undefined
+    if (services.size > MAX_SERVICES_OF_HOST) return undefined
     services.set(service, address)
     return this.has(mac, now) ? [...services.values()] : undefined
   }
@@ -34,7 +36,7 @@ export class Proxies {
     this.#renew(mac, now).announces = true
   }
 
-  /** A host does not answer for the address any more. */
+  /** Forgets that the machine has answered for the address, unless it is already known to be a proxy. */
   noteGone(mac: Mac, address: Ip, now: number): void {
     const services = this.has(mac, now) ? undefined : this.#find(mac, now)?.services
     for (const [service, known] of services ?? []) if (known === address) services?.delete(service)

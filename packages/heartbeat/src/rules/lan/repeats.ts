@@ -1,10 +1,10 @@
 /**
- * The one place that decides to announce an address again. The election, rivals, verification and gossip only say that clients may have a
- * wrong entry. While another machine is known to have the address, only the policy `defend` of its pool permits a repetition.
+ * The only place that decides to announce an address again. The election, rivals, verification and gossip only say that clients may have
+ * cached a wrong MAC. While a foreign host is known to have the address, it is announced again only if its pool has the policy `defend`.
  *
- * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a deaf
- * member has announced them, and when gossip loses an unheard one. With thousands of addresses, those that clients have just requested
- * go first (`requested.ts`).
+ * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
+ * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive. With thousands of addresses, those
+ * that clients have just requested go first (requested.ts).
  */
 import type { Ip } from '@clarion/inet'
 import { DEFEND_EVERY_MS } from '../timing.ts'
@@ -12,7 +12,7 @@ import type { ConflictPolicy, Emit } from './facts.ts'
 
 interface Defence {
   readonly until: number
-  /** The other machine has claimed the address again meanwhile. */
+  /** The other machine has announced the address again meanwhile, so another defence follows at `until`. */
   isAwaited: boolean
 }
 
@@ -28,12 +28,15 @@ export class Repeats {
     this.#emit = emit
   }
 
-  /** Clients may send to another node. */
+  /** Announces the address again because clients may be sending to another node, unless a foreign host has the address. */
   correct(address: Ip, link: number | undefined, rounds: 'all' | 'one'): void {
     if (this.#policyAgainstHost(address) === undefined) this.#emit({ do: 'repeat', address, link, rounds })
   }
 
-  /** Clients may send to a machine that is no member. It may defend the address too, so RFC 5227 limits the announcements. */
+  /**
+   * Announces the address once against a machine that sends no heartbeats. That machine may defend it too, so the rate is limited as RFC
+   * 5227 requires.
+   */
   defend(address: Ip, now: number): void {
     if ((this.#policyAgainstHost(address) ?? 'defend') !== 'defend') return
     const last = this.#defences.get(address)

@@ -1,15 +1,15 @@
 /**
- * A rival is a speaker of this cluster that answers on a link although the election does not count it there: its heartbeats are filtered,
- * gossip has lost it, or it has another key. Both nodes then hold the address, and only probes on the LAN can show that. One of the two
- * stays silent for as long as the other answers its probes. One object serves one link.
+ * Finds the rivals on one link, and decides who yields. A rival is a speaker of this cluster that answers on the link although it is not
+ * part of our election there: its heartbeats are filtered, gossip has lost it, or it has another key. Both nodes then hold the address, and
+ * only probes on the LAN can show that. One of the two stays silent for as long as the other answers its probes.
  *
  *     taken, and a rival is possible ──▶ BeingChecked ── no answer ──▶ answered ── a claim, or its turn ──▶ probe
  *                                          ▲      │ a rival answers                                          │ a rival answers
- *                                no answer └── OtherSpeakerAnswers ◀───────────── after our patience ────────┘
+ *                                no answer └── OtherSpeakerAnswers ◀───────────── after the yield delay ─────┘
  *
- * A rival is known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy
- * silences nothing. A vacant address is checked first if a living candidate is not heard, and so is one whose holder's kernel still
- * answers.
+ * A rival must be known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy is no
+ * rival. An address is checked before we answer if it seems vacant while a living candidate is not heard, or if the kernel of its previous
+ * owner still answers.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {
@@ -28,34 +28,38 @@ import { InTurn } from './in-turn.ts'
 import { PROBES_AT_ONCE, type Probe } from './probes.ts'
 import type { Silence } from './silences.ts'
 
+/** A check is extended for at most this many better candidates. */
 const MAX_BETTER = 3
+/** Each sample probes this many of the silent addresses. */
 const SILENT_PER_SAMPLE = 2
 /** A sample may take this many times as long as planned, when kernels and the gateway use most of the link's budget. */
 const SAMPLE_SLOWDOWN = 3
 
 /**
- * The steps of PATIENCE_STEP_MS for which this node answers beside a better and beside a worse candidate. The two must come to different
- * times. The better one gives way too in the end, because its rival may have other facts, or be MetalLB's speaker.
+ * How long this node keeps answering beside a rival that is a better or a worse candidate, in steps of FAILURE_DELAY_STEP_MS. The two nodes
+ * must get different delays, so that only one yields. Even the better one yields in the end, because its rival may have other facts, or may
+ * be MetalLB's speaker.
  */
-const VERDICT_DELAY_MS = {
-  /** Gossip connects the two, so the order of the candidates decides. */
+const YIELD_DELAY_STEPS = {
+  /** Gossip connects the two nodes, so the order of the candidates decides. */
   member: { besideBetter: 0, besideWorse: 4 },
-  /** Gossip leaves this node alone. It may have no way to the pods, so it gives way first. */
+  /** Gossip reaches nobody from this node. It may not reach the pods either, so it yields first. */
   alone: { besideBetter: 0, besideWorse: 1 },
-  /** Gossip has lost the rival, which gives way first if it is alone. */
+  /** Gossip has lost the rival. If that leaves the rival alone, the rival yields first. */
   stranger: { besideBetter: 2, besideWorse: 3 },
 } as const
 
 export class RivalPolicy {
   readonly #link: number
   readonly #deps: LanDeps
-  /** Since when a rival answers for an address beside this node. */
+  /** For each address, since when both a rival and this node have been answering. */
   readonly #contestedSince = new Map<Ip, number>()
   readonly #held: InTurn<Ip>
   readonly #silent: InTurn<Ip>
-  /** These answers wait until the speakers' own addresses have shown whose MACs they are. */
+  /** Probe results with unknown MACs. They wait until the probes of the speakers' node addresses have shown whose MACs these are. */
   readonly #unidentified: (readonly [Probe, ProbeAnswers])[] = []
   #hasRivalsUntil = LONG_AGO
+  /** Until when the probes of all held addresses, which the discovery of a rival starts, are still under way. */
   #sweptUntil = LONG_AGO
 
   constructor(link: number, deps: LanDeps) {
@@ -65,28 +69,37 @@ export class RivalPolicy {
     this.#silent = new InTurn(() => this.#silences.keys())
   }
 
-  /** Keeps a taken address silent until the LAN was probed. */
+  /** Keeps a newly taken address silent until the LAN has been probed for rivals. */
   checkTaken(address: Ip, now: number): void {
     const backlogMs = now < this.#hasRivalsUntil ? this.#backlogMs : 0
     this.#check(address, (1 + this.#countBetter(address, now)) * CHECK_MS + backlogMs, now)
   }
 
-  /** A check ends with its reason: members that have just met this node let go of its addresses. */
+  /**
+   * Reviews all silences after the gossip members have changed. A check is no longer needed once the possible rival has joined our
+   * election.
+   */
   applyMembers(now: number): void {
     for (const address of this.#silences.keys()) this.reviewSilence(address, now)
   }
 
-  /** A claim alone proves nothing: frames may pass in one direction only, and then our clients do not reach its sender. */
+  /**
+   * Probes an address that a possible rival has announced. The announcement alone proves nothing: frames may pass in one direction only,
+   * and then our clients cannot reach its sender.
+   */
   checkLanClaim(address: Ip, { kind, node }: Answerer, now: number): void {
     if (node === undefined ? this.#mayHaveRival(address) : kind === 'Rival') this.#probe(address, now)
   }
 
-  /** The address has other candidates, so the contest begins again. */
+  /** Restarts the contest with a rival after the address's table entry has changed, because the candidates may be different now. */
   applyEntry(address: Ip, now: number): void {
     if (this.#contestedSince.delete(address)) this.#probe(address, now)
   }
 
-  /** A silence is checked at once if gossip has lost its rival, or if the election counts that node again. */
+  /**
+   * Ends a check that is no longer needed. An address that we leave to a rival is probed again at once if gossip has lost that rival, or if
+   * it is part of our election again.
+   */
   reviewSilence(address: Ip, now: number): void {
     const { silences, answerers, speakers } = this.#deps
     const silence = this.#silences.get(address)
@@ -104,7 +117,10 @@ export class RivalPolicy {
     this.#deps.silences.end(address, this.#link)
   }
 
-  /** Renews silences, and looks for rivals that have announced nothing: two parts of a LAN may be joined again without a sign. */
+  /**
+   * Probes a few addresses in turn. That renews silences, and finds rivals that have announced nothing: two parts of a LAN may be
+   * reconnected without any sign.
+   */
   sample(now: number): void {
     const { probes } = this.#deps
     if (probes.backlogMs('sample', this.#link) > 0) return void this.#probeExpiring(now)
@@ -128,12 +144,12 @@ export class RivalPolicy {
 
   // Who is a rival
 
-  /** A speaker whose node is not known by name may be a candidate too. */
+  /** Whether some speaker outside our election may hold the address. One whose node name is unknown is assumed to be a candidate. */
   #mayHaveRival(address: Ip): boolean {
     const { speakers, table, answerers, hasStrangers } = this.#deps
     const candidates = table.get(address)?.candidates ?? []
-    const competes = ([at, node]: readonly [string, string]): boolean =>
-      answerers.isUncounted(node, this.#link) && (node === at || candidates.includes(node))
+    const competes = ([speakerAddress, node]: readonly [string, string]): boolean =>
+      answerers.isUncounted(node, this.#link) && (node === speakerAddress || candidates.includes(node))
     return hasStrangers() || speakers.others().entries().some(competes)
   }
 
@@ -149,7 +165,10 @@ export class RivalPolicy {
     return speakers.sendsHeartbeats(node) === true && answerers.isUncounted(node, this.#link)
   }
 
-  /** Other links of this node that hold the address and come before this one. Filtered heartbeats hide that they are on the same LAN. */
+  /**
+   * Returns the other links of this node that hold the address and rank before this one. A filter of heartbeats can hide that they are on
+   * the same LAN.
+   */
   #betterLinks(address: Ip): readonly number[] {
     const { election, links, sendsHeartbeats } = this.#deps
     const isBetter = (link: number): boolean =>
@@ -157,7 +176,10 @@ export class RivalPolicy {
     return sendsHeartbeats ? election.holdsOn(address).filter(isBetter) : []
   }
 
-  /** A better link may be on the same LAN, unless each hears other members. */
+  /**
+   * Whether a better link of this node may be on the same LAN. It is ruled out only if this link hears members, and the better link hears
+   * none of them.
+   */
   #isSpareNic(address: Ip): boolean {
     const membersOn = (link: number): readonly string[] =>
       this.#deps.election.heardOn(link).map(({ node, linkIndex }) => `${node}/${linkIndex}`)
@@ -172,15 +194,18 @@ export class RivalPolicy {
     return this.#betterLinks(address).some((link) => this.#deps.links.at(link)?.mac === other.mac)
   }
 
-  /** Names the only one of the two that can serve an IPv6 address. Gossip's metadata has that of the rival's card. */
+  /** Returns which of the two can serve an IPv6 address, if only one can. Gossip's metadata says whether the rival's NIC has IPv6. */
   #onlyWithIpv6(address: Ip, { node, mac }: Answerer): 'we' | 'rival' | undefined {
     const { speakers, links } = this.#deps
-    const nic = node === undefined ? undefined : speakers.nicsOf(node).find((one) => one.mac === mac)
+    const nic = node === undefined ? undefined : speakers.nicsOf(node).find((known) => known.mac === mac)
     if (familyOf(address) !== 'ipv6' || nic === undefined || nic.lacksIpv6 === links.lacksIpv6(this.#link)) return undefined
     return nic.lacksIpv6 ? 'we' : 'rival'
   }
 
-  /** Counts living members that come before this node and may be rivals. One that was heard here a moment ago has more likely failed. */
+  /**
+   * Counts the living candidates that rank before this node and may be rivals. One whose heartbeats came here recently is not counted
+   * unless the link is known to have rivals, because it has more likely failed.
+   */
   #countBetter(address: Ip, now: number): number {
     const { election, ids } = this.#deps
     const mayBeRival = (node: string): boolean =>
@@ -188,7 +213,7 @@ export class RivalPolicy {
     return Math.min(MAX_BETTER, election.betterCandidates(address).map(ids.nameOf).filter(mayBeRival).length)
   }
 
-  /** Returns how long this node answers beside the rival. */
+  /** Returns how long this node keeps answering beside the rival before it yields. */
   #verdictDelayMs(address: Ip, rival: Answerer): number {
     const { speakers, election, links, table, ids } = this.#deps
     const { kind, mac, node } = rival
@@ -199,11 +224,14 @@ export class RivalPolicy {
     const isBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
     const isMember = node !== undefined && speakers.isAlive(node)
-    const { besideBetter, besideWorse } = VERDICT_DELAY_MS[isMember ? 'member' : speakers.isAlone ? 'alone' : 'stranger']
+    const { besideBetter, besideWorse } = YIELD_DELAY_STEPS[isMember ? 'member' : speakers.isAlone ? 'alone' : 'stranger']
     return (isBetter ? besideBetter : besideWorse) * (FAILURE_DELAY_STEP_MS + this.#backlogMs)
   }
 
-  /** The clients are with the rival. Only a cordon, the end of its pods, or a sign that it has no way to the pods, is worth their connections. */
+  /**
+   * Whether it is worth breaking the connections of clients that already use the rival. It is only if the rival is cordoned, has only
+   * terminating pods, or may not reach the pods because gossip has lost it.
+   */
   #mayServeBetter(address: Ip, { node }: Answerer): boolean {
     const { speakers, election, ids } = this.#deps
     if (node === undefined || speakers.isAlone) return false
@@ -224,7 +252,10 @@ export class RivalPolicy {
     this.#deps.probes.want('rival', this.#link, address, now)
   }
 
-  /** The probes of two absent nodes leave no room for samples, and both holders would answer when a silence expires. */
+  /**
+   * Probes the addresses whose silence is about to expire. Probes of two absent nodes can leave no room for samples, and both owners would
+   * answer once a silence expires.
+   */
   #probeExpiring(now: number): void {
     for (const [address, { until }] of this.#silences) if (until - now < SILENCE_SLACK_MS) this.#probe(address, now)
   }
@@ -239,11 +270,12 @@ export class RivalPolicy {
       if (why === 'BeingChecked') this.#deps.silences.renew(address, this.#link, { why, until: until + ms })
   }
 
+  /** Evaluates the answers to a probe for rivals, for each of its addresses that we still hold. */
   #settleProbe({ addresses }: Probe, answers: ProbeAnswers, now: number): void {
     const { election, answerers } = this.#deps
     const missed = new Set<Mac>()
-    for (const address of addresses.filter((one) => election.holdsOn(one).includes(this.#link))) {
-      const rivals = answerers.identifyAll(address, answers, now).filter((one) => this.#isRival(address, one))
+    for (const address of addresses.filter((probed) => election.holdsOn(probed).includes(this.#link))) {
+      const rivals = answerers.identifyAll(address, answers, now).filter((answerer) => this.#isRival(address, answerer))
       if (rivals.length > 0) this.#contest(address, rivals, now)
       else this.#noteFree(address, missed, now)
     }
@@ -274,8 +306,8 @@ export class RivalPolicy {
   }
 
   /**
-   * One address with a rival suggests more, so each check gets the time for the probes of all, also for those that are under way.
-   * `wasAnswered`: this node had not known of the rival, so all of its addresses get a probe.
+   * Records that the link has rivals. One contested address suggests more, so running checks are extended by the time to probe them all. If
+   * this node was still answering for the address, it had not known of the rival, and all its other addresses are probed too.
    */
   #noteRivals(wasAnswered: boolean, now: number): void {
     if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#silences.size * PROBE_SPACING_MS.contested)
@@ -285,11 +317,14 @@ export class RivalPolicy {
     this.#sweptUntil = now + this.#backlogMs + SILENCE_SLACK_MS
   }
 
-  /** No rival has answered. One frame may be lost, so a silence ends after further probes. The dice separate two that both gave way. */
+  /**
+   * Handles a probe that no rival has answered. A frame may be lost, so a silence ends only after further probes. Their duration is random,
+   * which separates two nodes that have both yielded.
+   */
   #noteFree(address: Ip, missed: Set<Mac>, now: number): void {
     const silence = this.#silences.get(address)
     if (silence === undefined) {
-      const hasWon = this.#contestedSince.delete(address) // the last announcement may have been the rival's
+      const hasWon = this.#contestedSince.delete(address) // The last announcement may have been the rival's.
       if (hasWon) this.#deps.repeats.correct(address, this.#link, 'one')
     } else if (silence.why === 'BeingChecked') this.#probe(address, now)
     else {

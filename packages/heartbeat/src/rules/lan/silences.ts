@@ -1,4 +1,4 @@
-/** The reasons for which this node does not answer for an address that it holds. Each expires unless fresh evidence renews it. */
+/** A silence is a reason why this node does not answer for an address that it holds. Each one expires unless new evidence renews it. */
 import type { Ip, Mac } from '@clarion/inet'
 import { BETWEEN_CHANGES_MS, BETWEEN_SEARCHES_MS, LONG_AGO } from '../timing.ts'
 import type { Scope } from './probes.ts'
@@ -13,7 +13,7 @@ export type Silence = { readonly until: number } & (
 
 const NONE: ReadonlyMap<Ip, Silence> = new Map()
 
-/** An address has at most one silence in each scope. */
+/** Stores the silences by scope. An address has at most one per link (from rivals.ts), and one for all links (from conflicts.ts). */
 export class Silences {
   readonly #scopes = new Map<Scope, Map<Ip, Silence>>()
   readonly #changed = new Set<Ip>()
@@ -42,14 +42,17 @@ export class Silences {
     if (silences?.size === 0) this.#scopes.delete(scope)
   }
 
-  /** This speaker was paused for so long, and could send no probe that renews a silence. A pending silence was made after the pause. */
+  /**
+   * Extends the silences by the length of a pause of this speaker, in which no probe could renew them. Pending silences are skipped,
+   * because they were made after the pause.
+   */
   postpone(ms: number): void {
     for (const silences of this.#scopes.values())
       for (const [address, silence] of silences)
         if (!this.isPending(address)) silences.set(address, { ...silence, until: silence.until + ms })
   }
 
-  /** Returns some of the addresses whose silence has begun, ended or expired. */
+  /** Ends the expired silences, and returns the next batch of addresses whose silence has begun, been renewed or ended. */
   takeChanges(now: number): readonly Ip[] {
     if (now >= this.#searchAt) this.#endExpired(now)
     if (this.#changed.size === 0 || now < this.#changesAt) return []

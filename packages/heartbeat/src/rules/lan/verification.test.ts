@@ -7,15 +7,15 @@ function takenOver(...answerersOfAll: readonly Mac[]) {
   const on = Object.assign(new LanStage(), { answerersOfAll })
   on.nodes.set(NODE_B, 'b').set(NODE_C, 'c')
   on.heard.add('b')
-  on.hearHolder(VIP, 'c')
-  on.hearHolder(VIP, 'b')
+  on.hearOwner(VIP, 'c')
+  on.hearOwner(VIP, 'b')
   return on
 }
 
 test('no check follows without a takeover, nor for this speaker’s own takeovers', () => {
   const on = new LanStage()
   for (const linkOwner of ['b', 'b', 'a']) {
-    on.hearHolder(VIP, linkOwner)
+    on.hearOwner(VIP, linkOwner)
     expect(on.pass(10_000)).toEqual([])
   }
 })
@@ -27,7 +27,7 @@ test('each takeover is verified by one speaker, and all of them take part', () =
     const on = Object.assign(new LanStage(self), { answerersOfAll: [NODE_B] })
     on.nodes.set(NODE_B, 'b')
     for (const node of nodes) if (node !== self) on.heard.add(node)
-    for (const linkOwner of ['x', 'b']) for (const address of addresses) on.hearHolder(address, linkOwner)
+    for (const linkOwner of ['x', 'b']) for (const address of addresses) on.hearOwner(address, linkOwner)
     on.pass(60_000)
     return on.sent.flatMap((probe) => probe.addresses)
   })
@@ -36,7 +36,7 @@ test('each takeover is verified by one speaker, and all of them take part', () =
 })
 
 describe('the answer', () => {
-  test('of the holder ends the check', () => {
+  test('of the owner ends the check', () => {
     const on = takenOver(NODE_B)
     expect([on.pass(60_000), on.reported]).toEqual([['1500 probe 1'], []])
   })
@@ -55,9 +55,9 @@ describe('the answer', () => {
     expect([on.pass(60_000).length, on.reported]).toEqual([3, []])
   })
   test.each<[string, (on: LanStage) => void]>([
-    ['has lost the address meanwhile', (on) => on.hearHolder(VIP, 'a')],
+    ['has lost the address meanwhile', (on) => on.hearOwner(VIP, 'a')],
     ['is gone', (on) => on.heard.clear()],
-  ])('about a holder that %s is void', (_, change) => {
+  ])('about an owner that %s is void', (_, change) => {
     const on = takenOver(NODE_C)
     on.pass(1_600)
     change(on)
@@ -69,7 +69,7 @@ describe('a heartbeat reports another answer', () => {
   const hear = (on: LanStage, mac: Mac, times: number) =>
     on.lan.hearHeartbeat(LINK, { ...BEAT, ignored: [{ address: VIP, mac, times }] }, 0)
 
-  test('the holder announces again each time, and reports the third time; its own cards do not count', () => {
+  test('the owner announces again each time, and reports the third time; its own NICs do not count', () => {
     const on = new LanStage()
     on.held.add(VIP)
     hear(on, OWN, 3)

@@ -1,7 +1,7 @@
 /**
- * Checks that the LAN has learnt of a takeover. A frame may be lost, and a switch may keep answering for the last holder, so one of the
- * other speakers probes the address as a client would. If another MAC answers, its heartbeats report that, the holder announces again, and
- * the check is repeated. One object serves one link.
+ * Verifies that one link's LAN has learnt of a takeover. An announcement may be lost, and a switch may keep answering for the previous
+ * owner. So one of the other speakers probes the address as a client would. If a wrong MAC answers, that speaker's heartbeats report it,
+ * the owner announces again, and the check is repeated.
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
@@ -11,17 +11,18 @@ import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
 
-/** After this many failed checks the holder reports the announcement as ignored. */
+/** A takeover is checked at most this often. If a wrong MAC has answered every time, the owner reports its announcement as ignored. */
 const MAX_CHECKS = 3
-/** One tick looks at this many takeovers. Other speakers check most of them. */
-const AT_ONCE = 500
-/** At most this many reports wait for a heartbeat. */
-const MAX_UNSAID = 200
+/** One tick looks at up to this many takeovers. That is cheap, because most of them are for other speakers to check. */
+const MAX_PER_TICK = 500
+/** At most this many reports of ignored announcements wait for a heartbeat to carry them. */
+const MAX_UNSENT_REPORTS = 200
 
 interface Takeover {
   readonly linkOwner: NodeId
   readonly at: number
   readonly checks: number
+  /** How many of the checks a wrong MAC has answered. */
   readonly ignored: number
 }
 
@@ -30,8 +31,9 @@ export class TakeoverCheck {
   readonly #deps: LanDeps
   readonly #self: NodeId
   readonly #linkOwners = new Map<Ip, NodeId>()
-  /** These takeovers wait for their time, in its order, and for their answers. */
+  /** The takeovers that wait for their next check, in the order in which they were queued. */
   readonly #waiting = new Map<Ip, Takeover>()
+  /** The takeovers whose probe is queued or waits for its answers. */
   readonly #probed = new Map<Ip, Takeover>()
   readonly #unsaid: IgnoredAnnouncement[] = []
 
@@ -41,7 +43,10 @@ export class TakeoverCheck {
     this.#self = deps.ids.idOf(deps.node)
   }
 
-  /** Clients should send to this node. The first known holder is no takeover. */
+  /**
+   * Records the node to which clients should send, and schedules a check if another node has taken the address. The first owner that we
+   * learn of is no takeover.
+   */
   noteLinkOwner(address: Ip, linkOwner: NodeId, now: number): void {
     const before = this.#linkOwners.get(address)
     if (before === linkOwner) return
@@ -60,17 +65,17 @@ export class TakeoverCheck {
     return this.#waiting.values().next().value?.at ?? Number.POSITIVE_INFINITY
   }
 
-  /** Each address has one checking speaker: any of those that are heard here, except for its holder. */
+  /** Queues the due probes. Each address is checked by one speaker, which its hash picks among those heard here, except for the owner. */
   tick(now: number): void {
     if (now < this.wakeAt) return
     const { election, probes, left } = this.#deps
     const nodes = [...new Set([this.#self, ...election.heardOn(this.#link).map(({ node }) => node)])].sort()
-    for (const [address, takeover] of this.#waiting.entries().take(AT_ONCE)) {
+    for (const [address, takeover] of this.#waiting.entries().take(MAX_PER_TICK)) {
       if (takeover.at > now) return
       this.#waiting.delete(address)
       const others = nodes.filter((node) => node !== takeover.linkOwner)
-      if (others[sumOf(address) % others.length] !== this.#self) continue
-      if (left.machineOf(address, this.#link, now) !== undefined) continue // Its holder announces nothing.
+      if (others[hashOf(address) % others.length] !== this.#self) continue
+      if (left.machineOf(address, this.#link, now) !== undefined) continue // The owner has yielded the address, and announces nothing.
       this.#probed.set(address, takeover)
       probes.want('verification', this.#link, address, now)
     }
@@ -94,13 +99,16 @@ export class TakeoverCheck {
     }
   }
 
-  /** The next heartbeat to all has the results. */
+  /** Adds the waiting reports of ignored announcements to an outgoing multicast heartbeat. */
   addTo(heartbeat: Heartbeat): Heartbeat {
     const ignored = this.#unsaid.splice(0, MAX_IN_PART)
     return ignored.length === 0 ? heartbeat : { ...heartbeat, ignored }
   }
 
-  /** Another speaker has checked an address of this one. A bond answers with the MACs of its ports, which that speaker does not know. */
+  /**
+   * Announces an address again because another speaker reports that a wrong MAC answers for it. Our own MACs are ignored: a bond answers
+   * with the MACs of its ports, which that speaker does not know.
+   */
   hearResult({ address, mac, times }: IgnoredAnnouncement, now: number): void {
     const { node, election, silences, answerers, repeats, emit } = this.#deps
     const link = this.#link
@@ -111,14 +119,14 @@ export class TakeoverCheck {
   }
 
   #report(ignored: IgnoredAnnouncement, linkOwner: string): void {
-    if (this.#unsaid.length < MAX_UNSAID) this.#unsaid.push(ignored)
+    if (this.#unsaid.length < MAX_UNSENT_REPORTS) this.#unsaid.push(ignored)
     this.#deps.emit({ do: 'report-ignored', ...ignored, linkOwner, link: this.#link })
   }
 }
 
-/** The same value on each speaker, and spread over them. */
-function sumOf(address: Ip): number {
-  let sum = 0
-  for (let i = 0; i < address.length; i++) sum = (Math.imul(sum, 31) + address.charCodeAt(i)) >>> 0
-  return sum
+/** Hashes an address. All speakers compute the same value, which spreads the checks over them. */
+function hashOf(address: Ip): number {
+  let hash = 0
+  for (let i = 0; i < address.length; i++) hash = (Math.imul(hash, 31) + address.charCodeAt(i)) >>> 0
+  return hash
 }
