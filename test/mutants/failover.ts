@@ -47,7 +47,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'a speaker that pauses loses its addresses although its kernel answers',
     file: 'packages/heartbeat/src/rules/kernels.ts',
-    find: '(hasGrace(member, now) && this.#countBefore(node, now) < PROBERS)',
+    find: '(hasGrace(member, now) && this.#countEarlierProbers(node, now) < PROBERS)',
     replace: 'false',
     tests: ['test/chaos/calm'],
   },

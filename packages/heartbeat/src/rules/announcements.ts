@@ -37,15 +37,15 @@ export class Announcements {
   readonly #common: Common
   readonly #link: AnnouncingLink
   /** The latest announcements by other machines of addresses that we hold, until we have reacted to them. */
-  readonly #announced = new Map<Ip, Announced>()
+  readonly #foreignAnnouncements = new Map<Ip, Announced>()
   /** When each address was last defended, for the rate limit. */
-  readonly #defended = new Map<Ip, number>()
+  readonly #defendedAt = new Map<Ip, number>()
   /** When all held addresses are to be announced again. */
-  #allAt = Number.POSITIVE_INFINITY
+  #announceAllAt = Number.POSITIVE_INFINITY
   /** The held addresses that remain to be announced again. Each tick takes a few of them. */
-  #again: Iterator<Ip> | undefined
+  #remaining: Iterator<Ip> | undefined
   /** When the last silence ended that made us announce all addresses again. */
-  #silentUntil = LONG_AGO
+  #silenceEndedAt = LONG_AGO
 
   constructor(common: Common, link: AnnouncingLink) {
     this.#common = common
@@ -63,11 +63,11 @@ export class Announcements {
     if (hold === undefined) return
     const isDeaf = members.withMac(by)?.leftOutSince !== undefined
     const isCorrected = isDeaf && standingOf(hold.term) !== 'Unused' && this.#defend(address, { by, at }, at)
-    if (!isCorrected) this.#announced.set(address, { by, at })
+    if (!isCorrected) this.#foreignAnnouncements.set(address, { by, at })
   }
 
   /** Returns when another machine last announced the address. `tick` forgets this after a few intervals. */
-  heardAt = (address: Ip): number => this.#announced.get(address)?.at ?? LONG_AGO
+  heardAt = (address: Ip): number => this.#foreignAnnouncements.get(address)?.at ?? LONG_AGO
 
   /** Announces the address again. If a member may have taken it without our knowledge, schedules `announceAll` instead. */
   announce(address: Ip, now: number): void {
@@ -78,7 +78,7 @@ export class Announcements {
   /** Announces all held addresses again after two intervals. The delay lets us hear a better owner first. */
   announceAll(now: number): void {
     if (this.#link.holds.size > 0)
-      this.#allAt = Math.min(this.#allAt, now + ANNOUNCE_AGAIN_AFTER_INTERVALS * this.#link.intervalMs)
+      this.#announceAllAt = Math.min(this.#announceAllAt, now + ANNOUNCE_AGAIN_AFTER_INTERVALS * this.#link.intervalMs)
   }
 
   /**
@@ -87,9 +87,11 @@ export class Announcements {
    */
   afterSilence(at: number): void {
     const { holds, members } = this.#link
+    if (holds.size === 0) return
     const pauseMs = Math.max(AFTER_SILENCE_EVERY_MS, holds.size * AFTER_SILENCE_MS_PER_ADDRESS)
-    if (holds.size === 0 || (members.heardAt <= this.#silentUntil && at - this.#silentUntil < pauseMs)) return
-    this.#silentUntil = at
+    const isRateLimited = members.heardAt <= this.#silenceEndedAt && at - this.#silenceEndedAt < pauseMs
+    if (isRateLimited) return
+    this.#silenceEndedAt = at
     this.announceAll(at)
   }
 
@@ -97,33 +99,35 @@ export class Announcements {
    * Lifts the rate limit of `afterSilence`, because an address was taken during a silence and its announcements may have reached nobody.
    */
   takenInSilence(): void {
-    this.#silentUntil = LONG_AGO
+    this.#silenceEndedAt = LONG_AGO
   }
 
   wakeAt(now: number): number {
-    if (this.#again !== undefined) return now
-    return this.#announced.size === 0 ? this.#allAt : Math.min(this.#allAt, now + this.#link.intervalMs / 2)
+    if (this.#remaining !== undefined) return now
+    return this.#foreignAnnouncements.size === 0
+      ? this.#announceAllAt
+      : Math.min(this.#announceAllAt, now + this.#link.intervalMs / 2)
   }
 
   tick(now: number): void {
     const { intervalMs } = this.#link
-    if (now >= this.#allAt) {
+    if (now >= this.#announceAllAt) {
       const knowsAllHolds = !this.#link.members.mayHideHolds(now)
-      this.#allAt = knowsAllHolds ? Number.POSITIVE_INFINITY : now + intervalMs / 2
-      if (knowsAllHolds) this.#again = this.#link.holds.addresses()
+      this.#announceAllAt = knowsAllHolds ? Number.POSITIVE_INFINITY : now + intervalMs / 2
+      if (knowsAllHolds) this.#remaining = this.#link.holds.addresses()
     }
     this.#repeat(now)
-    for (const [address, at] of this.#defended) if (now - at >= DEFEND_AGAINST_MEMBER_EVERY_MS) this.#defended.delete(address)
-    for (const [address, announced] of this.#announced) {
+    for (const [address, at] of this.#defendedAt) if (now - at >= DEFEND_AGAINST_MEMBER_EVERY_MS) this.#defendedAt.delete(address)
+    for (const [address, announced] of this.#foreignAnnouncements) {
       if (now - announced.at < DEFEND_AFTER_INTERVALS * intervalMs) continue
-      if (!this.#link.holds.has(address) || this.#defend(address, announced, now)) this.#announced.delete(address)
+      if (!this.#link.holds.has(address) || this.#defend(address, announced, now)) this.#foreignAnnouncements.delete(address)
     }
   }
 
   #repeat(now: number): void {
-    for (let left = MAX_PER_TICK; left > 0 && this.#again !== undefined; left--) {
-      const next = this.#again.next()
-      if (next.done) this.#again = undefined
+    for (let left = MAX_PER_TICK; left > 0 && this.#remaining !== undefined; left--) {
+      const next = this.#remaining.next()
+      if (next.done) this.#remaining = undefined
       else this.announce(next.value, now)
     }
   }
@@ -135,8 +139,8 @@ export class Announcements {
   #defend(address: Ip, { by, at }: Announced, now: number): boolean {
     const member = this.#link.members.withMac(by)
     if (member !== undefined && member.frameAt >= at && member.leftOutSince === undefined) return true
-    if (this.#defended.has(address)) return false
-    this.#defended.set(address, now)
+    if (this.#defendedAt.has(address)) return false
+    this.#defendedAt.set(address, now)
     if (member === undefined) this.#common.emit({ do: 'defend', link: this.#link.index, address })
     else this.announce(address, now)
     return true

@@ -15,7 +15,7 @@ export class Failbacks {
   readonly candidateSince = new Map<Ip, number>()
   /** The last time at which this node was isolated, or stopped being less healthy than another. */
   unhealthyAt = LONG_AGO
-  #portion = { at: LONG_AGO, count: 0 }
+  #batch = { at: LONG_AGO, count: 0 }
 
   noteCandidate(address: Ip, isCandidate: boolean, now: number): void {
     if (!isCandidate) this.candidateSince.delete(address)
@@ -24,7 +24,7 @@ export class Failbacks {
 
   /** Rate-limits failbacks: counts one more against the current batch, and returns false if that batch is full. */
   takeTurn(now: number): boolean {
-    if (now - this.#portion.at >= BETWEEN_RETURNS_MS) this.#portion = { at: now, count: 0 }
-    return ++this.#portion.count <= FAILBACKS_PER_BATCH
+    if (now - this.#batch.at >= BETWEEN_RETURNS_MS) this.#batch = { at: now, count: 0 }
+    return ++this.#batch.count <= FAILBACKS_PER_BATCH
   }
 }

@@ -49,7 +49,8 @@ export class Gateway {
     const slowMs = PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs)
     const dueAt = (): number => this.#probedAt + (this.#unanswered < MAX_URGENT ? everyMs : slowMs)
     if (now >= dueAt() && this.#send(now)) {
-      if (this.#unanswered++ > 0) this.#answersInRow = 0
+      if (this.#unanswered > 0) this.#answersInRow = 0
+      this.#unanswered++
       this.unansweredSince = Math.min(this.unansweredSince, now)
       this.#probedAt = now
     }

@@ -73,8 +73,11 @@ export const passesMore = ({ passes: better }: NodeChecks, { passes: worse }: No
 const MUST_NOT_REGRESS = CHECK_BITS.ClusterViewStale | CHECK_BITS.OtherFamilyOff
 
 /** Whether the first node has a higher health score than the second, and can also serve every address that the second serves. */
-export const isHealthier = (better: NodeChecks, worse: NodeChecks): boolean =>
-  passesMore(better, worse) && ((worse.passes ?? 0) & ~(better.passes ?? 0) & MUST_NOT_REGRESS) === 0
+export function isHealthier(better: NodeChecks, worse: NodeChecks): boolean {
+  if (!passesMore(better, worse)) return false
+  const passedOnlyByWorse = (worse.passes ?? 0) & ~(better.passes ?? 0)
+  return (passedOnlyByWorse & MUST_NOT_REGRESS) === 0
+}
 
 /** The state of one check that is failing on this node. */
 interface Failure {
@@ -93,14 +96,14 @@ export class Health {
   bootWait: BootWait | undefined
   /** The bit mask of the checks that pass now, or undefined while the node runs no checks. */
   passes: number | undefined
-  readonly #mayMove: boolean
+  readonly #movesWhenUnhealthy: boolean
   readonly #failures = new Map<Check, Failure>()
   /** ClusterViewStale, and every check that has passed here before. Their failures are reported even if no other node is healthier. */
-  #expected: number = CHECK_BITS.ClusterViewStale
+  #expectedToPass: number = CHECK_BITS.ClusterViewStale
   #wasWorse = false
 
   constructor(mayMove: boolean) {
-    this.#mayMove = mayMove
+    this.#movesWhenUnhealthy = mayMove
   }
 
   setResults(results: CheckResults | undefined, now: number): void {
@@ -111,7 +114,7 @@ export class Health {
     }
     const { failed, lacksRules } = results
     this.passes = sumBits(CHECKS.filter(({ check }) => !failed.includes(check)))
-    this.#expected |= this.passes
+    this.#expectedToPass |= this.passes
     for (const check of this.#failures.keys()) if (!failed.includes(check)) this.#failures.delete(check)
     for (const { check, delayMs } of CHECKS) {
       if (!failed.includes(check) || this.#failures.has(check)) continue
@@ -135,7 +138,7 @@ export class Health {
   /** Returns true once, when this node has stopped being worse than other nodes. The caller then starts the failback delay. */
   hasCaughtUp(now: number): boolean {
     const wasWorse = this.#wasWorse
-    this.#wasWorse = this.#mayMove && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))
+    this.#wasWorse = this.#movesWhenUnhealthy && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))
     return wasWorse && !this.#wasWorse
   }
 
@@ -152,18 +155,32 @@ export class Health {
     return verdicts.find(ranksLast) ?? verdicts[0]
   }
 
+  /** Returns the failures that have lasted long enough to be reported, the most severe first. */
   #evaluateChecks(now: number): HealthVerdict[] {
     const verdicts: HealthVerdict[] = []
-    for (const { check, reason, delayMs, weight } of CHECKS) {
-      const failure = this.#failures.get(check)
-      if (failure === undefined) continue
-      const worse = weight > 0 ? activeWorsePeriod(failure, now) : undefined
-      const hasChanged = (this.#expected & CHECK_BITS[check]) !== 0 && now - failure.since >= delayMs + LATE_REPORT_MS
-      const isSick = this.#mayMove && hasLasted(worse, failure.sickAfterMs)
-      if (hasLasted(worse, delayMs)) verdicts.push({ reason, effect: isSick ? 'RanksLast' : 'ReportOnly' })
-      else if (hasChanged) verdicts.push({ reason, effect: weight > 0 ? 'NoBetterNode' : 'ReportOnly' })
+    for (const policy of CHECKS) {
+      const effect = this.#effectOf(policy, now)
+      if (effect !== undefined) verdicts.push({ reason: policy.reason, effect })
     }
     return verdicts
+  }
+
+  /** Returns the consequence of one check, or undefined if there is nothing to report. */
+  #effectOf({ check, delayMs, weight }: CheckPolicy, now: number): HealthVerdict['effect'] | undefined {
+    const failure = this.#failures.get(check)
+    if (failure === undefined) return undefined
+    const canMoveAddresses = weight > 0
+
+    const worse = canMoveAddresses ? activeWorsePeriod(failure, now) : undefined
+    if (hasLasted(worse, delayMs)) {
+      const isSick = this.#movesWhenUnhealthy && hasLasted(worse, failure.sickAfterMs)
+      return isSick ? 'RanksLast' : 'ReportOnly'
+    }
+
+    // Without a healthier node, report only a check that is expected to pass. Wait a little, in case such a node turns up.
+    if ((this.#expectedToPass & CHECK_BITS[check]) === 0) return undefined
+    if (now - failure.since < delayMs + LATE_REPORT_MS) return undefined
+    return canMoveAddresses ? 'NoBetterNode' : 'ReportOnly'
   }
 }
 

@@ -39,17 +39,23 @@ export class HoldReader {
   }
 
   readBeat(member: LinkMember, beat: Heartbeat, at: number, now: number): void {
-    const wasKnown = member.heardSince < at && member.holds.differsSince === undefined
+    const { common, waits, standIns } = this.#deps
+    const knewAllHolds = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
-    for (const address of wasKnown ? changed : []) if (this.#isNewHold(address, member)) this.#deps.waits.noteNew(address, at)
-    for (const { address } of stopped.length > 0 && this.#mayHideSuccessor(beat) ? stopped : [])
-      if (this.#deps.common.table.has(address)) this.#deps.waits.noteHandOver(address, beat, at)
+    if (knewAllHolds) {
+      for (const address of changed) if (this.#isNewHold(address, member)) waits.noteNew(address, at)
+    }
+    if (stopped.length > 0 && this.#mayHideSuccessor(beat)) {
+      for (const { address } of stopped) if (common.table.has(address)) waits.noteHandOver(address, beat, at)
+    }
     this.#learn(member, changed)
-    for (const { address, standsInFor } of stopped)
-      if (this.#link.holds.has(address) && standsInFor !== this.#deps.common.self.node) this.#announceAsWinner(address, now)
-    for (const hold of beat.holds)
-      if (hold.stopped && hold.standsInFor === undefined)
-        this.#deps.standIns.hearLanClaim(this.#link.index, hold.address, member.mac)
+    for (const { address, standsInFor } of stopped) {
+      if (this.#link.holds.has(address) && standsInFor !== common.self.node) this.#announceAsWinner(address, now)
+    }
+    // A member that has just stopped answering with its own MAC may have left that MAC in the clients' caches.
+    for (const hold of beat.holds) {
+      if (hold.stopped && hold.standsInFor === undefined) standIns.hearLanClaim(this.#link.index, hold.address, member.mac)
+    }
   }
 
   /**

@@ -81,7 +81,7 @@ export class OwnHolds extends HoldSet {
   override set(address: Ip, kept: Kept): boolean {
     if (!super.set(address, kept)) return false
     this.#stopped.delete(address)
-    this.#change(address)
+    this.#noteChange(address)
     return true
   }
 
@@ -90,7 +90,7 @@ export class OwnHolds extends HoldSet {
     if (held === undefined) return
     this.delete(address)
     this.#stopped.set(address, { held, until })
-    this.#change(address)
+    this.#noteChange(address)
   }
 
   /** Whether some change has not been in any heartbeat yet. The next heartbeat is then due at once. */
@@ -103,7 +103,7 @@ export class OwnHolds extends HoldSet {
   /** Returns the holds for the next multicast heartbeat, and counts them as sent: all holds if they fit, and otherwise the changes. */
   named(now: number): readonly Hold[] {
     for (const [address, { until }] of this.#stopped) if (now >= until) this.#stopped.delete(address)
-    if (this.size + this.#stopped.size > NAMED) return this.#changed()
+    if (this.size + this.#stopped.size > NAMED) return this.#takeChanges()
     if (this.#changes.size > 0) this.#changes.clear() // V8 allocates a new table even for an empty map.
     this.#unsent = 0
     return this.#list([...this.#stopped.keys(), ...this.addresses()])
@@ -120,13 +120,13 @@ export class OwnHolds extends HoldSet {
     return holds
   }
 
-  #change(address: Ip): void {
+  #noteChange(address: Ip): void {
     if (this.#changes.get(address) !== SENDS_PER_CHANGE) this.#unsent++
     this.#changes.delete(address) // Inserting it again puts it last, so that older changes go first.
     this.#changes.set(address, SENDS_PER_CHANGE)
   }
 
-  #changed(): readonly Hold[] {
+  #takeChanges(): readonly Hold[] {
     const addresses = [...this.#changes.keys().take(NAMED)]
     for (const address of addresses) {
       const left = this.#changes.get(address) ?? 0
@@ -158,8 +158,9 @@ export class HeardHolds extends HoldSet {
       return { changed, stopped: [] }
     }
     for (const { address } of stopped) if (this.delete(address)) changed.add(address)
-    if (heartbeat.holds.length - stopped.length === heartbeat.holdCount) this.#become(heartbeat.holds, changed)
-    else for (const hold of heartbeat.holds) if (!hold.stopped && this.set(hold.address, hold)) changed.add(hold.address)
+    const listsAllHolds = heartbeat.holds.length - stopped.length === heartbeat.holdCount
+    if (listsAllHolds) this.#removeUnlisted(heartbeat.holds, changed)
+    for (const hold of heartbeat.holds) if (!hold.stopped && this.set(hold.address, hold)) changed.add(hold.address)
     this.differsSince = this.matches(heartbeat) ? undefined : (this.differsSince ?? at)
     return { changed, stopped: stopped.filter(({ address }) => !before.has(address)) }
   }
@@ -184,9 +185,8 @@ export class HeardHolds extends HoldSet {
     return changed
   }
 
-  #become(holds: readonly Hold[], changed: Set<Ip>): void {
-    const named = new Set(holds.map(({ address }) => address))
-    for (const address of [...this.addresses()]) if (!named.has(address) && this.delete(address)) changed.add(address)
-    for (const hold of holds) if (!hold.stopped && this.set(hold.address, hold)) changed.add(hold.address)
+  #removeUnlisted(holds: readonly Hold[], changed: Set<Ip>): void {
+    const listed = new Set(holds.map(({ address }) => address))
+    for (const address of [...this.addresses()]) if (!listed.has(address) && this.delete(address)) changed.add(address)
   }
 }

@@ -57,7 +57,8 @@ export function chooseIntervals(profileMs: number, links: readonly LinkLoad[]): 
     const budgetMs = hasClients || members === 0 ? clientLinksMs : otherLinksMs
     const bondMs = Math.min(LONGEST_BOND_INTERVAL_MS, Math.ceil(gapMs / BOND_GAP_INTERVALS))
     const ms = Math.max(budgetMs, bondMs)
-    const why = ms === profileMs ? 'Profile' : ms === bondMs ? 'BondDelay' : 'ManyMembers'
-    return { ms, why, sendsEveryMs: members === 0 ? ms * Math.max(1, Math.ceil(lonelyLinks / MAX_LONELY_LINKS)) : ms }
+    const slowedBy = ms === bondMs ? 'BondDelay' : 'ManyMembers'
+    const slowdown = members === 0 ? Math.max(1, Math.ceil(lonelyLinks / MAX_LONELY_LINKS)) : 1
+    return { ms, why: ms === profileMs ? 'Profile' : slowedBy, sendsEveryMs: ms * slowdown }
   }
 }

@@ -26,9 +26,11 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
   const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.isIsland(now)
   if (isCutOff) return listStaying(context, now).length > 0
   if (gossip.isAlone?.() !== true) return false
-  return listStaying(context, now).some(
-    (member) => isKnownForLong(member, now) && (nodeLink === undefined || member.beat.gossips),
-  )
+  // Gossip reaches nobody. The fault is ours if it has had time to meet a node that we hear, and still works there. Without heartbeats
+  // on the node link, hearing that node is enough.
+  const showsOurFault = (member: LinkMember): boolean =>
+    isKnownForLong(member, now) && (nodeLink === undefined || member.beat.gossips === true)
+  return listStaying(context, now).some(showsOurFault)
 }
 
 /**

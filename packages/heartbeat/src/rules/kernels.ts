@@ -59,7 +59,11 @@ export class Kernels {
     const member = [...this.#link.members.all()].find(({ mac, kernel }) => mac === source && kernel.address === ip)
     if (member === undefined) return false
     const { kernel } = member
-    if (kernel.unanswered > 0) [kernel.isReported, this.#hasNewAnswer, this.wakeAt] = [false, true, at]
+    if (kernel.unanswered > 0) {
+      kernel.isReported = false
+      this.#hasNewAnswer = true
+      this.wakeAt = at
+    }
     Object.assign(kernel, { answeredAt: Math.max(kernel.answeredAt, at), unanswered: 0 })
     return true
   }
@@ -69,12 +73,15 @@ export class Kernels {
    */
   hearReports({ node: reporter, reports }: Heartbeat, at: number): void {
     for (const { node, linkIndex, ageMs, arrives, suspect } of reports) {
-      if (arrives || suspect) continue
+      const isKernelReport = !arrives && !suspect
+      if (!isKernelReport) continue
       const kernel = this.#link.members.of(node).find((member) => member.linkIndex === linkIndex)?.kernel
       if (kernel === undefined) continue
       const answeredAt = at - ageMs
-      if (answeredAt > kernel.answeredAt + SAME_ANSWER_MS) Object.assign(kernel, { answeredAt, isReported: true, unanswered: 0 })
-      else if (answeredAt > kernel.answeredAt - SAME_ANSWER_MS && reporter < this.#common.self.node) kernel.isReported = true
+      const isNewer = answeredAt > kernel.answeredAt + SAME_ANSWER_MS
+      const isOlder = answeredAt <= kernel.answeredAt - SAME_ANSWER_MS
+      if (isNewer) Object.assign(kernel, { answeredAt, isReported: true, unanswered: 0 })
+      else if (!isOlder && reporter < this.#common.self.node) kernel.isReported = true
     }
   }
 
@@ -85,15 +92,15 @@ export class Kernels {
     this.#hasNewAnswer = false
     for (const member of this.#link.members.all()) {
       const { kernel } = member
-      const state = this.#isWatched(member, now) ? this.#conclude(member, now) : undefined
+      const state = this.#isWatched(member, now) ? this.#updateState(member, now) : undefined
       hasChanged ||= (state === 'answers') !== (kernel.state === 'answers') && member.verdict !== 'Lost'
       kernel.state = state
       if (state !== undefined) watched.push(member)
     }
     this.wakeAt = Number.POSITIVE_INFINITY
     if (!this.#common.needsProbes('verdict')) return hasChanged // The verdicts then come at the end of the grace.
-    const share = Math.floor(SHARED_PROBES / watched.filter(({ kernel }) => kernel.state !== 'answers').length)
-    const unansweredLimit = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, share))
+    const silentKernels = watched.filter(({ kernel }) => kernel.state !== 'answers').length
+    const unansweredLimit = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, Math.floor(SHARED_PROBES / silentKernels)))
     for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt))
       this.#probeIfDue(member, unansweredLimit, now)
     return hasChanged
@@ -105,14 +112,14 @@ export class Kernels {
   #isWatched(member: LinkMember, now: number): boolean {
     const { node, kernel } = member
     if (kernel.address === undefined || node === this.#common.self.node || !isOverdue(member, now)) return false
-    return this.#hasStandIn(member) || (hasGrace(member, now) && this.#countBefore(node, now) < PROBERS)
+    return this.#hasStandIn(member) || (hasGrace(member, now) && this.#countEarlierProbers(node, now) < PROBERS)
   }
 
   /**
    * Counts the living nodes whose turn to probe the silent node comes before ours. The turns follow the node ids, beginning after the
    * silent node and wrapping around. Speakers that name no address of their own do not probe.
    */
-  #countBefore(silent: NodeId, now: number): number {
+  #countEarlierProbers(silent: NodeId, now: number): number {
     const { node: self } = this.#common.self
     const isBetween = (node: NodeId): boolean => (silent < self ? silent < node && node < self : silent < node || node < self)
     const before = new Set<NodeId>()
@@ -121,9 +128,10 @@ export class Kernels {
     return before.size
   }
 
-  #conclude(member: LinkMember, now: number): 'probed' | 'answers' | 'gone' {
+  #updateState(member: LinkMember, now: number): 'probed' | 'answers' | 'gone' {
     const { kernel } = member
-    if (kernel.probedAt < Math.max(aliveAt(member), this.#link.reception.listeningSince)) kernel.unanswered = 0 // Those probes were of another silence.
+    const probesAreStale = kernel.probedAt < Math.max(aliveAt(member), this.#link.reception.listeningSince)
+    if (probesAreStale) kernel.unanswered = 0 // They were sent during an earlier silence.
     if (now >= goneAt(member)) return 'gone'
     return kernel.answeredAt > aliveAt(member) ? 'answers' : 'probed'
   }
@@ -141,7 +149,7 @@ export class Kernels {
   /** Returns the time for which this speaker lets others probe first. */
   #deferMs(member: LinkMember, now: number): number {
     const { node, kernel, intervalMs } = member
-    const before = this.#countBefore(node, now)
+    const before = this.#countEarlierProbers(node, now)
     const isOurTurn = kernel.answeredAt > aliveAt(member) ? !kernel.isReported : before < PROBERS
     return isOurTurn ? 0 : AWAIT_KERNEL_REPORT_INTERVALS * unhurried(intervalMs) * (1 + before / this.#link.members.size)
   }
@@ -157,7 +165,8 @@ export class Kernels {
       emit({ do: 'probe-kernel', link, ip: kernel.address, mac, isAnonymous: this.#link.switchCache.needsAnonymousProbes })
     }
     const nextProbeAt = Math.max(dueAt(), probes.roomAt('kernel', link))
-    this.wakeAt = Math.min(this.wakeAt, nextProbeAt, goneAt(member) > now ? goneAt(member) : Number.POSITIVE_INFINITY)
+    const concludeAt = goneAt(member)
+    this.wakeAt = Math.min(this.wakeAt, nextProbeAt, concludeAt > now ? concludeAt : Number.POSITIVE_INFINITY)
   }
 }
 

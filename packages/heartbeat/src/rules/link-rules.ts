@@ -139,13 +139,16 @@ export class LinkRules implements LinkView {
     if (facts.carrier) {
       this.reception.noteCarrier(now)
       this.markAllDirty()
-    } else {
-      this.reception.noteCarrierLost(now)
-      this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedLinkOwnerOf, this.holds.size > 0, now)
-      for (const address of [...this.holds.addresses()]) {
-        if (this.#common.options.silenceOn?.(this.index, address)?.why === 'BeingChecked') this.#checkCutAt = now
-        this.#stop(address, 'CarrierLost', undefined)
-      }
+    } else this.#handleCarrierLost(now)
+  }
+
+  /** Remembers who owned each address, and gives up all of ours. */
+  #handleCarrierLost(now: number): void {
+    this.reception.noteCarrierLost(now)
+    this.#waits.noteCarrierLost(this.#common.table.keys(), this.#usedLinkOwnerOf, this.holds.size > 0, now)
+    for (const address of [...this.holds.addresses()]) {
+      if (this.#common.options.silenceOn?.(this.index, address)?.why === 'BeingChecked') this.#checkCutAt = now
+      this.#stop(address, 'CarrierLost', undefined)
     }
   }
 
@@ -166,8 +169,10 @@ export class LinkRules implements LinkView {
     if (beat.boot !== before?.boot) this.switchCache.noteNewMember()
     if (beat.kind === 'ask') this.#outbox.isAsked = true
     else if (beat.kind === 'list') this.#reader.readPiece(heard.member, beat, at)
-    else if (beat.kind === 'beat') this.#reader.readBeat(heard.member, beat, at, now)
-    if (beat.kind === 'beat') this.#kernels.hearReports(beat, at)
+    else if (beat.kind === 'beat') {
+      this.#reader.readBeat(heard.member, beat, at, now)
+      this.#kernels.hearReports(beat, at)
+    }
     this.#waits.noteHeard(heard.member, at)
     for (const address of beat.requested ?? []) this.requested.add(address)
     if (heard.change !== undefined) this.#followVerdict(heard.change)
@@ -297,10 +302,10 @@ export class LinkRules implements LinkView {
   wakeAt(now: number): number {
     if (!this.hasCarrier || !this.#common.electsByHeartbeat) return Number.POSITIVE_INFINITY
     if (this.#agenda.due.size > 0 && this.#isOpen()) return now
-    const waiting = this.#agenda.waits.size > 0 ? now + this.intervalMs / 4 : Number.POSITIVE_INFINITY
-    const asking = Math.min(this.members.nextLook(now), this.#kernels.wakeAt, this.reception.wakeAt)
-    const look = Math.max(asking, this.#tickAt + LOOK_MS_PER_MEMBER * this.members.size)
-    return Math.min(waiting, look, this.announcements.wakeAt(now), this.#outbox.wakeAt(now))
+    const pollWaitsAt = this.#agenda.waits.size > 0 ? now + this.intervalMs / 4 : Number.POSITIVE_INFINITY
+    const checkWantedAt = Math.min(this.members.nextLook(now), this.#kernels.wakeAt, this.reception.wakeAt)
+    const checkAt = Math.max(checkWantedAt, this.#tickAt + LOOK_MS_PER_MEMBER * this.members.size)
+    return Math.min(pollWaitsAt, checkAt, this.announcements.wakeAt(now), this.#outbox.wakeAt(now))
   }
 
   /**
@@ -317,7 +322,8 @@ export class LinkRules implements LinkView {
   }
 
   #enterState(state: LinkState): void {
-    const [{ hearing, reach }, before] = [state, this.#state]
+    const { hearing, reach } = state
+    const before = this.#state
     this.#state = state
     if (hearing === before?.hearing && reach === before.reach) return
     if (this.members.size > 0) this.#common.emit({ do: 'state', link: this.index, node: undefined, state: `${hearing} ${reach}` })
@@ -362,6 +368,7 @@ export class LinkRules implements LinkView {
     options: this.#common.options,
   })
 
+  /** Decides one address. Unless the link `isOpen`, heartbeats decide only about addresses that we already hold. */
   #settle(address: Ip, isOpen: boolean): void {
     const { table, byGossip, electsByHeartbeat } = this.#common
     const entry = table.get(address)
@@ -372,33 +379,38 @@ export class LinkRules implements LinkView {
       this.#waits.noteSettled(address)
       if (held !== undefined) this.#stop(address, 'NotAnnounced', undefined)
       if (entry === undefined) this.#agenda.due.delete(address)
-    } else if (gossip !== undefined || !electsByHeartbeat) {
+      return
+    }
+    if (gossip !== undefined || !electsByHeartbeat) {
       this.#agenda.waits.delete(address)
       this.#followGossip(entry, gossip)
-    } else if (isOpen || held !== undefined) {
-      const contest = this.#contestOf(entry)
-      const step = settle(contest)
-      if (held !== undefined)
-        this.#updateHold(step === undefined ? this.#findEvent(address, held) : undefined, address, {
-          declined: declines(contest),
-        })
-      if (step === undefined) this.#agenda.waits.delete(address)
-      else this.#stepWhenDue(contest, step)
+      return
     }
+    if (isOpen || held !== undefined) this.#settleByHeartbeats(this.#contestOf(entry), held)
+  }
+
+  #settleByHeartbeats(contest: Contest, held: Kept | undefined): void {
+    const { address } = contest.entry
+    const step = settle(contest)
+    if (held !== undefined) {
+      const event = step === undefined ? this.#findHoldEvent(address, held) : undefined
+      this.#updateHold(event, address, { declined: declines(contest) })
+    }
+    if (step === undefined) this.#agenda.waits.delete(address)
+    else this.#stepWhenDue(contest, step)
   }
 
   /**
    * Returns the event that changes the term of a hold that we keep, if there is one. A hold that was just taken or is being checked keeps
    * its term. So does a stand-in, which must lose against the returning speaker.
    */
-  #findEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
+  #findHoldEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
     if (standsInFor !== undefined || this.holds.isUnsent(address)) return undefined
     if (standingOf(term) === 'Confirmed') return this.#isSettledAway(address) ? 'LinkAway' : undefined
-    return this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.mayHideHolds(this.#now)
-      ? 'LinkConfirmed'
-      : undefined
+    const isLinkConfirmed = this.reception.stateAt(this.#now).reach === 'Confirmed' && !this.members.mayHideHolds(this.#now)
+    return isLinkConfirmed ? 'LinkConfirmed' : undefined
   }
 
   /**
@@ -430,17 +442,20 @@ export class LinkRules implements LinkView {
     const isHeld = this.holds.has(address)
     if (gossip?.owner === self.node) {
       if (!isHeld && this.#isServing()) this.#take(this.#contestOf(entry), 'FirstByGossip', undefined, undefined)
-    } else if (isHeld && !self.leaving) {
-      const since = gossip?.since ?? this.#now
-      const isHeard = this.announcements.heardAt(address) >= since - EARLY_ANNOUNCEMENT_MS
-      if (isHeard || !electsByHeartbeat || this.#now - since > HAND_OVER_MS) this.#stop(address, 'FirstByGossip', gossip?.owner)
+      return
     }
+    if (!isHeld || self.leaving) return
+    const since = gossip?.since ?? this.#now
+    const successorHasAnnounced = this.announcements.heardAt(address) >= since - EARLY_ANNOUNCEMENT_MS
+    const hasWaitedEnough = !electsByHeartbeat || this.#now - since > HAND_OVER_MS
+    if (successorHasAnnounced || hasWaitedEnough) this.#stop(address, 'FirstByGossip', gossip?.owner)
   }
 
   /** Makes this link the owner of the address. It does so as a stand-in if the previous owner's node can keep the traffic. */
   #take(contest: Contest, cause: TakeCause, previous: LinkMember | undefined, waitedFor: WaitReason | undefined): void {
     const { address } = contest.entry
-    const [link, now] = [this.index, this.#now]
+    const link = this.index
+    const now = this.#now
     const from = previous?.node ?? this.holds.get(address)?.standsInFor
     const heardAt = previous?.lostSince ?? this.#standIns.answeredAt(link, address)
     const silentMs = cause === 'HolderLost' && heardAt !== undefined ? now - heardAt : undefined
@@ -451,7 +466,7 @@ export class LinkRules implements LinkView {
     if (standsIn) this.#standIns.begin(link, address, previous, now)
     const needsCheck = this.#needsRivalCheck(address, cause, previous, silentMs)
     const change = { declined: declines(contest), standsInFor: standsIn ? from : undefined }
-    this.#updateHold(this.#nameTake(address, previous, needsCheck), address, change)
+    this.#updateHold(this.#classifyTakeover(address, previous, needsCheck), address, change)
     if (this.reception.isQuiet(now)) this.announcements.takenInSilence()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
     this.#common.markDirty(address)
@@ -469,11 +484,13 @@ export class LinkRules implements LinkView {
   }
 
   /** Returns the event that sets the term of a takeover. A takeover is blind if we do not know that clients can follow it. */
-  #nameTake(address: Ip, previous: LinkMember | undefined, needsCheck: boolean): HoldEvent {
+  #classifyTakeover(address: Ip, previous: LinkMember | undefined, needsCheck: boolean): HoldEvent {
     const { self, options } = this.#common
     const isFromLiving = previous !== undefined && this.lives(previous)
     const isSilent = needsCheck || options.silenceOn?.(this.index, address) !== undefined
-    if (isFromLiving || !(isSilent || this.reception.mayBeCutOff(this.#now))) return 'Taken'
+    if (isFromLiving) return 'Taken'
+    const isBlind = isSilent || this.reception.mayBeCutOff(this.#now)
+    if (!isBlind) return 'Taken'
     return this.#waits.formerLinkOwnerOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
   }
 
@@ -494,7 +511,8 @@ export class LinkRules implements LinkView {
       this.#markHoldsDirty(member)
     this.#common.emit({ do: 'state', link: this.index, node, state: member.verdict })
     if (reported === undefined) return
-    const verdict = reported === 'paused' && this.reception.listeningSince > this.#now - silentMs ? 'back' : reported // The silence was on this side.
+    const wasOurInterruption = reported === 'paused' && this.reception.listeningSince > this.#now - silentMs
+    const verdict = wasOurInterruption ? 'back' : reported
     const isFailure = verdict === 'lost' && !beat.leaving && !this.reception.isCutOff(this.#now)
     if (Number.isFinite(silentMs)) this.#common.emit({ do: 'verdict', link: this.index, node, verdict, silentMs, isFailure })
     if (verdict !== 'lost') this.announcements.announceAll(this.#now) // Clients on the member's side may have cached another MAC.

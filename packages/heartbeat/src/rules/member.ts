@@ -118,10 +118,12 @@ export const isAskDue = ({ askedAt, intervalMs }: LinkMember, now: number): bool
 export function nextLook(member: LinkMember, now: number, asksFrom: number): number {
   const { verdict, frameAt, intervalMs, askedAt } = member
   if (verdict === 'Lost') return Number.POSITIVE_INFINITY
-  const isImminent = verdict === 'AwaitsAnswer' || now - frameAt < VERDICT_EXPECTED_INTERVALS * intervalMs
-  if (verdict !== 'Heard') return now + intervalMs / (isImminent ? 20 : 4)
-  const asked = Math.max(frameAt + OVERDUE_AFTER_INTERVALS * intervalMs, askedAt + REQUEST_EVERY_INTERVALS * intervalMs, asksFrom)
-  return Math.min(asked, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
+  if (verdict !== 'Heard') {
+    const isVerdictImminent = verdict === 'AwaitsAnswer' || now - frameAt < VERDICT_EXPECTED_INTERVALS * intervalMs
+    return now + intervalMs / (isVerdictImminent ? 20 : 4)
+  }
+  const askAt = Math.max(frameAt + OVERDUE_AFTER_INTERVALS * intervalMs, askedAt + REQUEST_EVERY_INTERVALS * intervalMs, asksFrom)
+  return Math.min(askAt, frameAt + SILENT_AFTER_INTERVALS * intervalMs, leftOutAt(member))
 }
 
 /** Returns when the member's deadlines start: when it was last heard, or at the end of our own first interruption after that. */
@@ -167,12 +169,13 @@ export function hear(
   const report = reportOf(beat, self)
   const isGap = !arrives(member, at) || member.boot !== beat.boot
   const mayHaveNoRoomForUs = report === undefined && isFull(beat)
-  if (isGap) [member.heardSince, member.arrivesSince] = [at, at]
-  member.kernel.address = beat.address ?? beat.restart ?? member.kernel.address
-  if (!mayHaveNoRoomForUs) {
-    if (report?.arrives === true) member.leftOutSince = undefined
-    else member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
+  if (isGap) {
+    member.heardSince = at
+    member.arrivesSince = at
   }
+  member.kernel.address = beat.address ?? beat.restart ?? member.kernel.address
+  if (report?.arrives === true) member.leftOutSince = undefined
+  else if (!mayHaveNoRoomForUs) member.leftOutSince = isGap ? at : (member.leftOutSince ?? at)
   if (member.leftOutSince !== undefined) member.heardSince = at
   return Object.assign(member, { mac: from, boot: beat.boot, intervalMs: beat.intervalMs, beat, frameAt: at })
 }

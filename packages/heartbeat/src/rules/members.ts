@@ -63,7 +63,7 @@ export class Members {
   /** The time of the last heartbeat of another node. */
   heardAt = Number.NEGATIVE_INFINITY
   /** Where the next heartbeat continues reporting, if there are more members than fit into one. */
-  #reported = 0
+  #reportOffset = 0
   /** When the next requests for a sign of life may be sent, after more members were due than MAX_ASKED allows. */
   #asksFrom = Number.NEGATIVE_INFINITY
 
@@ -127,10 +127,8 @@ export class Members {
     Object.assign(member, { verdict: 'Heard', lostSince: undefined, isPresumedLost: false })
     if (lostSince === undefined) return { member, change: undefined }
     const silentMs = at - lostSince
-    return {
-      member,
-      change: { member, verdict: boot === beat.boot && silentMs < LONGEST_PAUSE_MS ? 'paused' : 'back', silentMs },
-    }
+    const wasPaused = boot === beat.boot && silentMs < LONGEST_PAUSE_MS
+    return { member, change: { member, verdict: wasPaused ? 'paused' : 'back', silentMs } }
   }
 
   /** Records that a witness reports a member as alive which we cannot hear. Returns that member, or undefined if there are too many. */
@@ -206,7 +204,8 @@ export class Members {
       }
       if (isAskDue(member, now) && needsAsk(member, link, now)) due.push(member)
     }
-    for (const member of this.#mayAsk(due, now)) {
+    // The due members are collected first, because only a few may be asked at a time.
+    for (const member of this.#chooseToAsk(due, now)) {
       member.askedAt = now
       ask(member)
     }
@@ -243,8 +242,8 @@ export class Members {
     const room = REPORTED - silent.length
     if (room <= 0) return silent.slice(0, REPORTED)
     if (others.length <= room) return [...silent, ...others]
-    this.#reported = (this.#reported + room) % others.length
-    return [...silent, ...others.slice(this.#reported), ...others.slice(0, this.#reported)].slice(0, REPORTED)
+    this.#reportOffset = (this.#reportOffset + room) % others.length
+    return [...silent, ...others.slice(this.#reportOffset), ...others.slice(0, this.#reportOffset)].slice(0, REPORTED)
   }
 
   /**
@@ -255,7 +254,8 @@ export class Members {
     const heard = [...this.#members.values()].filter((member) => isHeard(member, now))
     for (const to of heard) {
       const arriving = to.beat.reports.filter((report) => report.arrives).length
-      if (arriving >= Math.min(heard.length, REPORTED)) continue // this speaker, and all members that are heard here except for itself
+      const receivesAll = arriving >= Math.min(heard.length, REPORTED) // Its reports include us, in place of itself.
+      if (receivesAll) continue
       for (const of of heard) {
         const isFresh = now - of.frameAt < OVERDUE_AFTER_INTERVALS * of.intervalMs
         if (of === to || of.node === to.node || !isFresh || !leavesOut(to.beat, of)) continue
@@ -270,7 +270,8 @@ export class Members {
 
   /** Stores the member's verdict, and returns the change, or undefined if the verdict is the same as before. */
   #applyVerdict(member: LinkMember, verdict: Verdict, now: number): MemberChange | undefined {
-    if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt) // Our stall must not use up its grace.
+    // The member does not hear us because our NIC has stalled, which must not use up its grace.
+    if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt)
     if (verdict === member.verdict) return undefined
     member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'
     member.verdict = verdict
@@ -286,7 +287,7 @@ export class Members {
   }
 
   /** Chooses the due members that may be asked now, within MAX_ASKED. Those that were asked longest ago go first. */
-  #mayAsk(due: readonly LinkMember[], now: number): readonly LinkMember[] {
+  #chooseToAsk(due: readonly LinkMember[], now: number): readonly LinkMember[] {
     if (due.length === 0) return due
     const recentlyAsked = this.#members.values().reduce((count, member) => count + (isAskDue(member, now) ? 0 : 1), 0)
     const room = Math.max(0, MAX_ASKED - recentlyAsked)

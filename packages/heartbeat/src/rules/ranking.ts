@@ -51,8 +51,15 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
   })
 }
 
-/** A node without a health port may still forward, so a sick one comes before those that are known not to. */
-export const [CORDONED, SICK, UNAVAILABLE, TERMINATING, ISOLATED, LACKS_IPV6, NO_CANDIDATE] = [1, 2, 4, 8, 16, 32, 64]
+// The penalties that add up to a tier. A node without a health port may still forward, so SICK weighs less than the states that
+// are known to break traffic.
+export const CORDONED = 1
+const SICK = 2
+const UNAVAILABLE = 4
+const TERMINATING = 8
+const ISOLATED = 16
+const LACKS_IPV6 = 32
+const NO_CANDIDATE = 64
 
 /** Returns the sum of the speaker's penalties; lower is better. A penalty only makes a candidate rank later, and never removes it. */
 export const tierOf = (contest: Contest, speaker: Speaker): number =>

@@ -71,7 +71,7 @@ export class Reception implements OwnLink {
   /** When the last heartbeat of another node arrived before the latest gap in the frames. */
   #heardBeforeGapAt = LONG_AGO
   /** When a member's kernel last answered on this link. */
-  #kernelAt = LONG_AGO
+  #kernelAnsweredAt = LONG_AGO
   /** When the link's receive counter was last read. */
   #countedAt = LONG_AGO
   /** When the link last counted as working without a new proof (see `#isTrusted`). */
@@ -103,18 +103,22 @@ export class Reception implements OwnLink {
   }
 
   get listeningUntil(): number {
-    return Math.max(
-      this.listeningSince + this.#listeningMs,
-      this.#blockedSince === undefined ? LONG_AGO : this.#doubt.since + Math.min(this.#unansweredMs, this.#doubtMs),
-    )
+    const listenedAt = this.listeningSince + this.#listeningMs
+    if (this.#blockedSince === undefined) return listenedAt
+    return Math.max(listenedAt, this.#doubt.since + Math.min(this.#unansweredMs, this.#doubtMs))
   }
 
   stateAt(now: number): LinkState {
-    const hearing = !this.#link.facts.carrier ? 'Down' : now < this.listeningUntil ? 'Listening' : 'Open'
+    const hearing = this.#hearingAt(now)
     if (now - this.#workedAt >= GRACE_MS) return { hearing, reach: 'Away' }
     if (this.isCutOff(now)) return { hearing, reach: 'CutOff' }
     const isSteady = now - this.#cutOffAt >= CONFIRMED_AFTER_INTERVALS * unhurried(this.#link.intervalMs)
     return { hearing, reach: isSteady ? 'Confirmed' : 'Recovering' }
+  }
+
+  #hearingAt(now: number): LinkState['hearing'] {
+    if (!this.#link.facts.carrier) return 'Down'
+    return now < this.listeningUntil ? 'Listening' : 'Open'
   }
 
   /** Whether no frame at all has arrived for so long that a probe of the gateway should have been answered. */
@@ -137,7 +141,8 @@ export class Reception implements OwnLink {
    * without a gateway, nobody answering counts only if no frame arrives at all.
    */
   isCutOff(now: number): boolean {
-    const getsNoAnswer = this.#link.facts.hasGateway === true ? now - this.#kernelAt >= this.#unansweredMs : this.isQuiet(now)
+    const getsNoAnswer =
+      this.#link.facts.hasGateway === true ? now - this.#kernelAnsweredAt >= this.#unansweredMs : this.isQuiet(now)
     return this.side.isApart || (getsNoAnswer && this.isIsland(now))
   }
 
@@ -203,7 +208,7 @@ export class Reception implements OwnLink {
   }
 
   kernelAnswered(at: number, now: number): void {
-    this.#kernelAt = Math.max(this.#kernelAt, at)
+    this.#kernelAnsweredAt = Math.max(this.#kernelAnsweredAt, at)
     this.arrived(at, now)
   }
 
@@ -221,7 +226,7 @@ export class Reception implements OwnLink {
    * answered since. Those nodes could also all be deaf, so one of them must hear another, or the gateway must have answered lately.
    */
   #isMute(now: number): boolean {
-    const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAt)
+    const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAnsweredAt)
     const missing: LinkMember[] = []
     for (const member of this.#link.members.all()) {
       if (member.node === this.#common.self.node || !arrives(member, now)) continue
@@ -233,32 +238,53 @@ export class Reception implements OwnLink {
     return haveProbesHadTime && (hadGateway || hearEachOther(missing))
   }
 
-  /** `isAwaited`: a decision about an address waits for news of the link. */
+  /** Updates the link's state, and probes the link if needed. `isAwaited` says that some address is waiting for a decision. */
   tick(isAwaited: boolean, now: number): void {
-    const hasGateway = this.#link.facts.hasGateway === true
     const isTrusted = this.#isTrusted(now)
     if (isTrusted) this.#trustedAt = now
-    const lagMs = hasGateway ? 0 : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs) // The counter shows frames late.
-    if (this.isCutOff(now - lagMs)) this.#cutOffAt = now
-    if (!this.isCutOff(now)) this.#workedAt = now
-    const { members } = this.#link
-    const expected = [...members.all()].filter(({ verdict }) => verdict !== 'Lost')
-    const regular = expected.filter((member) => !isOverdue(member, this.arrivedAt)).map(({ intervalMs }) => intervalMs)
-    if (regular.length > 0 || expected.length === 0) this.#paceMs = regular.length > 0 ? Math.min(...regular) : undefined
-    const others = expected.filter(({ node }) => node !== this.#common.self.node)
+    this.#noteReach(now)
+    const expected = [...this.#link.members.all()].filter(({ verdict }) => verdict !== 'Lost')
+    this.#updatePace(expected)
     this.#wakeAt = Number.POSITIVE_INFINITY
     if (isTrusted) return
+
+    const others = expected.filter(({ node }) => node !== this.#common.self.node)
     const hearsNobody = others.every((member) => isOverdue(member, now))
-    const isUnanswered = ({ kernel }: LinkMember) => kernel.state !== 'answers' || kernel.unanswered > 1
-    const isMeetingAgain = now < this.listeningUntil && now - members.heardAt < this.#link.intervalMs // They will report us soon.
-    if (hearsNobody && !isMeetingAgain) this.#examineLink(others.length === 0 ? isAwaited : others.some(isUnanswered), now)
+    // Heartbeats are arriving again after an interruption, so their senders will soon report us.
+    const isMeetingAgain = now < this.listeningUntil && now - this.#link.members.heardAt < this.#link.intervalMs
+    if (hearsNobody && !isMeetingAgain) {
+      const isUrgent = others.length === 0 ? isAwaited : others.some(lacksKernelAnswer)
+      this.#examineLink(isUrgent, now)
+    }
     if (!hearsNobody && this.side.isCalm) this.#gateway.rest(now)
-    if (!hasGateway || !this.#common.needsProbes('verdict')) return
+    if (this.#link.facts.hasGateway === true && this.#common.needsProbes('verdict')) this.#probeGateway(others, hearsNobody, now)
+  }
+
+  #noteReach(now: number): void {
+    const { facts, intervalMs } = this.#link
+    // Without a gateway, only the receive counter shows frames, and it is read with this delay.
+    const lagMs = facts.hasGateway === true ? 0 : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(intervalMs)
+    if (this.isCutOff(now - lagMs)) this.#cutOffAt = now
+    if (!this.isCutOff(now)) this.#workedAt = now
+  }
+
+  /** Keeps the previous pace while all expected members are overdue. */
+  #updatePace(expected: readonly LinkMember[]): void {
+    const intervals = expected.filter((member) => !isOverdue(member, this.arrivedAt)).map(({ intervalMs }) => intervalMs)
+    if (intervals.length > 0) this.#paceMs = Math.min(...intervals)
+    else if (expected.length === 0) this.#paceMs = undefined
+  }
+
+  /** Probes the gateway if a verdict depends on it, and otherwise runs its routine check while all is well. */
+  #probeGateway(others: readonly LinkMember[], hearsNobody: boolean, now: number): void {
     const getsLastRequest = ({ verdict, askedAt }: LinkMember) => verdict === 'AwaitsAnswer' && askedAt === now
     if (hearsNobody && others.some(getsLastRequest)) this.#gateway.probeBeforeVerdict(now)
-    if (this.side.needsGateway) this.#wakeAt = Math.min(this.#wakeAt, this.#gateway.probe(this.#link.intervalMs, now))
-    else if (!hearsNobody && this.side.isCalm)
-      this.#gateway.check(() => CHECK_GATEWAY_TURN_MS * others.filter(({ node }) => node < this.#common.self.node).length, now)
+    if (this.side.needsGateway) {
+      this.#wakeAt = Math.min(this.#wakeAt, this.#gateway.probe(this.#link.intervalMs, now))
+    } else if (!hearsNobody && this.side.isCalm) {
+      const turnMs = () => CHECK_GATEWAY_TURN_MS * others.filter(({ node }) => node < this.#common.self.node).length
+      this.#gateway.check(turnMs, now)
+    }
   }
 
   get wakeAt(): number {
@@ -327,6 +353,8 @@ export class Reception implements OwnLink {
     return UNANSWERED_INTERVALS * unhurried(Math.max(this.#link.intervalMs, this.#paceMs ?? 0))
   }
 }
+
+const lacksKernelAnswer = ({ kernel }: LinkMember): boolean => kernel.state !== 'answers' || kernel.unanswered > 1
 
 function hearEachOther(members: readonly LinkMember[]): boolean {
   const nodes = new Set(members.map(({ node }) => node))

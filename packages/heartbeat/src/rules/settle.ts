@@ -124,7 +124,8 @@ function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): bo
   const isWorse = options.movesWhenUnhealthy !== false && passesMore(beat, me)
   if (!isWorse && !(beat.sick && !me.sick)) return false
   if (handicapOf(entry, beat) > handicapOf(entry, me)) return false
-  return isWanted(contest, node) ? holds.get(entry.address)?.declined !== true : isWorse && dislikeOf(contest, node) === CORDONED
+  if (isWanted(contest, node)) return holds.get(entry.address)?.declined !== true
+  return isWorse && dislikeOf(contest, node) === CORDONED
 }
 
 /**

@@ -68,31 +68,40 @@ export class Side implements OwnSide {
 
   /** Counts the nodes again, and updates the flags. `nodes` has one array of members for each other node. */
   update(nodes: Iterable<readonly LinkMember[]>, hasGateway: boolean, intervalMs: number, now: number): void {
-    const [gateway, before] = [this.#gateway, this.#census]
+    const gateway = this.#gateway
+    const before = this.#census
     this.#census = countNodes(nodes, now)
-    const { heard, silent, missing, all } = this.#census
+    const { silent, missing } = this.#census
     if (silent > before.silent || missing > before.missing) this.#shrunkAt = now
     const trustsGateway = hasGateway && gateway.isReliable
     const hasAnswer = gateway.answeredAt >= this.#shrunkAt
-    const nodesOnOurSide = heard + 1
+    this.isOutnumbered = this.#isSmallerSide(trustsGateway, now) && !(hasAnswer && gateway.isSteady)
 
-    const isMinority = silent > nodesOnOurSide
-    const isTie = silent === nodesOnOurSide
-    // One of two nodes doubts itself only on a lossy link. Otherwise every failover between two nodes would wait.
-    const isLossy = now - gateway.lossEndedAt < LOSSY_FOR_MS
-    const gatewayBreaksTie = trustsGateway && (nodesOnOurSide > 1 || isLossy)
-    const isSmaller = isMinority || (isTie && gatewayBreaksTie)
-    this.isOutnumbered = isSmaller && !(hasAnswer && gateway.isSteady)
-
-    // Lost members are forgotten after a minute, and then no longer count as missing. That must not end the state.
-    const staysApart = this.isApart && trustsGateway && heard <= before.heard
-    const mayBeApart = trustsGateway ? MISSING_ONE_OF * missing > all : heard > 0 && 2 * missing > all + 1
     const isGatewayOverdue = now - gateway.unansweredSince >= GATEWAY_ANSWERS_WITHIN_INTERVALS * intervalMs
     const gatewayHasStopped = this.isOutnumbered && isGatewayOverdue // A single answer may have come between two faults.
-    const lacksAnswer = (mayBeApart || staysApart) && (!hasAnswer || gatewayHasStopped)
+    const lacksAnswer = this.#mayBeApart(trustsGateway, before) && (!hasAnswer || gatewayHasStopped)
     this.isApart = lacksAnswer && (isGatewayOverdue || !hasGateway)
     this.needsGateway = lacksAnswer || (this.isOutnumbered && missing > 0)
     if (this.isApart && missing > 0 && now - this.#shrunkAt < QUIET_WHILE_APART_MS) this.apartAt = now
+  }
+
+  /** Whether more nodes are silent than are on our side. A tie counts too if the gateway can break it. */
+  #isSmallerSide(trustsGateway: boolean, now: number): boolean {
+    const { heard, silent } = this.#census
+    const nodesOnOurSide = heard + 1
+    if (silent !== nodesOnOurSide) return silent > nodesOnOurSide
+    // One of two nodes doubts itself only on a lossy link. Otherwise every failover between two nodes would wait.
+    const isLossy = now - this.#gateway.lossEndedAt < LOSSY_FOR_MS
+    return trustsGateway && (nodesOnOurSide > 1 || isLossy)
+  }
+
+  /** Whether so many nodes are missing that the clients may be on their side. */
+  #mayBeApart(trustsGateway: boolean, before: Census): boolean {
+    const { heard, missing, all } = this.#census
+    if (!trustsGateway) return heard > 0 && 2 * missing > all + 1
+    // Lost members are forgotten after a minute, and then no longer count as missing. That must not end the state.
+    const staysApart = this.isApart && heard <= before.heard
+    return MISSING_ONE_OF * missing > all || staysApart
   }
 }
 

@@ -63,9 +63,11 @@ export class StandIns {
   /** Whether a stand-in for the member may begin. Its speaker must have declared a restart, or be silent while its kernel answers. */
   mayBegin(link: number, member: LinkMember): boolean {
     const { node, boot, beat, verdict, kernel } = member
-    const isAbsent = verdict === 'Heard' ? beat.restart !== undefined : verdict === 'InGrace' && kernel.address !== undefined
+    const hasDeclaredRestart = verdict === 'Heard' && beat.restart !== undefined
+    const isPaused = verdict === 'InGrace' && kernel.address !== undefined
+    if (!hasDeclaredRestart && !isPaused) return false
     const known = this.#absences.get(node)
-    if (!isAbsent || known === undefined) return isAbsent && this.#absences.size < MAX_ABSENT
+    if (known === undefined) return this.#absences.size < MAX_ABSENT
     return known.end === undefined && known.boot === boot && (known.nics.get(link)?.member ?? member) === member
   }
 

@@ -17,8 +17,10 @@ export type Standing = 'Unused' | 'Doubted' | 'Confirmed'
 const TERMS = { Unused: 0, Doubted: 1 } as const
 const FIRST_TERM = 2
 
-export const standingOf = (term: number): Standing =>
-  term >= FIRST_TERM ? 'Confirmed' : term === TERMS.Doubted ? 'Doubted' : 'Unused'
+export function standingOf(term: number): Standing {
+  if (term >= FIRST_TERM) return 'Confirmed'
+  return term === TERMS.Doubted ? 'Doubted' : 'Unused'
+}
 
 const always = (next: Standing) => ({ none: next, Unused: next, Doubted: next, Confirmed: next })
 

@@ -104,8 +104,13 @@ export class SwitchCache {
     const { index: link, members, facts } = this.#link
     const pauseMs = Math.max(this.#round.pauseMs, members.size * SWITCH_TEST_MS_PER_MEMBER)
     if (now < Math.min(this.#round.at + pauseMs, this.#requestAt) || members.size === 0) return
-    if (facts.address === undefined || familyOf(facts.address) !== 'ipv4' || !this.#common.probes.take('test', link, now)) return
-    if (now >= this.#requestAt) return void this.#sendRequest(now)
+    const hasIpv4 = facts.address !== undefined && familyOf(facts.address) === 'ipv4'
+    if (!hasIpv4 || !this.#common.probes.take('test', link, now)) return
+    if (now >= this.#requestAt) {
+      this.#sendRequest(now)
+      return
+    }
+    // A new round begins with our greeting, and its test request follows.
     this.#wasPlain = this.kindAt(now) === 'Plain'
     this.#round = { at: now, pauseMs: Math.min(BACKOFF * this.#round.pauseMs, SWITCH_TESTS_EVERY_MS) }
     this.#requestAt = now + BETWEEN_SWITCH_TESTS_MS
@@ -125,19 +130,23 @@ export class SwitchCache {
     const cached = this.#cached
     this.#requestAt = Number.POSITIVE_INFINITY
     this.#cached = undefined
-    if (test === 'decoy' && cached === undefined) this.#answeredDecoys = 0
+    if (test === 'decoy' && cached === undefined) this.#answeredDecoys = 0 // Only consecutive answers prove a cache.
     const living = this.#listOthers().filter((member) => !isOverdue(member, now))
     const suspects = living.filter((member) => (cached === undefined ? !this.#hasGreeted(member, now) : member === cached))
-    const isSuspicious = suspects.length > 0 && (cached !== undefined || this.#link.facts.hasGateway === true)
-    const hasReason = this.#sent[test] < MAX_TESTS[test] || (test === 'decoy' && isSuspicious)
-    if (this.#passesAnonymous || !hasReason) return
-    // Each speaker begins with another member, so that no port has to answer many.
-    const targets = (suspects.length > 0 ? suspects : living).toSorted((a, b) => (a.node < b.node ? -1 : 1))
-    const turn = living.filter(({ node }) => node < this.#common.self.node).length + this.#turn++
+    const suspectsCache = suspects.length > 0 && (cached !== undefined || this.#link.facts.hasGateway === true)
+    const needsTest = this.#sent[test] < MAX_TESTS[test] || (test === 'decoy' && suspectsCache)
+    if (this.#passesAnonymous || !needsTest) return
     this.#sent[test]++
-    const { kernel, mac } = targets[turn % targets.length] ?? {}
-    if (kernel?.address !== undefined && mac !== undefined)
-      this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: kernel.address, mac })
+    const target = this.#chooseTarget(suspects.length > 0 ? suspects : living, living)
+    if (target?.kernel.address === undefined) return
+    this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: target.kernel.address, mac: target.mac })
+  }
+
+  /** Picks the targets in turn. Each speaker begins with another member, so that no port has to answer many tests. */
+  #chooseTarget(targets: readonly LinkMember[], living: readonly LinkMember[]): LinkMember | undefined {
+    const sorted = targets.toSorted((a, b) => (a.node < b.node ? -1 : 1))
+    const ownPosition = living.filter(({ node }) => node < this.#common.self.node).length
+    return sorted[(ownPosition + this.#turn++) % sorted.length]
   }
 
   /**

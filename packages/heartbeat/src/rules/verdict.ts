@@ -54,10 +54,12 @@ export function evaluateMember(member: LinkMember, witnesses: readonly LinkMembe
   if (missesUs(member, link, now)) return 'MissesUs'
   const verdict = weighEvidence(member, witnesses, link, now)
   const { isOutnumbered, isApart } = link.side
-  const isAccused = verdict === 'Lost' || verdict === 'AwaitsAnswer'
-  if (!isAccused || !(isOutnumbered || isApart) || member.beat.leaving || hasLivingKernel(member)) return verdict
-  const deadline =
-    aliveAt(member) + (isOutnumbered ? outnumberedMs(member.intervalMs) : SILENT_AFTER_INTERVALS * member.intervalMs)
+  const wouldBeLost = verdict === 'Lost' || verdict === 'AwaitsAnswer'
+  const mayBeOurFault = isOutnumbered || isApart
+  if (!wouldBeLost || !mayBeOurFault || member.beat.leaving || hasLivingKernel(member)) return verdict
+  // We may be the side that is cut off, so the verdict waits for the gateway, and then for one last request.
+  const waitMs = isOutnumbered ? outnumberedMs(member.intervalMs) : SILENT_AFTER_INTERVALS * member.intervalMs
+  const deadline = aliveAt(member) + waitMs
   if (now < deadline) return 'AwaitsGateway'
   return member.askedAt < deadline ? 'AwaitsAnswer' : verdict
 }
@@ -87,10 +89,16 @@ function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], lin
   if (kernel === 'probed') return 'AwaitsKernel'
   if (testimonies.has('Denies')) return 'Lost'
   if (testimonies.has('Pending')) return 'AwaitsWitness'
+  return evaluateWithoutWitness(member, link, now)
+}
+
+/** Without a witness, the member is lost once some frame proves that our own link works, or once the deadline for that has passed. */
+function evaluateWithoutWitness(member: LinkMember, link: OwnLink, now: number): Verdict {
   // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
   // The same holds for heartbeats that arrived while we were mute, and have stopped since.
   const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)
-  const lastSignAt = Math.max(aliveAt(member), believedAt, now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt)
+  const kernelSignAt = now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt
+  const lastSignAt = Math.max(aliveAt(member), believedAt, kernelSignAt)
   const provenFrom = Math.max(lastSignAt + ARRIVAL_PROVES_AFTER_INTERVALS * member.intervalMs, link.listeningSince)
   if (link.arrivedAt >= provenFrom) return 'Lost'
   const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
@@ -101,8 +109,11 @@ function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], lin
 function testimonyOf(witness: LinkMember, member: LinkMember, now: number): Testimony {
   const verdictMs = SILENT_AFTER_INTERVALS * member.intervalMs
   const isFresh = now - witness.frameAt <= WITNESS_FRESH_INTERVALS * witness.intervalMs
+  if (!isFresh) return 'Pending'
   const report = reportOf(witness.beat, member)
-  if (isFresh && report?.heard && now - (witness.frameAt - report.ageMs) < verdictMs)
-    return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
-  return isFresh && (report !== undefined || !isFull(witness.beat)) ? 'Denies' : 'Pending'
+  if (report === undefined) return isFull(witness.beat) ? 'Pending' : 'Denies'
+  const heardAt = witness.frameAt - report.ageMs
+  const hearsIt = report.heard && now - heardAt < verdictMs
+  if (!hearsIt) return 'Denies'
+  return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
 }

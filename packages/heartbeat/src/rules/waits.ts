@@ -69,18 +69,23 @@ export class Waits {
    * periodic resync looks at it again.
    */
   earliestStep(contest: Contest, step: Step, since: number, now: number): Wait {
-    const { entry, link, me } = contest
+    const { entry, link } = contest
     const { address } = entry
     if (step.why === 'NoCandidate' && entry.candidates.length > 0) return { at: since + HAND_OVER_MS, because: 'Successor' }
     if (link.holds.has(address)) return { at: since, because: undefined }
     if (step.why === 'BetterCandidate' && !this.#mayFailBack(contest, step, now)) return { at: Infinity, because: 'Failback' }
     const delays = listDelays(contest, step).filter(([, ms]) => ms > 0)
     const afterDelays = { at: delays.reduce((at, [, ms]) => at + ms, since), because: delays.at(-1)?.[0] }
-    if (step.why !== 'Vacant' && step.why !== 'HolderLost') return afterDelays
+    const isVacant = step.why === 'Vacant' || step.why === 'HolderLost'
+    return isVacant ? this.#waitForVacant(contest, afterDelays, since) : afterDelays
+  }
+
+  /** A vacant address also waits for a successor that we may not hear, and for its former owner. The latest of the waits counts. */
+  #waitForVacant({ entry: { address }, me }: Contest, afterDelays: Wait, since: number): Wait {
     const former = this.#formerLinkOwners.get(address)
     const waits: readonly Wait[] = [
       { at: since, because: undefined },
-      ...(former === me.node ? [] : [afterDelays]),
+      ...(former === me.node ? [] : [afterDelays]), // The former owner does not wait for better candidates.
       { at: this.#successorUntil.get(address) ?? LONG_AGO, because: 'Successor' },
       { at: former === undefined ? LONG_AGO : this.#awaitFormer(former, me.node, since), because: 'FormerHolder' },
     ]
@@ -190,12 +195,13 @@ export class Waits {
    */
   #awaitFormer(former: NodeId, self: NodeId, since: number): number {
     const intervalMs = unhurried(this.#link.intervalMs)
-    if (former === self)
-      return since + (since - this.#cutAt < FORMER_HOLD_LASTS_MS ? 0 : AWAIT_NEWER_OWNER_INTERVALS * intervalMs)
+    if (former === self) {
+      const mayHaveMissedMove = since - this.#cutAt >= FORMER_HOLD_LASTS_MS
+      return mayHaveMissedMove ? since + AWAIT_NEWER_OWNER_INTERVALS * intervalMs : since
+    }
     const backAt = this.#backAt.get(former)
-    return backAt === undefined
-      ? this.#lastBackAt + AWAIT_PORTS_INTERVALS * intervalMs
-      : backAt + AWAIT_FORMER_OWNER_INTERVALS * intervalMs
+    if (backAt === undefined) return this.#lastBackAt + AWAIT_PORTS_INTERVALS * intervalMs
+    return backAt + AWAIT_FORMER_OWNER_INTERVALS * intervalMs
   }
 }
 

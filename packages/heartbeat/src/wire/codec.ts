@@ -82,14 +82,7 @@ export function encodeHeartbeat<Key>(
   const reports = heartbeat.reports.slice(0, MAX_REPORTS)
   b[0] = VERSION
   b[1] = KINDS.indexOf(heartbeat.kind)
-  b[2] =
-    (heartbeat.ready ? READY : 0) |
-    (heartbeat.leaving ? LEAVING : 0) |
-    (heartbeat.isolated ? ISOLATED : 0) |
-    (heartbeat.lacksIpv6 ? LACKS_IPV6 : 0) |
-    (heartbeat.gossips ? GOSSIPS : 0) |
-    (heartbeat.sick ? SICK : 0) |
-    (heartbeat.nonce === undefined ? 0 : HAS_NONCE)
+  b[2] = flagsOf(heartbeat)
   b[3] = signing.length
   putU16(b, 6, heartbeat.intervalMs)
   putId(b, 8, heartbeat.cluster)
@@ -109,20 +102,7 @@ export function encodeHeartbeat<Key>(
     putReport(b, at, report)
     at += REPORT_BYTES
   }
-  let previousIpv6: Uint8Array | undefined
-  let holds = 0
-  for (const hold of heartbeat.holds.slice(0, MAX_HOLDS)) {
-    const address = ipBytes(hold.address)
-    const sharesPrefix = address.length === 16 && previousIpv6 !== undefined && startsWith(address, previousIpv6.subarray(0, 8))
-    const written = sharesPrefix ? address.subarray(8) : address
-    if (at + 4 + written.length > holdsLimit) break
-    putU32(b, at, holdFlags(hold, address.length === 16, sharesPrefix) + Math.min(hold.term, MAX_TERM))
-    b.set(written, at + 4)
-    at += 4 + written.length
-    if (address.length === 16) previousIpv6 = address
-    holds++
-  }
-  b[67] = holds
+  at = putHolds(b, at, heartbeat.holds, holdsLimit)
   b.set(parts, at)
   at += parts.length
   putU16(b, 4, at)
@@ -132,6 +112,42 @@ export function encodeHeartbeat<Key>(
     for (let i = 0; i < CODE_BYTES; i++) b[at++] = u8(code, i)
   }
   return b.subarray(0, at)
+}
+
+function flagsOf(heartbeat: Heartbeat): number {
+  return (
+    (heartbeat.ready ? READY : 0) |
+    (heartbeat.leaving ? LEAVING : 0) |
+    (heartbeat.isolated ? ISOLATED : 0) |
+    (heartbeat.lacksIpv6 ? LACKS_IPV6 : 0) |
+    (heartbeat.gossips ? GOSSIPS : 0) |
+    (heartbeat.sick ? SICK : 0) |
+    (heartbeat.nonce === undefined ? 0 : HAS_NONCE)
+  )
+}
+
+/**
+ * Writes the holds that fit before the offset `limit`, and their number into the header. Returns the offset after them.
+ * An IPv6 address omits its first 8 bytes if they are those of the previous IPv6 address.
+ */
+function putHolds(b: Uint8Array, from: number, holds: readonly Hold[], limit: number): number {
+  let at = from
+  let previousIpv6: Uint8Array | undefined
+  let count = 0
+  for (const hold of holds.slice(0, MAX_HOLDS)) {
+    const address = ipBytes(hold.address)
+    const isIpv6 = address.length === 16
+    const sharesPrefix = isIpv6 && previousIpv6 !== undefined && startsWith(address, previousIpv6.subarray(0, 8))
+    const written = sharesPrefix ? address.subarray(8) : address
+    if (at + 4 + written.length > limit) break
+    putU32(b, at, holdFlags(hold, isIpv6, sharesPrefix) + Math.min(hold.term, MAX_TERM))
+    b.set(written, at + 4)
+    at += 4 + written.length
+    if (isIpv6) previousIpv6 = address
+    count++
+  }
+  b[67] = count
+  return at
 }
 
 /** Checks and decodes a heartbeat. The cluster id is checked before the signature, so a frame of another cluster costs no HMAC. */
@@ -227,7 +243,8 @@ function holdsAt(
     const word = u32(b, at)
     const isIpv6 = word >= IS_IPV6
     const sharesPrefix = isIpv6 && (word & SAME_PREFIX) !== 0
-    const end = at + 4 + (isIpv6 && !sharesPrefix ? 16 : isIpv6 ? 8 : 4)
+    const ipv6Bytes = sharesPrefix ? 8 : 16
+    const end = at + 4 + (isIpv6 ? ipv6Bytes : 4)
     if (end > b.length) return undefined
     if (sharesPrefix) ipv6?.set(b.subarray(at + 4, end), 8)
     else if (isIpv6) ipv6 = new Uint8Array(b.subarray(at + 4, end))

@@ -113,7 +113,8 @@ function decodePart(part: number, body: Uint8Array, beat: Draft): boolean {
   if (part === RESTART) return set('restart', ipFromBytes(body))
   if (part === ADDRESS) return set('address', ipFromBytes(body))
   if (part === HEALTH) return set('passes', u8(body, 0))
-  return part !== STAND_INS || set('holds', withStandIns(body, beat.holds))
+  if (part === STAND_INS) return set('holds', withStandIns(body, beat.holds))
+  return true // The part belongs to a later release.
 }
 
 function withStandIns(b: Uint8Array, holds: readonly Hold[]): readonly Hold[] | undefined {

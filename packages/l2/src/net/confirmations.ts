@@ -34,21 +34,21 @@ export interface HeardAnswer {
 interface Check {
   readonly answer: HeardAnswer
   /** The callbacks of the answers that count if this check succeeds, by address. */
-  readonly held: Map<Ip, () => void>
-  probedAllAt: number
-  probedAloneAt: number
+  readonly waiting: Map<Ip, () => void>
+  broadcastAt: number
+  unicastAt: number
 }
 
 export class Confirmations {
   readonly #clock: Clock
-  readonly #probeAlone: (answer: HeardAnswer) => void
+  readonly #probeByUnicast: (answer: HeardAnswer) => void
   readonly #standings = new Map<string, { readonly is: 'trusted' | 'doubted'; readonly until: number }>()
   readonly #checks = new Map<string, Check>()
   #confirmed = 0
 
-  constructor(clock: Clock, probeAlone: (answer: HeardAnswer) => void) {
+  constructor(clock: Clock, probeByUnicast: (answer: HeardAnswer) => void) {
     this.#clock = clock
-    this.#probeAlone = probeAlone
+    this.#probeByUnicast = probeByUnicast
   }
 
   /** Calls `count` as soon as the answer is known to come from the machine itself. If that is never shown, it is never called. */
@@ -57,23 +57,23 @@ export class Confirmations {
     const key = standing === 'doubted' ? `${machineOf(answer)} ${answer.address}` : machineOf(answer)
     const check = standing === 'trusted' ? undefined : (this.#checks.get(key) ?? this.#beginCheck(key, answer))
     if (check === undefined) return void count()
-    check.held.set(answer.address, count)
-    const isConfirmation = answer.address === check.answer.address && check.probedAloneAt > check.probedAllAt
+    check.waiting.set(answer.address, count)
+    const isConfirmation = answer.address === check.answer.address && check.unicastAt > check.broadcastAt
     if (!isConfirmation) return
     this.#checks.delete(key)
     if (standing === undefined) this.#setTrust(answer, 'trusted', TRUST_MS[this.#confirmed++ % TRUST_MS.length] ?? 0)
-    for (const countAnswer of check.held.values()) countAnswer()
+    for (const countAnswer of check.waiting.values()) countAnswer()
   }
 
   /** Records a broadcast probe for the address, because the next answers may then come from a cache again. */
   noteProbeToAll(link: string, address: Ip): void {
     for (const check of this.#checks.values())
-      if (check.answer.address === address && check.answer.link === link) check.probedAllAt = this.#clock.now()
+      if (check.answer.address === address && check.answer.link === link) check.broadcastAt = this.#clock.now()
   }
 
   #beginCheck(key: string, answer: HeardAnswer): Check | undefined {
     if (this.#checks.size >= MAX_AT_ONCE) return undefined
-    const check: Check = { answer, held: new Map(), probedAllAt: LONG_AGO, probedAloneAt: LONG_AGO }
+    const check: Check = { answer, waiting: new Map(), broadcastAt: LONG_AGO, unicastAt: LONG_AGO }
     this.#checks.set(key, check)
     this.#clock.after(CACHE_ANSWERS_WITHIN_MS, () => this.#probe(key, check, PAUSES_MS))
     return check
@@ -86,9 +86,9 @@ export class Confirmations {
       this.#setTrust(check.answer, 'doubted', DOUBT_MS)
       return
     }
-    if (this.#clock.now() - check.probedAllAt >= CACHE_ANSWERS_WITHIN_MS) {
-      check.probedAloneAt = this.#clock.now()
-      this.#probeAlone(check.answer)
+    if (this.#clock.now() - check.broadcastAt >= CACHE_ANSWERS_WITHIN_MS) {
+      check.unicastAt = this.#clock.now()
+      this.#probeByUnicast(check.answer)
     }
     this.#clock.after(pauseMs, () => this.#probe(key, check, later))
   }

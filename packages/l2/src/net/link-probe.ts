@@ -143,7 +143,10 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     },
     askGateway(index) {
       const state = probed.get(index)
-      state?.gateway?.ask(state.link, state.unanswered++ < MAX_UNANSWERED_UNICASTS ? state.gatewayMac : undefined)
+      if (state?.gateway === undefined) return
+      const isUnicast = state.unanswered < MAX_UNANSWERED_UNICASTS
+      state.unanswered++
+      state.gateway.ask(state.link, isUnicast ? state.gatewayMac : undefined)
     },
     answersDummy(index, gateway) {
       const state = probed.get(index)

@@ -50,8 +50,7 @@ export function openNeighbour(
   { open, isAnonymous = false, onAnswer, onClosed }: NeighbourOptions,
 ): Neighbour {
   const isIpv6 = familyOf(ip) === 'ipv6'
-  // A router may ignore the dummy address, and answer other requests of this node. Its silence must then mean nothing.
-  const onlyTo = isAnonymous ? NO_IP : canAsk(link, ip) ? undefined : DUMMY_IP
+  const onlyTo = isAnonymous ? NO_IP : requiredTarget(link, ip)
   const socket = open(link, {
     etherType: isIpv6 ? ETHERTYPE_IPV6 : ETHERTYPE_ARP,
     onFrame({ bytes, ageMicros }) {
@@ -66,6 +65,12 @@ export function openNeighbour(
   else socket.filterGroups({ offset: 0, words: [] })
   return { ask: (from, to) => void socket.send(requestOf(from, ip, to, isAnonymous)), close: () => socket.close() }
 }
+
+/**
+ * Returns DUMMY_IP if the link must probe from it, because only answers to that address count then. A router may ignore the dummy
+ * address but answer other requests of this node. It would then seem to answer probes, and its next silence would look like a fault.
+ */
+const requiredTarget = (link: Link, ip: Ip): Ip | undefined => (canAsk(link, ip) ? undefined : DUMMY_IP)
 
 function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
   const [{ mac }, source] = [link, sourceFor(link, ip)]

@@ -117,7 +117,8 @@ export class Questions {
     const { senderIp: address, senderMac: mac } = lanClaim
     const mayBeCached = lanClaim.isAnswer === true && isFromOther && isHost(mac)
     if (!mayBeCached) return this.#believeLanClaim(lanClaim, link)
-    if (!this.#countAnswer(lanClaim, link, false) && !this.#view.answersOn(link, address)) return undefined
+    const questionNeedsConfirmation = this.#countAnswer(lanClaim, link, false)
+    if (!questionNeedsConfirmation && !this.#view.answersOn(link, address)) return undefined
     this.#confirmations.hear({ link, address, mac }, () => {
       const confirmed = this.#believeLanClaim(lanClaim, link)
       if (confirmed !== undefined) this.#options.onForeign(confirmed)

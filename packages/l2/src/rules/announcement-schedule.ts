@@ -202,9 +202,13 @@ class LinkSchedule {
 
   start(address: Ip, isReminder = false): void {
     const waitsIn = this.#running.get(address)?.waitsIn
-    const unclaimed = isReminder && waitsIn !== this.#first ? this.#reminders : this.#first
-    const queue = this.#claimedOnLan.has(address) ? this.#urgent : unclaimed
+    const queue = this.#chooseFirstQueue(address, isReminder && waitsIn !== this.#first)
     if (waitsIn !== queue) queue.push(this.#replace(address, { round: 0, roundStart: 0, isNew: true, waitsIn: queue }))
+  }
+
+  #chooseFirstQueue(address: Ip, mayWait: boolean): Queue<ScheduledAnnouncement> {
+    if (this.#claimedOnLan.has(address)) return this.#urgent
+    return mayWait ? this.#reminders : this.#first
   }
 
   noteLanClaim(address: Ip): void {
@@ -251,12 +255,17 @@ class LinkSchedule {
   }
 
   sendDue(now: number, send: Send): void {
-    const drain = (list: () => readonly Step[], rate: RateLimit): void => {
-      const next = (): Step | undefined => (rate.readyAt() <= now ? list().find(({ at }) => at <= now) : undefined)
-      for (let step = next(); step !== undefined && rate.take(now); step = next()) step.take(send, now)
+    this.#drain(this.#listFirstSteps, this.#takeoverRate, send, now)
+    this.#drain(this.#listOtherSteps, this.#otherRate, send, now)
+  }
+
+  /** Sends due frames in the order of their priority, for as long as the rate limit allows. */
+  #drain(listSteps: () => readonly Step[], rate: RateLimit, send: Send, now: number): void {
+    while (rate.readyAt() <= now) {
+      const step = listSteps().find(({ at }) => at <= now)
+      if (step === undefined || !rate.take(now)) return
+      step.take(send, now)
     }
-    drain(this.#listFirstSteps, this.#takeoverRate)
-    drain(this.#listOtherSteps, this.#otherRate)
   }
 
   wakeAt(): number {
@@ -298,7 +307,8 @@ class LinkSchedule {
   }
 
   #stepToRouter = (requests: RouterRequests): readonly Step[] => {
-    const [{ router }, next] = [requests, requests.next()]
+    const { router } = requests
+    const next = requests.next()
     if (next === undefined) return []
     const { address, at } = next
     const take: Step['take'] = (send, now) => {

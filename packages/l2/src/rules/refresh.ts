@@ -30,15 +30,18 @@ export function createRefresh(addresses: Pick<ReadonlyMap<Ip, unknown>, 'keys' |
   }
   return {
     due(now) {
-      if (addresses.size === 0) lastAt = undefined
-      else if (lastAt === undefined)
-        lastAt = now // it has just been announced
-      else if (now >= lastAt + pauseMs()) {
-        lastAt = now
-        const address = next()
-        return address === undefined ? [] : [address]
+      if (addresses.size === 0) {
+        lastAt = undefined
+        return []
       }
-      return []
+      if (lastAt === undefined) {
+        lastAt = now // The first address has just been announced by its takeover.
+        return []
+      }
+      if (now < lastAt + pauseMs()) return []
+      lastAt = now
+      const address = next()
+      return address === undefined ? [] : [address]
     },
     wakeAt: () => (lastAt === undefined || addresses.size === 0 ? undefined : lastAt + pauseMs()),
   }

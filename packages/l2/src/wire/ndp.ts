@@ -98,18 +98,15 @@ export function decodeNdpFrame(b: Uint8Array): NdpFrame | Drop<NdpFrameDrop> {
     ...(linkMac !== undefined && { linkMac }),
   }
   if (isSolicitation) {
-    const isCheck = addressed.source === '::'
-    if (isCheck && !isSolicitedNodeGroup(b, DESTINATION)) return drop('ndp-check-not-to-group')
-    return isCheck && linkMac !== undefined
-      ? drop('ndp-check-with-mac')
-      : { kind: 'solicitation', ...addressed, ...(nonce && { nonce }) }
+    const isDuplicateCheck = addressed.source === '::'
+    if (isDuplicateCheck && !isSolicitedNodeGroup(b, DESTINATION)) return drop('ndp-check-not-to-group')
+    if (isDuplicateCheck && linkMac !== undefined) return drop('ndp-check-with-mac')
+    return { kind: 'solicitation', ...addressed, ...(nonce && { nonce }) }
   }
   const flags = u8(b, 58)
-  const [router, solicited, override] = [ROUTER, SOLICITED, OVERRIDE].map((flag) => (flags & flag) !== 0) as [
-    boolean,
-    boolean,
-    boolean,
-  ]
+  const router = (flags & ROUTER) !== 0
+  const solicited = (flags & SOLICITED) !== 0
+  const override = (flags & OVERRIDE) !== 0
   if (solicited && u8(b, DESTINATION) === 0xff) return drop('ndp-solicited-to-group')
   return { kind: 'advertisement', ...addressed, router, solicited, override }
 }

@@ -71,7 +71,8 @@ export class Answerers {
     const { speakers, links } = this.#facts
     const known = this.#neighbours.get(link)
     const isKnown = (mac: Mac): boolean => speakers.nodeOf(mac) !== undefined || links.isOurs(mac)
-    if ((known !== undefined && now < known.until) || answers.values().every((macs) => macs.keys().every(isKnown))) return []
+    if (known !== undefined && now < known.until) return []
+    if (answers.values().every((macs) => macs.keys().every(isKnown))) return []
     this.#neighbours.set(link, { nodes: known?.nodes ?? new Map(), until: now + LINK_CONCLUSION_LASTS_MS })
     const addresses = [speakers.listed.own ?? '', ...speakers.others().keys()].flatMap((text) => parseIp(text) ?? [])
     return addresses.filter((ip) => links.isInSubnet(link, ip))
@@ -84,10 +85,11 @@ export class Answerers {
   learnSpeakers(link: number, answers: ProbeAnswers): void {
     const others = this.#facts.speakers.others()
     const pairs = [...answers].flatMap(([ip, macs]) => Array.from(macs.keys(), (mac) => ({ ip, mac })))
-    const hosts = pairs.filter(({ ip, mac }) => others.has(ip) && !pairs.some((other) => other.mac === mac && other.ip !== ip))
+    const answersForAnother = (mac: Mac, ip: Ip): boolean => pairs.some((other) => other.mac === mac && other.ip !== ip)
+    const hosts = pairs.filter(({ ip, mac }) => others.has(ip) && !answersForAnother(mac, ip))
+    const nodeNameAt = (ip: Ip): string | undefined => (others.get(ip) === ip ? undefined : others.get(ip))
     const known = this.#neighbours.get(link)
-    if (known !== undefined)
-      known.nodes = new Map(hosts.map(({ ip, mac }) => [mac, others.get(ip) === ip ? undefined : others.get(ip)]))
+    if (known !== undefined) known.nodes = new Map(hosts.map(({ ip, mac }) => [mac, nodeNameAt(ip)]))
   }
 
   forgetLink(link: number): void {

@@ -46,7 +46,7 @@ export class ConflictCheck {
    * For each probe, the speakers that might have answered when it was sent. One of them may give the address up before the answers are
    * evaluated, and must not count as a conflict then.
    */
-  readonly #counted = new WeakMap<Probe, ReadonlyMap<Ip, ReadonlySet<Mac>>>()
+  readonly #speakersAtProbe = new WeakMap<Probe, ReadonlyMap<Ip, ReadonlySet<Mac>>>()
 
   constructor(deps: LanDeps) {
     this.#deps = deps
@@ -65,11 +65,11 @@ export class ConflictCheck {
   checkTaken(address: Ip, { mayBeNew, isLeft }: { readonly mayBeNew: boolean; readonly isLeft: boolean }, now: number): void {
     const { silences, knowsSpeakers } = this.#deps
     if (silences.in('all').has(address)) return
-    const isFirst = mayBeNew && !this.before.has(address, now)
-    const mustWait =
-      this.#yieldsToGateway(address) || (knowsSpeakers() && (isFirst || (isLeft && this.#policyOf(address) === 'yield')))
-    const until = this.#probe(mustWait ? 'new' : 'taken', address, now)
-    if (mustWait) silences.renew(address, 'all', { why: 'BeingChecked', until })
+    const isNew = mayBeNew && !this.before.has(address, now)
+    const wouldYieldAgain = (): boolean => isLeft && this.#policyOf(address) === 'yield'
+    const mustCheckFirst = this.#yieldsToGateway(address) || (knowsSpeakers() && (isNew || wouldYieldAgain()))
+    const until = this.#probe(mustCheckFirst ? 'new' : 'taken', address, now)
+    if (mustCheckFirst) silences.renew(address, 'all', { why: 'BeingChecked', until })
   }
 
   /** Ends the checks and any conflict of an address that this speaker no longer holds. */
@@ -120,7 +120,7 @@ export class ConflictCheck {
   }
 
   noteSent(probe: Probe): void {
-    this.#counted.set(probe, new Map(probe.addresses.map((address) => [address, this.#deps.election.mayAnswer(address)])))
+    this.#speakersAtProbe.set(probe, new Map(probe.addresses.map((address) => [address, this.#deps.election.mayAnswer(address)])))
   }
 
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
@@ -128,7 +128,7 @@ export class ConflictCheck {
     for (const address of probe.addresses) {
       const links = election.holdsOn(address)
       if (links.length === 0) continue
-      const wasCounted = ({ mac }: Answerer): boolean => this.#counted.get(probe)?.get(address)?.has(mac) === true
+      const wasCounted = ({ mac }: Answerer): boolean => this.#speakersAtProbe.get(probe)?.get(address)?.has(mac) === true
       const others = answerers
         .identifyAll(address, answers, now)
         .filter((answerer) => links.includes(answerer.link) && !wasCounted(answerer))
@@ -161,11 +161,11 @@ export class ConflictCheck {
    */
   #chooseMachine(others: readonly Answerer[], address: Ip, now: number): Answerer | undefined {
     const known = this.#conflicts.get(address)?.mac
-    const order = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
-    const ordered = others.toSorted((a, b) => order(a) - order(b))
-    if (this.#yieldsToGateway(address)) return ordered.find((answerer) => answerer.node === undefined || answerer.kind === 'Node')
-    const machines = this.#deps.knowsSpeakers() ? ordered.filter(canConflict) : []
-    return machines.find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
+    const rankOf = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
+    const ordered = others.toSorted((a, b) => rankOf(a) - rankOf(b))
+    if (this.#yieldsToGateway(address)) return ordered.find(({ node, kind }) => node === undefined || kind === 'Node')
+    if (!this.#deps.knowsSpeakers()) return undefined // Any answer could be that of a speaker without heartbeats.
+    return ordered.filter(canConflict).find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
   }
 
   /** Counts the machine's answer, and returns whether it is an ARP proxy. If this answer has proven that, its earlier conflicts end. */

@@ -1,16 +1,16 @@
 /** Iterates round-robin over a collection that may change, a few items per call. */
 export class InTurn<T> {
   readonly #all: () => Iterable<T>
-  #rest: IteratorObject<T> = [].values()
+  #remaining: IteratorObject<T> = [].values()
 
   constructor(all: () => Iterable<T>) {
     this.#all = all
   }
 
   next(count: number): readonly T[] {
-    const items = [...this.#rest.take(count)]
+    const items = [...this.#remaining.take(count)]
     if (items.length === count) return items
-    this.#rest = Iterator.from(this.#all())
-    return [...new Set([...items, ...this.#rest.take(count - items.length)])]
+    this.#remaining = Iterator.from(this.#all())
+    return [...new Set([...items, ...this.#remaining.take(count - items.length)])]
   }
 }

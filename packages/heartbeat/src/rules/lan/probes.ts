@@ -103,14 +103,19 @@ export class Probes {
     this.#count({ scope: link, kind: 'announcement', at: now })
   }
 
+  /** Returns the time from which the budget has room for a frame of this kind. That time may be in the past. */
   roomAt(kind: keyof typeof MAX_IN_WINDOW | 'follow-up', scope: Scope): number {
     if (kind === 'follow-up') return this.#followUpAt(scope)
-    const isForVerdict = kind === 'kernel' || kind === 'gateway'
-    const frames = isForVerdict ? this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent') : this.#sent
-    const at = findRoom(frames, scope, MAX_IN_WINDOW[kind])
-    if (isForVerdict || kind === 'routine' || kind === 'test') return at
+    if (kind === 'kernel' || kind === 'gateway') {
+      // Verdicts depend on these probes, so announcements and urgent probes must not delay them.
+      const frames = this.#sent.filter((sent) => sent.kind !== 'announcement' && sent.kind !== 'urgent')
+      return findRoom(frames, scope, MAX_IN_WINDOW[kind])
+    }
+    const at = findRoom(this.#sent, scope, MAX_IN_WINDOW[kind])
+    if (kind === 'routine' || kind === 'test') return at
+    // An announcement gets a higher limit once none has been sent for a while, so that probes cannot starve it.
     const lateAt = this.#lastSentAt('announcement', scope) + LATE_ANNOUNCEMENT_MS
-    return Math.min(at, Math.max(lateAt, findRoom(frames, scope, MAX_BEFORE_LATE_ANNOUNCEMENT)))
+    return Math.min(at, Math.max(lateAt, findRoom(this.#sent, scope, MAX_BEFORE_LATE_ANNOUNCEMENT)))
   }
 
   /** Removes and returns the probes that are due now, and counts them as sent. */
@@ -150,8 +155,10 @@ export class Probes {
       addresses.push(address)
     }
     if (pace === 'routine') this.#count({ scope, kind: 'routine', at: now })
-    else lane.nextAt = now + addresses.length * PROBE_SPACING_MS[pace]
-    if (pace !== 'routine' && addresses.length <= FEW) for (const _ of addresses) this.#count({ scope, kind: 'urgent', at: now })
+    else {
+      lane.nextAt = now + addresses.length * PROBE_SPACING_MS[pace]
+      if (addresses.length <= FEW) for (const _ of addresses) this.#count({ scope, kind: 'urgent', at: now })
+    }
     return { purpose, scope, addresses }
   }
 

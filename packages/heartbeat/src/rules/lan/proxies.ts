@@ -38,8 +38,10 @@ export class Proxies {
 
   /** Forgets that the machine has answered for the address, unless it is already known to be a proxy. */
   noteGone(mac: Mac, address: Ip, now: number): void {
-    const services = this.has(mac, now) ? undefined : this.#find(mac, now)?.services
-    for (const [service, known] of services ?? []) if (known === address) services?.delete(service)
+    if (this.has(mac, now)) return
+    const services = this.#find(mac, now)?.services
+    if (services === undefined) return
+    for (const [service, known] of services) if (known === address) services.delete(service)
   }
 
   #find(mac: Mac, now: number): Machine | undefined {

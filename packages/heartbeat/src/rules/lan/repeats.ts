@@ -13,7 +13,7 @@ import type { ConflictPolicy, Emit } from './facts.ts'
 interface Defence {
   readonly until: number
   /** The other machine has announced the address again meanwhile, so another defence follows at `until`. */
-  isAwaited: boolean
+  isDueAgain: boolean
 }
 
 export class Repeats {
@@ -40,18 +40,18 @@ export class Repeats {
   defend(address: Ip, now: number): void {
     if ((this.#policyAgainstHost(address) ?? 'defend') !== 'defend') return
     const last = this.#defences.get(address)
-    if (last !== undefined) last.isAwaited = true
+    if (last !== undefined) last.isDueAgain = true
     else {
-      this.#defences.set(address, { until: now + DEFEND_EVERY_MS, isAwaited: false })
+      this.#defences.set(address, { until: now + DEFEND_EVERY_MS, isDueAgain: false })
       this.#emit({ do: 'repeat', address, link: undefined, rounds: 'one' })
     }
   }
 
   tick(now: number): void {
-    for (const [address, { until, isAwaited }] of this.#defences) {
+    for (const [address, { until, isDueAgain }] of this.#defences) {
       if (until > now) return
       this.#defences.delete(address)
-      if (isAwaited) this.defend(address, now)
+      if (isDueAgain) this.defend(address, now)
     }
   }
 }

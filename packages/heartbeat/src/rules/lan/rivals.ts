@@ -214,18 +214,23 @@ export class RivalPolicy {
   }
 
   /** Returns how long this node keeps answering beside the rival before it yields. */
-  #verdictDelayMs(address: Ip, rival: Answerer): number {
-    const { speakers, election, links, table, ids } = this.#deps
+  #yieldDelayMs(address: Ip, rival: Answerer): number {
+    const { election, links, table, ids } = this.#deps
     const { kind, mac, node } = rival
     if (kind === 'Own') return 0
     if (node !== undefined && table.get(address)?.candidates.includes(node) !== true) return Number.POSITIVE_INFINITY
     if (this.#onlyWithIpv6(address, rival) === 'rival') return 0
     if (this.#silences.has(address) && !this.#mayServeBetter(address, rival)) return 0
-    const isBetter =
+    const isRivalBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
-    const isMember = node !== undefined && speakers.isAlive(node)
-    const { besideBetter, besideWorse } = YIELD_DELAY_STEPS[isMember ? 'member' : speakers.isAlone ? 'alone' : 'stranger']
-    return (isBetter ? besideBetter : besideWorse) * (FAILURE_DELAY_STEP_MS + this.#backlogMs)
+    const { besideBetter, besideWorse } = YIELD_DELAY_STEPS[this.#gossipRelationTo(node)]
+    return (isRivalBetter ? besideBetter : besideWorse) * (FAILURE_DELAY_STEP_MS + this.#backlogMs)
+  }
+
+  #gossipRelationTo(node: string | undefined): keyof typeof YIELD_DELAY_STEPS {
+    const { speakers } = this.#deps
+    if (node !== undefined && speakers.isAlive(node)) return 'member'
+    return speakers.isAlone ? 'alone' : 'stranger'
   }
 
   /**
@@ -279,40 +284,51 @@ export class RivalPolicy {
       if (rivals.length > 0) this.#contest(address, rivals, now)
       else this.#noteFree(address, missed, now)
     }
+    if (missed.size === 0) return
     // A rival that misses one probe may be gone, so its other addresses do not wait for their turn.
-    for (const [address, silence] of missed.size === 0 ? [] : this.#silences)
+    for (const [address, silence] of this.#silences) {
       if (silence.why !== 'BeingChecked' && missed.has(silence.mac)) this.#probe(address, now)
+    }
   }
 
+  /** Handles a probe that rivals have answered. We yield to the first whose delay is over, and otherwise answer and announce. */
   #contest(address: Ip, rivals: readonly Answerer[], now: number): void {
-    const { random, silences, repeats, table } = this.#deps
-    const wasAnswered = !this.#silences.has(address)
-    this.#noteRivals(wasAnswered, now)
+    const { random, silences, repeats } = this.#deps
+    const wasAnswering = !this.#silences.has(address)
+    this.#noteRivals(wasAnswering, now)
     const since = this.#contestedSince.get(address) ?? now - (random() * FAILURE_DELAY_STEP_MS) / 3
-    const winner = rivals.find((rival) => now - since >= this.#verdictDelayMs(address, rival))
+    const winner = rivals.find((rival) => now - since >= this.#yieldDelayMs(address, rival))
     this.#contestedSince.set(address, since)
     if (winner !== undefined) {
-      // Another speaker corrects the clients when it hears our claim. Another link of this node hears no claim.
-      for (const link of winner.kind === 'Own' && wasAnswered ? this.#betterLinks(address) : [])
-        repeats.correct(address, link, 'all')
-      const turnMs = (table.size / SILENT_PER_SAMPLE) * SAMPLE_EVERY_MS
-      const until = now + SAMPLE_SLOWDOWN * turnMs + SILENCE_SLACK_MS
-      silences.renew(address, this.#link, { why: 'OtherSpeakerAnswers', mac: winner.mac, node: winner.node, until })
+      this.#yieldTo(winner, address, wasAnswering, now)
       return
     }
     silences.end(address, this.#link)
     repeats.correct(address, this.#link, 'one')
-    if (rivals.some((rival) => Number.isFinite(this.#verdictDelayMs(address, rival)))) this.#probe(address, now)
+    const mayYieldLater = rivals.some((rival) => Number.isFinite(this.#yieldDelayMs(address, rival)))
+    if (mayYieldLater) this.#probe(address, now)
+  }
+
+  /** Silences the address until its next turn among the samples can renew the silence. */
+  #yieldTo(winner: Answerer, address: Ip, wasAnswering: boolean, now: number): void {
+    const { silences, repeats, table } = this.#deps
+    // Another speaker corrects the clients when it hears our announcement. Our own better link does not hear it, and must be told to.
+    if (winner.kind === 'Own' && wasAnswering) {
+      for (const link of this.#betterLinks(address)) repeats.correct(address, link, 'all')
+    }
+    const turnMs = (table.size / SILENT_PER_SAMPLE) * SAMPLE_EVERY_MS
+    const until = now + SAMPLE_SLOWDOWN * turnMs + SILENCE_SLACK_MS
+    silences.renew(address, this.#link, { why: 'OtherSpeakerAnswers', mac: winner.mac, node: winner.node, until })
   }
 
   /**
    * Records that the link has rivals. One contested address suggests more, so running checks are extended by the time to probe them all. If
    * this node was still answering for the address, it had not known of the rival, and all its other addresses are probed too.
    */
-  #noteRivals(wasAnswered: boolean, now: number): void {
+  #noteRivals(wasAnswering: boolean, now: number): void {
     if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#silences.size * PROBE_SPACING_MS.contested)
     this.#hasRivalsUntil = now + LINK_CONCLUSION_LASTS_MS
-    if (!wasAnswered || now < this.#sweptUntil) return
+    if (!wasAnswering || now < this.#sweptUntil) return
     for (const address of this.#deps.election.heldOn(this.#link)) if (!this.#silences.has(address)) this.#probe(address, now)
     this.#sweptUntil = now + this.#backlogMs + SILENCE_SLACK_MS
   }

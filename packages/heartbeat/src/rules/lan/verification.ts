@@ -35,7 +35,7 @@ export class TakeoverCheck {
   readonly #waiting = new Map<Ip, Takeover>()
   /** The takeovers whose probe is queued or waits for its answers. */
   readonly #probed = new Map<Ip, Takeover>()
-  readonly #unsaid: IgnoredAnnouncement[] = []
+  readonly #unsentReports: IgnoredAnnouncement[] = []
 
   constructor(link: number, deps: LanDeps) {
     this.#link = link
@@ -82,26 +82,32 @@ export class TakeoverCheck {
   }
 
   hearAnswers({ addresses }: Probe, answers: ProbeAnswers, now: number): void {
-    const { election, answerers, left, ids } = this.#deps
-    const heard = new Set(election.heardOn(this.#link).map(({ node }) => node))
+    const heard = new Set(this.#deps.election.heardOn(this.#link).map(({ node }) => node))
     for (const address of addresses) {
       const takeover = this.#probed.get(address)
       this.#probed.delete(address)
-      if (takeover === undefined || !heard.has(takeover.linkOwner)) continue
-      const linkOwner = ids.nameOf(takeover.linkOwner)
-      const all = answerers.identifyAll(address, answers, now)
-      const other = all.find(({ node }) => node !== linkOwner)
-      const [checks, ignored] = [takeover.checks + 1, takeover.ignored + (other === undefined ? 0 : 1)]
-      const isClear = all.length > 0 && other === undefined
-      if (!isClear && checks < MAX_CHECKS) this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
-      const isLeft = left.machineOf(address, this.#link, now) !== undefined
-      if (other !== undefined && !isLeft) this.#report({ address, mac: other.mac, times: ignored }, linkOwner)
+      if (takeover !== undefined && heard.has(takeover.linkOwner)) this.#evaluate(address, takeover, answers, now)
     }
+  }
+
+  /** A takeover is verified if the owner has answered, and nobody else. Otherwise it is checked again, and a wrong answer is reported. */
+  #evaluate(address: Ip, takeover: Takeover, answers: ProbeAnswers, now: number): void {
+    const { answerers, left, ids } = this.#deps
+    const linkOwner = ids.nameOf(takeover.linkOwner)
+    const all = answerers.identifyAll(address, answers, now)
+    const wrong = all.find(({ node }) => node !== linkOwner)
+    const checks = takeover.checks + 1
+    const ignored = takeover.ignored + (wrong === undefined ? 0 : 1)
+    const isVerified = all.length > 0 && wrong === undefined
+    if (!isVerified && checks < MAX_CHECKS)
+      this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
+    const isLeft = left.machineOf(address, this.#link, now) !== undefined
+    if (wrong !== undefined && !isLeft) this.#report({ address, mac: wrong.mac, times: ignored }, linkOwner)
   }
 
   /** Adds the waiting reports of ignored announcements to an outgoing multicast heartbeat. */
   addTo(heartbeat: Heartbeat): Heartbeat {
-    const ignored = this.#unsaid.splice(0, MAX_IN_PART)
+    const ignored = this.#unsentReports.splice(0, MAX_IN_PART)
     return ignored.length === 0 ? heartbeat : { ...heartbeat, ignored }
   }
 
@@ -119,7 +125,7 @@ export class TakeoverCheck {
   }
 
   #report(ignored: IgnoredAnnouncement, linkOwner: string): void {
-    if (this.#unsaid.length < MAX_UNSENT_REPORTS) this.#unsaid.push(ignored)
+    if (this.#unsentReports.length < MAX_UNSENT_REPORTS) this.#unsentReports.push(ignored)
     this.#deps.emit({ do: 'report-ignored', ...ignored, linkOwner, link: this.#link })
   }
 }
