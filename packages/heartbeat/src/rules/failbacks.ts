@@ -1,5 +1,5 @@
 import type { Ip } from '@clarion/inet'
-import { BETWEEN_RETURNS_MS, LONG_AGO } from './timing.ts'
+import { BETWEEN_FAILBACKS_MS, LONG_AGO } from './timing.ts'
 
 const FAILBACKS_PER_BATCH = 25
 
@@ -24,7 +24,7 @@ export class Failbacks {
 
   /** Rate-limits failbacks: counts one more against the current batch, and returns false if that batch is full. */
   takeTurn(now: number): boolean {
-    if (now - this.#batch.at >= BETWEEN_RETURNS_MS) this.#batch = { at: now, count: 0 }
+    if (now - this.#batch.at >= BETWEEN_FAILBACKS_MS) this.#batch = { at: now, count: 0 }
     return ++this.#batch.count <= FAILBACKS_PER_BATCH
   }
 }

@@ -66,7 +66,7 @@ export class Gateway {
   }
 
   /** Forgets the recent probes and answers. It is called while no decision needs the gateway: they say nothing about the next fault. */
-  rest(now: number): void {
+  forgetHistory(now: number): void {
     this.#answersInRow = 0
     this.#forgetProbes(now)
   }

@@ -96,9 +96,9 @@ export class HoldReader {
   readPiece(member: LinkMember, beat: Heartbeat, at: number): void {
     const [about] = beat.reports
     if (about !== undefined) {
-      const absent = this.#link.members.relayed(beat, about, at)
-      if (absent !== undefined) this.#learn(absent, absent.holds.takePiece(beat))
-    } else if (beat.holds.length > 0) this.#learn(member, member.holds.takePiece(beat))
+      const absent = this.#link.members.noteRelayed(beat, about, at)
+      if (absent !== undefined) this.#learn(absent, absent.holds.applyListPiece(beat))
+    } else if (beat.holds.length > 0) this.#learn(member, member.holds.applyListPiece(beat))
     else this.#deps.outbox.queueList(member.mac)
   }
 

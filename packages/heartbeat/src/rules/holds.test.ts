@@ -2,7 +2,7 @@ import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
-import { HeardHolds, type HoldSet, NAMED, OwnHolds } from './holds.ts'
+import { HeardHolds, type HoldSet, MAX_LISTED_HOLDS, OwnHolds } from './holds.ts'
 
 const ip = (n: number) => `192.0.${n >> 8}.${n & 255}` as Ip
 const said = (own: HoldSet, holds: readonly Hold[]) =>
@@ -16,7 +16,7 @@ function listen(acts: readonly { n: number; term: number; hears: boolean }[], ad
   let now = 0
   const beat = (hears: boolean) => {
     now += 100
-    const holds = own.named(now)
+    const holds = own.takeForHeartbeat(now)
     if (hears) heard.take(said(own, holds), now)
   }
   while (own.hasChanges) beat(true)
@@ -31,19 +31,22 @@ function listen(acts: readonly { n: number; term: number; hears: boolean }[], ad
 const acts = fc.array(fc.record({ n: fc.nat(120), term: fc.nat(3), hears: fc.boolean() }), { maxLength: 60 })
 
 describe('a listener’s knowledge of the addresses that another speaker holds', () => {
-  test.each([0, NAMED - 5, 100])('is correct with the next heartbeats, or known to be wrong; %d addresses', (addresses) => {
-    fc.assert(
-      fc.property(acts, (history) => {
-        const { own, heard, beat } = listen(history, addresses)
-        beat(true)
-        const isSame = own.size === heard.size && [...own.addresses()].every((a) => heard.get(a)?.term === own.get(a)?.term)
-        expect(heard.differsSince === undefined).toBe(isSame)
-        if (own.size < NAMED / 2) for (let i = 0; i < 4; i++) beat(true)
-        if (own.size < NAMED / 2) expect(heard.differsSince).toBeUndefined()
-      }),
-      { seed: 1 },
-    )
-  })
+  test.each([0, MAX_LISTED_HOLDS - 5, 100])(
+    'is correct with the next heartbeats, or known to be wrong; %d addresses',
+    (addresses) => {
+      fc.assert(
+        fc.property(acts, (history) => {
+          const { own, heard, beat } = listen(history, addresses)
+          beat(true)
+          const isSame = own.size === heard.size && [...own.addresses()].every((a) => heard.get(a)?.term === own.get(a)?.term)
+          expect(heard.differsSince === undefined).toBe(isSame)
+          if (own.size < MAX_LISTED_HOLDS / 2) for (let i = 0; i < 4; i++) beat(true)
+          if (own.size < MAX_LISTED_HOLDS / 2) expect(heard.differsSince).toBeUndefined()
+        }),
+        { seed: 1 },
+      )
+    },
+  )
 
   test('is correct after the pieces of the whole list', () => {
     fc.assert(
@@ -52,7 +55,7 @@ describe('a listener’s knowledge of the addresses that another speaker holds',
         const all = [...own.addresses()].map(
           (address): Hold => ({ address, term: own.get(address)?.term ?? 0, declined: false, stopped: false }),
         )
-        for (let i = 0; i < all.length; i += NAMED) heard.takePiece(said(own, all.slice(i, i + NAMED)))
+        for (let i = 0; i < all.length; i += MAX_LISTED_HOLDS) heard.applyListPiece(said(own, all.slice(i, i + MAX_LISTED_HOLDS)))
         expect([heard.size, heard.digest, heard.differsSince]).toEqual([own.size, own.digest, undefined])
       }),
       { seed: 1 },
@@ -65,7 +68,7 @@ test('a stop is named until its time is over, and noticed once', () => {
   const heard = new HeardHolds()
   own.set(ip(1), { term: 4, declined: false })
   own.stop(ip(1), 350)
-  expect(heard.take(said(own, own.named(0)), 0).stopped).toMatchObject([{ address: ip(1) }])
-  expect(heard.take(said(own, own.named(100)), 100).stopped).toEqual([])
-  expect(own.named(400)).toEqual([])
+  expect(heard.take(said(own, own.takeForHeartbeat(0)), 0).stopped).toMatchObject([{ address: ip(1) }])
+  expect(heard.take(said(own, own.takeForHeartbeat(100)), 100).stopped).toEqual([])
+  expect(own.takeForHeartbeat(400)).toEqual([])
 })

@@ -1,7 +1,7 @@
 /**
  * A hold says that a speaker answers for an address on a link. This file keeps our own holds and those heard from other speakers.
  *
- * Up to NAMED holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the count and a
+ * Up to MAX_LISTED_HOLDS holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the count and a
  * digest of all holds, so a receiver notices a missed change, and then requests the full list.
  *
  * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that the
@@ -11,16 +11,16 @@ import type { Ip } from '@clarion/inet'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
 
 /** One heartbeat lists at most this many holds. */
-export const NAMED = 40
+export const MAX_LISTED_HOLDS = 40
 /** Each change is repeated in this many heartbeats. */
 const SENDS_PER_CHANGE = 3
 
 /** What a `HoldSet` stores for each address. */
-export type Kept = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
+export type HoldState = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
 
 /** Addresses with their terms, and a digest that does not depend on their order. */
 export class HoldSet {
-  readonly #holds = new Map<Ip, Kept>()
+  readonly #holds = new Map<Ip, HoldState>()
   #digest = 0
 
   get size(): number {
@@ -29,7 +29,7 @@ export class HoldSet {
   get digest(): number {
     return this.#digest >>> 0
   }
-  get(address: Ip): Kept | undefined {
+  get(address: Ip): HoldState | undefined {
     return this.#holds.get(address)
   }
   has(address: Ip): boolean {
@@ -40,7 +40,7 @@ export class HoldSet {
   }
 
   /** Adds or updates the hold of the address, and returns whether anything has changed. */
-  set(address: Ip, { term, declined, standsInFor }: Kept): boolean {
+  set(address: Ip, { term, declined, standsInFor }: HoldState): boolean {
     const before = this.#holds.get(address)
     if (before?.term === term && before.declined === declined && before.standsInFor === standsInFor) return false
     if (before !== undefined) this.#digest ^= hash(address, before)
@@ -62,7 +62,7 @@ export class HoldSet {
 }
 
 /** FNV-1a, 32 bits. */
-function hash(address: Ip, { term, declined }: Kept): number {
+function hash(address: Ip, { term, declined }: HoldState): number {
   const text = `${address} ${term} ${declined}`
   let h = 0x811c9dc5
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)
@@ -72,14 +72,14 @@ function hash(address: Ip, { term, declined }: Kept): number {
 /** The holds of this speaker on one link. It also chooses which of them the next heartbeat lists. */
 export class OwnHolds extends HoldSet {
   /** The holds that have just ended. Heartbeats list them as `stopped` until the time `until`. */
-  readonly #stopped = new Map<Ip, { readonly held: Kept; readonly until: number }>()
+  readonly #stopped = new Map<Ip, { readonly held: HoldState; readonly until: number }>()
   /** For each changed address, how many more heartbeats must list it. */
   readonly #changes = new Map<Ip, number>()
   /** The number of changes that no heartbeat has listed yet. */
   #unsent = 0
 
-  override set(address: Ip, kept: Kept): boolean {
-    if (!super.set(address, kept)) return false
+  override set(address: Ip, hold: HoldState): boolean {
+    if (!super.set(address, hold)) return false
     this.#stopped.delete(address)
     this.#noteChange(address)
     return true
@@ -101,9 +101,9 @@ export class OwnHolds extends HoldSet {
   isUnsent = (address: Ip): boolean => this.#changes.get(address) === SENDS_PER_CHANGE
 
   /** Returns the holds for the next multicast heartbeat, and counts them as sent: all holds if they fit, and otherwise the changes. */
-  named(now: number): readonly Hold[] {
+  takeForHeartbeat(now: number): readonly Hold[] {
     for (const [address, { until }] of this.#stopped) if (now >= until) this.#stopped.delete(address)
-    if (this.size + this.#stopped.size > NAMED) return this.#takeChanges()
+    if (this.size + this.#stopped.size > MAX_LISTED_HOLDS) return this.#takeChanges()
     if (this.#changes.size > 0) this.#changes.clear() // V8 allocates a new table even for an empty map.
     this.#unsent = 0
     return this.#list([...this.#stopped.keys(), ...this.addresses()])
@@ -113,9 +113,9 @@ export class OwnHolds extends HoldSet {
     const holds: Hold[] = []
     for (const address of addresses) {
       const stopped = !this.has(address)
-      const kept = stopped ? this.#stopped.get(address)?.held : this.get(address)
-      if (kept !== undefined)
-        holds.push({ address, term: kept.term, declined: kept.declined && !stopped, stopped, standsInFor: kept.standsInFor })
+      const hold = stopped ? this.#stopped.get(address)?.held : this.get(address)
+      if (hold !== undefined)
+        holds.push({ address, term: hold.term, declined: hold.declined && !stopped, stopped, standsInFor: hold.standsInFor })
     }
     return holds
   }
@@ -127,7 +127,7 @@ export class OwnHolds extends HoldSet {
   }
 
   #takeChanges(): readonly Hold[] {
-    const addresses = [...this.#changes.keys().take(NAMED)]
+    const addresses = [...this.#changes.keys().take(MAX_LISTED_HOLDS)]
     for (const address of addresses) {
       const left = this.#changes.get(address) ?? 0
       this.#changes.delete(address)
@@ -168,7 +168,7 @@ export class HeardHolds extends HoldSet {
   /**
    * Applies a piece of the member's full list, and returns the changed addresses. Once the list is complete, holds not in it are removed.
    */
-  takePiece(heartbeat: Heartbeat): Iterable<Ip> {
+  applyListPiece(heartbeat: Heartbeat): Iterable<Ip> {
     const listing = this.#listing ?? new HoldSet()
     this.#listing = listing
     const changed = new Set<Ip>()

@@ -21,7 +21,7 @@ import {
   type WaitReason,
 } from './contest.ts'
 import { HoldReader } from './hold-reader.ts'
-import { type HoldSet, type Kept, OwnHolds } from './holds.ts'
+import { type HoldSet, type HoldState, OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import { Kernels } from './kernels.ts'
 import { LinkOwners } from './link-owners.ts'
@@ -36,11 +36,11 @@ import { type HoldEvent, standingOf } from './standing.ts'
 import { SwitchCache } from './switch-cache.ts'
 import {
   AFTER_CUT_CHECK_MS,
+  CHECK_MS_PER_MEMBER,
   EARLY_ANNOUNCEMENT_MS,
   GRACE_MS,
   HAND_OVER_MS,
   LONG_AGO,
-  LOOK_MS_PER_MEMBER,
   PAUSED_AFTER_INTERVALS,
   SILENT_AFTER_INTERVALS,
   unhurried,
@@ -167,7 +167,7 @@ export class LinkRules implements LinkView {
     const heard = this.members.heard(beat, from, at)
     if (heard === undefined) return
     if (beat.boot !== before?.boot) this.switchCache.noteNewMember()
-    if (beat.kind === 'ask') this.#outbox.isAsked = true
+    if (beat.kind === 'ask') this.#outbox.isBeatDue = true
     else if (beat.kind === 'list') this.#reader.readPiece(heard.member, beat, at)
     else if (beat.kind === 'beat') {
       this.#reader.readBeat(heard.member, beat, at, now)
@@ -232,8 +232,8 @@ export class LinkRules implements LinkView {
   }
 
   /** Marks another link of this node as lost at once, because that link is gone or has no carrier. */
-  lost(linkIndex: number): void {
-    const member = this.members.lose(linkIndex)
+  noteOwnLinkLost(linkIndex: number): void {
+    const member = this.members.markOwnLinkLost(linkIndex)
     if (member !== undefined) this.#markHoldsDirty(member)
   }
 
@@ -267,7 +267,7 @@ export class LinkRules implements LinkView {
 
   /** Makes the next heartbeat due at once, to tell the members of a change. */
   beatNow(): void {
-    this.#outbox.isAsked = true
+    this.#outbox.isBeatDue = true
   }
 
   // Time
@@ -287,7 +287,7 @@ export class LinkRules implements LinkView {
     if (this.#kernels.tick(now)) this.beatNow()
     reception.countNodes(now)
     const ask = (member: LinkMember) => this.#outbox.ask(member, now)
-    for (const change of members.look(reception, now, ask, this.#linkOwners.forget)) this.#followVerdict(change)
+    for (const change of members.check(reception, now, ask, this.#linkOwners.forget)) this.#followVerdict(change)
     const isOpen = this.#isOpen()
     if (isOpen) for (const address of this.#agenda.takeDue(now)) this.#settle(address, true)
     for (const address of this.#agenda.takeTurn(elapsedMs)) this.#settle(address, isOpen)
@@ -303,8 +303,8 @@ export class LinkRules implements LinkView {
     if (!this.hasCarrier || !this.#common.electsByHeartbeat) return Number.POSITIVE_INFINITY
     if (this.#agenda.due.size > 0 && this.#isOpen()) return now
     const pollWaitsAt = this.#agenda.waits.size > 0 ? now + this.intervalMs / 4 : Number.POSITIVE_INFINITY
-    const checkWantedAt = Math.min(this.members.nextLook(now), this.#kernels.wakeAt, this.reception.wakeAt)
-    const checkAt = Math.max(checkWantedAt, this.#tickAt + LOOK_MS_PER_MEMBER * this.members.size)
+    const checkWantedAt = Math.min(this.members.nextCheckAt(now), this.#kernels.wakeAt, this.reception.wakeAt)
+    const checkAt = Math.max(checkWantedAt, this.#tickAt + CHECK_MS_PER_MEMBER * this.members.size)
     return Math.min(pollWaitsAt, checkAt, this.announcements.wakeAt(now), this.#outbox.wakeAt(now))
   }
 
@@ -334,7 +334,7 @@ export class LinkRules implements LinkView {
   }
 
   /** Applies an event (standing.ts) and a change of flags to our hold of the address. No other method writes terms. */
-  #updateHold(event: HoldEvent | undefined, address: Ip, change?: Omit<Kept, 'term'>): void {
+  #updateHold(event: HoldEvent | undefined, address: Ip, change?: Omit<HoldState, 'term'>): void {
     const held = this.holds.get(address)
     const term = event === undefined ? held?.term : this.#linkOwners.terms.after(event, address, held?.term)
     if (term !== undefined) this.holds.set(address, { declined: false, ...held, ...change, term })
@@ -358,7 +358,7 @@ export class LinkRules implements LinkView {
   #isOpen(): boolean {
     if (this.#readySince === undefined || !this.#isServing()) return false
     if (this.#now - this.#readySince < this.intervalMs) return false // Better candidates may have become ready at the same moment.
-    return this.#now >= this.reception.listeningUntil && this.members.areKnown(this.#now)
+    return this.#now >= this.reception.listeningUntil && this.members.areHoldsKnown(this.#now)
   }
 
   #contestOf = (entry: AddressCandidates): Contest => ({
@@ -389,7 +389,7 @@ export class LinkRules implements LinkView {
     if (isOpen || held !== undefined) this.#settleByHeartbeats(this.#contestOf(entry), held)
   }
 
-  #settleByHeartbeats(contest: Contest, held: Kept | undefined): void {
+  #settleByHeartbeats(contest: Contest, held: HoldState | undefined): void {
     const { address } = contest.entry
     const step = settle(contest)
     if (held !== undefined) {
@@ -404,7 +404,7 @@ export class LinkRules implements LinkView {
    * Returns the event that changes the term of a hold that we keep, if there is one. A hold that was just taken or is being checked keeps
    * its term. So does a stand-in, which must lose against the returning speaker.
    */
-  #findHoldEvent(address: Ip, { term, standsInFor }: Kept): HoldEvent | undefined {
+  #findHoldEvent(address: Ip, { term, standsInFor }: HoldState): HoldEvent | undefined {
     const silence = this.#common.options.silenceOn?.(this.index, address)
     if (silence !== undefined) return silence.why === 'OtherSpeakerAnswers' ? 'RivalAnswers' : undefined
     if (standsInFor !== undefined || this.holds.isUnsent(address)) return undefined

@@ -24,7 +24,7 @@ import {
 } from './timing.ts'
 
 /** One heartbeat reports on at most this many members. A full heartbeat says nothing about the members that it omits. */
-export const REPORTED = 32
+export const MAX_REPORTED = 32
 
 /**
  * A kernel must miss this many probes to count as gone. Time alone is not enough, because our own pause or a full ARP budget says nothing
@@ -115,7 +115,7 @@ export const isAskDue = ({ askedAt, intervalMs }: LinkMember, now: number): bool
   now - askedAt >= REQUEST_EVERY_INTERVALS * intervalMs
 
 /** Returns when the member must next be checked for a request or a verdict, if nothing arrives. No request is due before `asksFrom`. */
-export function nextLook(member: LinkMember, now: number, asksFrom: number): number {
+export function nextCheckAt(member: LinkMember, now: number, asksFrom: number): number {
   const { verdict, frameAt, intervalMs, askedAt } = member
   if (verdict === 'Lost') return Number.POSITIVE_INFINITY
   if (verdict !== 'Heard') {
@@ -155,7 +155,7 @@ export function reportOf(
   return reports.find((report) => report.node === node && report.linkIndex === linkIndex)
 }
 
-export const isFull = ({ reports }: Heartbeat): boolean => reports.length >= REPORTED
+export const isFull = ({ reports }: Heartbeat): boolean => reports.length >= MAX_REPORTED
 
 /** Applies a heartbeat to its member, which is created if it is not `known`. The verdict is left to the caller. */
 export function hear(

@@ -20,20 +20,20 @@ test('when many members are silent at once, a few get requests at a time, each i
   const asked: string[][] = []
   for (let now = 130; now < 330; now += 5) {
     const names: string[] = []
-    all.look(
+    all.check(
       { arrivedAt: 0, muteAt: -Infinity, listeningSince: 0, side: { isOutnumbered: false, isApart: false } },
       now,
       ({ node }) => names.push(node),
       () => {},
     )
     if (names.length > 0) asked.push(names)
-    expect(all.nextLook(now)).toBeGreaterThan(now) // the others wait without work
+    expect(all.nextCheckAt(now)).toBeGreaterThan(now) // the others wait without work
   }
   expect(asked.map((names) => names.length)).toEqual(Array(8).fill(3))
   expect(new Set(asked.flat()).size).toBe(20)
 })
 
 test('two members that do not hear each other are each told of the other', () => {
-  const pairs = Array.from(members(2).apart(10), ({ to, of }) => `${to.node} of ${of.node}`)
+  const pairs = Array.from(members(2).listPairsToRelay(10), ({ to, of }) => `${to.node} of ${of.node}`)
   expect(pairs).toEqual(['n0 of n1', 'n1 of n0'])
 })

@@ -21,9 +21,9 @@ import {
   isFull,
   isHeard,
   type LinkMember,
+  MAX_REPORTED,
   newMember,
-  nextLook,
-  REPORTED,
+  nextCheckAt,
   reportKernels,
   reportOf,
   type Verdict,
@@ -97,7 +97,7 @@ export class Members {
   }
 
   /** Whether the holds of all living members are known, or were awaited for long enough. */
-  areKnown(now: number): boolean {
+  areHoldsKnown(now: number): boolean {
     for (const { verdict, holds, intervalMs } of this.#members.values())
       if (verdict === 'Heard' && holds.differsSince !== undefined && now - holds.differsSince < AWAIT_LIST_INTERVALS * intervalMs)
         return false
@@ -132,7 +132,7 @@ export class Members {
   }
 
   /** Records that a witness reports a member as alive which we cannot hear. Returns that member, or undefined if there are too many. */
-  relayed(beat: Heartbeat, report: MemberReport, at: number): LinkMember | undefined {
+  noteRelayed(beat: Heartbeat, report: MemberReport, at: number): LinkMember | undefined {
     const { node, linkIndex } = report
     const known = this.#find(node, linkIndex)
     if (known === undefined && this.#members.size >= MAX_MEMBERS) return undefined
@@ -144,7 +144,7 @@ export class Members {
   }
 
   /** Marks another link of this node as lost, and returns its member. Returns undefined if it is unknown or was lost already. */
-  lose(linkIndex: number): LinkMember | undefined {
+  markOwnLinkLost(linkIndex: number): LinkMember | undefined {
     const member = this.#find(this.#self.node, linkIndex)
     if (member === undefined || member.verdict === 'Lost') return undefined
     member.lostSince = member.frameAt
@@ -154,7 +154,7 @@ export class Members {
   }
 
   /** Restarts the deadlines of silent members after an interruption of this speaker, which may have been the cause of their silence. */
-  awaitAll(now: number): void {
+  restartDeadlines(now: number): void {
     for (const member of this.#members.values()) {
       if (member.isPresumedLost || member.awaitedSince <= aliveAt(member)) member.awaitedSince = now
       if (member.isPresumedLost) Object.assign(member, { verdict: 'Unjudged', isPresumedLost: false })
@@ -179,7 +179,7 @@ export class Members {
    * Evaluates the silent members, and returns the changed verdicts. Calls `ask` for each member that is due for a request for a sign of
    * life, and `forget` for each one that is removed because it has been lost for long.
    */
-  look(
+  check(
     link: OwnLink,
     now: number,
     ask: (member: LinkMember) => void,
@@ -212,10 +212,10 @@ export class Members {
     return changes
   }
 
-  /** Returns when `look` may next have another result, if nothing arrives. */
-  nextLook(now: number): number {
+  /** Returns when `check` may next have another result, if nothing arrives. */
+  nextCheckAt(now: number): number {
     let next = Number.POSITIVE_INFINITY
-    for (const member of this.#members.values()) next = Math.min(next, nextLook(member, now, this.#asksFrom))
+    for (const member of this.#members.values()) next = Math.min(next, nextCheckAt(member, now, this.#asksFrom))
     return next
   }
 
@@ -239,22 +239,22 @@ export class Members {
     // A kernel is not reported while its node's heartbeats are on time, because that report would hide that the speaker is back.
     for (const report of reportKernels(this.#members.values(), now))
       if (!others.some(({ node }) => node === report.node)) silent.push(report)
-    const room = REPORTED - silent.length
-    if (room <= 0) return silent.slice(0, REPORTED)
+    const room = MAX_REPORTED - silent.length
+    if (room <= 0) return silent.slice(0, MAX_REPORTED)
     if (others.length <= room) return [...silent, ...others]
     this.#reportOffset = (this.#reportOffset + room) % others.length
-    return [...silent, ...others.slice(this.#reportOffset), ...others.slice(0, this.#reportOffset)].slice(0, REPORTED)
+    return [...silent, ...others.slice(this.#reportOffset), ...others.slice(0, this.#reportOffset)].slice(0, MAX_REPORTED)
   }
 
   /**
    * Yields the pairs of members that we hear but that do not hear each other, if we are the witness in charge. We must relay the holds of
    * `of` to `to`, or both would answer for the same address.
    */
-  *apart(now: number): Iterable<{ readonly to: LinkMember; readonly of: LinkMember }> {
+  *listPairsToRelay(now: number): Iterable<{ readonly to: LinkMember; readonly of: LinkMember }> {
     const heard = [...this.#members.values()].filter((member) => isHeard(member, now))
     for (const to of heard) {
       const arriving = to.beat.reports.filter((report) => report.arrives).length
-      const receivesAll = arriving >= Math.min(heard.length, REPORTED) // Its reports include us, in place of itself.
+      const receivesAll = arriving >= Math.min(heard.length, MAX_REPORTED) // Its reports include us, in place of itself.
       if (receivesAll) continue
       for (const of of heard) {
         const isFresh = now - of.frameAt < OVERDUE_AFTER_INTERVALS * of.intervalMs

@@ -3,7 +3,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, HeartbeatKind } from '../wire/heartbeat.ts'
 import type { Common, FailoverLink } from './common.ts'
-import { type HoldSet, NAMED, type OwnHolds } from './holds.ts'
+import { type HoldSet, MAX_LISTED_HOLDS, type OwnHolds } from './holds.ts'
 import type { Interval } from './intervals.ts'
 import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
@@ -43,7 +43,7 @@ export class Outbox {
   #beatAt = LONG_AGO
   #pausedUntil = LONG_AGO
   /** Whether a heartbeat is due at once, because a member has asked for a sign of life or this speaker's state has changed. */
-  isAsked = false
+  isBeatDue = false
 
   constructor(common: Common, link: SendingLink) {
     this.#common = common
@@ -51,7 +51,7 @@ export class Outbox {
   }
 
   wakeAt(now: number): number {
-    if (this.isAsked) return now
+    if (this.isBeatDue) return now
     const regular = this.#beatAt + this.#link.interval.sendsEveryMs
     return this.#link.holds.hasChanges || this.#lists.length > 0 ? Math.min(regular, Math.max(now, this.#pausedUntil)) : regular
   }
@@ -69,8 +69,8 @@ export class Outbox {
     const { holds, members } = this.#link
     this.#requestLists(now)
     const isDue = now >= this.#beatAt + this.#link.interval.sendsEveryMs // The same expression as in `wakeAt`, so that both round alike.
-    if (isDue || this.isAsked) this.#beat(now)
-    if (isDue) for (const { to, of } of members.apart(now)) this.queueList(to.mac, of)
+    if (isDue || this.isBeatDue) this.#beat(now)
+    if (isDue) for (const { to, of } of members.listPairsToRelay(now)) this.queueList(to.mac, of)
     if (now < this.#pausedUntil) return
     let left = MAX_PER_BURST
     for (; holds.hasChanges && left > 0; left--) this.#beat(now)
@@ -103,17 +103,17 @@ export class Outbox {
 
   #beat(now: number): void {
     const { holds, members } = this.#link
-    const named = holds.named(now)
+    const named = holds.takeForHeartbeat(now)
     this.#send({ ...this.#header('beat', holds), reports: members.reports(now), holds: named }, undefined)
     this.#beatAt = now
-    this.isAsked = false
+    this.isBeatDue = false
   }
 
   #sendPiece(now: number): void {
     const [list] = this.#lists
     if (list === undefined) return
     const { to, of, holds, addresses } = list
-    const named = addresses.splice(0, NAMED).flatMap((address) => {
+    const named = addresses.splice(0, MAX_LISTED_HOLDS).flatMap((address) => {
       const hold = holds.get(address)
       return hold === undefined ? [] : [{ address, ...hold, stopped: false }]
     })

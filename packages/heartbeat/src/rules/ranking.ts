@@ -63,10 +63,13 @@ const NO_CANDIDATE = 64
 
 /** Returns the sum of the speaker's penalties; lower is better. A penalty only makes a candidate rank later, and never removes it. */
 export const tierOf = (contest: Contest, speaker: Speaker): number =>
-  Math.min(NO_CANDIDATE, dislikeOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + handicapOf(contest.entry, speaker))
+  Math.min(
+    NO_CANDIDATE,
+    objectPenaltyOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + networkPenaltyOf(contest.entry, speaker),
+  )
 
 /** Returns the penalty that the Kubernetes objects give the node. */
-export function dislikeOf(contest: Contest, node: NodeId): number {
+export function objectPenaltyOf(contest: Contest, node: NodeId): number {
   const { candidates, unavailable, terminating } = contest.entry
   if (isWanted(contest, node)) return 0
   if (terminating?.includes(node)) return TERMINATING
@@ -75,7 +78,7 @@ export function dislikeOf(contest: Contest, node: NodeId): number {
 }
 
 /** Returns the penalty for what the speaker's network cannot serve: it is isolated, or lacks IPv6 for an IPv6 address. */
-export const handicapOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
+export const networkPenaltyOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
   (isolated ? ISOLATED : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
 
 /** Returns how long this link lets better candidates go first: one heartbeat interval for each better one that is alive here. */

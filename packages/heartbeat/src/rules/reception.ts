@@ -256,7 +256,7 @@ export class Reception implements OwnLink {
       const isUrgent = others.length === 0 ? isAwaited : others.some(lacksKernelAnswer)
       this.#examineLink(isUrgent, now)
     }
-    if (!hearsNobody && this.side.isCalm) this.#gateway.rest(now)
+    if (!hearsNobody && this.side.isCalm) this.#gateway.forgetHistory(now)
     if (this.#link.facts.hasGateway === true && this.#common.needsProbes('verdict')) this.#probeGateway(others, hearsNobody, now)
   }
 
@@ -312,7 +312,7 @@ export class Reception implements OwnLink {
     this.#doubt = isSameDoubt
       ? { since, resumedAt: now, listenedMs: listenedMs + partMs }
       : { since: now, resumedAt: now, listenedMs: 0 }
-    this.#link.members.awaitAll(now)
+    this.#link.members.restartDeadlines(now)
   }
 
   /** Finds out whether frames arrive while no member is heard: reads the receive counter, and probes the gateway. */

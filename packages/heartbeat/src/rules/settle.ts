@@ -14,12 +14,12 @@ import {
   betterCandidatesMs,
   CORDONED,
   compareLinks,
-  dislikeOf,
-  handicapOf,
   isServing,
   isWanted,
   lacksRoute,
   mayStay,
+  networkPenaltyOf,
+  objectPenaltyOf,
   tierOf,
 } from './ranking.ts'
 
@@ -123,9 +123,9 @@ function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): bo
   const { me, entry, options } = contest
   const isWorse = options.movesWhenUnhealthy !== false && passesMore(beat, me)
   if (!isWorse && !(beat.sick && !me.sick)) return false
-  if (handicapOf(entry, beat) > handicapOf(entry, me)) return false
+  if (networkPenaltyOf(entry, beat) > networkPenaltyOf(entry, me)) return false
   if (isWanted(contest, node)) return holds.get(entry.address)?.declined !== true
-  return isWorse && dislikeOf(contest, node) === CORDONED
+  return isWorse && objectPenaltyOf(contest, node) === CORDONED
 }
 
 /**
@@ -139,7 +139,7 @@ function isUnwanted(contest: Contest, { node, beat, holds }: LinkMember): boolea
   const hasDeclined = holds.get(entry.address)?.declined === true && beat.revision >= me.revision
   const ownerKnowsMore = isWanted(contest, node) && isWanted(contest, me.node) // Our facts do not show yet why the owner declines.
   if (hasDeclined && (isBetter || ownerKnowsMore)) return true
-  return handicapOf(entry, me) === handicapOf(entry, beat) && me.revision > beat.revision && isBetter
+  return networkPenaltyOf(entry, me) === networkPenaltyOf(entry, beat) && me.revision > beat.revision && isBetter
 }
 
 /**
@@ -150,7 +150,7 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
   const { me, entry, link, options } = contest
   if (node === me.node) return compareLinks(contest, link.index, linkIndex) < 0
   const isolated = me.isolated || (beat.isolated && options.hasNodeLinkBeside?.(node) === false)
-  return handicapOf(entry, { ...me, isolated }) < handicapOf(entry, beat)
+  return networkPenaltyOf(entry, { ...me, isolated }) < networkPenaltyOf(entry, beat)
 }
 
 /**
@@ -159,7 +159,7 @@ function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): 
  */
 function isFailback(contest: Contest, { node, beat }: LinkMember): boolean {
   const { me, entry } = contest
-  const isBest = handicapOf(entry, me) <= handicapOf(entry, beat) && betterCandidatesMs(contest) === 0
+  const isBest = networkPenaltyOf(entry, me) <= networkPenaltyOf(entry, beat) && betterCandidatesMs(contest) === 0
   return isBest && me.revision >= beat.revision && !entry.unavailable?.includes(node)
 }
 
@@ -182,7 +182,7 @@ export function declines(contest: Contest): boolean {
   if (lacksRoute(contest) && !link.heardOf(me.node).some(hasRoute)) return true
   if (entry.wanted.includes(me.node) || mayStay(contest, me.node)) return false
   const isBetter = ({ beat }: LinkMember) => isServing(beat) && tierOf(contest, beat) < tierOf(contest, me)
-  const isPreferred = (node: NodeId) => dislikeOf(contest, node) < dislikeOf(contest, me.node)
+  const isPreferred = (node: NodeId) => objectPenaltyOf(contest, node) < objectPenaltyOf(contest, me.node)
   return entry.candidates.some((node) => link.heardOf(node).some(isBetter) && isPreferred(node))
 }
 

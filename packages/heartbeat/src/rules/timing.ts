@@ -69,7 +69,7 @@ export const FORGET_MEMBER_AFTER_MS = 60_000
  * The pause between two checks of the members grows by this much per member. Among a hundred, one is always late, and each check costs
  * more.
  */
-export const LOOK_MS_PER_MEMBER = 0.25
+export const CHECK_MS_PER_MEMBER = 0.25
 
 // Our own link
 
@@ -198,7 +198,7 @@ export const EARLY_ANNOUNCEMENT_MS = 500
  */
 export const CORRECT_WITHIN_MS = 3_000
 /** Failbacks happen in batches this far apart, because each move costs every speaker some work. */
-export const BETWEEN_RETURNS_MS = 100
+export const BETWEEN_FAILBACKS_MS = 100
 /** The periodic resync decides all addresses again within this time, because a decision can change with time alone. */
 export const SETTLE_ROUND_MS = 2_000
 
@@ -242,7 +242,7 @@ export const AFTER_CUT_CHECK_MS = 10_000
 /** A few held addresses are probed for rivals this often, in turn. */
 export const SAMPLE_EVERY_MS = 500
 /** The unit of the delays after which an owner yields to a rival. A rival needs less than this to notice us and fall silent. */
-export const FAILURE_DELAY_STEP_MS = 700
+export const YIELD_DELAY_STEP_MS = 700
 /** Conclusions about a link last this long: that it has rivals, and which MAC a node's address has. */
 export const LINK_CONCLUSION_LASTS_MS = 10_000
 

@@ -250,7 +250,7 @@ class LinkSchedule {
   /** Whether this schedule can be dropped. Its rate limits must be full again, or a link that flaps would get a new burst each time. */
   isIdle(now: number): boolean {
     for (const [router, requests] of this.requests) if (requests.isIdle(now)) this.requests.delete(router)
-    const areRatesFull = this.#takeoverRate.forgottenAt() <= now && this.#otherRate.forgottenAt() <= now
+    const areRatesFull = this.#takeoverRate.fullAt() <= now && this.#otherRate.fullAt() <= now
     return areRatesFull && this.#running.size + this.#claimedOnLan.size + this.requests.size === 0
   }
 

@@ -5,7 +5,7 @@ export interface RateLimit {
   /** Returns the time from which `take` succeeds. */
   readyAt(): number
   /** Returns the time from which the bucket is full again, so that it can be discarded. */
-  forgottenAt(): number
+  fullAt(): number
 }
 
 /** Creates a limit that passes at most `burst + t * perSecond` items in any t seconds. */
@@ -20,6 +20,6 @@ export function createRateLimit(perSecond: number, burst: number): RateLimit {
       return true
     },
     readyAt: () => accounted - slack,
-    forgottenAt: () => accounted,
+    fullAt: () => accounted,
   }
 }

@@ -20,7 +20,7 @@ export class AnsweredBefore {
    */
   has = (address: Ip, now: number): boolean => now - (this.#answered.get(address) ?? now) >= CORRECT_WITHIN_MS
 
-  answered(address: Ip, now: number): void {
+  noteAnswered(address: Ip, now: number): void {
     if (this.#services.has(address) && !this.#answered.has(address)) this.#answered.set(address, now)
   }
 
@@ -28,14 +28,14 @@ export class AnsweredBefore {
    * Records that the address is announced for this Service. It becomes new if it returns with another Service. With `isAnswered`, it counts
    * as answered for long ago.
    */
-  there(address: Ip, service: string, isAnswered: boolean): void {
+  noteAnnounced(address: Ip, service: string, isAnswered: boolean): void {
     if (this.#gone.delete(address) && this.#services.get(address) !== service) this.#answered.delete(address)
     this.#services.set(address, service)
     if (isAnswered) this.#answered.set(address, LONG_AGO)
   }
 
   /** Records that the address is no longer announced. It is remembered, because it may come back. */
-  gone(address: Ip): void {
+  noteGone(address: Ip): void {
     this.#gone.add(address)
     const [oldest] = this.#gone
     if (this.#gone.size <= MAX_GONE || oldest === undefined) return

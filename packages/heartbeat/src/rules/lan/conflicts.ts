@@ -39,7 +39,7 @@ interface Conflict extends Machine {
 
 export class ConflictCheck {
   /** Knows which addresses are not new any more. */
-  readonly before = new AnsweredBefore()
+  readonly answeredBefore = new AnsweredBefore()
   readonly #deps: LanDeps
   readonly #conflicts = new Map<Ip, Conflict>()
   /**
@@ -65,7 +65,7 @@ export class ConflictCheck {
   checkTaken(address: Ip, { mayBeNew, isLeft }: { readonly mayBeNew: boolean; readonly isLeft: boolean }, now: number): void {
     const { silences, knowsSpeakers } = this.#deps
     if (silences.in('all').has(address)) return
-    const isNew = mayBeNew && !this.before.has(address, now)
+    const isNew = mayBeNew && !this.answeredBefore.has(address, now)
     const wouldYieldAgain = (): boolean => isLeft && this.#policyOf(address) === 'yield'
     const mustCheckFirst = this.#yieldsToGateway(address) || (knowsSpeakers() && (isNew || wouldYieldAgain()))
     const until = this.#probe(mustCheckFirst ? 'new' : 'taken', address, now)
@@ -89,7 +89,7 @@ export class ConflictCheck {
    * includes every address that is being checked for rivals, because nobody may have announced it yet. While this node answers for an
    * address, a search for rivals is always a broadcast, so that it reaches them too.
    */
-  aim({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
+  chooseDestinations({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
     const { silences, links } = this.#deps
     const ofHosts = new Map<Ip, Mac | 'all'>()
     for (const address of addresses) {

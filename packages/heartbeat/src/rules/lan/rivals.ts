@@ -14,12 +14,12 @@
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {
   CHECK_MS,
-  FAILURE_DELAY_STEP_MS,
   LINK_CONCLUSION_LASTS_MS,
   LONG_AGO,
   PROBE_SPACING_MS,
   SAMPLE_EVERY_MS,
   SILENCE_SLACK_MS,
+  YIELD_DELAY_STEP_MS,
 } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanDeps } from './deps.ts'
@@ -36,7 +36,7 @@ const SILENT_PER_SAMPLE = 2
 const SAMPLE_SLOWDOWN = 3
 
 /**
- * How long this node keeps answering beside a rival that is a better or a worse candidate, in steps of FAILURE_DELAY_STEP_MS. The two nodes
+ * How long this node keeps answering beside a rival that is a better or a worse candidate, in steps of YIELD_DELAY_STEP_MS. The two nodes
  * must get different delays, so that only one yields. Even the better one yields in the end, because its rival may have other facts, or may
  * be MetalLB's speaker.
  */
@@ -224,7 +224,7 @@ export class RivalPolicy {
     const isRivalBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
     const { besideBetter, besideWorse } = YIELD_DELAY_STEPS[this.#gossipRelationTo(node)]
-    return (isRivalBetter ? besideBetter : besideWorse) * (FAILURE_DELAY_STEP_MS + this.#backlogMs)
+    return (isRivalBetter ? besideBetter : besideWorse) * (YIELD_DELAY_STEP_MS + this.#backlogMs)
   }
 
   #gossipRelationTo(node: string | undefined): keyof typeof YIELD_DELAY_STEPS {
@@ -296,7 +296,7 @@ export class RivalPolicy {
     const { random, silences, repeats } = this.#deps
     const wasAnswering = !this.#silences.has(address)
     this.#noteRivals(wasAnswering, now)
-    const since = this.#contestedSince.get(address) ?? now - (random() * FAILURE_DELAY_STEP_MS) / 3
+    const since = this.#contestedSince.get(address) ?? now - (random() * YIELD_DELAY_STEP_MS) / 3
     const winner = rivals.find((rival) => now - since >= this.#yieldDelayMs(address, rival))
     this.#contestedSince.set(address, since)
     if (winner !== undefined) {
