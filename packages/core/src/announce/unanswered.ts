@@ -45,7 +45,7 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
   NotLoadBalancer: ['the type of the Service is not LoadBalancer', 'set spec.type: LoadBalancer'],
   OtherClass: [
     'the loadBalancerClass of the Service belongs to another controller',
-    'recreate the Service with the --lb-class of Clarion as spec.loadBalancerClass',
+    'if Clarion should serve it, recreate the Service with the --lb-class of Clarion as spec.loadBalancerClass',
   ],
   NoIPAllocated: ['the Service has no address', 'give it an address first: clarion explain service shows why it has none'],
   InvalidIP: ['the status of the Service shows an entry that is not an IP address', 'clear status.loadBalancer of the Service'],
@@ -61,7 +61,7 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
 /** The text after the name of a node. */
 export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
   Owner: ['it answers', ''],
-  Cordoned: ['the node is cordoned', 'kubectl uncordon it: until then it answers only if no other node can'],
+  Cordoned: ['the node is cordoned', 'uncordon the node after its maintenance: until then it answers only if no other node can'],
   PodsTerminating: [
     'all pods of the Service on the node are terminating',
     'nothing: it answers only if no node with a ready pod can',

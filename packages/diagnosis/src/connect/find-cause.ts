@@ -13,7 +13,8 @@ export const PLACES = { Way: 'the network path to the node', Node: 'the node or 
 export const OUTSIDE_SUBNETS = 'the IP is in no subnet of the nodes'
 export const ROUTED_ON_LINK = 'only BGP announces the IP, but it is in this machine’s subnet, where clients ask no router'
 const ADD_LAYER2 = 'create an L2Advertisement that lists its pool, or give the Service an IP of a pool in another subnet'
-const AVOID_IP = 'take the IP out of its pool, so that the Service gets another. avoidBuggyIPs: true does that for .0 and .255'
+const AVOID_IP =
+  'take the IP out of its pool, and out of the Service if that requests it. avoidBuggyIPs: true takes .0 and .255 out of a pool'
 const READ_RESULT = 'docs/reference/troubleshooting.md#results-of-the-next-test explains the result'
 
 export interface Cause {
@@ -64,7 +65,7 @@ export function findCause(trial: Trial, failure: Failure): Cause {
  * The fix is a new policy, because a rule in the present one would open every pod that it selects.
  */
 function blamePolicy({ policy, port: { targetPort } }: Failure, otherwise: Cause): Cause {
-  const open = `if targetPort ${targetPort} is right, add a NetworkPolicy that selects only these pods, and admits your clients to that port`
+  const open = `if targetPort ${targetPort} is right, add a NetworkPolicy that selects only these pods, and admits your clients to that port, and with externalTrafficPolicy: Cluster the nodes too`
   return {
     place: 'Pod',
     because: `${policy?.name} admits no client to port ${targetPort}`,

@@ -92,7 +92,7 @@ const NOT_OURS: { readonly [W in Extract<Decision, { why: string }>['why']]: Pic
   OtherClass: {
     message: 'its spec.loadBalancerClass is not that of Clarion',
     remedy:
-      'if the controller has a --lb-class, add it to this command; if the classes still differ, recreate the Service, because its class cannot change',
+      'if the controller has a --lb-class, add it to this command. Otherwise, if Clarion should serve it, recreate the Service, because its class cannot change',
   },
   ServiceGone: { message: 'it is gone', remedy: 'nothing to do' },
 }

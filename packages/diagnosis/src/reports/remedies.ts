@@ -36,7 +36,8 @@ const REFUSALS: Remedies = {
   UnreadableAddresses: () => 'nothing to do: the controller replaces the invalid address in its status',
   FamilyMismatch: ({ wanted }) => `${SAME_STACK}: the Service is ${wanted}`,
   FamiliesChanged: ({ wanted }) => `nothing to do: it is given addresses for ${wanted}`,
-  UnknownPool: ({ pool }) => `create the IPAddressPool ${pool}, or change the annotation metallb.io/address-pool`,
+  UnknownPool: ({ pool }) =>
+    `change the annotation metallb.io/address-pool, or create the IPAddressPool ${pool} and advertise it`,
   PoolNotCompatible: ({ pool, home }) => `request pool ${home}, which has the address, or an address of pool ${pool}`,
   OutsideEveryPool: ({ ips }) => {
     if (ips.some((ip) => ip === '0.0.0.0' || ip === '::'))
