@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { whyNoLan } from '@clarion/lab/network/lane'
+import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { addShop, service } from './row.ts'
 import { testRows } from './table.ts'
 import { VANTAGE_ROWS } from './vantage-rows.ts'
 
-describe('clarion doctor as a client', { skip: whyNoLan() ?? false }, () => {
+describe('clarion doctor as a client', { skip: whyNoLan() ?? whyNoKubectl() ?? false }, () => {
   const table = testRows(VANTAGE_ROWS, true)
 
   test('doctor -n checks one namespace, and --wait ends when the fault does', async (t) => {

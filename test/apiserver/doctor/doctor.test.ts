@@ -3,18 +3,20 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
+import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { CONNECTION_ROWS } from './connection-rows.ts'
+import { GUIDE_ROWS } from './guide-rows.ts'
 import { HEALTHY_ROWS, ODD_ROWS } from './healthy-rows.ts'
 import { INSTALLATION_ROWS } from './installation-rows.ts'
 import { addShop } from './row.ts'
 import { SERVICE_ROWS } from './service-rows.ts'
 import { testRows } from './table.ts'
 
-describe('clarion doctor', { skip: whyNoLan() ?? false }, () => {
+describe('clarion doctor', { skip: whyNoLan() ?? whyNoKubectl() ?? false }, () => {
   const quick = [...INSTALLATION_ROWS, ...CONNECTION_ROWS].filter(({ isQuick }) => isQuick)
   const rows = [...SERVICE_ROWS, ...quick, ...HEALTHY_ROWS]
   const table = testRows(rows, (process.env.CLARION_ROW ?? process.env.CLARION_LONG) !== undefined)
-  table.testFromEverywhere(ODD_ROWS.filter(({ isQuick }) => isQuick))
+  table.testFromEverywhere([...ODD_ROWS, ...GUIDE_ROWS].filter(({ isQuick }) => isQuick))
 
   test('doctor sends eight requests to a Service on three nodes, connects once to its node, and does neither with --no-connect', async () => {
     const site = table.site()

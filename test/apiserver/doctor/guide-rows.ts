@@ -1,9 +1,23 @@
 /** The clusters that readers of the manual's guides end with. Each name begins with the page. */
 import { HTTP_PORT } from '@clarion/lab/cluster/manifests'
+import { run } from '@clarion/lab/machine/run'
+import { setSysctl } from '@clarion/lab/network/topology'
 import { mergePatch, type PlainObject } from '../../../packages/kinds/src/plain.ts'
+import { readCommands } from '../../kubernetes/shell.ts'
 import { peerWithRouter, routeFarNetwork } from './network.ts'
-import { addExtraPool, addShop, advertisement, endpoints, IN_EXTRA, pool, type Row, service } from './row.ts'
-import { NODES } from './site.ts'
+import {
+  addExtraPool,
+  addShop,
+  advertisement,
+  endpoints,
+  endpointsOfIpv6,
+  type Heal,
+  IN_EXTRA,
+  pool,
+  type Row,
+  service,
+} from './row.ts'
+import { API_PORT, NODES, type Site } from './site.ts'
 
 const RANGE = '192.0.2.160/29'
 /** Both Services work, and nothing is worth a warning. */
@@ -27,14 +41,46 @@ const withObjects =
 
 const annotatePool = (annotations: PlainObject): PlainObject => mergePatch(pool('extra', {}), { metadata: { annotations } })
 
+/** Makes the Service `kubernetes` a LoadBalancer, by the command of the manual. Each node passes its connections on to the API server. */
+async function exposeApiServer(site: Site): Promise<Heal> {
+  const { lan, stage } = site
+  const metadata = { name: 'kubernetes', namespace: 'default' }
+  // API servers write such a slice: it names neither nodes nor a manager.
+  await site.apply({
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { ...metadata, labels: { 'kubernetes.io/service-name': 'kubernetes' } },
+    addressType: 'IPv4',
+    ports: [{ name: 'https', port: 6443 }],
+    endpoints: lan.nodes.map(({ ip }) => ({ addresses: [ip], conditions: { ready: true } })),
+  })
+  await site.runCommand('lan', readCommands('docs/api-server-ip.md', 'Use a Service').join(''))
+  const forward = `tcp dport ${API_PORT} dnat to 127.0.0.1:${stage.lane.server.port}`
+  const chains = ['prerouting', 'output'].map((hook) => `chain ${hook} { type nat hook ${hook} priority -100; ${forward}; };`)
+  for (const { ns } of lan.nodes) {
+    setSysctl(ns, 'ipv4/conf/eth0/route_localnet', 1)
+    run('ip', ['netns', 'exec', ns, 'nft', `table ip api { ${chains.join(' ')} }`])
+  }
+  return async () => {
+    for (const { ns } of lan.nodes) run('ip', ['netns', 'exec', ns, 'nft', 'delete table ip api'])
+    const annotations = { 'metallb.io/loadBalancerIPs': null }
+    await site.apply({ apiVersion: 'v1', kind: 'Service', metadata: { ...metadata, annotations }, spec: { type: 'ClusterIP' } })
+  }
+}
+
 const ROWS: readonly (Omit<Row, 'is' | 'says'> & Partial<Row>)[] = [
+  {
+    name: 'api-server-ip: the Service kubernetes is a LoadBalancer',
+    isQuick: true,
+    service: 'kubernetes',
+    arrange: exposeApiServer,
+  },
   { name: 'pools: a Service requests an IP', arrange: withObjects([], { 'metallb.io/loadBalancerIPs': '192.0.2.162' }) },
   {
     name: 'pools: a pool has both families, and so has a Service',
     async arrange(site) {
-      const ofIpv6 = NODES.map((nodeName, i) => ({ addresses: [`fd44::${i + 2}`], nodeName }))
       await addExtraPool(site, RANGE, '2001:db8:1:0:8000::/124')
-      await site.apply(mergePatch(endpoints('shop'), { metadata: { name: 'shop-6' }, addressType: 'IPv6', endpoints: ofIpv6 }))
+      await site.apply(endpointsOfIpv6('shop', NODES))
       return void (await addShop(site, { ipFamilyPolicy: 'RequireDualStack' }, IN_EXTRA))
     },
   },

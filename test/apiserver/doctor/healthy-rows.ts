@@ -6,8 +6,10 @@ import { setSysctl } from '@clarion/lab/network/topology'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE, METALLB_AT, SERVICES_AT } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
+import { byHand, command, edit, type Fix } from './fix.ts'
 import { configure, peerWithRouter, routeFarNetwork, together } from './network.ts'
 import {
+  addExtraPool,
   addShop,
   advertisement,
   EXCLUDED,
@@ -25,6 +27,17 @@ import {
 import { NODES, type Site } from './site.ts'
 
 export const ADVERTISEMENT = advertisement('web', { ipAddressPools: ['web'] })
+
+/** Runs the printed command, and then plays the controllers that start the pod. */
+function scaleUp(name: string): Fix {
+  const scale = command(/^if it should run: (kubectl .*)/)
+  return {
+    ...scale,
+    follow: (site, named, advice) => scale.follow(site, named, advice).then(() => site.apply(endpoints(name, ['n1']))),
+  }
+}
+
+const LEAVE_OTHER = byHand(/\bif Clarion should serve it, recreate the Service\b/, 'the wish to leave the other load balancer')
 
 const ROWS: readonly Omit<Row, 'is'>[] = [
   {
@@ -57,6 +70,7 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
   {
     name: 'a Deployment is scaled to zero',
     says: /note +services +default\/shop is not announced, because Deployment shop is scaled to zero/,
+    fix: scaleUp('shop'),
     async arrange(site) {
       const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'workloads', namespace: 'default' } }
       const roleRef = { kind: 'ClusterRole', name: 'system:aggregate-to-view' }
@@ -82,6 +96,7 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
   {
     name: 'another load balancer serves a Service of its class, on another network',
     says: /ok +services +no Service waits/,
+    fix: LEAVE_OTHER,
     async arrange(site) {
       await site.apply(service('other', { loadBalancerClass: 'example.com/cloud' }))
       await site.stage.setStatus('other', ['198.51.100.7'])
@@ -156,6 +171,15 @@ async function moveToOtherSubnet(site: Site): Promise<Heal> {
   return together(comeBack, site.faults.mendAll, () => site.startSpeakers(['n3']))
 }
 
+async function setLocalPref(site: Site, localPref: number | null): Promise<void> {
+  const [sent] = listOf(await site.stage.lane.admin('GET', `${METALLB_AT}/bgpadvertisements`))
+  await site.apply(metallb('BGPAdvertisement', textAt(sent, 'metadata', 'name') ?? '', { localPref }))
+}
+
+/** A migration stops the former load balancer before Clarion gets its pools. */
+const stopFormerBalancer = ({ lan }: Site) =>
+  succeeds('ip', ['-n', lan.node('n2').ns, 'address', 'del', '192.0.2.140/32', 'dev', 'eth0'])
+
 const withPool =
   (spec: PlainObject): Row['arrange'] =>
   async (site) =>
@@ -167,20 +191,22 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     name: 'a server has a spare NIC without a cable',
     isQuick: true,
     says: /WARNING +carrier +n1: link down: there is no carrier on eth1/,
+    fix: byHand(/^check the cable and the switch port/, 'a cable'),
     arrange: async (site) => addNic(site, 'n1'),
   },
   {
     name: 'a second NIC leads to storage, and rp_filter is strict',
     from: 'node',
     says: /WARNING +rp-filter +eth\d drops packets/,
+    fix: command(/^(sysctl \S+\.rp_filter=2)$/),
     async arrange(site) {
-      const setFilter = (value: number) => setSysctl(site.lan.node('n1').ns, 'ipv4/conf/all/rp_filter', value)
+      const setFilter = (link: string, value: number) => setSysctl(site.lan.node('n1').ns, `ipv4/conf/${link}/rp_filter`, value)
       await site.apply(pool('extra', { addresses: ['198.51.100.8/29'], autoAssign: false }))
       await peerWithRouter(site, 'extra')
       await addShop(site, {}, IN_EXTRA)
-      setFilter(1)
+      setFilter('all', 1)
       const nic = addNic(site, 'n1', 'link set cali0 up', 'address add 198.18.0.11/24 dev eth1')
-      return together(nic, routeFarNetwork(site, 'n2'), () => setFilter(0))
+      return together(nic, routeFarNetwork(site, 'n2'), () => ['all', 'eth0'].map((link) => setFilter(link, 0)))
     },
   },
   {
@@ -192,27 +218,30 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
   {
     name: 'a CIDR has host bits',
     says: /WARNING +configuration +IPAddressPool\/extra: .*HostBitsSet/,
+    fix: edit(/^Write the first address of the network/, (site) => site.apply(pool('extra', { addresses: ['192.0.2.160/29'] }))),
     arrange: withPool({ addresses: ['192.0.2.161/29'] }),
   },
   {
     name: 'a pool has the IP of a node',
     says: /WARNING +configuration +IPAddressPool\/extra: .*AddressOfNode/,
+    fix: edit(/^Remove the address from the pool/, (site) => site.apply(pool('extra', { addresses: ['192.0.2.160/29'] }))),
     arrange: withPool({ addresses: ['192.0.2.11/32'] }),
   },
   {
     name: 'an advertisement waits for a later pool',
     says: /WARNING +configuration +L2Advertisement\/later: unknown name/,
+    fix: edit(/^correct the name/, (site) => site.apply(advertisement('later', { ipAddressPools: ['web'] }))),
     arrange: async (site) => void (await site.apply(advertisement('later', { ipAddressPools: ['later'] }))),
   },
   {
     name: 'a BGPAdvertisement has a field without effect',
     service: 'shop',
     says: /WARNING +configuration +BGPAdvertisement\/\S+ .*localPref.*all reported sessions are up/s,
+    fix: edit(/^Remove the field/, (site) => setLocalPref(site, null)),
     async arrange(site) {
       await site.apply(pool('extra', { addresses: ['198.51.100.8/29'], autoAssign: false }))
       await peerWithRouter(site, 'extra')
-      const [sent] = listOf(await site.stage.lane.admin('GET', `${METALLB_AT}/bgpadvertisements`))
-      await site.apply(metallb('BGPAdvertisement', textAt(sent, 'metadata', 'name') ?? '', { localPref: 100 }))
+      await setLocalPref(site, 100)
       await addShop(site, {}, IN_EXTRA)
       return routeFarNetwork(site, 'n1')
     },
@@ -222,6 +251,9 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     service: 'shop',
     from: 'node',
     says: /WARNING +arp +no machine answers ARP for 198\.51\.100\.8/,
+    fix: edit(/^let spec\.nodeSelectors of an L2Advertisement select the node$/, (site, _, { node = '' }) =>
+      labelNodes(site, [node], { dmz: 'yes' }),
+    ),
     async arrange(site) {
       const nic = addNic(site, 'n2', 'link set cali0 up', 'address add 198.51.100.2/25 dev eth1')
       const nodeSelectors = [{ matchLabels: { dmz: 'yes' } }]
@@ -231,7 +263,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
       await addShop(site, {}, IN_EXTRA)
       const local = configure(site.lan.node('n2'), 'route add local 198.51.100.8/29 dev lo')
       const mute = site.faults.drop('arp saddr ip 198.51.100.8') // Only the lab's nodes have the IPs of Services as local addresses.
-      return together(routeFarNetwork(site, 'n2'), local, nic, mute, () => labelNodes(site, ['n2'], { dmz: null }))
+      return together(routeFarNetwork(site, 'n2'), local, nic, mute, () => labelNodes(site, NODES, { dmz: null }))
     },
   },
   { name: 'a node is alone in another subnet', says: /WARNING +heartbeats +n3: .*alone on its LAN/s, arrange: moveToOtherSubnet },
@@ -249,6 +281,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     name: 'a stopped Service shares the IP of one that serves',
     service: 'shop',
     says: /note +services +default\/stopped is not announced, because Deployment stopped is scaled to zero/,
+    fix: scaleUp('stopped'),
     async arrange(site) {
       const shared = { 'metallb.io/allow-shared-ip': 'shop', 'metallb.io/loadBalancerIPs': '192.0.2.130' }
       await addShop(site, {}, shared)
@@ -260,6 +293,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
   {
     name: 'one worker runs beside tainted servers',
     says: /WARNING +speakers +only one node has a speaker/,
+    fix: edit(/^if n2, n3 should take over, run a speaker there/, (site) => site.startSpeakers(['n2', 'n3'])),
     async arrange(site) {
       const servers = ['n2', 'n3']
       const setSpec = (spec: PlainObject) =>
@@ -273,6 +307,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     name: 'a rollout is starting the speaker of one node',
     from: 'node',
     says: /WARNING +gossip-port +\S+ of n3 cannot be reached/,
+    fix: byHand(/^open port 7946/, 'a firewall'),
     async arrange(site) {
       // The pod stays young, however long the row takes.
       const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: new Date(Date.now() + 600_000).toISOString() }]
@@ -292,6 +327,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
   {
     name: 'another load balancer has given its Service a hostname',
     says: /^(?!.*default\/other).*ok +services +no Service waits/s,
+    fix: LEAVE_OTHER,
     async arrange(site) {
       await site.apply(service('other', { loadBalancerClass: 'example.com/cloud' }))
       const status = { loadBalancer: { ingress: [{ hostname: 'other.example.com' }] } }
@@ -303,6 +339,13 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     name: 'a migration has installed Clarion without a pool, and the former load balancer still serves',
     service: 'shop',
     says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
+    fix: edit(
+      /^create an IPAddressPool in the namespace metallb-system|^put its addresses into one IPAddressPool$/,
+      async (site) => {
+        stopFormerBalancer(site)
+        await addExtraPool(site, '192.0.2.140/32')
+      },
+    ),
     async arrange(site) {
       const { stage } = site
       const removed = [service('web'), ADVERTISEMENT, pool('web', { addresses: ['192.0.2.128/30'] })]
@@ -313,9 +356,10 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
       await addShop(site)
       await stage.setStatus('shop', ['192.0.2.140'])
       await Promise.all([site.startController(), site.startSpeakers()])
-      const stopFormer = configure(site.lan.node('n2'), 'address add 192.0.2.140/32 dev eth0')
+      ipBatch(site.lan.node('n2').ns, ['address add 192.0.2.140/32 dev eth0'])
       return async () => {
-        await Promise.all([stopFormer(), site.remove(service('shop'))])
+        stopFormerBalancer(site)
+        await site.remove(service('shop'))
         for (const object of removed.toReversed()) await site.restore(object)
       }
     },

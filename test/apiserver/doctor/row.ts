@@ -2,10 +2,11 @@
 
 import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { KUBERNETES } from '../../../packages/diagnosis/src/prediction/read-backends.ts'
-import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
+import { mergePatch, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import type { Fix } from './fix.ts'
 import { NODES, type Place, type Site } from './site.ts'
 
-/** It does what the remedy says. For a healthy row it brings the usual installation back. */
+/** It brings the usual installation back, also after the row's fix. The objects that a row has created are deleted anyway. */
 export type Heal = () => unknown
 
 export interface Row {
@@ -31,6 +32,8 @@ export interface Row {
   readonly explains?: RegExp
   /** `doctor`, `explain` and the page must all match it. */
   readonly allSay?: RegExp
+  /** The first fix that `doctor` prints, which every broken row must have. A healthy row names the advice that advice.ts does not know. */
+  readonly fix?: Fix
   arrange(site: Site): Promise<Heal | undefined>
 }
 
@@ -64,6 +67,13 @@ export const endpoints = (name: string, nodes: readonly string[] = NODES, ready 
   endpoints: nodes.map((nodeName, i) => ({ addresses: [`10.244.${i}.2`], nodeName, conditions: { ready } })),
 })
 
+export const endpointsOfIpv6 = (name: string, nodes: readonly string[]): PlainObject =>
+  mergePatch(endpoints(name), {
+    metadata: { name: `${name}-6` },
+    addressType: 'IPv6',
+    endpoints: nodes.map((nodeName, i) => ({ addresses: [`fd44::${i + 2}`], nodeName })),
+  })
+
 /** Creates the Service `shop` with a ready pod on each of the nodes. */
 export async function addShop(
   site: Site,
@@ -74,6 +84,9 @@ export async function addShop(
   await site.apply(endpoints('shop', nodes))
   await site.apply(service('shop', spec, annotations))
 }
+
+export const listServices = ({ stage }: Site): readonly string[] =>
+  stage.services().flatMap((object) => textAt(object, 'metadata', 'name') ?? [])
 
 export const IN_EXTRA = { 'metallb.io/address-pool': 'extra' }
 

@@ -15,6 +15,7 @@ import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { pathInLab } from '@clarion/lab/path-in-lab'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import { openPageFolder } from '../../handbook/folder.ts'
 import { CLARION } from '../support/clarion.ts'
 import { MERGE, METALLB_AT } from '../support/lane.ts'
 import { collectionAt, inManifest } from '../support/manifest.ts'
@@ -23,6 +24,7 @@ import { makeReachable } from '../support/reach.ts'
 import { listOf, openStage, type Stage } from '../support/stage.ts'
 
 const HEALTH_PORT = 17_472
+export const API_PORT = 443
 const READY_WITHIN_MS = 60_000
 const RELAY = pathInLab('instruments/relay.ts')
 const PODS_AT = `/api/v1/namespaces/${NAMESPACE}/pods`
@@ -140,21 +142,27 @@ export async function openSite() {
     return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { 'kubernetes.io/os': 'linux' } }, spec, status }
   }
 
+  const pathOf = (object: PlainObject) => `${collectionAt(object)}/${textAt(object, 'metadata', 'name')}`
+  const exists = async (object: PlainObject) => (await lane.ask('GET', pathOf(object))).status === 200
+
   /** Creates the object, or changes it. It is deleted at the end of the row. */
   async function apply(object: PlainObject): Promise<void> {
-    const path = `${collectionAt(object)}/${textAt(object, 'metadata', 'name')}`
-    if ((await lane.ask('GET', path)).status === 200) return void (await admin('PATCH', path, object, MERGE))
+    const path = pathOf(object)
+    if (await exists(object)) return void (await admin('PATCH', path, object, MERGE))
     await admin('POST', collectionAt(object), object)
     undos.unshift(() => lane.ask('DELETE', path))
   }
 
-  const remove = (object: PlainObject) => admin('DELETE', `${collectionAt(object)}/${textAt(object, 'metadata', 'name')}`)
+  const remove = (object: PlainObject) => admin('DELETE', pathOf(object))
 
   async function runIn(host: Host | undefined, command: string, args: readonly string[]): Promise<Said> {
     const program = start({ name: command, ...(host && { host }), command: 'timeout', args: ['60', command, ...args] }, lifetime)
     const code = Number(/\d+/.exec(await program.ended)?.[0])
     return { code, printed: [...program.log.lines, ...program.complaints.lines].map(({ text }) => text).join('\n') }
   }
+
+  const { watcher } = lan
+  const hostAt = { lan: watcher, viewer: watcher, tenant: watcher, laptop: undefined, node: lan.node('n1'), pod: podNetwork }
 
   const reaching = [...lan.nodes, podNetwork, lan.watcher]
   await Promise.all([
@@ -184,8 +192,10 @@ export async function openSite() {
     stranger,
     apply,
     remove,
-    /** Creates an object again that stays for all rows. */
-    restore: (object: PlainObject) => admin('POST', collectionAt(object), object),
+    /** Creates an object again that stays for all rows, unless a fix has done so. */
+    async restore(object: PlainObject): Promise<void> {
+      if (!(await exists(object))) await admin('POST', collectionAt(object), object)
+    },
     nodeObject,
     stop,
     deletePod,
@@ -218,20 +228,29 @@ export async function openSite() {
       const ip = stage.address(service)
       if (ip === undefined) return false
       faults.forgetNeighbours(lan.client)
-      const request = `exec 3<>/dev/tcp/${ip}/${HTTP_PORT}; printf 'HEAD / HTTP/1.0\\r\\n\\r\\n' >&3; read -n 1 <&3`
+      const port = service === 'kubernetes' ? API_PORT : HTTP_PORT
+      const request = `exec 3<>/dev/tcp/${ip}/${port}; printf 'HEAD / HTTP/1.0\\r\\n\\r\\n' >&3; read -n 1 <&3`
       return (await runIn(lan.client, 'timeout', ['4', 'bash', '--norc', '-c', request])).code === 0
+    },
+    /** Runs a line of the shell that must succeed, as the user of that place. */
+    async runCommand(place: Place, line: string): Promise<void> {
+      const host = hostAt[place]
+      const { code, printed } = await openPageFolder(server.kubeconfig(USERS[place]), lifetime, host && { ns: host.ns }).run(line)
+      assert.equal(code, 0, `${line}\n${printed}`)
     },
     clarion(place: Place, ...words: readonly string[]): Promise<Said> {
       faults.forgetNeighbours(lan.watcher)
-      const { watcher } = lan
-      const host = { lan: watcher, viewer: watcher, tenant: watcher, laptop: undefined, node: lan.node('n1'), pod: podNetwork }[
-        place
-      ]
       const env = [
         `KUBERNETES_SERVICE_HOST=${place === 'pod' ? '127.0.0.1' : ''}`,
         `NODE_COMPILE_CACHE=${join(server.folder, 'compiled')}`,
       ]
-      return runIn(host, 'env', [...env, process.execPath, CLARION, ...words, `--kubeconfig=${server.kubeconfig(USERS[place])}`])
+      return runIn(hostAt[place], 'env', [
+        ...env,
+        process.execPath,
+        CLARION,
+        ...words,
+        `--kubeconfig=${server.kubeconfig(USERS[place])}`,
+      ])
     },
   }
 }

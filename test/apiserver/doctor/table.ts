@@ -1,13 +1,17 @@
 /**
- * The verdict of `clarion doctor` agrees with a client on the LAN. Each row breaks one installation, or makes it look odd, and heals it
- * again. `-- --slow` runs all rows, and `CLARION_ROW=PATTERN` those whose name matches. `CLARION_TRANSCRIPT=FILE` saves the outputs for reading.
+ * The verdict of `clarion doctor` agrees with a client on the LAN. Each row breaks one installation, or makes it look odd, and follows
+ * the printed advice. `-- --slow` runs all rows, and `CLARION_ROW=PATTERN` those whose name matches.
+ * `CLARION_TRANSCRIPT=FILE` saves the outputs for reading.
  */
 
 import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { collectAdvice, USUAL_ADVICE } from './advice.ts'
 import { assertAgreement } from './agreement.ts'
+import { assertUnharmed, noteBystanders } from './bystanders.ts'
+import { type Advice, changesCluster, type Fix, follow, readFixes } from './fix.ts'
 import { ADVERTISEMENT } from './healthy-rows.ts'
 import { behindRouter } from './network.ts'
 import { endpoints, type Row, service } from './row.ts'
@@ -51,7 +55,7 @@ function judgeHealthy(_: Place, { code, printed }: Said): void {
 
 export interface Table {
   site(): Site
-  awaitAnswer(place: Place, words: readonly string[], judge: (said: Said) => void): Promise<void>
+  awaitAnswer(place: Place, words: readonly string[], judge: (said: Said) => void): Promise<Said>
   awaitClient(name: string): Promise<unknown>
   /** Adds a test for each cluster that serves its clients: `doctor` must pass on the LAN, on a node and behind a router. */
   testFromEverywhere(served: readonly Omit<Row, 'is'>[]): void
@@ -61,7 +65,7 @@ export interface Table {
 export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   let site: Site
 
-  async function repeatUntilAccepted(check: () => Promise<void>): Promise<void> {
+  async function repeatUntilAccepted<T>(check: () => Promise<T>): Promise<T> {
     const deadline = performance.now() + SETTLES_WITHIN_MS
     while (true) {
       await site.probePods()
@@ -78,17 +82,66 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
       const said = await site.clarion(place, ...words)
       assert.doesNotThrow(() => judge(said), `${place}:\n${said.printed}`)
       record(`${place}$ clarion ${words.join(' ')}\n${said.printed}`)
+      return said
     })
 
+  /** Returns what was printed at `from`. */
   async function awaitVerdicts(
     words: readonly string[],
     judge: (place: Place, said: Said) => void,
     from: Place = 'lan',
-  ): Promise<void> {
-    await Promise.all(['laptop' as const, from].map((place) => awaitAnswer(place, words, (said) => judge(place, said))))
+  ): Promise<string> {
+    const awaitAt = (place: Place) => awaitAnswer(place, words, (said) => judge(place, said))
+    const [, { printed }] = await Promise.all([awaitAt('laptop'), awaitAt(from)])
+    return printed
   }
 
   const awaitClient = (name: string) => eventually(`the client reaches ${name}`, () => site.isReached(name), SETTLES_WITHIN_MS)
+
+  async function followAndRecord(fix: Fix, advice: Advice): Promise<void> {
+    record(`followed (${fix.kind}) for ${advice.service ?? 'the cluster'}: ${advice.remedy}`)
+    await follow(site, fix, advice)
+  }
+
+  /** Waits until the client is served, and `doctor` passes and no longer prints the fix. */
+  async function awaitRecovery(name: string, fix: Fix): Promise<void> {
+    await site.awaitReady()
+    await awaitClient(name)
+    await awaitVerdicts(['doctor'], (place, said) => {
+      judgeHealthy(place, said)
+      if (changesCluster(fix)) assert.doesNotMatch(readFixes(said.printed).join('\n'), new RegExp(fix.words, 'm'))
+    })
+  }
+
+  /** A command or an edit must mend the fault by itself, and harm no other Service. */
+  async function followFirstFix({ service: name = 'web', from: place = 'lan' }: Row, fix: Fix, printed: string): Promise<void> {
+    const [remedy = 'none'] = readFixes(printed)
+    const advice = { remedy, place, service: name }
+    if (!changesCluster(fix)) return followAndRecord(fix, advice)
+    const bystanders = await noteBystanders(site, name)
+    await followAndRecord(fix, advice)
+    await awaitRecovery(name, fix)
+    await assertUnharmed(site, bystanders)
+  }
+
+  /** Follows all advice for a cluster that serves its clients. They must stay served. */
+  async function followAllAdvice({ fix: own, from = 'lan' }: Omit<Row, 'is'>): Promise<void> {
+    const [advised, bystanders] = await Promise.all([collectAdvice(site, from), noteBystanders(site)])
+    const known = own ? [own, ...USUAL_ADVICE] : USUAL_ADVICE
+    const steps = advised.map((advice) => ({ advice, fix: known.find(({ words }) => words.test(advice.remedy)) }))
+    const unknown = steps.filter(({ fix }) => fix === undefined).map(({ advice }) => JSON.stringify(advice))
+    assert.ok(unknown.length === 0, `the test cannot follow this advice:\n${unknown.join('\n')}`)
+    if (own)
+      assert.ok(
+        steps.some(({ fix }) => fix === own),
+        `no command advises ${own.words}`,
+      )
+    for (const { fix, advice } of steps) if (fix) await followAndRecord(fix, advice)
+    // The client could be faster than the speakers, so `doctor` must first find that they agree with the changed objects.
+    await site.awaitReady()
+    await awaitAnswer('lan', ['doctor', '--no-connect'], ({ code }) => assert.equal(code, 0))
+    await assertUnharmed(site, bystanders)
+  }
 
   before(async () => {
     site = await openSite()
@@ -103,6 +156,7 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   for (const row of rows.filter(isChosen)) {
     test(`${row.is}: ${row.name}`, { timeout: 6 * SETTLES_WITHIN_MS }, async (t) => {
       const { service: name = 'web', explains } = row
+      const fix = row.is === 'healthy' ? undefined : (row.fix ?? assert.fail('a broken row must say how its fix is followed'))
       const works = ['healthy', 'warned', 'at risk', 'false alarm'].includes(row.is)
       const doctor = row.is === 'healthy' || typeof row.onLaptop === 'string' ? ['doctor', '-o', 'wide'] : ['doctor']
       t.after(site.endRow)
@@ -112,7 +166,7 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
       const heal = await row.arrange(site)
       try {
         if (works) await awaitClient(name)
-        await awaitVerdicts(doctor, (place, said) => judgeVerdict(row, place, said), row.from)
+        const printed = await awaitVerdicts(doctor, (place, said) => judgeVerdict(row, place, said), row.from)
         if (row.is !== 'healthy' && isThorough) await awaitAnswer('node', doctor, judgeOnNode)
         if (explains) await awaitAnswer('laptop', ['explain', name], ({ printed }) => assert.match(printed, explains))
         if (row.is === 'healthy') await awaitVerdicts(['doctor'], judgeHealthy)
@@ -122,13 +176,11 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
         const [isReached, again] = await Promise.all([site.isReached(name), site.clarion('laptop', ...doctor)])
         assert.equal(isReached, works, 'the client agrees')
         judgeVerdict(row, 'laptop', again)
+        await (fix ? followFirstFix(row, fix, printed) : followAllAdvice(row))
       } finally {
         await heal?.()
       }
-      if (row.is === 'healthy') return
-      await site.awaitReady()
-      await awaitClient(name)
-      await awaitVerdicts(['doctor'], judgeHealthy)
+      if (fix && !changesCluster(fix)) await awaitRecovery(name, fix)
     })
   }
 
@@ -156,6 +208,7 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
           await assertPasses(row.from === 'node' ? 'lan' : 'node')
           const comeBack = await behindRouter()(site)
           await assertPasses('lan', 'behind a router').finally(comeBack)
+          await followAllAdvice(row)
         } finally {
           await heal?.()
         }

@@ -3,13 +3,16 @@ import { HTTP_PORT, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { serve } from '@clarion/lab/instruments/instruments'
 import { ipBatch, run } from '@clarion/lab/machine/run'
 import { numberedNames } from '../support/stage.ts'
+import { byHand, nextTest } from './fix.ts'
 import { behindRouter, configure, leaveLan, peerWithRouter, together } from './network.ts'
 import { addExtraPool, addShop, endpoints, type Heal, IN_EXTRA, pool, type Row, service } from './row.ts'
 import type { Site } from './site.ts'
 
 const WORKS = /No problem was found\. Announced Services: \d+ reachable/
-const FROM_INSIDE = /looks healthy\. .*a test from inside the cluster proves nothing about clients/
+const FROM_INSIDE = /^default\/web accepted a connection, but a test from inside the cluster proves nothing about clients/m
 const FROM_AFAR = /WARNING +connect .*does not reach the node either/
+
+const CONNECT_TO_PODS = nextTest(/^from n\d, connect to port 80 of each pod \((kubectl .*?)\)/)
 
 const changeNothing = async () => undefined
 
@@ -42,7 +45,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
   },
   {
     name: 'doctor runs at home, where a device has the IP of the Service',
-    says: /looks healthy\. .*another device may have answered/,
+    says: /^default\/web accepted a connection, but .*another device may have answered/m,
     async arrange(site) {
       await serve(site.stranger, { http: HTTP_PORT, udp: UDP_PORT }, site.stage.lifetime)
       return moveHome(site, [await site.stage.assigned('web')])
@@ -69,6 +72,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     is: 'false alarm',
     says: /connect +default\/web: .*times out/,
     onLaptop: 'connect',
+    fix: CONNECT_TO_PODS,
     arrange: behindRouter('ip daddr 192.0.2.128/25'),
   },
   {
@@ -76,6 +80,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     is: 'false alarm',
     says: /connect +default\/web: .*times out/,
     onLaptop: 'connect',
+    fix: CONNECT_TO_PODS,
     arrange: behindRouter('tcp dport != { 7946, 10250 }'),
   },
   {
@@ -85,6 +90,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     says: /router +192\.0\.2\.131: .*IP spoofing.*ARP inspection/s,
     onLaptop: 'connect',
     allSay: /router 192\.0\.2\.\d+ answers node n\d on eth0, but not its requests from this IP/,
+    fix: byHand(/^look for a filter against IP spoofing/, 'a hypervisor or a switch'),
     async arrange(site) {
       const heals = site.lan.nodes.map((node) => configure(node, `route add default via ${site.stranger.ip}`))
       heals.push(site.faults.drop('arp saddr ip 192.0.2.131'))
@@ -96,6 +102,7 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     name: 'doctor runs beside Docker Desktop, and no client has a route to the nodes',
     is: 'blocked',
     says: /does not reach the node either.*it needs a route to the nodes\. Docker Desktop/s,
+    fix: byHand(/it needs a route to the nodes/, 'a route'),
     arrange: async ({ lan }) => together(leaveLan(lan.watcher), leaveLan(lan.client)),
   },
   {
