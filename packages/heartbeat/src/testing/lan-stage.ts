@@ -36,6 +36,8 @@ export class LanStage {
   hasStrangers = false
   knowsSpeakers = true
   readonly held = new Set<Ip>()
+  /** Further links of this node that hold the same addresses. */
+  otherLinks: readonly number[] = []
   readonly probes = new Probes()
   readonly sent: (Probe & { readonly at: number })[] = []
   readonly reported: LanEffect[] = []
@@ -75,7 +77,7 @@ export class LanStage {
         knowsSpeakers: () => this.knowsSpeakers,
         hasStrangers: () => this.hasStrangers,
         election: {
-          holdsOn: (address) => (this.held.has(address) ? [LINK] : []),
+          holdsOn: (address) => (this.held.has(address) ? [...this.otherLinks, LINK] : []),
           heldOn: () => this.held.values(),
           heardOn: () => Array.from(this.heard, (name) => ({ node: name, linkIndex: LINK })),
           livesOn: (_, name) => this.heard.has(name),

@@ -318,3 +318,23 @@ test('ages are rounded, and neither they nor terms overflow', () => {
   const read = decodeHeartbeat(encodeHeartbeat({ ...beat.value, reports, holds }, one), CLUSTER, one)
   expect(read).toMatchObject({ reports: [{ ageMs: 13 }, { ageMs: 8_191 }, { ageMs: 0 }], holds: [{ term: 0x0fff_ffff }] })
 })
+
+test('holds of different IPv6 networks that do not fit are left out', () => {
+  const reports = Array(32).fill(beat.value.reports[0])
+  const holds = Array.from({ length: 40 }, (_, i) => ({
+    address: ip(NET + (BigInt(i) << 64n)),
+    term: 9,
+    declined: false,
+    stopped: false,
+  }))
+  const read = decodeHeartbeat(encodeHeartbeat({ ...beat.value, reports, holds }, one), CLUSTER, one)
+  expect(read).toMatchObject({ reports, holds: holds.slice(0, 32) })
+})
+
+test('an optional part of a later release is skipped', () => {
+  const bytes = encodeHeartbeat({ ...beat.value, passes: 1 }, one)
+  const length = bytes.length - 16
+  bytes[length - 4] = 99 // This was the number of the part with the health checks.
+  bytes.set(hmac(KEY, bytes.subarray(0, length)).subarray(0, 16), length)
+  expect(decodeHeartbeat(bytes, CLUSTER, one)).toEqual(beat.value)
+})

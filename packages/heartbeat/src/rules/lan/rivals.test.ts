@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { IP_OF_B, LanStage, NODE_B, OWN_IP, PRINTER, VIP, vip } from '../../testing/lan-stage.ts'
+import { IP_OF_B, LanStage, LINK, NODE_B, OWN, OWN_IP, PRINTER, VIP, vip } from '../../testing/lan-stage.ts'
 import { PROBES_AT_ONCE } from './probes.ts'
 
 /** Node a holds so many addresses, and hears no heartbeats. `b` says what gossip knows of the other node. */
@@ -118,4 +118,12 @@ test('thousands of addresses are settled in seconds, and then cost a few probes 
   on.answerers.clear()
   on.pass(5_000)
   expect(silent()).toBe(0)
+})
+
+test('a NIC yields to a better NIC of its own node that answers too, and has the address announced there', () => {
+  const on = Object.assign(new LanStage(), { otherLinks: [LINK - 1], knowsSpeakers: false, answerersOfAll: [OWN] })
+  on.add([VIP])
+  on.take(VIP, { mayHaveMissed: false })
+  expect(on.pass(1_500).filter((event) => event.endsWith(`again ${VIP}`))).toHaveLength(1)
+  expect(on.stateOf(VIP)).toBe('OtherSpeakerAnswers')
 })
