@@ -61,7 +61,7 @@ export class HoldSet {
   }
 }
 
-/** FNV-1a, 32 bits. */
+/** Hashes one hold for the digest, with 32-bit FNV-1a. */
 function hash(address: Ip, { term, declined }: HoldState): number {
   const text = `${address} ${term} ${declined}`
   let h = 0x811c9dc5

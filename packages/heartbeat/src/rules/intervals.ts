@@ -11,7 +11,7 @@ import { BOND_GAP_INTERVALS, INTERVAL_STEP_MS, LONGEST_BOND_INTERVAL_MS } from '
 const MAX_HEARD = 750
 /** Links without clients share what is left of the budget, but get at least this many heartbeats a second. */
 const MIN_LEFT = 150
-/** Sending on one more link and waking up for it costs as much as reading this many members. */
+/** Each further link counts as this many members in the budget: sending on it and waking up for it costs as much CPU time. */
 const MEMBERS_PER_LINK = 3
 /** All links without members together send as many heartbeats as this many links, because a node may have a hundred unused devices. */
 const MAX_LONELY_LINKS = 8

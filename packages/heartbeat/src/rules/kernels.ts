@@ -98,7 +98,7 @@ export class Kernels {
       if (state !== undefined) watched.push(member)
     }
     this.wakeAt = Number.POSITIVE_INFINITY
-    if (!this.#common.needsProbes('verdict')) return hasChanged // The verdicts then come at the end of the grace.
+    if (!this.#common.needsProbes('verdict')) return hasChanged // Without probes, a verdict takes the whole grace.
     const silentKernels = watched.filter(({ kernel }) => kernel.state !== 'answers').length
     const unansweredLimit = Math.min(MAX_UNANSWERED, Math.max(MIN_UNANSWERED, Math.floor(SHARED_PROBES / silentKernels)))
     for (const member of watched.sort((a, b) => a.kernel.probedAt - b.kernel.probedAt))
@@ -146,7 +146,7 @@ export class Kernels {
     return Math.max(silentFrom + PROBE_KERNEL_AFTER_INTERVALS * intervalMs, afterAnswer) + this.#deferMs(member, now)
   }
 
-  /** Returns the time for which this speaker lets others probe first. */
+  /** Returns how long this speaker delays its probe, so that the speakers whose turn it is can probe first. */
   #deferMs(member: LinkMember, now: number): number {
     const { node, kernel, intervalMs } = member
     const before = this.#countEarlierProbers(node, now)

@@ -329,7 +329,8 @@ export class LinkRules implements LinkView {
     if (this.members.size > 0) this.#common.emit({ do: 'state', link: this.index, node: undefined, state: `${hearing} ${reach}` })
     if (reach === 'Away' && before?.reach !== 'Away')
       for (const address of this.holds.addresses()) this.#updateHold('LinkAway', address)
-    // A switch that has lost its uplink still sends frames of its own. Only the gateway shows that the clients are back.
+    // Announce again when the link recovers. The first frame after a silence is not enough of a trigger, because a switch that has
+    // lost its uplink still sends frames of its own. Only the gateway shows that the clients are back.
     if (reach === 'Recovering' && before?.reach === 'Away') this.announcements.announceAll(this.#now)
   }
 

@@ -47,17 +47,17 @@ export interface Kernel {
 
 /** This speaker's verdict on a member (verdict.ts). `Lost` lasts until the member is heard again, unless it `isPresumedLost`. */
 export type Verdict =
-  | 'Heard' // Its heartbeats arrive, and report ours.
-  | 'MissesUs' // Its heartbeats arrive, but ours reach nobody.
+  | 'Heard' // The member's heartbeats arrive, and report that ours do too.
+  | 'MissesUs' // The member's heartbeats arrive, but ours reach nobody.
   | 'Unjudged' // We have not listened for long enough.
-  | 'Vouched' // A witness, which is another member that we hear, still hears it.
-  | 'InGrace' // Its kernel answers, so its speaker may only be paused.
-  | 'AwaitsKernel' // The probes of its kernel have no result yet.
+  | 'Vouched' // A witness, which is another member that we hear, still hears this member.
+  | 'InGrace' // The member's kernel answers, so its speaker may only be paused.
+  | 'AwaitsKernel' // The probes of the member's kernel have no result yet.
   | 'AwaitsWitness' // A witness has not reported yet.
   | 'AwaitsProof' // No frame has shown yet that our own link works.
   | 'AwaitsGateway' // Most nodes are silent, so we may be the one that is cut off.
-  | 'AwaitsAnswer' // The deadline has passed, and it gets a last request for a sign of life.
-  | 'Lost' // Its addresses are vacant.
+  | 'AwaitsAnswer' // The deadline has passed, and the member gets a last request for a sign of life.
+  | 'Lost' // The member counts as dead, and other nodes may take its addresses.
 
 export interface LinkMember {
   readonly node: NodeId

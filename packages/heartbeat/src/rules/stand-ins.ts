@@ -91,7 +91,7 @@ export class StandIns {
   /** Counts a client's request. A client that keeps asking does not accept our answers, which ends the stand-in. */
   hearRequest(link: number, address: Ip, client: Mac, now: number): void {
     const { absence, nic } = this.#find(link, address) ?? {}
-    if (absence === undefined || nic?.member.verdict === 'InGrace') return // A client that polls must not shorten the grace.
+    if (absence === undefined || nic?.member.verdict === 'InGrace') return // Polling must not cut a paused speaker's grace short.
     const { requests } = absence
     const key = `${link} ${address} ${client}`
     const times = [...(requests.get(key) ?? []).filter((at) => now - at < REPEATED_WITHIN_MS), now]

@@ -27,8 +27,8 @@ const always = (next: Standing) => ({ none: next, Unused: next, Doubted: next, C
 /** For each event, the next standing by the present one (`none` without a hold). A standing that is not listed stays as it is. */
 const TRANSITIONS = {
   Taken: always('Confirmed'),
-  TakenBlind: always('Unused'), // The link is cut off, or outnumbered while it recovers, or a rival may answer.
-  RetakenBlind: always('Doubted'), // The address was ours before the carrier went.
+  TakenBlind: always('Unused'), // Taken while this link may be cut off from the clients, or while a rival speaker may answer.
+  RetakenBlind: always('Doubted'), // A blind takeover of an address that was ours before the carrier was lost.
   ClientAnswered: { Unused: 'Doubted' },
   LinkAway: { Confirmed: 'Doubted' }, // The link becomes Away, or is Away when the former owner stops.
   LongPause: { Doubted: 'Unused', Confirmed: 'Unused' },

@@ -42,7 +42,7 @@ export const SILENT_AFTER_INTERVALS = 3.5
 export const VERDICT_EXPECTED_INTERVALS = 5
 /** A member that is silent for this long gets no more requests, unless we are outnumbered, and our heartbeats stop reporting it. */
 export const GIVE_UP_AFTER_INTERVALS = 10
-/** A member does not hear us if its reports leave us out for this long. */
+/** A member counts as not hearing us once its heartbeats have failed to report ours for this long. */
 export const LEFT_OUT_INTERVALS = 2
 /** A witness (another member that reports on a silent one) counts for this long after its last heartbeat. */
 export const WITNESS_FRESH_INTERVALS = 1.4
@@ -73,7 +73,7 @@ export const CHECK_MS_PER_MEMBER = 0.25
 
 // Our own link
 
-/** This speaker was paused if its timer is this late. */
+/** This speaker assumes that its process was paused if its timer fires this late. */
 export const PAUSED_AFTER_INTERVALS = 1
 /** A gap of this length in the received frames is an interruption. A shorter cut cannot cost a member enough heartbeats for a verdict. */
 export const SILENCE_INTERVALS = 2
@@ -127,7 +127,7 @@ export const PROBE_KERNEL_AFTER_INTERVALS = 1.5
 export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 /** Only one speaker probes a kernel that answers. The others join in if its report is this late, staggered over as much time again. */
 export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
-/** Answers to two speakers that are this close together count as simultaneous. */
+/** If a kernel answers the probes of two speakers within this time, the answers count as simultaneous. */
 export const SAME_ANSWER_MS = 30
 /** A silent speaker keeps its addresses for this long while its kernel answers. Linux clients ask three times, a second apart. */
 export const GRACE_MS = 2_000
@@ -152,7 +152,7 @@ export const SWITCH_TESTS_EVERY_MS = 60_000
  * The pause between rounds is at least this much per member. Every speaker reads each greeting, so all together send at most ten a second.
  */
 export const SWITCH_TEST_MS_PER_MEMBER = 100
-/** The frames of one round are this far apart, so that no answer is taken for that of the next test. */
+/** The frames of one round of switch tests are this far apart, so that no answer is taken for that of the next test. */
 export const BETWEEN_SWITCH_TESTS_MS = 200
 
 // Holds
@@ -161,10 +161,10 @@ export const BETWEEN_SWITCH_TESTS_MS = 200
 export const BEAT_LATE_INTERVALS = 0.3
 /** Frames beside the regular heartbeat go out in bursts, with this pause between them. */
 export const BETWEEN_BURSTS_MS = 5
-/** A digest that still differs in the second heartbeat shows that we missed a change, so we request the member's list. */
+/** We request a member's full list of holds once its digest has differed from ours for this long, because we have missed a change. */
 export const REQUEST_LIST_AFTER_INTERVALS = 1.5
 export const REQUEST_LIST_EVERY_INTERVALS = 5
-/** We wait this long for the list of a living member before we take any address. */
+/** We wait this long for a living member's full list of holds before we take any address. */
 export const AWAIT_LIST_INTERVALS = 10
 /**
  * We wait this long for a member's list before we confirm a hold or announce it again, because the list may have a better hold. We answer
@@ -223,7 +223,7 @@ export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 
 /** Switches count ARP frames over this time. */
 export const PROBE_WINDOW_MS = 1_000
-/** After this time without an announcement the next one goes before routine probes. */
+/** After this time without an announcement, the next one may use more of the ARP budget, so that probes cannot starve it. */
 export const LATE_ANNOUNCEMENT_MS = 500
 /** Each probe delays the next one of its pace by this time. New addresses share 1,000 frames a second with their first announcements. */
 export const PROBE_SPACING_MS = { new: 1, contested: 2, taken: 20, routine: 125 } as const
@@ -243,7 +243,7 @@ export const AFTER_CUT_CHECK_MS = 10_000
 export const SAMPLE_EVERY_MS = 500
 /** The unit of the delays after which an owner yields to a rival. A rival needs less than this to notice us and fall silent. */
 export const YIELD_DELAY_STEP_MS = 700
-/** Conclusions about a link last this long: that it has rivals, and which MAC a node's address has. */
+/** Two findings about a link stay valid for this long: that it has rivals, and which MACs answer for the other nodes' addresses. */
 export const LINK_CONCLUSION_LASTS_MS = 10_000
 
 // Conflicts

@@ -95,7 +95,7 @@ function weighEvidence(member: LinkMember, witnesses: readonly LinkMember[], lin
 /** Without a witness, the member is lost once some frame proves that our own link works, or once the deadline for that has passed. */
 function evaluateWithoutWitness(member: LinkMember, link: OwnLink, now: number): Verdict {
   // A kernel that has stopped answering may be behind a cut of our own link, so the proof must be newer than its last answer.
-  // The same holds for heartbeats that arrived while we were mute, and have stopped since.
+  // The proof must also be newer than heartbeats that arrived while we could not send, and have stopped since.
   const believedAt = arrives(member, now) ? LONG_AGO : Math.min(member.frameAt, link.muteAt)
   const kernelSignAt = now < kernelSilentAt(member) ? LONG_AGO : member.kernel.answeredAt
   const lastSignAt = Math.max(aliveAt(member), believedAt, kernelSignAt)

@@ -48,7 +48,7 @@ export class Waits {
   readonly #failbacks: Failbacks
   /** Until when a better candidate may take each newly assigned address without a failback delay. The earliest time is first. */
   readonly #newUntil = new Map<Ip, number>()
-  /** Until when each address that a member has given up waits for a successor that we may not hear. */
+  /** For each address that a member has given up, until when we leave it to a successor that we may not hear. */
   readonly #successorUntil = new Map<Ip, number>()
   /** The owner of each address before our carrier was lost, which mostly happens when the whole switch goes down. */
   readonly #formerLinkOwners = new Map<Ip, NodeId>()

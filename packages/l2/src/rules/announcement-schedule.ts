@@ -288,7 +288,7 @@ class LinkSchedule {
     const stepAfter = (ms: number, queue: Queue<ScheduledAnnouncement>, frame: WaitingFrame): readonly Step[] =>
       this.#stepOf(queue, ({ address, roundStart }) => this.#whenRoom(address, Math.max(limitedUntil, roundStart + ms), frame))
     const startOf = (queue: Queue<ScheduledAnnouncement>): number => head(queue)?.roundStart ?? NEVER
-    const isRoundOlder = startOf(this.#rounds) + ROUND_INTERVAL_MS < startOf(this.#begun) // In a tie, a round is finished first.
+    const isRoundOlder = startOf(this.#rounds) + ROUND_INTERVAL_MS < startOf(this.#begun) // In a tie, the begun round goes first.
     return [
       ...requests.flatMap(this.#stepToRouter),
       ...stepAfter(AFTER_FIRST_FRAMES_MS, this.#updates, 'follow-up'),

@@ -30,9 +30,9 @@ import type { Silence } from './silences.ts'
 
 /** A check is extended for at most this many better candidates. */
 const MAX_BETTER = 3
-/** Each sample probes this many of the silent addresses. */
+/** Each periodic probe (a sample) covers this many of the addresses for which this node is silent. */
 const SILENT_PER_SAMPLE = 2
-/** A sample may take this many times as long as planned, when kernels and the gateway use most of the link's budget. */
+/** A round of the periodic probes may take this many times as long as planned, if probes of kernels and the gateway fill the budget. */
 const SAMPLE_SLOWDOWN = 3
 
 /**
