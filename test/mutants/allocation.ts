@@ -54,7 +54,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a moving Service counts twice against its quota',
     file: 'packages/core/src/reserve/quotas.ts',
-    find: 'this.#makesRoom(old, quota, under)',
+    find: 'this.#makesRoom(old, quota, counterKey)',
     replace: 'old === undefined',
     tests: ['test/plan/contention'],
   },

@@ -6,9 +6,9 @@
  */
 import type { ConditionView, ServiceView } from './facts.ts'
 
-/** Whether it has its addresses, and if not why (allocate/assigned-condition.ts). */
+/** The condition that says whether a Service has its addresses, and if not, why (allocate/messages.ts). */
 export const ADDRESS_ASSIGNED = 'clarion.dev/AddressAssigned'
-/** Whether a node answers for them (status/announced-condition.ts). */
+/** The condition that says whether any node announces the addresses of a Service (status/announced-condition.ts). */
 export const ANNOUNCED = 'clarion.dev/Announced'
 
 export type ConditionType = typeof ADDRESS_ASSIGNED | typeof ANNOUNCED
@@ -17,8 +17,8 @@ export const OUR_CONDITIONS: readonly ConditionType[] = [ADDRESS_ASSIGNED, ANNOU
 export type ShownConditions = Pick<ServiceView, 'assignedCondition' | 'announcedCondition'>
 
 /** The condition that a Service shows now. */
-export function shownCondition(view: ShownConditions | undefined, type: ConditionType): ConditionView | undefined {
-  return type === ANNOUNCED ? view?.announcedCondition : view?.assignedCondition
+export function shownCondition(service: ShownConditions | undefined, type: ConditionType): ConditionView | undefined {
+  return type === ANNOUNCED ? service?.announcedCondition : service?.assignedCondition
 }
 
 export function isSaid(shown: ConditionView | undefined, wanted: ConditionView): boolean {

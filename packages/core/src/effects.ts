@@ -1,6 +1,6 @@
 /**
- * All writes to the cluster, as values. A decision is a list of effects per Service; they are done in order, and the first refused one ends
- * them (the Service is planned again then).
+ * All writes to the cluster, as values called effects. A plan has a list of effects for each Service. They are performed in order, the
+ * first refusal ends the list, and the Service is then planned again.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -22,7 +22,7 @@ import type { SessionReport } from './route/reach.ts'
 
 export type Effect = ClaimEffect | ServiceEffect | OperatorEffect
 
-/** Why an effect was not done. Conflict: a precondition failed, look again. Unavailable: try again later. */
+/** Why an effect was not done. After `Conflict`, a precondition has failed, so read the facts again. After `Unavailable`, retry later. */
 export type EffectRefusal = 'AlreadyExists' | 'Conflict' | 'NotFound' | 'Forbidden' | 'Invalid' | 'Unavailable'
 
 export type Outcome = { readonly done: true } | { readonly done: false; readonly why: EffectRefusal; readonly message: string }
@@ -31,9 +31,9 @@ export type Outcome = { readonly done: true } | { readonly done: false; readonly
 export type ServiceEffect = WriteStatus | WriteCondition | RemoveCondition | RecordEvent
 
 /**
- * Status and the annotation metallb.io/ip-allocated-from-pool in one write, with the Service's resourceVersion as precondition. No
- * addresses: the status is cleared and the annotation removed. It is done even if the status does not change, and always changes the
- * resourceVersion: a status write that was decided before must fail (see allocation.md, free).
+ * Writes the status and the annotation metallb.io/ip-allocated-from-pool in one request, with the Service's resourceVersion as
+ * precondition. Without addresses, it clears the status and removes the annotation. The write is sent even if the status stays the same,
+ * and always changes the resourceVersion, so that a status write that was planned earlier fails (docs/design/allocation.md).
  */
 export interface WriteStatus {
   readonly do: 'write-status'
@@ -42,7 +42,7 @@ export interface WriteStatus {
   readonly resourceVersion: string
   readonly ips: readonly Ip[]
   readonly pool: string | undefined
-  /** The condition clarion.dev/AddressAssigned that goes with it; null removes it, undefined leaves it. */
+  /** The condition clarion.dev/AddressAssigned to write with the status. Null removes the condition, and undefined leaves it as it is. */
   readonly condition?: ConditionView | null
   /**
    * The write also removes clarion.dev/Announced, because the Service is no load balancer any more. A later write could be lost in a change
@@ -50,28 +50,28 @@ export interface WriteStatus {
    */
   readonly removesAnnounced?: true
   /**
-   * Addresses that go back into the status because of claims read earlier. The Service may be newer than the known claims: the claims are
-   * read first, past every cache, and if one is not Assigned to this uid, the effect is refused with Conflict.
+   * The addresses that go back into the status because the watch cache shows the Service's claims of them. That cache may be outdated, so
+   * the claims are first read from the API server. If one is not Assigned to this uid, the effect is refused with Conflict.
    */
   readonly onlyIfClaimed?: readonly Ip[]
   /**
-   * Addresses that leave the status because no claim of this Service on them is known. The known claims may be outdated: they are read
-   * first, past every cache, and if one is Assigned to this uid, the effect is refused with Conflict.
+   * The addresses that leave the status because the watch cache shows no claim of them for this Service. That cache may be outdated, so
+   * the claims are first read from the API server. If one is Assigned to this uid, the effect is refused with Conflict.
    */
   readonly unlessClaimed?: readonly Ip[]
 }
 
-/** One condition of a Service; conditions of other writers stay. The uid is a precondition, the resourceVersion is not. */
+/** Writes one condition of a Service, and keeps those of other writers. The uid is a precondition, but the resourceVersion is not. */
 export interface WriteCondition extends ConditionView {
   readonly do: 'write-condition'
   readonly service: ServiceKey
   readonly uid: string
   readonly type: ConditionType
-  /** The annotation for backups is written with it. */
+  /** The same request also writes the annotation that records the Service's addresses for backups. */
   readonly backsUp?: true
 }
 
-/** As `write-condition`. It succeeds if there is none. */
+/** Removes one condition of a Service, with the uid as precondition. It also succeeds if the condition is missing. */
 export interface RemoveCondition {
   readonly do: 'remove-condition'
   readonly service: ServiceKey
@@ -79,7 +79,7 @@ export interface RemoveCondition {
   readonly type: ConditionType
 }
 
-/** An event on a Service. Reasons are MetalLB's. */
+/** Records an event on a Service. Where MetalLB has the same event, the reason is MetalLB's. */
 export interface RecordEvent {
   readonly do: 'record-event'
   readonly service: ServiceKey
@@ -93,8 +93,8 @@ export interface RecordEvent {
 export type ClaimEffect = ClaimAddress | ClaimEdit | MarkReleasing | DeleteClaim | StartCooldown | EndCooldown
 
 /**
- * Creates the AddressClaim of one address; refused with AlreadyExists if there is one. That claim is then among the facts, if it could be
- * read.
+ * Creates the AddressClaim of one address. If one exists, the effect is refused with AlreadyExists, and the existing claim is added to
+ * the facts if it can be read.
  */
 export interface ClaimAddress {
   readonly do: 'claim-address'
@@ -102,33 +102,33 @@ export interface ClaimAddress {
   readonly pool: string
   readonly service: ServiceKey
   readonly serviceUid: string
-  /** Undefined: no other Service may hold it. */
+  /** The terms on which other Services may share the address. Undefined means that none may. */
   readonly sharing: Sharing | undefined
-  /** Its ports on the address; empty where nothing is shared. */
+  /** The Service's ports on the address. The list is empty if the Service has no sharing key. */
   readonly ports: readonly PortText[]
   readonly met?: MetRequest
 }
 
 /**
- * Compare-and-swap of a claim's holders: the Service is one of them afterwards, with these ports. An only holder also sets the sharing
- * terms. Refused with Conflict if other holders have other terms or use one of the ports (`editClaim`).
+ * Adds the Service to the holders of a claim, or updates its entry, by compare-and-swap. An only holder also sets the sharing terms. The
+ * effect is refused with Conflict if other holders have other terms or use one of the ports (`editClaim`).
  */
 export interface JoinClaim extends Omit<ClaimAddress, 'do' | 'pool'> {
   readonly do: 'join-claim'
-  /** The Service takes the place of this holder from a backup, unless that one exists. */
+  /** The Service replaces this holder, which came from a backup. The effect is refused if a Service with that uid exists. */
   readonly onlyIfGone?: Pick<Holder, 'service' | 'uid'>
-  /** The pool of the address now, if the claim names another one. */
+  /** The pool to record in the claim. Without it, the claim keeps the pool that it names. */
   readonly pool?: string
   /**
-   * The claim rests, and belongs to the Service afterwards. Without this flag a resting claim refuses the effect, because the caller did
-   * not know of the rest.
+   * The claim is in cooldown, and the Service takes it over. Without this flag a claim in cooldown refuses the effect, because the plan
+   * was made without knowing of the cooldown.
    */
   readonly wakes?: boolean
-  /** The status of the Service shows its former addresses, so the claim's move does not name it any more. */
+  /** Removes the Service from the claim's move, because its status now shows the addresses that the move has sent it to. */
   readonly endsMove?: true
 }
 
-/** Compare-and-swap of a claim's holders: the Service is marked as leaving, while others stay. The claim's uid is a precondition. */
+/** Marks one of several holders as leaving, by compare-and-swap. The claim's uid is a precondition. */
 export interface MarkLeaving extends Required<OnlyIfAt> {
   readonly do: 'mark-leaving'
   readonly address: Ip
@@ -137,8 +137,8 @@ export interface MarkLeaving extends Required<OnlyIfAt> {
 }
 
 /**
- * Compare-and-swap of a claim's holders: the Service is removed, others stay. It was marked at `since`, or is gone; a later mark belongs to
- * another controller, whose status write may still come.
+ * Removes one of several holders from a claim, by compare-and-swap. The holder must have the mark `since`, or its Service must be gone. A
+ * later mark belongs to another controller, whose status write may still come.
  */
 export interface LeaveClaim extends OnlyIfGone {
   readonly do: 'leave-claim'
@@ -149,18 +149,18 @@ export interface LeaveClaim extends OnlyIfGone {
 }
 
 /**
- * Compare-and-swap of a claim that an earlier release wrote: its holders stay, and their text for `kubectl get` is added. Nothing waits for
- * it.
+ * Adds what a claim lacks, such as the text of its holders for `kubectl get`, which earlier releases did not write. The holders stay the
+ * same, and no other write waits for this one.
  */
 export interface CompleteClaim {
   readonly do: 'complete-claim'
   readonly address: Ip
 }
 
-/** The effects that write the holders of a claim, and leave its phase. */
+/** The effects that change only the holders of a claim, or that take it out of its cooldown. `editClaim` has their rules. */
 export type ClaimEdit = JoinClaim | MarkLeaving | LeaveClaim | CompleteClaim
 
-/** Compare-and-swap of the claim's phase to Releasing. Its holder is marked as leaving. */
+/** Sets the claim's phase to Releasing, and marks its holder as leaving, by compare-and-swap. */
 export interface MarkReleasing extends OnlyIfGone, OnlyIfAt {
   readonly do: 'mark-releasing'
   readonly address: Ip
@@ -170,35 +170,41 @@ export interface MarkReleasing extends OnlyIfGone, OnlyIfAt {
 
 export interface OnlyIfAt {
   /**
-   * The claim's holder exists and does not use the address. Its status may be newer than the known one: the Service is read first, past
-   * every cache, and if it has another version, the effect is refused with Conflict.
+   * The version of the holder's Service that was found not to use the address. The watch cache may be outdated, so the Service is first
+   * read from the API server. If it has another resourceVersion, the effect is refused with Conflict.
    */
   readonly onlyIfAt?: Pick<ServiceView, 'key' | 'resourceVersion'>
 }
 
-/** Deletes the claim in phase Releasing; preconditions are its uid, and the leaving holder with its mark (`whyNotFreed`). */
+/** Deletes a claim in the phase Releasing. The preconditions are its uid, and the leaving holder with its mark (`whyNotFreed`). */
 export interface DeleteClaim extends Freeing {
   readonly do: 'delete-claim'
 }
 
-/** Replaces the deletion: compare-and-swap of the claim's phase to Resting. It has no holder then. */
+/** Starts a cooldown instead of deleting the claim: a compare-and-swap removes the holder, and sets the phase to Resting. */
 export interface StartCooldown extends Freeing {
   readonly do: 'rest-claim'
   readonly cooldown: Omit<Cooldown, 'since'>
 }
 
+/** The preconditions for releasing the last holder of a claim. */
 export interface Freeing extends OnlyIfGone {
-  /** The time of the claim's move when this was planned. A move that was ordered since must not be deleted with the claim. */
+  /**
+   * The time of the claim's move when this effect was planned. It keeps a move that was ordered later from being deleted with the claim.
+   */
   readonly moveAt?: number
   readonly address: Ip
   readonly claimUid: string
-  /** Its last holder. */
+  /** The uid of the claim's last holder. */
   readonly serviceUid: string
-  /** The mark of the holder, unless it is gone: a later mark belongs to another controller, whose status write may still come. */
+  /**
+   * The mark that the holder must have, unless its Service is gone. A later mark belongs to another controller, whose status write may
+   * still come.
+   */
   readonly since: string | undefined
 }
 
-/** Deletes the claim in phase Resting; uid and resourceVersion are preconditions. */
+/** Ends a cooldown by deleting its claim. The claim's uid and resourceVersion are preconditions. */
 export interface EndCooldown {
   readonly do: 'end-rest'
   readonly address: Ip
@@ -207,14 +213,15 @@ export interface EndCooldown {
 }
 
 /**
- * The claim's holder seems to be gone. It may be newer than the known Services: the holder is read first, past every cache, and if it
- * exists with this uid, the effect is refused with Conflict. A deleted uid never comes back.
+ * A precondition for a holder whose Service seems to be deleted. The watch cache may be outdated, so the Service is first read from the
+ * API server. If it exists with this uid, the effect is refused with Conflict. That check cannot go stale, because a deleted uid never
+ * comes back.
  */
 export interface OnlyIfGone {
   readonly onlyIfGone?: Pick<Holder, 'service' | 'uid'>
 }
 
-/** Writes to, and events of, the operator's objects and our own. */
+/** The writes and events on all objects other than Services and claims. */
 export type OperatorEffect =
   | WriteL2Status
   | DeleteL2Status
@@ -231,7 +238,7 @@ export type OperatorEffect =
   | KeepConfig
   | ListDormantPeers
 
-/** ServiceL2Status of a Service on this node; `interfaces` are those that answer, and `unanswered` is a remark on a conflict. */
+/** Writes the ServiceL2Status of a Service on this node. `interfaces` are those that answer, and `unanswered` is a remark on a conflict. */
 export interface WriteL2Status {
   readonly do: 'write-l2-status'
   readonly service: ServiceKey
@@ -247,14 +254,14 @@ export interface DeleteL2Status {
   readonly node: string
 }
 
-/** Deletes the statuses that these nodes have left for these Services, as far as this node still answers for them. */
+/** Deletes the ServiceL2Statuses that former owners have left behind, for those of the Services that this node still answers for. */
 export interface DeleteFormerL2Statuses {
   readonly do: 'delete-former-l2-statuses'
   readonly nodes: readonly string[]
   readonly services: readonly ServiceKey[]
 }
 
-/** ServiceBGPStatus of a Service on this node. As in MetalLB, it names the peers whether their sessions are up or not. */
+/** Writes the ServiceBGPStatus of a Service on this node. As in MetalLB, it names the peers whether their sessions are up or not. */
 export interface WriteBgpStatus {
   readonly do: 'write-bgp-status'
   readonly service: ServiceKey
@@ -268,7 +275,7 @@ export interface DeleteBgpStatus {
   readonly node: string
 }
 
-/** Counters of an IPAddressPool; bigint, because an IPv6 pool exceeds 2^53. */
+/** Writes the counters of an IPAddressPool. They are bigints, because the size of an IPv6 pool can exceed 2^53. */
 export interface WritePoolStatus {
   readonly do: 'write-pool-status'
   readonly pool: string
@@ -278,23 +285,25 @@ export interface WritePoolStatus {
   readonly availableIPv6: bigint
 }
 
-/** The whole status of an AddressReservation; conditions of other writers stay. The uid is a precondition. */
+/** Writes the whole status of an AddressReservation, and keeps the conditions of other writers. The uid is a precondition. */
 export interface WriteReservationStatus {
   readonly do: 'write-reservation-status'
   readonly name: string
   readonly uid: string
-  /** The generation of the spec that was judged. */
+  /** The generation of the spec that this status describes. */
   readonly generation: number | undefined
-  /** If it has chosen others already, they stay, and the effect is refused with Conflict. */
+  /**
+   * The addresses chosen for spec.fromPool. If the status already has different ones, they stay, and the effect is refused with Conflict.
+   */
   readonly chosen: readonly Ip[]
-  /** The holders of its addresses, for people; undefined: none. */
+  /** A short text that names the Services which hold the reserved addresses, or undefined if none does. */
   readonly heldBy: string | undefined
   readonly addresses: readonly ReservedAddress[]
   readonly conditions: readonly NamedCondition[]
 }
 
 export interface ReservedAddress {
-  /** An address, or an entry of several as written. */
+  /** One address, or a range or CIDR as the reservation spells it. */
   readonly address: string
   readonly state: 'Free' | 'Bound' | 'HeldByOther' | 'OutsidePools'
   readonly holder: ServiceKey | undefined
@@ -304,7 +313,7 @@ export interface NamedCondition extends ConditionView {
   readonly type: string
 }
 
-/** As `write-reservation-status`, of an AddressQuota. */
+/** Writes the whole status of an AddressQuota, and keeps the conditions of other writers. The uid is a precondition. */
 export interface WriteQuotaStatus {
   readonly do: 'write-quota-status'
   readonly name: string
@@ -315,20 +324,20 @@ export interface WriteQuotaStatus {
 }
 
 export interface QuotaUse {
-  /** '': all together. */
+  /** The namespace that is counted. It is empty if the quota counts all its namespaces together. */
   readonly namespace: string
   readonly ipv4: number
   readonly ipv6: number
 }
 
-/** ConfigurationState of a program: `controller` or `speaker-<node>`. */
+/** Writes the ConfigurationState of a program, which is named `controller` or `speaker-<node>`. */
 export interface WriteConfigurationState {
   readonly do: 'write-configuration-state'
   readonly name: string
   readonly result: 'Valid' | 'Invalid'
-  /** Sentences, one per fault; empty when valid. */
+  /** One message for each error. The list is empty if the configuration is valid. */
   readonly errors: readonly string[]
-  /** Sentences about valid parts that are probably not meant. They make nothing invalid. */
+  /** Messages about parts that are valid but probably not intended. */
   readonly warnings: readonly string[]
   /** The BGP sessions of a speaker. Each becomes a condition. */
   readonly sessions?: readonly SessionReport[] | undefined
@@ -336,7 +345,7 @@ export interface WriteConfigurationState {
   readonly health?: NodeHealth | undefined
   /** The nodes that a speaker reports as lost. */
   readonly lostNodes?: readonly string[] | undefined
-  /** A speaker sees no gossip Secret. The controller may not read the Secret, so only this tells it. */
+  /** The speaker sees no gossip Secret. The controller has no permission to read that Secret, so it learns of the lack only here. */
   readonly lacksGossipSecret?: boolean | undefined
   /** The Services for which this speaker reports why no node answers. */
   readonly unanswered?: ReadonlyMap<ServiceKey, string> | undefined
@@ -346,23 +355,26 @@ export interface WriteConfigurationState {
   readonly blockedNodes?: readonly string[] | undefined
 }
 
-/** The Secret from which speakers take their gossip key. An existing one is never overwritten: AlreadyExists. */
+/** Creates the Secret from which speakers take their gossip key. If it exists, it stays, and the effect is refused with AlreadyExists. */
 export interface MakeGossipSecret {
   readonly do: 'make-gossip-secret'
   readonly name: string
   /** Raw standard base64 of 16 random bytes: 22 characters. */
   readonly secret: string
-  /** The Deployment that owns it, in its namespace; undefined: no owner. */
+  /** The name of the Deployment, in the same namespace, that becomes the Secret's owner, if any. */
   readonly deployment: string | undefined
 }
 
-/** Keeps the configuration in force if its kinds are deleted, for programs that start afterwards. */
+/** Stores a copy of the configuration. Programs that start after the CRDs were deleted announce from that copy. */
 export interface KeepConfig {
   readonly do: 'keep-config'
   readonly objects: ConfigObjects
 }
 
-/** Names the existing BGPPeers as dormant, if a Clarion without BGP wrote the kept configuration. Otherwise it changes nothing. */
+/**
+ * Records the existing BGPPeers as dormant, so that speakers do not dial them until an operator asks for it. This happens only if the
+ * stored copy of the configuration was written by a Clarion without BGP.
+ */
 export interface ListDormantPeers {
   readonly do: 'list-dormant-peers'
   readonly peers: readonly string[]
@@ -374,7 +386,7 @@ export interface RecordNodeEvent extends Pick<RecordOperatorEvent, 'type' | 'rea
   readonly node: string
 }
 
-/** An event that concerns no single Service, on the controller's ConfigurationState; the sentence is for the operator. */
+/** Records an event that concerns no single Service on the controller's ConfigurationState. */
 export interface RecordOperatorEvent {
   readonly do: 'record-operator-event'
   readonly type: 'Normal' | 'Warning'

@@ -1,17 +1,19 @@
+/**
+ * The "facts": read-only views of the cluster's objects, which are all that the rules may look at. The package `kube` parses each object
+ * once, and fills in the API server's defaults. A view keeps only what some rule reads, because a speaker has one for each LoadBalancer
+ * Service in its memory.
+ */
 import type { Cidr, Family, Ip } from '@clarion/inet'
 import type { BgpConfig } from './config/bgp/bgp-config.ts'
 import type { Selector } from './config/selector.ts'
 
-/** The filter of `--lb-class`: without one, Services without a class; with one, Services of exactly this class. */
-export function isOurs(view: ServiceView, lbClass: string | undefined): boolean {
-  return view.isLoadBalancer && view.loadBalancerClass === lbClass
+/** Whether the Service is a LoadBalancer of our `--lb-class`. Without that flag, only Services without a class are ours. */
+export function isOurs(service: ServiceView, lbClass: string | undefined): boolean {
+  return service.isLoadBalancer && service.loadBalancerClass === lbClass
 }
 
-/**
- * Everything the rules may look at, as read-only views. `kube` parses each object once and fills in the API server's defaults, so
- * here every field is present. A view keeps only what a rule reads: a speaker's memory grows with LoadBalancer Services.
- */
-export type ServiceKey = string & { readonly serviceKey?: never } // namespace/name
+/** The name of a Service, as `namespace/name`. */
+export type ServiceKey = string & { readonly serviceKey?: never }
 
 export interface ServiceView {
   readonly key: ServiceKey
@@ -19,60 +21,67 @@ export interface ServiceView {
   readonly name: string
   readonly uid: string
   readonly resourceVersion: string
-  /** creationTimestamp in milliseconds since the epoch; the order of waiting Services. */
+  /** The creationTimestamp in milliseconds since the epoch. Among waiting Services, the oldest is served first. */
   readonly created: number
   readonly labels: ReadonlyMap<string, string>
   readonly isLoadBalancer: boolean
   readonly loadBalancerClass: string | undefined
-  /** Families of its cluster addresses; empty while the API server has given none. */
+  /** The families of the Service's cluster IPs. The list is empty until the API server has assigned any. */
   readonly clusterFamilies: readonly Family[]
-  /** Those addresses. */
   readonly clusterIps?: readonly Ip[] | undefined
   /** spec.externalIPs: every node forwards packets for them to this Service. */
   readonly externalIps?: readonly Ip[]
   readonly familyPolicy: FamilyPolicy
-  /** First of spec.ipFamilies. */
+  /** The first entry of spec.ipFamilies. */
   readonly primaryFamily: Family
   /** status.loadBalancer.ingress[].ip in the order written; entries without an ip are left out. */
   readonly ips: readonly Ip[]
-  /** Status entries whose ip does not parse. */
+  /** The entries of the status whose ip cannot be parsed. */
   readonly unreadableIps: readonly string[]
-  /** An entry has no ip, as with the load balancers of clouds that give a hostname. */
+  /** Some entry of the status has no ip, as with cloud load balancers that give a hostname. */
   readonly hasHostname?: true | undefined
   /** Annotation metallb.io/ip-allocated-from-pool. */
   readonly allocatedFromPool: string | undefined
-  /** It was restored from a backup in which it had these addresses, and it has none yet. Empty: it was waiting for one then. */
+  /**
+   * The addresses that the Service had in the backup from which it was restored. The field is set only while it has no address yet, and
+   * is empty if the Service had none in the backup either.
+   */
   readonly formerIps?: readonly Ip[]
-  /** A backup would not show its present addresses. */
+  /** The annotation that records the Service's addresses for backups is missing or outdated. */
   readonly lacksBackup?: true
   readonly request: AddressRequest
-  /** externalTrafficPolicy: Local */
+  /** True if externalTrafficPolicy is Local. */
   readonly onlyLocalEndpoints: boolean
   /** Annotation clarion.dev/move-on-termination is false: in layer 2, a terminating pod counts like a ready one. */
   readonly staysOnTermination?: true
-  /** The proxy of each node tells on this port whether it has a local endpoint. */
+  /** The port on which the service proxy of each node reports whether the node has a local endpoint. */
   readonly healthCheckNodePort?: number
   /** spec.ports, each once and sorted. */
   readonly ports: readonly PortText[]
-  /** Annotation allow-shared-ip: Services of one key may have one address. '': it shares with nobody. */
+  /**
+   * The annotation allow-shared-ip. Services with the same key may share an address, and a Service with an empty key shares with nobody.
+   */
   readonly sharingKey: string
-  /** Its selector as sorted `k=v,k=v` if only local endpoints count: only Services of the same endpoints may share. Else ''. */
+  /**
+   * With externalTrafficPolicy Local, the selector as sorted `k=v,k=v`, and otherwise empty. Only Services with the same value may share
+   * an address, because they need the same nodes.
+   */
   readonly backendKey: string
-  /** Keys with the prefix metallb.universe.tf, in the order written. */
+  /** The annotation keys with the prefix metallb.universe.tf, in the order written. */
   readonly deprecatedAnnotations: readonly string[]
-  /** It was deleted, and stays until other programs remove these finalizers. */
+  /** The finalizers that keep a deleted Service in existence until other programs remove them. */
   readonly awaitedFinalizers?: readonly string[]
-  /** The program that wrote its status last, if that was not Clarion. */
+  /** The program that last wrote the Service's status, if that was not Clarion. */
   readonly statusWriter?: string | undefined
-  /** The other program that wrote it last, if Clarion's annotation of its pool is missing or was replaced. */
+  /** The other program that last wrote the Service, if Clarion's pool annotation is missing or was replaced. */
   readonly otherWriter?: string
-  /** A sentence for each annotation of MetalLB's or Clarion's that nothing reads. */
+  /** A message for each annotation that has a prefix of MetalLB or Clarion, but that nothing reads. */
   readonly unknownAnnotations?: readonly string[]
-  /** A sentence for each part that does something else than people expect. They are no faults, so no event has them. */
+  /** A message for each setting that does not do what people expect. These are not errors, so they cause no event. */
   readonly hints?: readonly string[]
-  /** Its condition clarion.dev/AddressAssigned. */
+  /** The condition clarion.dev/AddressAssigned. */
   readonly assignedCondition: ConditionView | undefined
-  /** Its condition clarion.dev/Announced. */
+  /** The condition clarion.dev/Announced. */
   readonly announcedCondition: ConditionView | undefined
 }
 
@@ -90,9 +99,12 @@ export type ConditionStatus = 'True' | 'False' | 'Unknown'
 /** The report of a node's speaker about a Service (ServiceL2Status). */
 export interface AnnouncingNode {
   readonly node: string
-  /** Those that answer, by name; from a MetalLB speaker none means all of them. undefined: the node answers for none of it. */
+  /**
+   * The interfaces that answer. An empty list from a MetalLB speaker means all. Undefined means that the node answers for no address of
+   * the Service.
+   */
   readonly interfaces: readonly string[] | undefined
-  /** Why no node answers, or for some of its addresses none does. */
+  /** Why no node answers for the Service, or for one of its addresses. */
   readonly unanswered?: string
   /** Why the addresses came to this node from another one. */
   readonly lastMove?: string
@@ -100,14 +112,14 @@ export interface AnnouncingNode {
 
 export type FamilyPolicy = 'SingleStack' | 'PreferDualStack' | 'RequireDualStack'
 
-/** The request of a Service by annotation or spec.loadBalancerIP (annotations and their precedence: metallb.io, then metallb.universe.tf). */
+/** What a Service requests by annotations or spec.loadBalancerIP. An annotation of metallb.io wins over one of metallb.universe.tf. */
 export interface AddressRequest {
-  /** In the order written; empty when nothing is asked for. */
+  /** The requested addresses in the order written, if any. */
   readonly ips: readonly Ip[]
-  /** Why the request cannot be read: MetalLB's sentence, for the event. */
+  /** Why the request cannot be parsed, in MetalLB's words. The text goes into an event. */
   readonly fault: string | undefined
   readonly pool: string | undefined
-  /** Annotation clarion.dev/reservation: addresses of the AddressReservation of this name. */
+  /** The annotation clarion.dev/reservation, which names the AddressReservation that the addresses must come from. */
   readonly reservation: string | undefined
 }
 
@@ -115,13 +127,13 @@ export interface AddressRequest {
 export interface EndpointView {
   readonly slice: string // namespace/name
   readonly service: ServiceKey
-  /** A slice of names has none. */
+  /** The family of the endpoints. A slice with the addressType FQDN has none. */
   readonly family?: Family | undefined
   /** Nodes with an endpoint that can serve, each once. */
   readonly servingNodes: readonly string[]
-  /** The number of ready endpoints on each of these nodes. It is left out if each node has one. */
+  /** The number of ready endpoints on each of `servingNodes`. It is left out if each node has exactly one. */
   readonly readyCounts?: readonly number[] | undefined
-  /** An endpoint without a nodeName can serve. */
+  /** Whether some endpoint without a nodeName can serve. */
   readonly servingElsewhere: boolean
 }
 
@@ -130,21 +142,21 @@ export interface NodeView {
   readonly labels: ReadonlyMap<string, string>
   /** Condition NetworkUnavailable is True. */
   readonly networkUnavailable: boolean
-  /** Condition Ready is there, and not True: its kubelet is not heard any more, or complains. No election looks at it. */
+  /** The condition Ready exists and is not True: the kubelet is silent or reports a problem. No election considers this. */
   readonly notReady: boolean
-  /** Taint node.kubernetes.io/out-of-service: an administrator says that it is off. */
+  /** The node has the taint node.kubernetes.io/out-of-service, by which an administrator declares it switched off. */
   readonly outOfService: boolean
   /** Taint node.cilium.io/agent-not-ready. Cilium also sets it during an update, while the node keeps forwarding. */
   readonly cniAgentNotReady?: true | undefined
-  /** Its health makes the node rank last. No Node object says that: `nodesAsReported` sets it. */
+  /** The node's speaker reports a health problem that makes it rank last. This is no field of a Node: `nodesAsReported` sets it. */
   readonly mayNotForward?: true | undefined
-  /** It is cordoned, as `kubectl drain` begins: it may be switched off soon. */
+  /** The node is cordoned. A drain begins so, and the node may be switched off soon. */
   readonly unschedulable: boolean
-  /** Its own addresses and the networks of its pods, where they are known. */
+  /** The node's own addresses and its pod CIDRs, as far as they are known. */
   readonly networks?: readonly Cidr[] | undefined
 }
 
-/** A speaker's pod: how the gossip finds its peers. */
+/** The pod of a speaker. Speakers find their gossip peers by these pods. */
 export interface SpeakerPodView {
   readonly name: string
   readonly node: string
@@ -153,7 +165,7 @@ export interface SpeakerPodView {
   readonly formerIp?: Ip | undefined
   /** The pod runs another program than Clarion. */
   readonly isMetalLB?: true
-  /** undefined: 7946. */
+  /** The port of the speaker's gossip. Undefined means the default, 7946. */
   readonly gossipPort?: number | undefined
   /** The limits of the speaker's container, if it has any. */
   readonly cpuLimitCores?: number
@@ -161,7 +173,7 @@ export interface SpeakerPodView {
   readonly state: 'starting' | 'ready' | 'terminating'
   /** The kubelet says that the speaker's container does not run, as after a crash. */
   readonly isStopped?: true
-  /** The kubelet's reason why it does not run, such as ImagePullBackOff, or how it ended last, such as OOMKilled. */
+  /** The kubelet's reason why the container does not run, such as ImagePullBackOff, or why it last ended, such as OOMKilled. */
   readonly stoppedBy?: string
   /** The time since which the pod is not ready, in milliseconds since the epoch. */
   readonly unreadySince?: number
@@ -176,40 +188,52 @@ export interface PoolView {
   readonly labels: ReadonlyMap<string, string>
   /** The entries of spec.addresses as they were typed. */
   readonly written: readonly string[]
-  /** In the order of spec.addresses, ranges as their minimal list of CIDRs in ascending order. */
+  /** The pool's networks, in the order of spec.addresses. A range becomes the fewest CIDRs that cover it, in ascending order. */
   readonly cidrs: readonly Cidr[]
   readonly autoAssign: boolean
   /** creationTimestamp in milliseconds since the epoch. */
   readonly created?: number
-  /** Addresses of it that nodes, pods, cluster IPs and externalIPs use, ascending: they are assigned where no other address is free. */
+  /**
+   * The parts of the pool that nodes, pods, cluster IPs or externalIPs use, in ascending order. They are assigned only if nothing else is
+   * free.
+   */
   readonly usedByCluster?: readonly Cidr[] | undefined
-  /** The addresses of nodes that it contains by accident, each with its node. No restore gives a Service one of them. */
+  /** The addresses of nodes that the pool contains by accident, each with its node. A restore does not give them to a Service. */
   readonly nodeIps?: ReadonlyMap<Ip, string> | undefined
-  /** IPv4 addresses ending in .0 and .255 do not exist for this pool. */
+  /** The pool never assigns IPv4 addresses that end in .0 or .255. */
   readonly avoidBuggyIps: boolean
-  /** Undefined: for every Service. */
+  /** The pool's spec.serviceAllocation. Without it, the pool is for every Service. */
   readonly allocation: PoolAllocation | undefined
-  /** How long a freed address is kept for its last holder; undefined: not at all. */
+  /** How long a released address is kept for its last holder. Undefined means that it is free at once. */
   readonly cooldown: CooldownRule | undefined
   readonly order: PoolOrder
-  /** undefined: warn. */
+  /** What speakers do if another machine answers for an address. Undefined means `warn`. */
   readonly conflict?: ConflictPolicy | undefined
   readonly netbox?: NetBoxRule | undefined
-  /** It asks for spares, so other clusters use its range too. That holds even if its annotations have a fault. */
+  /**
+   * Other clusters use the pool's range too, as its annotation clarion.dev/netbox-spare shows. This is set even if the annotation is
+   * invalid.
+   */
   readonly isShared?: true
 }
 
 /** Annotations clarion.dev/netbox-tag and clarion.dev/netbox-spare of a pool. */
 export interface NetBoxRule {
   readonly tag: string
-  /** So many free addresses of each family are recorded ahead, and only recorded ones are open. 0: no address needs a record first. */
+  /**
+   * How many free addresses of each family are recorded in NetBox in advance. Only recorded addresses are assigned then. With 0, an
+   * address needs no record before it is assigned.
+   */
   readonly spares: number
 }
 
 /** Annotation clarion.dev/rest-released of a pool. */
 export interface CooldownRule {
   readonly ms: number
-  /** No other Service gets it meanwhile; false: others get it where no other address is free. */
+  /**
+   * If true, no other Service gets the address during the cooldown. If false, another one gets it on request, or when no other address is
+   * free.
+   */
   readonly strict: boolean
 }
 
@@ -217,68 +241,75 @@ export interface CooldownRule {
 export type PoolOrder = 'lowest' | 'least-recently-used'
 
 /**
- * Annotation clarion.dev/conflict of a pool: what speakers do when another machine answers for an address of a Service. warn: announce it
- * nevertheless. yield: leave it to that machine. defend: announce it again against that machine.
+ * The annotation clarion.dev/conflict of a pool: what speakers do when another machine answers for the address of a Service. With `warn`
+ * they announce it nevertheless, with `yield` they leave it to that machine, and with `defend` they announce it again to win it back.
  */
 export type ConflictPolicy = 'warn' | 'yield' | 'defend'
 
-/** For whom a pool is (serviceAllocation): a namespace of these and a Service of those; without any of the three for every Service. */
+/** A pool's spec.serviceAllocation. A Service may use the pool if both its namespace and its own labels are admitted. */
 export interface PoolAllocation {
-  /** Lower ones are tried first; 0 comes last. */
+  /** Pools with lower numbers are tried first, except that 0 comes last. */
   readonly priority: number
   readonly namespaces: ReadonlySet<string>
-  /** Any of them, or a name above; neither: every namespace. */
+  /** A namespace is admitted if it matches any selector or is in `namespaces`. If both are empty, every namespace is. */
   readonly namespaceSelectors: readonly Selector[]
-  /** Any of them; empty: every Service. */
+  /** A Service is admitted if it matches any selector. An empty list admits every Service. */
   readonly serviceSelectors: readonly Selector[]
 }
 
 export type Labels = ReadonlyMap<string, string>
 
+/** An L2Advertisement. */
 export interface AdvertisementView {
   readonly name: string
-  /** Names of the pools it covers, selectors resolved. */
+  /** The names of the pools that the advertisement covers, by name or by selector. */
   readonly pools: ReadonlySet<string>
-  /** Any of them; empty: every node. */
+  /** A node must match any of these selectors. An empty list selects every node. */
   readonly nodeSelectors: readonly Selector[]
-  /** Any of them; empty: every Service. */
+  /** A Service must match any of these selectors. An empty list selects every Service. */
   readonly serviceSelectors: readonly Selector[]
-  /** Names; empty: every interface. */
+  /** The names of the interfaces to announce on. An empty list means every interface. */
   readonly interfaces: readonly string[]
-  /** Each one that matches a selected node adds its weight to the node's score. Missing: there are none. */
+  /** The preferredNodeSelectors, if any. Each one that matches a selected node adds its weight to the node's score. */
   readonly preferences?: readonly { readonly weight: number; readonly selector: Selector }[]
 }
 
-/** The operator's configuration as far as it was free of faults: the last good one keeps serving. Pools and advertisements by name. */
+/** The last configuration that was free of errors. Pools and advertisements are sorted by name. */
 export interface Configuration {
   readonly pools: readonly PoolView[]
   readonly l2Advertisements: readonly AdvertisementView[]
-  /** It has a last good form of its own: what is wrong with BGP holds up no pool and no L2Advertisement. undefined: not read. */
+  /**
+   * The last valid BGP objects, or undefined if they were not read. They are validated apart, so that their errors block no pool or
+   * L2Advertisement.
+   */
   readonly bgp: BgpConfig | undefined
 }
 
-/** One address, one owner: the AddressClaim named after the address. */
+/** An AddressClaim. It is named after its address, so Kubernetes accepts only one claim for each address. */
 export interface ClaimView {
   readonly address: Ip
   readonly pool: string
-  /** The terms that further holders must share; undefined: there is one holder, and no other Service may join. */
+  /** The terms on which further Services may join. Undefined means that the claim has one holder, and no other may join. */
   readonly sharing: Sharing | undefined
   readonly holders: readonly Holder[]
   readonly phase: ClaimPhase
-  /** In phase Resting: it has no holder then. */
+  /** The cooldown of a claim in the phase Resting, which has no holder. */
   readonly cooldown: Cooldown | undefined
   readonly uid: string
   readonly resourceVersion: string
-  /** It came from a backup at this time, in milliseconds since the epoch. Its holders may come later, with other uids. */
+  /** When the claim was restored from a backup, in milliseconds since the epoch. Its holders may be restored later, with new uids. */
   readonly restoredAt?: number | undefined
-  /** The uids of the holders from the backup that no Service has replaced yet. Undefined: all holders. */
+  /** The uids of the holders from the backup that no Service has replaced yet. In a restored claim, undefined means all holders. */
   readonly awaited?: readonly string[] | undefined
-  /** The names of the reservations that listed the address already in the backup. Undefined: the restoring tool did not say. */
+  /**
+   * The reservations that already listed the address in the backup, and so do not block its restore. Undefined if the restoring tool did
+   * not record them.
+   */
   readonly overrides?: readonly string[] | undefined
   readonly move?: Move | undefined
-  /** Its text for `kubectl get` is missing, or one of the two copies of its rest. The next write adds that. */
+  /** The claim lacks its text for `kubectl get`, or one of the two copies of its cooldown. The next write adds what is missing. */
   readonly isIncomplete?: true
-  /** The other program that wrote it last, if it is incomplete. */
+  /** The other program that last wrote the claim. It is set only for an incomplete claim. */
   readonly otherWriter?: string
 }
 
@@ -286,28 +317,28 @@ export interface ClaimView {
 export interface Move {
   /** The time of the order, in milliseconds since the epoch. */
   readonly at: number
-  /** The Services that do not have it yet, each with all its former addresses. */
+  /** The Services that must return to the address and do not have it yet, each with all its former addresses. */
   readonly to: ReadonlyMap<ServiceKey, readonly Ip[]>
-  /** These holders have no address to go back to. They make way if another one is free. */
+  /** The present holders that have no former address to return to. They give up this address if another one is free. */
   readonly evicts: readonly ServiceKey[]
-  /** As in a restored claim. */
+  /** The reservations that already listed the address in the backup, and so do not block the move. */
   readonly overrides: readonly string[]
 }
 
 export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'
 
-/** A freed address that is kept for its last holder. Times are milliseconds since the epoch. */
+/** The period for which a released address is kept for its last holder. Times are in milliseconds since the epoch. */
 export interface Cooldown {
-  /** Its last holder; who could share with that one counts as well. */
+  /** The last holder. The address is also kept for the Services that could share with it. */
   readonly for: ServiceKey | undefined
   readonly since: number
   readonly until: number
-  /** The claim came from a backup, and its Service has not. Such an address rests in any pool. */
+  /** The address waits for a Service of a restored backup. Such a cooldown applies even in a pool that asks for none. */
   readonly isRestored?: true
 }
 
 export interface Sharing {
-  /** Never ''. */
+  /** The sharing key of the holders, which is never empty. */
   readonly key: string
   readonly backend: string
 }
@@ -321,19 +352,25 @@ export interface MetRequest {
 export interface Holder {
   readonly service: ServiceKey
   readonly uid: string
-  /** Its ports on a shared address; empty where nothing is shared. */
+  /** The Service's ports on the address. The list is empty if the Service has no sharing key. */
   readonly ports: readonly PortText[]
-  /** Absent if the Service names no reservation, and no pool that was renamed. */
+  /**
+   * What the Service requested while this address met that request. It is absent unless the Service names a reservation, or a pool that
+   * was renamed.
+   */
   readonly met?: MetRequest
-  /** The Service is giving the address up, and its ports are not free yet: since it had this resourceVersion. */
+  /**
+   * The mark of a holder that is giving up the address: the resourceVersion that its Service had when the release began. Its ports stay
+   * taken.
+   */
   readonly releasing?: string
 }
 
 const NO_LIST: readonly never[] = []
 
 /**
- * A copy of a list that is kept for each of thousands of Services, as small as it can be: V8 gives one that grew element by element room for
- * seventeen. All that are empty are one.
+ * Copies a list into the least memory, for lists that are kept for each of thousands of Services. V8 reserves room for 17 elements in an
+ * array that grew by `push`, but none in a copy. All empty lists share one array.
  */
 export function compact<T>(list: readonly T[]): readonly T[] {
   return list.length === 0 ? NO_LIST : [...list]

@@ -1,12 +1,14 @@
 /**
- * Decisions as pure functions: facts come in as read-only values, effects go out as values, and clock, hash and chance are arguments.
- * Here stands what other packages use.
+ * Clarion's decisions as pure functions. Facts come in as read-only values, and writes go out as values called effects. The clock, hashes
+ * and random numbers are arguments. This file exports what other packages use.
  *
  *     addresses/  who has which address          allocate/  what a Service gets: begin at plan.ts
  *     pools/      which addresses are free       reserve/   reservations and quotas
  *     announce/   which node answers for it      lead/      which controller writes
  *     route/      which routes a node sends by BGP: begin at route-service.ts
  *     config/     pools and advertisements as operators write them
+ *     status/     conditions, statuses and warnings
+ *     mark/       which pods of a dead node are marked as not ready
  */
 
 export { AddressIndex, type Holding } from './addresses/address-index.ts'

@@ -1,6 +1,6 @@
 /**
- * The verdict of a speaker on its own node. The speaker's election and its BGP routes follow this value, and all other programs read it
- * from the speaker's reports. A healthy node has none.
+ * A speaker's verdict on the health of its own node. The layer 2 election and the node's BGP routes follow the verdict, and all other
+ * programs read it from the speaker's reports. A healthy node has no verdict.
  */
 
 export const HEALTH_REASONS = [
@@ -13,6 +13,7 @@ export const HEALTH_REASONS = [
 ] as const
 export type HealthReason = (typeof HEALTH_REASONS)[number]
 
+/** What a verdict does to the node's traffic. `CONSEQUENCES` below explains each value. */
 export const HEALTH_EFFECTS = ['RanksLast', 'NoBetterNode', 'ReportOnly'] as const
 export type HealthEffect = (typeof HEALTH_EFFECTS)[number]
 
@@ -23,7 +24,7 @@ export interface NodeHealth {
 
 export type HealthByNode = ReadonlyMap<string, NodeHealth>
 
-/** The speaker waits for another program after a boot. Such a wait is normal, so it raises no alarm. */
+/** The reasons that mean that the speaker waits for another program after a boot. Such a wait is normal, so it raises no alarm. */
 export type BootWait = Extract<HealthReason, `WaitsFor${string}`>
 
 export const isBootWait = (reason: string | undefined): reason is BootWait =>

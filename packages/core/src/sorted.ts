@@ -1,6 +1,6 @@
 import { familyOf, type Ip, ipToInt } from '@clarion/inet'
 
-/** The place of the first item in a sorted list that is not before what is looked for: there it is, or belongs. O(log n) */
+/** A binary search: returns the index of the first item for which `isBefore` is false, or the length of the list if there is none. */
 export function firstPlace<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0
   let high = sorted.length
@@ -13,11 +13,12 @@ export function firstPlace<T>(sorted: readonly T[], isBefore: (item: T) => boole
   return low
 }
 
+/** Returns the index at which `item` stands in a sorted list, or must be inserted. */
 export function placeIn<T>(sorted: readonly T[], item: T, compare: (a: T, b: T) => number): number {
   return firstPlace(sorted, (other) => other !== item && compare(other, item) < 0)
 }
 
-/** IPv4 before IPv6, then by number. */
+/** Sorts IPv4 before IPv6, then by number. It never returns 0, not even for equal addresses. */
 export function compareIps(a: Ip, b: Ip): number {
   const family = familyOf(a)
   if (family !== familyOf(b)) return family === 'ipv4' ? -1 : 1

@@ -1,4 +1,4 @@
-/** A run of addresses of one family by its ends, never expanded: a /8 costs what one address costs. */
+/** A span is a range of addresses of one family, stored as its two ends. It is never expanded, so a /8 costs as much as one address. */
 import {
   type AddressesFault,
   BITS,
@@ -17,11 +17,11 @@ import { firstPlace } from './sorted.ts'
 export interface Span {
   readonly family: Family
   readonly first: bigint
-  /** Itself a part of it. */
+  /** The last address, which is part of the span. */
   readonly last: bigint
 }
 
-/** An address, a range or a CIDR. */
+/** Parses an address, a range or a CIDR. */
 export function parseSpan(entry: string): Span | AddressesFault {
   const ip = parseIp(entry)
   if (ip !== undefined) return spanOf(ip)
@@ -33,9 +33,9 @@ export function parseSpan(entry: string): Span | AddressesFault {
   return { family: low.family, first: low.first, last: cidrLast(high) }
 }
 
-/** Sorted and joined. Entries that cannot be read are left out. */
+/** Parses entries into the fewest sorted spans. Entries that cannot be parsed are left out. */
 export function parseSpans(entries: readonly string[] = []): readonly Span[] {
-  return joinSpans(entries.map(parseSpan).filter((one) => 'family' in one))
+  return joinSpans(entries.map(parseSpan).filter((parsed) => 'family' in parsed))
 }
 
 export function spanOf(ip: Ip): Span {
@@ -47,7 +47,7 @@ export function spanOfCidr(cidr: Cidr): Span {
   return { family: cidr.family, first: cidr.first, last: cidrLast(cidr) }
 }
 
-/** `192.0.2.40`, `192.0.2.40-192.0.2.49`, or a CIDR where it is one. */
+/** Formats a span as `192.0.2.40`, as a CIDR if it is exactly one, or else as `192.0.2.40-192.0.2.49`. */
 export function spanText({ family, first, last }: Span): string {
   const low = ipFromInt(first, family)
   if (first === last) return low
@@ -60,7 +60,7 @@ export function spanSize({ first, last }: Span): bigint {
   return last - first + 1n
 }
 
-/** The common part of two spans. */
+/** Returns the intersection of two spans, or undefined if they have no address in common. */
 export function spansMeet(a: Span, b: Span): Span | undefined {
   const [, { first }] = a.first < b.first ? [a, b] : [b, a]
   const [{ last }] = a.last < b.last ? [a, b] : [b, a]
@@ -75,14 +75,14 @@ export function compareSpans(a: Span, b: Span): number {
   return Number(a.first - b.first)
 }
 
-/** The parts of sorted spans that lie in `span`. The sorted spans do not overlap. */
+/** Returns the parts of the `sorted` spans that lie in `span`. The sorted spans must not overlap. */
 export function spansWithin<T extends Span>(sorted: readonly T[], span: Span): readonly T[] {
-  const from = firstPlace(sorted, (one) => isBefore(one, span))
-  const to = firstPlace(sorted, (one) => !isBefore(span, one))
-  return sorted.slice(from, to).map((one) => (one.first === one.last ? one : { ...one, ...spansMeet(one, span) }))
+  const from = firstPlace(sorted, (other) => isBefore(other, span))
+  const to = firstPlace(sorted, (other) => !isBefore(span, other))
+  return sorted.slice(from, to).map((other) => (other.first === other.last ? other : { ...other, ...spansMeet(other, span) }))
 }
 
-/** The fewest spans with the same addresses, sorted. */
+/** Merges overlapping and adjacent spans, and sorts the result. */
 export function joinSpans(spans: readonly Span[]): readonly Span[] {
   const joined: Span[] = []
   for (const { family, first, last } of spans.toSorted(compareSpans)) {
@@ -106,7 +106,10 @@ export function subtractSpans<T extends Span>(spans: readonly T[], cuts: readonl
   })
 }
 
-/** Sorted spans that do not overlap. An address belongs to the first layer that has it, and there to the span that begins first. */
+/**
+ * Flattens layers of spans into sorted spans that do not overlap. An address goes to the first layer that has it, and within that layer
+ * to the span that begins first.
+ */
 export function overlaySpans<T extends Span>(...layers: readonly (readonly T[])[]): readonly T[] {
   let top: readonly T[] = []
   for (const layer of layers) {

@@ -1,15 +1,15 @@
 /**
- * Which Service has which address. Derived from Services and claims and kept current by their events; it also remembers plans of the
- * allocator that no event has confirmed yet. `rebuildAddressIndex` makes the same index from the facts alone.
+ * The controller's index of which Service has which address. It is derived from Services and claims, and updated by their watch events.
+ * It also remembers "planned" addresses, which the allocator has chosen but whose claims no event has confirmed yet.
+ * `rebuildAddressIndex` builds the same index from the facts alone.
  *
- * An address belongs to the holders of its claim; without one to the Services it was just planned for; without these to the oldest Service
- * whose status shows it, and those that may share it with that one (`occupancyOf`).
+ * An address belongs to the holders of its claim. Without a claim it belongs to the Services that it is planned for. Without those it
+ * belongs to the oldest Service whose status shows it, and to the Services that can share with that one (`occupancyOf`).
  *
- * For shared addresses there is an ordered list for each pool, family, key and set of backends, with the number of addresses on which
- * each port is taken. For `least-recently-used` a set of bit tries records which addresses were ever assigned, and a list has the
- * released ones in order.
+ * Searches are not scans. Shared addresses have an ordered list for each pool, family and sharing group (sharing.ts), and each pool knows
+ * its next free address (pools/pool.ts).
  *
- * An edit of pools keeps the index of each unchanged pool.
+ * An edit of the pools keeps the state of each pool whose addresses are unchanged.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import {
@@ -49,7 +49,7 @@ import { WaitingServices, type WaitsFor } from './waiting.ts'
 /** An address in use. */
 export interface Holding extends AddressRecord {
   readonly ip: Ip
-  /** Undefined: no pool has it. */
+  /** The name of the pool that contains the address, or undefined if none does. */
   readonly pool: string | undefined
 }
 
@@ -68,9 +68,9 @@ export class AddressIndex {
   )
   readonly #claims = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
   readonly #moves = new ClaimsByService(movedBy)
-  /** The addresses whose claims await a Service since a restore. */
+  /** The addresses whose claims came from a backup and still await a Service. */
   readonly #awaiting = new Set<Ip>()
-  /** Services of this allocator. */
+  /** The LoadBalancer Services of our class. */
   readonly #services = new Map<ServiceKey, ServiceView>()
   readonly #planned = new Map<ServiceKey, readonly Ip[]>()
   readonly #uses: Uses = {
@@ -92,7 +92,7 @@ export class AddressIndex {
     this.#precedenceFacts = { records: this.#records, constraints: this.constraints, serviceOf, assumesSync }
   }
 
-  /** Undefined while no configuration was read. */
+  /** The pools in force. Undefined until a valid configuration was read. */
   get pools(): Pools | undefined {
     return this.#records.pools
   }
@@ -105,7 +105,7 @@ export class AddressIndex {
     return this.#records.shared
   }
 
-  /** Services that a freed address may help, by their last decision. */
+  /** The Services that a freed address may help, according to their last decision. */
   get waiting(): ReadonlySet<ServiceKey> {
     return this.#waiting.forAddress
   }
@@ -115,9 +115,12 @@ export class AddressIndex {
     return this.#requesters
   }
 
-  // Changes.
+  // Updates. Each `note…` method says what its result means.
 
-  /** Returns the Services to plan then: those with an address that it concerns, and all that wait. O(addresses in use) */
+  /**
+   * Applies a new configuration, and returns the Services to plan again: those with an address in a changed pool, and all that wait.
+   * O(addresses in use)
+   */
   usePools(config: Configuration | undefined): ReadonlySet<ServiceKey> {
     this.forgetHidden()
     this.#config = config
@@ -125,18 +128,21 @@ export class AddressIndex {
     return new Set([...dirty.flatMap((ip) => [...this.concerned(ip)]), ...this.#waiting.all])
   }
 
-  /** Addresses whose claims could not be read are tried again. All Services must be planned then. O(addresses in use) */
+  /**
+   * Makes the addresses usable again that were avoided because their claims could not be read. Plan all Services afterwards. O(addresses
+   * in use)
+   */
   forgetHidden(): void {
     for (const [ip, { hidden }] of this.#records.entries()) if (hidden) this.#records.change(ip, { hidden: false })
   }
 
-  /** All Services must be planned then. O(addresses in use) */
+  /** Replaces all reservations. Plan all Services afterwards. O(addresses in use) */
   useReservations(objects: Iterable<ReservationView>): void {
     this.constraints.useReservations(objects)
     this.#usePools()
   }
 
-  /** All Services must be planned then. */
+  /** Replaces all quotas. Plan all Services afterwards. */
   useQuotas(objects: Iterable<QuotaView>): void {
     this.constraints.useQuotas(objects)
   }
@@ -148,16 +154,16 @@ export class AddressIndex {
     return dirty
   }
 
-  /** Labels undefined: the namespace is gone. Its Services must be planned then. */
+  /** Records the labels of a namespace, or with undefined its deletion. Plan its Services afterwards. */
   noteNamespace(name: string, labels: Labels | undefined): void {
     this.#namespaces.note(name, labels)
     this.constraints.forgetCounts()
   }
 
-  /** `view` undefined: the Service is gone. True: an address became free, or could be shared. */
-  noteService(key: ServiceKey, view: ServiceView | undefined): boolean {
+  /** Records a Service, or with undefined its deletion. Returns true if an address became free or shareable. */
+  noteService(key: ServiceKey, service: ServiceView | undefined): boolean {
     const before = this.#services.get(key)
-    const after = view !== undefined && isOurs(view, this.#lbClass) ? view : undefined
+    const after = service !== undefined && isOurs(service, this.#lbClass) ? service : undefined
     let freed = before !== undefined && before.uid !== after?.uid && this.#forget(key)
     if (after === undefined) this.#services.delete(key)
     else this.#services.set(key, after)
@@ -174,26 +180,29 @@ export class AddressIndex {
     if (before !== undefined && after !== undefined && sharesAlike(before, after)) return freed
     for (const ip of this.plannedOf(key)) freed = this.#records.refresh(ip) || freed
     for (const claim of this.claimsOf(key)) {
-      if (before === undefined && after !== undefined && isRecorded(claim, after)) continue // as on every start
+      if (before === undefined && after !== undefined && isRecorded(claim, after)) continue // the claim is up to date, as for every Service at startup
       freed = this.#records.refresh(claim.address) || freed
     }
     return freed
   }
 
-  /** `claim` undefined: it is gone. True: an address became free, or could be shared. */
+  /** Records the claim of an address, or with undefined its deletion. Returns true if an address became free or shareable. */
   noteClaim(ip: Ip, claim: ClaimView | undefined): boolean {
     const { claim: before, plannedFor } = this.#records.at(ip)
     this.#claims.replace(before, claim)
     this.#moves.replace(before, claim)
     if (claim !== undefined && (claim.cooldown?.isRestored || awaitedHolders(claim).length > 0)) this.#awaiting.add(ip)
     else this.#awaiting.delete(ip)
-    const still = claim === undefined ? plannedFor : plannedFor.filter((key) => this.#mayStillHave(key, claim))
-    for (const key of plannedFor) if (!still.includes(key)) this.#unplan(key, ip)
+    const stillPlannedFor = claim === undefined ? plannedFor : plannedFor.filter((key) => this.#mayStillHave(key, claim))
+    for (const key of plannedFor) if (!stillPlannedFor.includes(key)) this.#unplan(key, ip)
     const endsMove = before?.move !== undefined && claim?.move === undefined
-    return this.#records.change(ip, { claim, hidden: false, plannedFor: still }) || endsMove
+    return this.#records.change(ip, { claim, hidden: false, plannedFor: stillPlannedFor }) || endsMove
   }
 
-  /** Addresses that a Service will have and holds no claim of yet. True: an address became free, or could be shared. */
+  /**
+   * Sets the addresses that are planned for a Service: it will have them, but holds no claim yet. Returns true if an address became free
+   * or shareable.
+   */
   notePlanned(key: ServiceKey, ips: readonly Ip[]): boolean {
     const before = this.plannedOf(key)
     if (ips.length === 0) this.#planned.delete(key)
@@ -210,16 +219,19 @@ export class AddressIndex {
     return freed
   }
 
-  /** Records the refusal for the Service, and the thing that it waits for. True: the refusal is news. */
+  /**
+   * Records the refusal that was reported for the Service, and what it waits for. Returns true if the refusal differs from the last one.
+   */
   noteDecided(key: ServiceKey, refusal: string | undefined, waitsFor: WaitsFor): boolean {
     const service = this.#services.get(key)
     return this.#waiting.note(key, refusal, waitsFor, service && sharingGroup(service))
   }
 
   /**
-   * An effect of the Service was refused: its events are recorded again next time. `taken`: its claim-address was refused with
-   * AlreadyExists although no claim of it is known. The address is left alone until its claim is noted or `forgetHidden`. Other plans for
-   * the Service stay.
+   * Records that the effects of a Service were not all done, so that its events are recorded again next time.
+   *
+   * Pass `taken` if the creation of that address's claim failed with AlreadyExists. If the watch cache has no such claim, the address is
+   * marked as hidden, and avoided until its claim arrives or `forgetHidden` is called. Other planned addresses of the Service stay.
    */
   noteUndone(key: ServiceKey, taken?: Ip): void {
     this.#waiting.reportAgain(key)
@@ -228,9 +240,9 @@ export class AddressIndex {
     this.#records.change(taken, { hidden: true, plannedFor: [] })
   }
 
-  // Questions.
+  // Queries.
 
-  /** Undefined while the namespace was not read. */
+  /** Returns the labels of a namespace, or undefined while it was not read. */
   labelsOf(namespace: string): Labels | undefined {
     return this.#namespaces.labelsOf(namespace)
   }
@@ -239,12 +251,12 @@ export class AddressIndex {
     return this.#namespaces.pinnedTo(namespace)
   }
 
-  /** The pool that may assign an address. */
+  /** Returns the pool that may assign an address. */
   poolAt(ip: Ip): Pool | undefined {
     return this.pools?.find(ip)?.pool
   }
 
-  /** Why the Service cannot hold an address; undefined: it can, alone or with others. */
+  /** Returns why the other users of an address keep the Service from it, or undefined if it can hold the address, alone or shared. */
   whyNotHold(ip: Ip, service: ServiceView): Refusal | undefined {
     return whyNotShared(ip, this.#records.at(ip), service, () => this.#records.occupancyAt(ip))
   }
@@ -257,7 +269,10 @@ export class AddressIndex {
     return findPrecedence(ip, service, this.#precedenceFacts, now)
   }
 
-  /** Why the order of precedence keeps the Service from an address. Its ordinary rules are NetBox, cool-down, reservations and quotas. */
+  /**
+   * Returns why the Service may not gain an address, or undefined if it may. A restore can decide that (precedence.ts). Otherwise NetBox,
+   * cooldowns, reservations and quotas do. Whether it can share with other users is the question of `whyNotHold`.
+   */
   whyNotGain(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
     const precedence = this.precedenceAt(ip, service, now)
     if (precedence.row !== 'Ordinary') return precedence.refusal
@@ -271,13 +286,13 @@ export class AddressIndex {
     return this.constraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
-  /** Why quotas keep the Service from the free addresses of a pool. */
+  /** Returns the refusal of a quota that keeps the Service from all free addresses of this pool and family, if there is one. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
     if (!this.constraints.hasQuotas) return undefined
     return this.constraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
-  /** The addresses whose claims await the Service since a restore. */
+  /** Returns the addresses that are kept for the Service because it had them in a restored backup. */
   restoredFor(service: ServiceView, now: number): readonly Ip[] {
     const { key } = service
     const named = [...this.#moves.of(key), ...this.#claims.of(key), ...this.inCooldown.keptFor(key)]
@@ -293,12 +308,15 @@ export class AddressIndex {
     return claims.filter(({ cooldown }) => cooldown?.isRestored)
   }
 
-  /** The open moves that bring the Service back, or evict it. */
+  /** Returns the unexpired moves of `clarion restore --move` that send the Service back to an address, or evict it. */
   movesOf(key: ServiceKey, now: number): readonly Move[] {
     return this.#moves.of(key).flatMap((ip) => openMoveOf(this.claimAt(ip), now) ?? [])
   }
 
-  /** Another Service has the claim or will have it: the claim is joined then, not created. */
+  /**
+   * Whether another Service holds the claim of the address, or is about to create it. The Service must then join the claim, not create
+   * it.
+   */
   isClaimedByOthers(ip: Ip, key: ServiceKey): boolean {
     const { claim, plannedFor } = this.#records.at(ip)
     const [first] = plannedFor
@@ -307,30 +325,30 @@ export class AddressIndex {
   }
 
   /**
-   * How an address rests when it is released; undefined: it does not. A reserved address does not rest: its reservation decides which
-   * Service may have it.
+   * Returns the cooldown that the address gets when it is released, or undefined if it gets none. A reserved address gets none, because
+   * its reservation decides which Service may have it.
    */
   cooldownRuleOf(ip: Ip): CooldownRule | undefined {
     return this.constraints.reserved.of(ip) === undefined ? this.poolAt(ip)?.view.cooldown : undefined
   }
 
-  /** Whether the rest of an address still has its reason: a cool-down, or a restored backup. */
+  /** Whether the address may stay in cooldown: its pool still asks for cooldowns, or it waits for a Service of a restored backup. */
   mayCoolDown(ip: Ip): boolean {
     return this.cooldownRuleOf(ip) !== undefined || this.claimAt(ip)?.cooldown?.isRestored === true
   }
 
-  /** The Service has it by a claim or a plan, not only by its status. */
+  /** Whether the Service has the address by a claim or a plan, and not only in its status. */
   isGiven(ip: Ip, key: ServiceKey): boolean {
     const { claim, plannedFor } = this.#records.at(ip)
     return plannedFor.includes(key) || claim?.holders.some(({ service }) => service === key) === true
   }
 
-  /** Claims with a holder of this name, also of a former Service of this name; in order of address. */
+  /** Returns the claims that have a holder of this name, in order of address. The holder may be a deleted Service of the same name. */
   claimsOf(key: ServiceKey): readonly ClaimView[] {
     return this.#claims.of(key).flatMap((ip) => this.#records.at(ip).claim ?? [])
   }
 
-  /** Addresses that it will have and holds no claim of yet. */
+  /** Returns the addresses that the Service will have, and holds no claim of yet. */
   plannedOf(key: ServiceKey): readonly Ip[] {
     return this.#planned.get(key) ?? []
   }
@@ -343,7 +361,10 @@ export class AddressIndex {
     return this.#records.at(ip).claim
   }
 
-  /** Services to plan when an address has changed. `before`: its former claim; holders that did not change are left out. */
+  /**
+   * Returns the Services to plan again after a change of an address. With `before`, the address's previous claim, holders whose entries
+   * did not change are left out.
+   */
   concerned(ip: Ip, before?: ClaimView): ReadonlySet<ServiceKey> {
     const { claim, shownBy, plannedFor } = this.#records.at(ip)
     const holders = [...(before?.holders ?? []), ...(claim?.holders ?? [])]
@@ -352,7 +373,10 @@ export class AddressIndex {
     return claim?.move === undefined ? keys : new Set([...keys, ...this.#followMoves(claim)])
   }
 
-  /** The Services of a move, and all that they wait for. A change of one claim can make any of them the one that must step aside. */
+  /**
+   * Returns the Services of the claim's move, and all that they wait for, directly or not. A change of one claim can make any of them the
+   * Service that must step aside (allocate/move-back.ts).
+   */
   #followMoves(claim: ClaimView): ReadonlySet<ServiceKey> {
     const reached = new Set(movedBy(claim))
     for (const key of reached) {
@@ -366,7 +390,7 @@ export class AddressIndex {
     return this.#services.get(key)
   }
 
-  /** The Services of this allocator. */
+  /** Returns the LoadBalancer Services of our class. */
   services(): IterableIterator<ServiceView> {
     return this.#services.values()
   }
@@ -382,7 +406,7 @@ export class AddressIndex {
     }
   }
 
-  /** If statuses clash, the older Service keeps the address: by creation, then uid. */
+  /** Sorts Services by creation time, then by uid. If two statuses show one address, the older Service keeps it. */
   #byAge(keys: readonly ServiceKey[]): readonly ServiceKey[] {
     const age = (key: ServiceKey) => this.#services.get(key) ?? { created: 0, uid: '' }
     return keys.toSorted((a, b) => age(a).created - age(b).created || (age(a).uid < age(b).uid ? -1 : 1))
@@ -399,7 +423,10 @@ export class AddressIndex {
     else this.#planned.set(key, others)
   }
 
-  /** The claim is that of a former Service of this name, which the planned effects end, or one that the Service may join. */
+  /**
+   * Whether an address stays planned for the Service now that this claim exists. It does if the Service may join the claim, or if the
+   * claim belongs to a deleted Service of the same name, which the planned effects release. It does not once the Service holds the claim.
+   */
   #mayStillHave(key: ServiceKey, claim: ClaimView): boolean {
     const service = this.#services.get(key)
     if (service === undefined || claim.holders.some(({ uid }) => uid === service.uid)) return false

@@ -13,18 +13,18 @@ import type { Reservation, Reserved } from '../reserve/reservations.ts'
 import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
 
-/** `cluster`: nodes, pods, cluster IPs or spec.externalIPs use it, so it is assigned last. */
+/** The state `cluster` means that nodes, pods, cluster IPs or spec.externalIPs use the address, so it is assigned last. */
 export const ADDRESS_STATES = ['used', 'reserved', 'excluded', 'cool-down', 'cluster', 'free'] as const
 export type AddressUse = (typeof ADDRESS_STATES)[number]
 
-/** Neighbouring addresses in one state. An address that is used or in cool-down is a stretch of its own. */
+/** A run of neighbouring addresses in one state. An address that is used or in cooldown is a stretch of its own. */
 export interface Stretch extends Span {
   readonly state: AddressUse
-  /** It does not count the addresses that avoidBuggyIPs leaves out. */
+  /** The number of addresses, without those that avoidBuggyIPs leaves out. */
   readonly size: bigint
-  /** The Services that use it, or the one for which it is in cool-down. */
+  /** The Services that use the address, or the Service for which it is in cooldown. */
   readonly services: readonly ServiceKey[]
-  /** A used address may have one too. */
+  /** The reservation that the addresses belong to. A used address may have one too. */
   readonly reservation: Reservation | undefined
   readonly holding: Holding | undefined
 }
@@ -32,30 +32,30 @@ export interface Stretch extends Span {
 /** An entry of spec.addresses. */
 export interface PlannedRange extends Span {
   readonly written: string
-  /** They are in order of address. */
+  /** The stretches of the range, in order of address. */
   readonly stretches: readonly Stretch[]
 }
 
 export interface PoolPlan {
   readonly view: PoolView
   readonly ranges: readonly PlannedRange[]
-  /** It has only the families of the pool. */
+  /** The number of addresses in each state, for each family that the pool has. */
   readonly counts: ReadonlyMap<Family, Readonly<Record<AddressUse, bigint>>>
 }
 
 export interface AddressPlan {
-  /** They are in order of name. */
+  /** The pools, in order of name. */
   readonly pools: readonly PoolPlan[]
-  /** Addresses in use that no pool has, as during a held release. */
+  /** The addresses in use that lie in no pool, as during a release hold. */
   readonly outside: readonly Stretch[]
 }
 
-/** O(n log n) for n addresses in use. */
+/** Builds the address plan, in O(n log n) for n addresses in use. */
 export function planAddresses(index: AddressIndex): AddressPlan {
   const { reserved } = index.constraints
   const held = Map.groupBy(index.holdings(), ({ pool }) => pool)
   const heldIn = (pool: string | undefined) =>
-    (held.get(pool) ?? []).map((one) => stretchOfHolding(one, reserved)).sort(compareSpans)
+    (held.get(pool) ?? []).map((holding) => stretchOfHolding(holding, reserved)).sort(compareSpans)
   return {
     pools: Array.from(index.pools?.all() ?? [], ({ view }) => planPool(view, heldIn(view.name), reserved)),
     outside: heldIn(undefined).filter(({ state }) => state === 'used'),
@@ -98,7 +98,9 @@ function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved):
   return { view, ranges, counts: countStates(ranges) }
 }
 
-/** `known` lies in the span, in order. */
+/**
+ * Covers a whole span with stretches: the `known` ones, which must be sorted and lie in the span, and the results of `fill` for the gaps.
+ */
 function fillGaps(
   { family, first, last }: Span,
   known: readonly Stretch[],
@@ -108,12 +110,15 @@ function fillGaps(
     const start = before === undefined ? first : before.last + 1n
     return start > end ? [] : fill({ family, first: start, last: end })
   }
-  return [...known.flatMap((one, i) => [...gapUpTo(one.first - 1n, known[i - 1]), one]), ...gapUpTo(last, known.at(-1))]
+  return [
+    ...known.flatMap((stretch, i) => [...gapUpTo(stretch.first - 1n, known[i - 1]), stretch]),
+    ...gapUpTo(last, known.at(-1)),
+  ]
 }
 
 const isAvoided = (at: bigint, family: Family, view: PoolView): boolean => countable({ family, first: at, last: at }, view) === 0n
 
-/** The span has an address that is not avoided. */
+/** Removes the addresses that avoidBuggyIPs leaves out from both ends of a span. The span must contain at least one other address. */
 function trimAvoided({ family, first, last }: Span, view: PoolView): Span {
   let [low, high] = [first, last]
   while (isAvoided(low, family, view)) low++
@@ -137,15 +142,15 @@ export function* addressesOfStretch({ family, first, last }: Span, view: PoolVie
 }
 
 export interface PlannedAddress {
-  /** It is undefined for an address in use that no pool has. */
+  /** The pool of the address. It is undefined for an address that is in use but lies in no pool. */
   readonly pool: PoolView | undefined
-  /** It is cut to the one address. */
+  /** The stretch that contains the address, cut down to that address. */
   readonly stretch: Stretch
 }
 
 /** Returns undefined if no pool and no Service has the address. */
 export function lookUpAddress({ pools, outside }: AddressPlan, ip: Ip): PlannedAddress | undefined {
-  const cutOut = (stretches: readonly Stretch[]) => spansWithin(stretches, spanOf(ip)).map((one) => ({ ...one, size: 1n }))
+  const cutOut = (stretches: readonly Stretch[]) => spansWithin(stretches, spanOf(ip)).map((part) => ({ ...part, size: 1n }))
   for (const { view, ranges } of pools) {
     const [stretch] = ranges.flatMap(({ stretches }) => cutOut(stretches))
     if (stretch !== undefined && !isAvoided(ipToInt(ip), familyOf(ip), view)) return { pool: view, stretch }

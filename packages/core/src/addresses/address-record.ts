@@ -1,4 +1,4 @@
-/** The uses of each address. Pools, shared and resting addresses follow each change. */
+/** Keeps a record for each address in use. Each change also updates the pools, the shared addresses, the cooldowns and the quotas. */
 
 import { familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts.ts'
@@ -11,7 +11,7 @@ import { type AddressRecord, type Occupancy, occupancyOf, SharedAddresses } from
 
 const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hidden: false }
 
-/** The Services of this allocator. */
+/** What the records need to know about the LoadBalancer Services of our class. */
 export interface KnownServices {
   serviceOf(key: ServiceKey): ServiceView | undefined
   /** Whether a Service of this sharing group waits for an address. */
@@ -24,7 +24,7 @@ export class AddressRecords {
   readonly #records = new Map<Ip, AddressRecord>()
   readonly #positions = new Map<Ip, PoolPosition>()
   readonly shared = new SharedAddresses()
-  /** Resting addresses that are planned for no Service. */
+  /** The addresses in cooldown that no Service shows or is about to get. */
   readonly inCooldown = new CooldownAddresses()
   #pools: Pools | undefined
 
@@ -37,7 +37,7 @@ export class AddressRecords {
     return this.#pools
   }
 
-  /** Addresses that this concerns: their pool changed, is new or is gone. */
+  /** Applies a new configuration, and returns the addresses in use whose pool is changed, new or gone. */
   usePools(config: Configuration | undefined, reserved: Reserved): readonly Ip[] {
     const pools = config && new Pools(config.pools, reserved, this.#pools)
     this.#pools = pools
@@ -68,7 +68,10 @@ export class AddressRecords {
     return this.#positions.get(ip)?.pool.name
   }
 
-  /** True: the address became free, began or ended to rest, or a waiting Service may be able to join it. */
+  /**
+   * Updates the record of an address. Returns true if that may help a waiting Service: the address became free or shareable, its cooldown
+   * began or ended, or a quota has more room.
+   */
   change(ip: Ip, part: Partial<AddressRecord>): boolean {
     const before = this.#records.get(ip)
     const after = { ...(before ?? FREE), ...part }
@@ -92,8 +95,9 @@ export class AddressRecords {
   }
 
   /**
-   * After a Service that has the address changed how it shares. `wasReleasing`: no Service could join until now. True: a waiting Service may
-   * be able to join it.
+   * Recomputes who shares an address, as is needed after one of its Services has changed its sharing key or ports. `wasReleasing` says
+   * that the claim has just left the phase Releasing, in which no Service could join. Returns true if a waiting Service may now be able
+   * to join.
    */
   refresh(ip: Ip, wasReleasing = false): boolean {
     const record = this.at(ip)
@@ -101,16 +105,16 @@ export class AddressRecords {
     const after = this.#mayBeShared(record) ? occupancyOf(record, this.#services.serviceOf) : undefined
     if (before === undefined && after?.group === undefined) return false
     this.shared.note(ip, this.poolOf(ip), after)
-    return after?.group !== undefined && (wasReleasing || opens(before, after)) && this.#services.isAwaited(after.group)
+    return after?.group !== undefined && (wasReleasing || mayAdmitMore(before, after)) && this.#services.isAwaited(after.group)
   }
 
-  /** Most addresses have one Service that shares with no other: nothing is kept for these. */
+  /** Whether any user of the address has a sharing key. Most addresses have none, and no occupancy is stored for them. */
   #mayBeShared({ claim, plannedFor, shownBy }: AddressRecord): boolean {
     const shares = (key: ServiceKey | undefined) => key !== undefined && (this.#services.serviceOf(key)?.sharingKey ?? '') !== ''
     return claim?.sharing !== undefined || shares(claim?.holders[0]?.service) || plannedFor.some(shares) || shownBy.some(shares)
   }
 
-  /** True: it began to rest, or ended. */
+  /** Updates `inCooldown` for an address. Returns true if its cooldown began or ended. */
   #noteCooldown(ip: Ip): boolean {
     const record = this.at(ip)
     const before = this.inCooldown.get(ip)
@@ -118,7 +122,7 @@ export class AddressRecords {
     return (before !== undefined) !== isOnlyInCooldown(record)
   }
 
-  /** True: a quota has more room. */
+  /** Updates the counters of the quotas for an address. Returns true if a quota may have more room now. */
   #noteNamespaces(ip: Ip, before: AddressRecord, after: AddressRecord): boolean {
     if (!this.#constraints.hasQuotas) return false
     const pool = this.#pools?.find(ip)?.pool.name
@@ -134,15 +138,17 @@ export class AddressRecords {
   }
 }
 
-/** Whether a Service could join that could not join before. */
-function opens(before: Occupancy | undefined, after: Occupancy): boolean {
+/** Whether a change of an address's users may admit a Service that could not share the address before. */
+function mayAdmitMore(before: Occupancy | undefined, after: Occupancy): boolean {
   if (before === undefined || before.group !== after.group) return true
   return after.services.size < before.services.size || [...before.ports.keys()].some((port) => !after.ports.has(port))
 }
 
 const NO_NAMESPACES: ReadonlySet<string> = new Set()
 
-/** Namespaces whose Services have it, or get it back from a backup. `counts` can leave Services out. */
+/**
+ * Returns the namespaces whose Services have the address, or get it back from a backup. Only Services that pass `counts` are considered.
+ */
 export function namespacesOf(
   { claim, shownBy, plannedFor }: AddressRecord,
   counts: (key: ServiceKey) => boolean = () => true,
@@ -162,7 +168,7 @@ export function isFree({ claim, shownBy, plannedFor, hidden }: AddressRecord): b
 
 const NO_IPS: readonly Ip[] = []
 
-/** Addresses by the names of the Services that their claims list. */
+/** An index from the name of a Service to the addresses whose claims list it. `listedIn` says which Services a claim lists. */
 export class ClaimsByService {
   readonly #ips = new Map<ServiceKey, readonly Ip[]>()
   readonly #listedIn: (claim: ClaimView) => readonly ServiceKey[]
@@ -171,15 +177,15 @@ export class ClaimsByService {
     this.#listedIn = listedIn
   }
 
-  /** In order of address. */
+  /** Returns the addresses of a Service, in ascending order. */
   of(key: ServiceKey): readonly Ip[] {
     return this.#ips.get(key) ?? NO_IPS
   }
 
   replace(before: ClaimView | undefined, after: ClaimView | undefined): void {
-    const [old, now] = [before, after].map((claim) => new Set(claim && this.#listedIn(claim)))
-    if (before !== undefined) for (const key of old ?? []) if (!now?.has(key)) this.#remove(key, before.address)
-    if (after !== undefined) for (const key of now ?? []) if (!old?.has(key)) this.#add(key, after.address)
+    const [oldKeys, newKeys] = [before, after].map((claim) => new Set(claim && this.#listedIn(claim)))
+    if (before !== undefined) for (const key of oldKeys ?? []) if (!newKeys?.has(key)) this.#remove(key, before.address)
+    if (after !== undefined) for (const key of newKeys ?? []) if (!oldKeys?.has(key)) this.#add(key, after.address)
   }
 
   #add(key: ServiceKey, ip: Ip): void {

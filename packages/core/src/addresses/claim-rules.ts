@@ -1,14 +1,15 @@
 /**
- * Legal changes of a claim: the rules behind every compare-and-swap of it. They apply to the claim as it is at the moment of the write. So
- * Services that cannot share never hold one address, even if a plan was made from older facts.
+ * The legal changes of an AddressClaim. Every write to a claim is a compare-and-swap that applies these rules to the claim as it is at
+ * that moment. So Services that cannot share never hold one address, even if their plans were made from outdated facts.
  *
- * Resting claims have no holder, so no status is written from them. One claim can have several holders one after the other, with the
- * same uid. The mark of the holder tells them apart: a controller that was paused before its deletion has an old mark and is refused.
+ * A holder that gives up the address is first "marked" with the resourceVersion of its Service. A claim in cooldown (phase Resting) has
+ * no holder, so no status is written from it. Such a claim keeps its uid while holders come and go, so the mark tells their releases
+ * apart: a controller that was paused before it deleted the claim has an old mark, and is refused.
  *
  * The holders of a shared claim have one sharing key and the same backends, and no port twice. Each change of the holders is valid for
- * one version of the claim only, so two Services cannot join with one port at the same moment. A holder that leaves is marked with the
- * resourceVersion of its Service. Until it is removed, its ports are taken, no status is written from it, and it cannot come back. A
- * deleted Service needs no mark, because no status is written for its uid again.
+ * one version of the claim only, so two Services cannot join with one port at the same moment. Until a marked holder is removed, its
+ * ports are taken, no status is written from it, and it cannot come back. A deleted Service needs no mark, because no status is written
+ * for its uid again.
  *
  * A claim records ports and key as they were when it was written. If the owner edits the Service, the claim follows, or the Service
  * moves. Until then the ports of both count as taken.
@@ -27,28 +28,30 @@ import type {
 import type { ClaimView, Holder, Move, ServiceKey, Sharing } from '../facts.ts'
 import { isSameRecord } from './met-request.ts'
 
-/** A claim is one object, and objects have a greatest size. */
+/** Limits the Services on one address, because they are all listed in one claim, and Kubernetes limits the size of an object. */
 export const MAX_HOLDERS = 1_000
 
 export type Edited = ClaimChange | { readonly why: EffectRefusal; readonly message: string }
 
 export interface ClaimChange extends Pick<ClaimView, 'pool' | 'sharing' | 'holders'> {
-  /** It rested, and is Assigned. */
+  /** The claim was in cooldown, and returns to the phase Assigned. */
   readonly wakes?: boolean
-  /** What is left of its move. Null: nothing. Without this field the move stays as it is. */
+  /** The claim's move after this change. Null removes the move, and without this field it stays as it is. */
   readonly remainingMove?: Move | null
 }
 
-/** Holders and sharing terms afterwards; the claim itself if nothing changes. */
+/**
+ * Applies an edit to a claim, and returns the new holders and sharing terms, or a refusal. If nothing changes, it returns `claim` itself.
+ */
 export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
   const wakes = claim.phase === 'Resting' && edit.do === 'join-claim' && edit.wakes === true
   const completesCooldown = claim.phase === 'Resting' && edit.do === 'complete-claim'
   if (claim.phase !== 'Assigned' && !wakes && !completesCooldown) return refuse(`the claim of ${claim.address} is ${claim.phase}`)
   switch (edit.do) {
     case 'join-claim':
-      return wakes ? wake(claim, edit) : join(claim, edit)
+      return wakes ? endCooldown(claim, edit) : join(claim, edit)
     case 'mark-leaving':
-      return mark(claim, edit)
+      return markLeaving(claim, edit)
     case 'leave-claim':
       return leave(claim, edit)
     case 'complete-claim':
@@ -56,12 +59,12 @@ export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
   }
 }
 
-/** The Service of this effect, as its claim lists it. */
+/** Returns the entry with which a claim lists the Service of this effect. */
 export function holderFor({ service, serviceUid: uid, ports, met }: ClaimAddress | JoinClaim): Holder {
   return { service, uid, ports, ...(met && { met }) }
 }
 
-function wake(claim: ClaimView, edit: JoinClaim): Edited {
+function endCooldown(claim: ClaimView, edit: JoinClaim): Edited {
   return { pool: edit.pool ?? claim.pool, sharing: edit.sharing, holders: [holderFor(edit)], wakes: true }
 }
 
@@ -69,7 +72,7 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
   const { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone, endsMove } = edit
   const ending = endsMove && claim.move?.to.has(service) ? claim.move : undefined
   const staying = claim.holders.filter(({ uid }) => uid !== onlyIfGone?.uid)
-  const { mine, others } = apart({ ...claim, holders: staying }, serviceUid)
+  const { mine, others } = splitHolders({ ...claim, holders: staying }, serviceUid)
   if (mine?.releasing !== undefined) return refuse(`${service} is leaving the claim of ${claim.address}`)
   const isSame = isSameSharing(claim.sharing, sharing)
   const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
@@ -82,7 +85,7 @@ function join(claim: ClaimView, edit: JoinClaim): Edited {
     if (clash !== undefined) return refuse(`port ${clash} is already in use on ${claim.address}`)
   }
   const holder = holderFor(edit)
-  const holders = mine === undefined ? [...others, holder] : staying.map((one) => (one === mine ? holder : one))
+  const holders = mine === undefined ? [...others, holder] : staying.map((listed) => (listed === mine ? holder : listed))
   return { pool, sharing, holders, ...(ending && { remainingMove: withoutService(ending, service) }) }
 }
 
@@ -91,20 +94,20 @@ function withoutService(move: Move, key: ServiceKey): Move | null {
   return to.size === 0 ? null : { ...move, to }
 }
 
-function mark(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
-  const { mine, others } = apart(claim, serviceUid)
+function markLeaving(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
+  const { mine, others } = splitHolders(claim, serviceUid)
   if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
   if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
   const releasing = onlyIfAt.resourceVersion
   return {
     pool: claim.pool,
     sharing: claim.sharing,
-    holders: claim.holders.map((one) => (one === mine ? { ...mine, releasing } : one)),
+    holders: claim.holders.map((listed) => (listed === mine ? { ...mine, releasing } : listed)),
   }
 }
 
 function leave(claim: ClaimView, { claimUid, serviceUid, since, onlyIfGone }: LeaveClaim): Edited {
-  const { mine, others } = apart(claim, serviceUid)
+  const { mine, others } = splitHolders(claim, serviceUid)
   if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
   if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
   if (onlyIfGone === undefined && (since === undefined || mine.releasing !== since)) {
@@ -113,7 +116,7 @@ function leave(claim: ClaimView, { claimUid, serviceUid, since, onlyIfGone }: Le
   return { pool: claim.pool, sharing: claim.sharing, holders: others }
 }
 
-/** Why a claim may not be marked as Releasing. */
+/** Returns why a claim may not enter the phase Releasing, or undefined if it may. */
 export function whyNotMarked(
   { address, uid, resourceVersion }: ClaimView,
   effect: Pick<MarkReleasing, 'claimUid' | 'resourceVersion'>,
@@ -122,7 +125,7 @@ export function whyNotMarked(
   return resourceVersion === effect.resourceVersion ? undefined : `the claim of ${address} has changed`
 }
 
-/** Why a claim may be neither deleted nor laid to rest when this holder leaves it. */
+/** Returns why a claim may neither be deleted nor enter a cooldown when its last holder leaves, or undefined if it may. */
 export function whyNotFreed(
   { address, uid, phase, holders, restoredAt, move }: ClaimView,
   { claimUid, serviceUid, since, onlyIfGone, moveAt }: Freeing,
@@ -137,13 +140,13 @@ export function whyNotFreed(
   return onlyIfGone !== undefined || holder.releasing === since ? undefined : `${holder.service} leaves ${address} again`
 }
 
-/** Why a claim that rested may not be deleted. */
+/** Returns why a claim in cooldown may not be deleted, or undefined if it may. */
 export function whyNotEnded({ address, uid, resourceVersion, phase }: ClaimView, effect: EndCooldown): string | undefined {
   const same = uid === effect.claimUid && resourceVersion === effect.resourceVersion && phase === 'Resting'
   return same ? undefined : `the claim of ${address} does not rest any more, or again`
 }
 
-function apart({ holders }: ClaimView, uid: string) {
+function splitHolders({ holders }: ClaimView, uid: string) {
   return { mine: holders.find((holder) => holder.uid === uid), others: holders.filter((holder) => holder.uid !== uid) }
 }
 

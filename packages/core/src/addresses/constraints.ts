@@ -1,6 +1,6 @@
 /**
- * Limits that operators set: reserved addresses, and how many a namespace may have. Both stand against gaining
- * an address only; who holds one keeps it.
+ * The limits that operators set on assignments: reservations, quotas, and the addresses that NetBox has not opened yet. They only keep a
+ * Service from gaining an address. A Service that already has one keeps it.
  */
 import type { Family, Ip } from '@clarion/inet'
 import { matches } from '../config/selector.ts'
@@ -14,12 +14,12 @@ import { type Allow, isExpired, noReservations, type Reservation, Reserved, read
 import { joinSpans, parseSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { Refusal } from './decision.ts'
 
-/** The facts behind the counters, besides reservations and quotas. */
+/** What is needed to count the use of quotas, besides the reservations and the quotas themselves. */
 export interface UsageFacts {
   readonly pools: Pools | undefined
-  /** Undefined while the namespace was not read. */
+  /** Returns the labels of a namespace, or undefined while it was not read. */
   readonly labelsOf: (namespace: string) => Labels | undefined
-  /** Addresses of pools that are in use, and the namespaces whose Services have them. */
+  /** Lists the addresses in use that lie in a pool, each with the namespaces whose Services have it. */
   readonly uses: () => Iterable<{ readonly ip: Ip; readonly pool: string; readonly namespaces: ReadonlySet<string> }>
 }
 
@@ -27,11 +27,11 @@ export class Constraints {
   readonly #counted: () => UsageFacts
   #reserved = noReservations()
   #quotas: readonly Quota[] = []
-  /** Made when first asked for; undefined again when what it is made of has changed. */
+  /** The counters of the quotas. They are computed on first use, and dropped when pools, reservations, quotas or namespaces change. */
   #counts: QuotaCounts | undefined
 
-  constructor(counted: () => UsageFacts) {
-    this.#counted = counted
+  constructor(usageFacts: () => UsageFacts) {
+    this.#counted = usageFacts
   }
 
   get hasQuotas(): boolean {
@@ -61,18 +61,18 @@ export class Constraints {
     this.forgetCounts()
   }
 
-  /** Pools, or labels of a namespace, are others now. */
+  /** Drops the counters of the quotas. Call it when the pools or the labels of a namespace have changed. */
   forgetCounts(): void {
     this.#counts = undefined
   }
 
-  /** An address of a pool is in use by other namespaces now. True: a quota has more room. */
+  /** Records a change of the namespaces that use an address. Returns true if one has left, so that a quota may have more room. */
   noteNamespaces(ip: Ip, pool: string, before: ReadonlySet<string>, after: ReadonlySet<string>): boolean {
     this.#counts?.change(ip, pool, before, after)
     return [...before].some((namespace) => !after.has(namespace))
   }
 
-  /** Why a reservation keeps the Service from an address. */
+  /** Returns why a reservation keeps the Service from an address, or undefined if none does. */
   whyReserved(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
     const reservation = this.#reserved.of(ip)
     if (reservation === undefined) return undefined
@@ -82,11 +82,12 @@ export class Constraints {
     return isExpired(reservation, now) ? { why: 'ReservationExpired', reservation: name } : undefined
   }
 
+  /** Whether other clusters use the pool's range too, coordinated through NetBox. */
   isShared(pool: string | undefined): boolean {
     return pool !== undefined && this.#counted().pools?.get(pool)?.view.isShared === true
   }
 
-  /** The part of a shared pool that no pass has seen, sorted. Other clusters may have any of these addresses. */
+  /** Returns the ranges of a shared pool that no sync with NetBox has covered yet, sorted. Other clusters may use any address in them. */
   unseenIn(pool: string): readonly Span[] {
     const view = this.#counted().pools?.get(pool)?.view
     if (!view?.isShared) return []
@@ -100,7 +101,7 @@ export class Constraints {
     return unseen.length > 0 && spansWithin(unseen, spanOf(ip)).length > 0 ? { why: 'NetBoxAwaited', pool } : undefined
   }
 
-  /** Returns a refusal if the next pass may open more addresses of this family. */
+  /** Returns the refusal NetBoxAwaited if the next sync with NetBox may open more addresses of this family in a shared pool. */
   whyAwaited(pool: string, family: Family): Refusal | undefined {
     if (!this.isShared(pool)) return undefined
     const mayOpen = this.#reportOf(pool)?.refills?.includes(family) || this.unseenIn(pool).some((span) => span.family === family)
@@ -135,17 +136,20 @@ export function refusalBy(reservation: Reservation, ip: Ip): Refusal {
   return { why: 'AddressExcluded', ip, reservation: name, ...(closedByNetBox && { closedByNetBox }) }
 }
 
-/** Whether a reservation is for the Service, expired or not. `namespace`: its labels; undefined while they were not read. */
+/**
+ * Whether a reservation admits the Service, ignoring its expiry. `namespace` has the labels of the Service's namespace, if they were
+ * read.
+ */
 export function isFor(reservation: Reservation, service: ServiceView, namespace: Labels | undefined): boolean {
   if (reservation.mode === 'Exclude') return false
   if (reservation.autoBind.has(service.key) || reservation.autoBindNamespaces.has(service.namespace)) return true
   return reservation.allow.some((allow) => allows(allow, service, namespace))
 }
 
-/** Whether a reservation is for any Service of the namespace. */
+/** Whether a reservation could admit some Service of the namespace, given suitable labels. */
 export function isForNamespace({ allow, autoBind, autoBindNamespaces }: Reservation, name: string, labels: Labels): boolean {
   if (autoBindNamespaces.has(name) || autoBind.values().some((key) => namespaceOf(key) === name)) return true
-  return allow.some((one) => allows({ ...one, serviceSelector: undefined }, { namespace: name, labels: new Map() }, labels))
+  return allow.some((entry) => allows({ ...entry, serviceSelector: undefined }, { namespace: name, labels: new Map() }, labels))
 }
 
 function allows(
@@ -160,7 +164,7 @@ function allows(
 
 const NO_NAMESPACES: ReadonlySet<string> = new Set()
 
-/** Addresses that reservations bind to Services: they count against quotas whether anybody holds them or not. */
+/** Lists the addresses that reservations bind to Services by autoBind. They count against quotas even while no Service holds them. */
 function boundIn(pools: Pools, reserved: Reserved): readonly Bound[] {
   const families = ['ipv4', 'ipv6'] as const
   return [...pools.all()].flatMap((pool) =>
@@ -175,7 +179,7 @@ function boundIn(pools: Pools, reserved: Reserved): readonly Bound[] {
   )
 }
 
-/** Those of the Services that its autoBind names. */
+/** Returns the namespaces of the Services that the reservation's autoBind names. */
 function boundNamespaces(reservation: Reservation | undefined): ReadonlySet<string> {
   if (reservation === undefined || reservation.autoBind.size === 0) return NO_NAMESPACES
   return new Set([...reservation.autoBind].map(namespaceOf))

@@ -1,12 +1,14 @@
 /**
- * Released addresses in cool-down (annotation clarion.dev/rest-released of the pool): the claim stays without a holder, and the address is
- * kept for the Service that had it. An address that is planned for a Service does not rest any more.
+ * The cooldown of released addresses, which a pool asks for with the annotation clarion.dev/rest-released. The claim stays without a
+ * holder, in the phase Resting, and the address is kept for the Service that had it. An address that is planned for a Service no longer
+ * counts as in cooldown.
  *
- * The claim of a resting address has the time at which it ends, so no controller has to remember it. These times are wall clock: a
- * wrong clock makes a cool-down shorter or longer, and assigns no address twice.
+ * The claim records when its cooldown ends, so no controller has to remember that. The time is by the wall clock: a wrong clock makes a
+ * cooldown shorter or longer, but assigns no address twice.
  *
- * - Resting addresses are tried last, after all pools that the Service may use.
- * - The current annotation decides whether the cool-down is strict. The annotation at the time of the release decides how long it is.
+ * - Another Service gets an address in cooldown only if none of its pools has a free one, or on request. If the cooldown is strict, it
+ *   never does.
+ * - The current annotation decides whether a cooldown is strict. The annotation at the time of the release decides how long it lasts.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Cooldown, CooldownRule, ServiceView } from '../facts.ts'
@@ -18,11 +20,11 @@ import { groupOfClaim, sharingGroup } from './sharing.ts'
 export interface CooldownAddress {
   readonly claim: ClaimView
   readonly cooldown: Cooldown
-  /** Undefined: no pool has it. */
+  /** The pool that contains the address, or undefined if none does. */
   readonly pool: Pool | undefined
 }
 
-/** The part of the address index that ends rests. */
+/** The part of the address index that `cooldownsToEnd` needs. */
 interface CooldownIndex {
   readonly inCooldown: Pick<CooldownAddresses, 'all'>
   mayCoolDown(ip: Ip): boolean
@@ -32,9 +34,9 @@ const NONE: readonly Ip[] = []
 
 export class CooldownAddresses {
   readonly #all = new Map<Ip, CooldownAddress>()
-  /** By the name of a Service, or by sharing group: the first released first. */
+  /** The addresses by the Service or sharing group that they are kept for, in the order of their release. */
   readonly #kept = new Map<string, CooldownAddress[]>()
-  /** By pool and family. Some do not rest any more: they are removed when they reach the front. */
+  /** A heap for each pool and family, ordered by release. Entries whose cooldown has ended stay until they reach the top. */
   readonly #byRelease = new Map<string, Heap<CooldownAddress>>()
 
   get size(): number {
@@ -45,25 +47,25 @@ export class CooldownAddresses {
     return this.#all.get(ip)
   }
 
-  /** In no order. */
+  /** Returns all addresses in cooldown, in no particular order. */
   all(): IterableIterator<CooldownAddress> {
     return this.#all.values()
   }
 
-  /** Kept for a Service, or for a sharing group: the last released first. */
+  /** Returns the addresses that are kept for a Service or a sharing group, the most recently released first. */
   keptFor(serviceOrGroup: string): readonly Ip[] {
     const kept = this.#kept.get(serviceOrGroup)
     return kept?.map(({ claim }) => claim.address).reverse() ?? NONE
   }
 
-  /** The first released of a pool for which `may` holds. O(log n) if it holds for the first. */
-  longest(pool: string, family: Family, may: (ip: Ip) => boolean): Ip | undefined {
-    const heap = this.#byRelease.get(heapOf(pool, family))
+  /** Returns the address of a pool that has been in cooldown longest, among those that pass `accepts`. O(log n) if the oldest passes. */
+  longest(pool: string, family: Family, accepts: (ip: Ip) => boolean): Ip | undefined {
+    const heap = this.#byRelease.get(heapKey(pool, family))
     const passed: CooldownAddress[] = []
     let found: Ip | undefined
     for (let first = heap?.first; first !== undefined && found === undefined; first = heap?.first) {
       const { address } = first.claim
-      if (this.#isCurrent(first) && may(address)) found = address
+      if (this.#isCurrent(first) && accepts(address)) found = address
       else {
         if (this.#isCurrent(first)) passed.push(first)
         heap?.pop()
@@ -73,23 +75,23 @@ export class CooldownAddresses {
     return found
   }
 
-  /** `claim` undefined: the address does not rest, or is planned for a Service. */
+  /** Records the cooldown of an address. Pass undefined as `claim` if the address has none, or is planned for a Service. */
   note(ip: Ip, claim: ClaimView | undefined, pool: Pool | undefined): void {
     this.#remove(ip)
     if (claim?.cooldown === undefined) return
     const inCooldown: CooldownAddress = { claim, cooldown: claim.cooldown, pool }
     this.#all.set(ip, inCooldown)
-    for (const whom of keptForWhom(inCooldown)) {
-      const kept = this.#kept.get(whom) ?? []
-      this.#kept.set(whom, kept)
+    for (const serviceOrGroup of beneficiariesOf(inCooldown)) {
+      const kept = this.#kept.get(serviceOrGroup) ?? []
+      this.#kept.set(serviceOrGroup, kept)
       kept.splice(placeIn(kept, inCooldown, compareRelease), 0, inCooldown)
     }
     if (pool === undefined) return
     pool.countInCooldown(familyOf(ip), 1)
-    const name = heapOf(pool.name, familyOf(ip))
+    const name = heapKey(pool.name, familyOf(ip))
     const heap = this.#byRelease.get(name) ?? new Heap<CooldownAddress>((a, b) => compareRelease(a, b) < 0)
     this.#byRelease.set(name, heap)
-    if (heap.size > 2 * this.#all.size) heap.keep((one) => this.#isCurrent(one))
+    if (heap.size > 2 * this.#all.size) heap.keep((entry) => this.#isCurrent(entry))
     heap.push(inCooldown)
   }
 
@@ -100,10 +102,10 @@ export class CooldownAddresses {
   #remove(ip: Ip): void {
     const inCooldown = this.#all.get(ip)
     if (inCooldown === undefined) return
-    for (const whom of keptForWhom(inCooldown)) {
-      const kept = this.#kept.get(whom) ?? []
+    for (const serviceOrGroup of beneficiariesOf(inCooldown)) {
+      const kept = this.#kept.get(serviceOrGroup) ?? []
       kept.splice(placeIn(kept, inCooldown, compareRelease), 1)
-      if (kept.length === 0) this.#kept.delete(whom)
+      if (kept.length === 0) this.#kept.delete(serviceOrGroup)
     }
     inCooldown.pool?.countInCooldown(familyOf(ip), -1)
     this.#all.delete(ip)
@@ -114,17 +116,17 @@ function compareRelease(a: CooldownAddress, b: CooldownAddress): number {
   return a.cooldown.since - b.cooldown.since || compareIps(a.claim.address, b.claim.address)
 }
 
-function keptForWhom({ claim, cooldown }: CooldownAddress): readonly string[] {
-  // The sharing key in a claim with a move is that of the Service that had to leave.
+function beneficiariesOf({ claim, cooldown }: CooldownAddress): readonly string[] {
+  // A claim with a move still has the sharing key of the Service that had to leave, so the address is not kept for that group.
   return [cooldown.for, claim.move ? undefined : groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
 }
 
-/** The name of a pool has no line break. */
-function heapOf(pool: string, family: Family): string {
+/** The key is unambiguous, because the name of a pool contains no line break. */
+function heapKey(pool: string, family: Family): string {
   return `${pool}\n${family}`
 }
 
-/** Why a Service may not gain a resting address: it is kept strictly for another Service. `now`: milliseconds since the epoch. */
+/** Returns a refusal if a strict cooldown keeps the address for another Service. `now` is in milliseconds since the epoch. */
 export function whyKept(
   claim: ClaimView | undefined,
   rule: CooldownRule | undefined,
@@ -137,26 +139,27 @@ export function whyKept(
   return isKeptForIt ? undefined : { why: 'AddressResting', ip: claim.address, until: claim.cooldown.until }
 }
 
-/** The limit of one pool. A claim is an object of the cluster, and an IPv6 pool has no end. */
+/** Limits the addresses in cooldown in one pool. Each keeps a claim in the cluster, and an IPv6 pool could collect them without end. */
 const MAX_IN_COOLDOWN = 10_000
 
 export interface CooldownsToEnd {
-  /** In the order in which they were released. */
+  /** The addresses whose cooldowns must end now, in the order of their release. */
   readonly ended: readonly CooldownAddress[]
-  /** The end of the next rest; milliseconds since the epoch. */
+  /** When the next cooldown expires, in milliseconds since the epoch. */
   readonly nextAt: number | undefined
 }
 
 /**
- * Rests to end: those that are over, those in no pool with a cool-down, and the first released if a pool has too many. `inDoubt`: a pool
- * may be missing for the moment only, so its addresses rest until their time is over. O(addresses that rest)
+ * Finds the cooldowns to end: expired ones, those whose pool is gone or no longer asks for cooldowns, and the oldest ones of a pool that
+ * has more than `max`. Set `inDoubt` if a pool may be missing only for a moment, so that its cooldowns run their full time. O(addresses
+ * in cooldown)
  */
 export function cooldownsToEnd(index: CooldownIndex, now: number, inDoubt: boolean, max = MAX_IN_COOLDOWN): CooldownsToEnd {
   const isOver = ({ claim, cooldown }: CooldownAddress) =>
     cooldown.until <= now || (!inDoubt && !index.mayCoolDown(claim.address))
-  const { over = [], young = [] } = Object.groupBy(index.inCooldown.all(), (one) => (isOver(one) ? 'over' : 'young'))
-  const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((its) =>
-    its.length > max ? its.sort(bySince).slice(0, its.length - max) : [],
+  const { over = [], young = [] } = Object.groupBy(index.inCooldown.all(), (entry) => (isOver(entry) ? 'over' : 'young'))
+  const surplus = [...Map.groupBy(young, ({ pool }) => pool).values()].flatMap((ofPool) =>
+    ofPool.length > max ? ofPool.sort(bySince).slice(0, ofPool.length - max) : [],
   )
   const nextAt = young.reduce((next, { cooldown }) => Math.min(next, cooldown.until), Number.POSITIVE_INFINITY)
   return { ended: [...over, ...surplus].sort(bySince), nextAt: young.length > 0 ? nextAt : undefined }
@@ -166,7 +169,7 @@ function bySince(a: CooldownAddress, b: CooldownAddress): number {
   return a.cooldown.since - b.cooldown.since
 }
 
-/** Knows its first item; the others are in no order. Push and pop are O(log n). */
+/** A binary heap, whose `first` item comes before all others. Push and pop are O(log n). */
 export class Heap<T> {
   readonly #comesFirst: (a: T, b: T) => boolean
   #all: T[]
@@ -184,18 +187,18 @@ export class Heap<T> {
     return this.#all[0]
   }
 
-  push(one: T): void {
+  push(item: T): void {
     const all = this.#all
     let at = all.length
-    all.push(one)
+    all.push(item)
     while (at > 0) {
       const above = (at - 1) >> 1
       const parent = all[above]
-      if (parent === undefined || !this.#comesFirst(one, parent)) break
+      if (parent === undefined || !this.#comesFirst(item, parent)) break
       all[at] = parent
       at = above
     }
-    all[at] = one
+    all[at] = item
   }
 
   pop(): T | undefined {
@@ -215,11 +218,11 @@ export class Heap<T> {
     return first
   }
 
-  /** Keeps only these. O(n log n) */
-  keep(suits: (one: T) => boolean): void {
-    const kept = this.#all.filter(suits)
+  /** Removes the items that fail `predicate`. O(n log n) */
+  keep(predicate: (item: T) => boolean): void {
+    const kept = this.#all.filter(predicate)
     this.#all = []
-    for (const one of kept) this.push(one)
+    for (const item of kept) this.push(item)
   }
 
   #firstChild(at: number): number {

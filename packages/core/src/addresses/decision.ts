@@ -1,30 +1,36 @@
-/** A question about one Service, the decision and the refusal: everything that is needed to explain it. */
+/** The types of one allocation: the request of a Service, the decision about it, and the refusals that explain a decision. */
 import type { Family, Ip } from '@clarion/inet'
 import type { PortText, ServiceKey, ServiceView } from '../facts.ts'
 import type { NotFor } from '../pools/service-allocation.ts'
 import type { QuotaRefusal } from '../reserve/quotas.ts'
 import type { Reservation } from '../reserve/reservations.ts'
 
-/** A Service and all facts that are read once to decide about it. */
+/** A Service, and all facts about it that are read once before the decision. */
 export interface AllocationRequest {
   readonly service: ServiceView
-  /** Its addresses must have these families. */
+  /** The families that the Service's addresses must have. */
   readonly families: IpFamilies
-  /** PreferDualStack: one address is better than none. */
+  /** True for a PreferDualStack Service with cluster IPs of both families: it takes one address if it cannot get two. */
   readonly oneIsEnough: boolean
-  /** It must get exactly these, if there are any; they fit the families. */
+  /** The exact addresses that the Service requests, if any. They fit `families`. */
   readonly ips: readonly Ip[]
-  /** It gets only addresses of this reservation. Undefined: it gets no reserved address. */
+  /** The reservation that the Service's addresses must come from, if it requests one and no exact addresses. */
   readonly reservation: Reservation | undefined
-  /** Why its request cannot be met: it keeps its present addresses then. */
+  /** Why the request is unreadable, contradictory, or names something that the Service cannot use. It then keeps its present addresses. */
   readonly invalid: Refusal | undefined
-  /** Its own addresses: claimed, then planned, then shown by its status, then restored; IPv4 and lower ones first in each. */
+  /**
+   * The Service's own addresses, in this order: claimed, planned, shown in its status, restored from a backup. Within the first three
+   * groups, IPv4 and lower addresses come first.
+   */
   readonly own: readonly Ip[]
-  /** Addresses of a former Service of its name, in claims, resting or kept by NetBox: they come after its own, and before all others. */
+  /**
+   * The addresses of a deleted Service of the same name, which claims, cooldowns or NetBox still record. They are preferred to all but
+   * `own`.
+   */
   readonly inherited: readonly Ip[]
-  /** It has these addresses, and must give them back to other Services. */
+  /** The addresses that the Service has now, and must hand over to other Services in a move. */
   readonly leaves?: readonly Ip[]
-  /** Milliseconds since the epoch. */
+  /** The current time, in milliseconds since the epoch. */
   readonly now: number
 }
 
@@ -36,33 +42,34 @@ export interface Held {
   readonly pool: string
 }
 
-/** It keeps the addresses that its status shows; a missing claim or annotation is added. */
+/** The Service keeps the addresses that its status shows. A missing claim or annotation is added. */
 export interface Kept extends Held {
   readonly decision: 'Kept'
   /** Why a PreferDualStack Service has one address only. */
   readonly additional: Refusal | undefined
 }
 
-/** It gets addresses that its status does not show. */
+/** The Service gets addresses that its status does not show yet. */
 export interface Granted extends Held {
   readonly decision: 'Granted'
-  /** Claimed: the address was its own already, only the status did not show it. */
+  /** Where the addresses come from. `Claimed` means that they were the Service's own already, and only its status did not show them. */
   readonly how: 'Requested' | 'FromPool' | 'FromReservation' | 'Automatic' | 'Additional' | 'Claimed'
-  /** Why it could not keep the addresses that its status shows. */
+  /** Why the Service could not keep the addresses that its status shows. */
   readonly lost: Refusal | undefined
+  /** Why a PreferDualStack Service has one address only. */
   readonly additional: Refusal | undefined
 }
 
 export interface Refused {
   readonly decision: 'Refused'
   readonly refusal: Refusal
-  /** The addresses that it keeps although its request cannot be met. All others are taken back, unless the pools are unknown. */
+  /** The addresses that the Service keeps although its request cannot be met. It loses all others, unless the pools are unknown. */
   readonly ips: readonly Ip[]
   readonly pool: string | undefined
   readonly lost: Refusal | undefined
 }
 
-/** It is not this allocator's any more, and its addresses are freed. */
+/** The Service was deleted or is no longer a LoadBalancer, so its addresses are freed. */
 export interface Cleared {
   readonly decision: 'Cleared'
   readonly why: 'NotLoadBalancer' | 'ServiceGone'
@@ -74,8 +81,8 @@ export interface NotOurs {
 }
 
 /**
- * Why a Service has no address, or too few. Log, condition, tests and `explain` share the reason; the sentence is that of MetalLB's event,
- * if MetalLB has one.
+ * Why a Service has no address, or too few. Logs, conditions, tests and `explain` all use the reason in `why`. The messages are in
+ * allocate/messages.ts.
  */
 export type Refusal =
   | { readonly why: 'PoolsUnknown' } // no configuration was read yet
@@ -95,20 +102,20 @@ export type Refusal =
   | { readonly why: 'NotInOnePool'; readonly ips: readonly Ip[]; readonly pools: readonly string[] }
   | { readonly why: 'AddressTaken'; readonly ip: Ip; readonly by: ServiceKey | undefined; readonly node?: string }
   | { readonly why: 'AddressReleasing'; readonly ip: Ip; readonly by: ServiceKey | undefined }
-  | { readonly why: 'AddressResting'; readonly ip: Ip; readonly until: number } // by request
-  | { readonly why: 'AddressResting'; readonly pool: string } // there are no others
+  | { readonly why: 'AddressResting'; readonly ip: Ip; readonly until: number } // the Service requests an address in cooldown
+  | { readonly why: 'AddressResting'; readonly pool: string } // the pool has no other addresses
   | {
       readonly why: 'SharingDiffers'
       readonly ip: Ip
       readonly service: ServiceKey
       readonly by: readonly ServiceKey[]
-      /** Undefined: the sharing key. */
+      /** The setting that differs. Undefined means the sharing key. */
       readonly differs?: 'externalTrafficPolicy' | 'selector' | undefined
     }
   | { readonly why: 'PortInUse'; readonly ip: Ip; readonly port: PortText; readonly by: ServiceKey }
   | { readonly why: 'TooManySharers'; readonly ip: Ip; readonly most: number }
   | { readonly why: 'PoolExhausted'; readonly pool: string; readonly wanted: IpFamilies }
-  | { readonly why: 'PoolsExhausted'; readonly wanted: IpFamilies; readonly untried?: boolean } // untried: no pool assigns to it
+  | { readonly why: 'PoolsExhausted'; readonly wanted: IpFamilies; readonly untried?: boolean } // untried: no pool even applies
   | { readonly why: NotFor; readonly pool: string }
   | { readonly why: 'PoolChanged'; readonly from: string; readonly to: string }
   | { readonly why: 'AddressReserved'; readonly ip: Ip; readonly reservation: string }
@@ -125,7 +132,7 @@ export type Refusal =
   | { readonly why: 'RequestChanged'; readonly ips: readonly Ip[]; readonly pool: string; readonly asked: readonly Ip[] }
   | Withheld
 
-/** Nothing is done for now, and everything stays. */
+/** Why the writes for a Service are withheld for now, so that it stays as it is (allocate/release-guard.ts). */
 export type Withheld =
   | { readonly why: 'FactsIncomplete' }
   | { readonly why: 'PoolJustGone'; readonly because: string }
@@ -135,7 +142,7 @@ export type Withheld =
 /** The families of a Service, which its addresses must have. */
 export type IpFamilies = Family | 'dual'
 
-/** Undefined for none. */
+/** Sums up a list of families. Returns undefined for an empty list. */
 export function ipFamilies(families: readonly Family[]): IpFamilies | undefined {
   const [first] = families
   return families.includes('ipv4') && families.includes('ipv6') ? 'dual' : first

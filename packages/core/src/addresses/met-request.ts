@@ -1,6 +1,6 @@
 /**
  * A claim records which pool and reservation its holder requested while the address met that request. If the address later lies outside
- * them, the record shows that the operator has changed them, and not the owner (losses.ts).
+ * them, the record shows that an operator has edited the pool or reservation, and not the Service (allocate/losses.ts).
  */
 import type { ClaimView, MetRequest, ServiceView } from '../facts.ts'
 
@@ -16,12 +16,17 @@ export function findMetRequest({ uid, request, allocatedFromPool }: ServiceView,
 }
 
 /**
- * The record for an address that lies in `pool` now. `isMet` says that it meets the whole request. The requested pool needs a record only
- * after a rename, because otherwise the claim names it anyway.
+ * Returns what the claim must record for the Service, now that its address lies in `pool`. `isMet` says that the address meets the whole
+ * request. The requested pool is recorded only after a rename, because otherwise the claim names it anyway.
  */
-export function recordFor(view: ServiceView, claim: ClaimView | undefined, pool: string, isMet: boolean): MetRequest | undefined {
-  const met = findMetRequest(view, claim)
-  const reservation = isMet ? view.request.reservation : met.reservation
+export function recordFor(
+  service: ServiceView,
+  claim: ClaimView | undefined,
+  pool: string,
+  isMet: boolean,
+): MetRequest | undefined {
+  const met = findMetRequest(service, claim)
+  const reservation = isMet ? service.request.reservation : met.reservation
   const renamed = met.pool === pool ? undefined : met.pool
   return (renamed ?? reservation) === undefined
     ? undefined

@@ -1,4 +1,4 @@
-/** A Service that moves has two addresses of one family for a moment. Quotas judge by the addresses that it has afterwards. */
+/** A Service that changes its address has two of one family for a moment. These functions let quotas count only the one that stays. */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import type { Replaced } from '../reserve/quotas.ts'
@@ -6,7 +6,7 @@ import { type AddressRecords, namespacesOf } from './address-record.ts'
 
 export interface Uses {
   readonly records: Pick<AddressRecords, 'at' | 'poolOf'>
-  /** Returns the addresses that a Service has by a claim or a plan, or that rest for it since a restore. */
+  /** Returns the addresses that a Service has by a claim or a plan, or that are in cooldown for it since a restore. */
   givenTo(key: ServiceKey): readonly Ip[]
 }
 
@@ -20,8 +20,8 @@ export function findReplaced({ key, ips }: ServiceView, family: Family, { record
 }
 
 /**
- * Returns the namespaces that are sure to keep an address, and so may share it at a full quota. A moving Service is sure of neither address:
- * if other Services joined both, the quota would stay exceeded.
+ * Returns the namespaces that will certainly keep an address, so that their other Services may share it even at a full quota. A Service
+ * that is changing its address counts for neither the old nor the new one: if other Services joined both, the quota would stay exceeded.
  */
 export function findStayingNamespaces(ip: Ip, { records, givenTo }: Uses): ReadonlySet<string> {
   const isMoving = (key: ServiceKey) => givenTo(key).some((other) => other !== ip && familyOf(other) === familyOf(ip))

@@ -4,17 +4,17 @@ import type { Pool } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
 import { whyNotForNamespace } from '../pools/service-allocation.ts'
 
-/** Pools with autoAssign that are pinned, in the order in which they are tried. */
+/** The pools with autoAssign whose spec.serviceAllocation "pins" them to a namespace. */
 export interface PinnedPools {
-  /** For Services of this namespace, or some of them. */
+  /** The pools that admit the namespace, in the order in which they are tried. Their serviceSelectors are not checked yet. */
   readonly its: readonly Pool[]
-  /** It may be for them: its selectors need the labels of a namespace that was not read yet. */
+  /** A pool that may admit the namespace too: it selects by labels, and the namespace was not read yet. */
   readonly unclear: Pool | undefined
 }
 
 export class Namespaces {
   readonly #labels = new Map<string, Labels>()
-  /** Filled on demand. */
+  /** Caches the results of `pinnedTo`. */
   readonly #pinned = new Map<string, PinnedPools>()
   #pools: Pools | undefined
 

@@ -7,7 +7,7 @@ import type { AddressIndex } from './address-index.ts'
 import { isFree } from './address-record.ts'
 import type { AllocationRequest, Refusal } from './decision.ts'
 
-/** The one pool that may assign all of these addresses. */
+/** Returns the pool that contains all of these addresses, or why there is no such pool. */
 export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Pool | Refusal {
   const pools = ips.map((ip) => index.poolAt(ip))
   const [first] = pools
@@ -17,11 +17,13 @@ export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Poo
   return { why: 'NotInOnePool', ips, pools: pools.flatMap((pool) => pool?.name ?? []) }
 }
 
-/** The free address of a pool that is assigned next. A shared pool gives only one that a pass has seen. */
+/**
+ * Returns the free address that a pool assigns next. A pool that is shared through NetBox assigns only addresses that a sync has covered.
+ */
 export function findNextFree(index: AddressIndex, pool: Pool, family: Family): Ip | undefined {
   const unseen = index.constraints.unseenIn(pool.name)
   if (unseen.length === 0) return pool.nextFree(family)
-  // Only recorded addresses are open in the seen part, so the search is short.
+  // In the covered ranges, only the few addresses that NetBox records for this cluster are open, so this scan is short.
   const spans = pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr))
   const reserved = spans.flatMap((span) => index.constraints.reserved.within(span))
   return subtractSpans(spans, [...unseen, ...reserved, ...(pool.view.usedByCluster ?? []).map(spanOfCidr)])
@@ -30,7 +32,10 @@ export function findNextFree(index: AddressIndex, pool: Pool, family: Family): I
     .find((ip) => index.poolAt(ip) === pool && isFree(index.recordAt(ip)))
 }
 
-/** The lowest address of a reservation in a pool that the Service can hold. O(its addresses in use): reservations are small, or lightly used. */
+/**
+ * Returns the lowest address of a reservation in a pool that the Service can hold, or why it may not gain that address. The scan passes
+ * each address of the reservation that is in use, which is cheap because reservations are small or lightly used.
+ */
 export function findLowestReserved(
   index: AddressIndex,
   pool: Pool,
@@ -45,7 +50,8 @@ export function findLowestReserved(
   const isNamed = service.request.reservation === reservation.name || reservation.autoBind.has(service.key)
   const listed = reservation.entries.filter(({ span }) => span.family === family)
   const isRequested = isNamed && listed.length === 1 && listed.every(({ span }) => span.first === span.last)
-  let inCooldown: Ip | undefined // for a Service of a restored backup
+  // An address that waits for a Service of a restored backup is taken only if there is no other.
+  let inCooldown: Ip | undefined
   for (const span of spans) {
     for (const ip of pool.addressesIn(span)) {
       if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue

@@ -1,4 +1,4 @@
-/** The addresses that a Service has, and those that it may go on with. */
+/** Finds the addresses that a Service has, and those that it is offered before any new one. */
 import type { Ip } from '@clarion/inet'
 import type { ServiceView } from '../facts.ts'
 import { compareIps } from '../sorted.ts'
@@ -6,13 +6,13 @@ import type { AddressIndex } from './address-index.ts'
 import type { AllocationRequest } from './decision.ts'
 import { isHeldBy } from './sharing.ts'
 
-/** The addresses of the Service: its claims; without any its status, as on the first start after MetalLB. */
+/** Returns the addresses of the Service's claims. If it has no claim, as on the first start after MetalLB, those in its status count. */
 export function assignedTo(index: AddressIndex, service: ServiceView): readonly Ip[] {
   const claimed = index.claimsOf(service.key).flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
   return claimed.length > 0 ? claimed : service.ips
 }
 
-/** Addresses that the Service may go on with. */
+/** Returns the addresses that the Service is offered before any new one: its own, and those of a deleted Service of the same name. */
 export function addressesFor(
   index: AddressIndex,
   service: ServiceView,

@@ -1,17 +1,18 @@
 /**
- * The one order that decides whether a Service may gain an address. The first row that applies wins (docs/design/allocation.md):
+ * Decides whether a Service may gain an address when a restored backup and the present state of the cluster disagree. The first row that
+ * applies wins (docs/design/allocation.md):
  *
  *     1  InUse      a Service, a node or a foreign machine uses the address now
  *     2  Reserved   the operator has reserved or excluded it after the backup
  *     3  Restored   a restored claim names it
- *     4  Ordinary   cool-down, reservations and quotas decide
+ *     4  Ordinary   cooldowns, reservations and quotas decide
  *
- * The holders of a claim are not judged here, because the claim itself keeps everyone else out (`whyNotShared`).
+ * The holders of a claim are not checked here, because the claim itself keeps everyone else out (`whyNotShared`).
  *
- * Some small clusters give a Service a node's address on purpose. So row 1 leaves a node aside if the Service requests the address, or
- * if the pool has only addresses of nodes in that family. The note of `clarion restore` also exempts a node's address if some Service
- * will have it anyway: one has it now, or the backup leaves no other address of the pool free. That is usual on a rented server, whose
- * pool includes its own IP.
+ * Some small clusters give a Service a node's address on purpose. So row 1 ignores a node if the Service requests the address, or if the
+ * pool has only addresses of nodes in that family. `clarion restore` also exempts a node's address (`OF_NODE`) if some Service will have
+ * it anyway: one has it now, or the backup leaves no other address of the pool free. That is usual on a rented server, whose pool
+ * includes its own IP.
  */
 import type { Ip } from '@clarion/inet'
 import type { ServiceKey, ServiceView } from '../facts.ts'
@@ -25,7 +26,10 @@ import { awaitsUntil, openMoveOf } from './restored-claims.ts'
 
 export interface Precedence {
   readonly row: 'InUse' | 'Reserved' | 'Restored' | 'Ordinary'
-  /** Without it the row is in favour of the Service. */
+  /**
+   * Why the row keeps the Service from the address. Without a refusal, the Service may have it, or in row Ordinary goes on to the usual
+   * checks.
+   */
   readonly refusal?: Refusal
 }
 
@@ -33,13 +37,13 @@ export interface PrecedenceFacts {
   readonly records: Pick<AddressRecords, 'at' | 'occupancyAt' | 'poolOf' | 'pools'>
   readonly constraints: Constraints
   serviceOf(key: ServiceKey): ServiceView | undefined
-  /** A preview looks ahead to a sync with NetBox that brings no news. */
+  /** Set by previews, which assume that the next sync with NetBox has happened and has changed nothing. */
   readonly assumesSync: boolean
 }
 
-/** Among the reservations that a claim overrides, this stands for NetBox's exclusion, whose name changes with that of its pool. */
+/** In a restored claim's `overrides`, this entry stands for NetBox's exclusion, whose real name changes with that of its pool. */
 export const OF_NETBOX = '(NetBox)'
-/** A claim that overrides this may have the address of a node. */
+/** In a restored claim's `overrides`, this entry permits the Service to have the address although a node has it too. */
 export const OF_NODE = '(Node)'
 
 export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFacts, now: number): Precedence {
@@ -51,18 +55,23 @@ export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFa
     const by = move?.to.keys().find((key) => mayMoveTo(ip, facts.serviceOf(key), facts))
     return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
   }
-  const listing = [...facts.constraints.reserved.all()].filter((one) => reservationHas(one, ip))
+  const listing = [...facts.constraints.reserved.all()].filter((reservation) => reservationHas(reservation, ip))
   const overrides = move?.overrides ?? claim?.overrides
   const ofNode = overrides?.includes(OF_NODE) ? undefined : whyOfNode(ip, service, facts.records.pools)
   const used = ofNode ?? whyInUse(ip, listing, facts)
   if (used !== undefined) return { row: 'InUse', refusal: used }
-  const later = listing.find((one) => isLater(one, ip, overrides) && !facts.constraints.isFor(one, service))
+  const later = listing.find(
+    (reservation) => isNewerThanBackup(reservation, ip, overrides) && !facts.constraints.isFor(reservation, service),
+  )
   if (later !== undefined) return { row: 'Reserved', refusal: refusalBy(later, ip) }
   const unsynced = whyUnsynced(ip, listing, facts)
   return unsynced === undefined ? { row: 'Restored' } : { row: 'Restored', refusal: unsynced }
 }
 
-/** A status counts: a Service keeps the address that it was found with, even if it was reserved since. */
+/**
+ * Whether the Service already has the address. Its status is enough: it keeps an address that it was found with, even one that is
+ * reserved by now.
+ */
 function hasAddress(ip: Ip, { key, uid }: ServiceView, { records, serviceOf }: PrecedenceFacts): boolean {
   const { claim, plannedFor, shownBy } = records.at(ip)
   const isShown = shownBy.includes(key) && serviceOf(key)?.uid === uid
@@ -76,7 +85,7 @@ function mayMoveTo(ip: Ip, service: ServiceView | undefined, { records }: Preced
   return !wantsOtherPool && (ips.length === 0 || ips.includes(ip))
 }
 
-/** A node may have got the address since the backup. A Service that requests it means it so. */
+/** Returns a refusal if the address is a node's, as can happen after the backup was made. A Service that requests the address is exempt. */
 export function whyOfNode(ip: Ip, { request }: ServiceView, pools: Pools | undefined): Refusal | undefined {
   const node = request.ips.includes(ip) ? undefined : pools?.find(ip)?.pool.view.nodeIps?.get(ip)
   return node === undefined ? undefined : { why: 'AddressTaken', ip, by: undefined, node }
@@ -86,20 +95,26 @@ function whyInUse(ip: Ip, listing: readonly Reservation[], { records, constraint
   const { services } = records.occupancyAt(ip)
   const by = records.at(ip).shownBy.find((key) => !services.has(key))
   if (by !== undefined) return { why: 'AddressTaken', ip, by }
-  // A sync reads no records outside its ranges, so the other clusters of a shared pool may use any address there.
+  // Blocked addresses lie outside the ranges whose records a sync with NetBox reads, so the other clusters of a shared pool may use any
+  // of them.
   const isShared = constraints.isShared(records.poolOf(ip))
-  const foreign = listing.find((one) => isListedAs('foreign', one, ip) || (isShared && isListedAs('blocked', one, ip)))
+  const foreign = listing.find(
+    (reservation) => isListedAs('foreign', reservation, ip) || (isShared && isListedAs('blocked', reservation, ip)),
+  )
   return foreign && refusalBy(foreign, ip)
 }
 
-/** Only `clarion restore` notes what a claim overrides. With any other tool, every reservation may be older than the backup. */
-function isLater(reservation: Reservation, ip: Ip, overrides: readonly string[] | undefined): boolean {
+/**
+ * Whether a reservation has listed the address only since the backup. `overrides` names those that listed it before. Only `clarion
+ * restore` records that; after any other tool, every reservation is taken to be older than the backup.
+ */
+function isNewerThanBackup(reservation: Reservation, ip: Ip, overrides: readonly string[] | undefined): boolean {
   if (overrides === undefined) return false
   if (reservation.object.netbox === undefined) return !overrides.includes(reservation.name)
   return isListedAs('blocked', reservation, ip) && !overrides.includes(OF_NETBOX)
 }
 
-/** In a shared pool nobody knows whether row 1 applies, until a sync has opened the address. */
+/** Returns a refusal until a sync with NetBox has opened an address of a shared pool. Before that, another cluster may be using it. */
 function whyUnsynced(ip: Ip, listing: readonly Reservation[], facts: PrecedenceFacts): Refusal | undefined {
   const { records, constraints, assumesSync } = facts
   const pool = records.poolOf(ip)

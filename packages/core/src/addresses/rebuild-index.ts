@@ -6,19 +6,19 @@ import { AddressIndex } from './address-index.ts'
 export interface AddressFacts {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly claims: ReadonlyMap<Ip, ClaimView>
-  /** Their labels by name; a missing one was not read yet. */
+  /** The labels of each namespace, by its name. A missing namespace was not read yet. */
   readonly namespaces: ReadonlyMap<string, Labels>
-  /** By name; undefined: there are none. */
+  /** The reservations by name. Undefined means that there are none. */
   readonly reservations?: ReadonlyMap<string, ReservationView> | undefined
   readonly quotas?: ReadonlyMap<string, QuotaView> | undefined
-  /** Undefined while no configuration was read. */
+  /** The configuration in force. Undefined until a valid one was read. */
   readonly config: Configuration | undefined
   readonly lbClass: string | undefined
-  /** See PrecedenceFacts. */
+  /** Set by previews, which assume that the next sync with NetBox has happened and has changed nothing. */
   readonly assumesSync?: boolean | undefined
 }
 
-/** The index that the events of these facts lead to. */
+/** Builds the same index that the watch events of these objects would lead to. */
 export function rebuildAddressIndex(facts: AddressFacts): AddressIndex {
   const index = new AddressIndex(facts.lbClass, { assumesSync: facts.assumesSync === true })
   index.useReservations(facts.reservations?.values() ?? [])
@@ -26,6 +26,6 @@ export function rebuildAddressIndex(facts: AddressFacts): AddressIndex {
   index.usePools(facts.config)
   for (const [name, labels] of facts.namespaces) index.noteNamespace(name, labels)
   for (const [ip, claim] of facts.claims) index.noteClaim(ip, claim)
-  for (const [key, view] of facts.services) index.noteService(key, view)
+  for (const [key, service] of facts.services) index.noteService(key, service)
   return index
 }

@@ -1,10 +1,15 @@
 /** Says which Services a claim awaits after a restore, and for how long. allocate/restore.ts has the reasons. */
 import type { ClaimView, Cooldown, Holder, Move, ServiceKey, ServiceView } from '../facts.ts'
 
+/** For this long after its restore, a claim keeps its missing holders, and no other Service can get the address. */
 export const CLAIM_WAITS_MS = 300_000
+/** For this long after a restore or the order of a move, an address is kept for its former Service, at least by a cooldown. */
 export const RESTORED_COOLDOWN_MS = 86_400_000
 
-/** The API server's clock made `since`. A wait that begins far in the future does not count, so a wrong clock cannot make it last. */
+/**
+ * Returns the end of a wait of `ms` that began at `since`, or undefined if it is over. `since` comes from the API server's clock. A wait
+ * that begins far in the future is ignored, so that a wrong clock cannot make it last.
+ */
 export function endOfWait(since: number | undefined, ms: number, now: number): number | undefined {
   return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined
 }
@@ -18,26 +23,32 @@ export function awaitsAllHolders(claim: ClaimView | undefined): boolean {
   return claim?.restoredAt !== undefined && awaitedHolders(claim).length === claim.holders.length
 }
 
-/** The uids of the holders that the claim still awaits after a change. Undefined: it was not restored. */
+/** Returns the uids that the claim still awaits once it has these `holders`, or undefined if the claim was not restored. */
 export function awaitedAfter(claim: ClaimView, holders: readonly Holder[]): readonly string[] | undefined {
   if (claim.restoredAt === undefined) return undefined
   const staying = new Set(holders.map(({ uid }) => uid))
   return awaitedHolders(claim).flatMap(({ uid }) => (staying.has(uid) ? uid : []))
 }
 
-/** Until then the claim keeps its holder of this name, although that Service does not exist. */
+/**
+ * Returns until when a restored claim keeps its holder `key`, although that Service does not exist: five minutes after the restore, or a
+ * day if the claim has a sharing key. It is undefined if the claim does not wait for it, or no longer.
+ */
 export function claimWaitsUntil(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
   const until = restoredCooldownEnd(claim, key, now)
   return until === undefined || claim.sharing !== undefined ? until : endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now)
 }
 
-/** Until then the address is kept for its holder of this name. */
+/**
+ * Returns until when the address is kept for the awaited holder `key`, which is a day after the restore. It is undefined if it is not
+ * kept.
+ */
 export function restoredCooldownEnd(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
   const isAwaited = awaitedHolders(claim).some(({ service }) => service === key)
   return isAwaited ? endOfWait(claim.restoredAt, RESTORED_COOLDOWN_MS, now) : undefined
 }
 
-/** The move of a claim, unless its day is over. */
+/** Returns the move that `clarion restore --move` has recorded on a claim, unless it is more than a day old. */
 export function openMoveOf(claim: ClaimView | undefined, now: number): Move | undefined {
   return endOfWait(claim?.move?.at, RESTORED_COOLDOWN_MS, now) === undefined ? undefined : claim?.move
 }
@@ -47,14 +58,17 @@ export function cooldownOfMove({ at, to }: Move): Omit<Cooldown, 'since'> {
   return { for: first, until: at + RESTORED_COOLDOWN_MS, isRestored: true }
 }
 
-/** A move replaces the cool-down of an address that nobody holds. */
+/**
+ * Returns the claim with this move. If the claim is in cooldown, the move replaces the cooldown, so that the address is kept for the
+ * returning Service.
+ */
 export function withMove(claim: ClaimView, move: Move | undefined): ClaimView {
   const { cooldown } = claim
   const isReplaced = cooldown !== undefined && move !== undefined && cooldown.since < move.at + RESTORED_COOLDOWN_MS
   return { ...claim, move, cooldown: isReplaced ? { ...cooldownOfMove(move), since: cooldown.since || move.at } : cooldown }
 }
 
-/** Until then the claim awaits this Service. Undefined: it does not. */
+/** Returns until when the claim awaits this Service, because of a move or a restore. It is undefined if the claim does not await it. */
 export function awaitsUntil(claim: ClaimView | undefined, { key, uid }: ServiceView, now: number): number | undefined {
   if (claim === undefined) return undefined
   const { cooldown, holders } = claim

@@ -1,6 +1,6 @@
 /**
- * Services share an address where their sharing keys and their endpoints are the same and their ports differ. This file decides which
- * Services occupy an address, why another one cannot join, and which addresses of a pool it could join.
+ * Services may share an address if their sharing keys and their backends are the same, and their ports differ. This file decides which
+ * Services occupy an address, why another Service cannot join them, and which addresses of a pool it could join.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Holder, PortText, ServiceKey, ServiceView, Sharing } from '../facts.ts'
@@ -8,7 +8,10 @@ import { compareIps, placeIn } from '../sorted.ts'
 import { isSameSharing, MAX_HOLDERS } from './claim-rules.ts'
 import type { Refusal } from './decision.ts'
 
-/** The terms of a Service in its claim. One that shares with nobody has no ports there: they concern no other Service. */
+/**
+ * Returns the sharing key, backends and ports that a claim records for a Service. Without a sharing key, no ports are recorded, because
+ * they concern no other Service.
+ */
 export function claimTerms({ sharingKey, backendKey, ports }: ServiceView): {
   readonly sharing: Sharing | undefined
   readonly ports: readonly PortText[]
@@ -16,7 +19,10 @@ export function claimTerms({ sharingKey, backendKey, ports }: ServiceView): {
   return sharingKey === '' ? { sharing: undefined, ports: [] } : { sharing: { key: sharingKey, backend: backendKey }, ports }
 }
 
-/** Services of one group may share an address, unless their ports clash. Undefined: it shares with no other. */
+/**
+ * Returns the Service's sharing group, or undefined if it has no sharing key. Services of one group may share an address, unless their
+ * ports clash.
+ */
 export function sharingGroup({ sharingKey, backendKey }: Pick<ServiceView, 'sharingKey' | 'backendKey'>): string | undefined {
   return sharingKey === '' ? undefined : `${sharingKey}\n${backendKey}`
 }
@@ -32,16 +38,17 @@ export function sharesAlike(a: ServiceView, b: ServiceView): boolean {
 /** The uses of one address. An address without any of these is free. */
 export interface AddressRecord {
   readonly claim: ClaimView | undefined
-  /** Services whose status shows it, the oldest first. */
+  /** The Services whose status shows the address, the oldest first. */
   readonly shownBy: readonly ServiceKey[]
-  /** Services that will have it, and hold no claim of it yet. */
+  /** The Services that will have the address, and hold no claim of it yet. */
   readonly plannedFor: readonly ServiceKey[]
-  /** The API server has a claim that is not among the facts. */
+  /** The API server has a claim of the address that is missing from our watch cache, for example because it cannot be parsed. */
   readonly hidden: boolean
 }
 
+/** The Services that rightfully use one address, and their ports. */
 export interface Occupancy {
-  /** Undefined: the address is not shared. */
+  /** The sharing group that a further Service must belong to. It is undefined if the address cannot be shared. */
   readonly group: string | undefined
   readonly services: ReadonlySet<ServiceKey>
   /** The Service that uses each port. */
@@ -49,8 +56,9 @@ export interface Occupancy {
 }
 
 /**
- * The holders of its claim, then Services that it is planned for, then those whose status shows it, the oldest first, unless they clash
- * with one before them: the result does not depend on the order of events. `serviceOf`: a Service of this allocator as it is now.
+ * Works out who occupies an address. The holders of its claim come first, then the Services that it is planned for, then those whose
+ * status shows it, the oldest first. A Service that clashes with an earlier one is left out, so the result does not depend on the order
+ * of watch events. `serviceOf` returns the current state of a Service of our class.
  */
 export function occupancyOf(
   { claim: current, plannedFor, shownBy }: AddressRecord,
@@ -87,7 +95,7 @@ function fits(service: ServiceView, { group, services, ports }: Occupancy): bool
   return isOfGroup && services.size < MAX_HOLDERS && !service.ports.some((port) => ports.has(port))
 }
 
-/** Why a Service cannot hold an address, alone or with others; undefined: it can. */
+/** Returns why the other users of an address keep the Service from it, or undefined if it can hold the address, alone or shared. */
 export function whyNotShared(
   ip: Ip,
   { claim, hidden, plannedFor, shownBy }: AddressRecord,
@@ -95,13 +103,13 @@ export function whyNotShared(
   occupancy: () => Occupancy,
 ): Refusal | undefined {
   if (hidden) return { why: 'AddressTaken', ip, by: undefined }
-  const mine = claim?.holders.find((holder) => holder.service === service.key)
+  const sameName = claim?.holders.find((holder) => holder.service === service.key)
   if (claim?.phase === 'Releasing') {
-    // Effects that come before those of the new Service delete the claim of a former Service of this name.
-    if (mine !== undefined && mine.uid !== service.uid) return undefined
+    // The claim of a deleted Service of the same name is no obstacle, because this Service's effects begin by releasing it.
+    if (sameName !== undefined && sameName.uid !== service.uid) return undefined
     return { why: 'AddressReleasing', ip, by: claim.holders[0]?.service }
   }
-  if (mine?.uid === service.uid && mine.releasing !== undefined) return { why: 'AddressReleasing', ip, by: service.key }
+  if (sameName?.uid === service.uid && sameName.releasing !== undefined) return { why: 'AddressReleasing', ip, by: service.key }
   const users = [...(claim?.holders.map((holder) => holder.service) ?? []), ...plannedFor, ...shownBy]
   if (users.every((key) => key === service.key)) return undefined
 
@@ -109,9 +117,9 @@ export function whyNotShared(
   const others = [...services].filter((key) => key !== service.key)
   const [by] = others
   if (by === undefined) return undefined
-  const own = sharingGroup(service)
-  if (own === undefined && group === undefined) return { why: 'AddressTaken', ip, by }
-  if (own === undefined || own !== group) {
+  const ownGroup = sharingGroup(service)
+  if (ownGroup === undefined && group === undefined) return { why: 'AddressTaken', ip, by }
+  if (ownGroup === undefined || ownGroup !== group) {
     const differs = group === undefined ? undefined : differenceOf(service, group)
     return { why: 'SharingDiffers', ip, service: service.key, by: others, ...(differs && { differs }) }
   }
@@ -129,25 +137,28 @@ export function findInWay(service: ServiceView, { group, services, ports }: Occu
   return inWay.filter((key) => key !== service.key)
 }
 
-/** Only Services with externalTrafficPolicy Local have a backend key: their selector. */
+/**
+ * Names the setting that keeps a Service out of a group with the same sharing key. It is undefined if the keys differ. Only Services with
+ * externalTrafficPolicy Local have a backend key, which is their selector.
+ */
 function differenceOf({ sharingKey, backendKey }: ServiceView, group: string): 'externalTrafficPolicy' | 'selector' | undefined {
   if (sharingKey === '' || !group.startsWith(`${sharingKey}\n`)) return undefined
   return backendKey === '' || group === `${sharingKey}\n` ? 'externalTrafficPolicy' : 'selector'
 }
 
-/** The Service is a holder of the claim, and is not leaving it. */
+/** Whether the Service is a holder of the claim, and is not leaving it. */
 export function isHeldBy({ holders, phase }: ClaimView, { uid }: Pick<ServiceView, 'uid'>): boolean {
   return phase === 'Assigned' && holders.some((holder) => holder.uid === uid && holder.releasing === undefined)
 }
 
-/** The claim has the present terms of the Service. */
+/** Whether the claim records the Service's present sharing key, backends and ports. */
 export function isRecorded({ sharing, holders }: ClaimView, service: ServiceView): boolean {
-  const now = claimTerms(service)
-  const then = holders.find(({ uid }) => uid === service.uid)
-  return isSameSharing(sharing, now.sharing) && then?.ports.join() === now.ports.join()
+  const present = claimTerms(service)
+  const recorded = holders.find(({ uid }) => uid === service.uid)
+  return isSameSharing(sharing, present.sharing) && recorded?.ports.join() === present.ports.join()
 }
 
-/** Services that hold the second claim unchanged. */
+/** Returns the holders that need no new plan when a shared claim changes from `a` to `b`, because nothing has changed for them. */
 export function unchangedHolders(a: ClaimView, b: ClaimView): readonly ServiceKey[] {
   if (a.uid !== b.uid || a.phase !== b.phase || a.pool !== b.pool || !isSameSharing(a.sharing, b.sharing)) return []
   if (a.holders.length === 1 || b.holders.length === 1) return []
@@ -156,11 +167,11 @@ export function unchangedHolders(a: ClaimView, b: ClaimView): readonly ServiceKe
   return b.holders.flatMap((holder) => (texts.has(textOf(holder)) ? holder.service : []))
 }
 
-/** Addresses of one group, pool and family. */
+/** The shared addresses of one sharing group, pool and family. */
 interface GroupAddresses {
-  /** Ascending. */
+  /** The addresses, in ascending order. */
   readonly ips: Ip[]
-  /** On how many of them each port is taken. */
+  /** For each port, the number of addresses on which it is taken. */
   readonly taken: Map<PortText, number>
 }
 
@@ -176,11 +187,11 @@ export class SharedAddresses {
     return this.#entries.get(ip)?.occupancy
   }
 
-  /** `pool` or `occupancy` undefined: the address is in no pool, or free. One that is not shared is not kept. */
+  /** Records who occupies an address. An address that is in no pool, is free, or cannot be shared is forgotten. */
   note(ip: Ip, pool: string | undefined, occupancy: Occupancy | undefined): void {
     this.#remove(ip)
     if (pool === undefined || occupancy?.group === undefined) return
-    const at = placeOf(occupancy.group, pool, familyOf(ip))
+    const at = groupKey(occupancy.group, pool, familyOf(ip))
     this.#entries.set(ip, { occupancy, at })
     const addresses = this.#groups.get(at) ?? { ips: [], taken: new Map() }
     this.#groups.set(at, addresses)
@@ -188,13 +199,13 @@ export class SharedAddresses {
     for (const port of occupancy.ports.keys()) addresses.taken.set(port, (addresses.taken.get(port) ?? 0) + 1)
   }
 
-  /** The lowest address of the pool in the Service's group for which `may` holds. */
-  lowest(pool: string, family: Family, service: ServiceView, may: (ip: Ip) => boolean): Ip | undefined {
+  /** Returns the lowest address of the pool that the Service's sharing group uses and that passes `accepts`. */
+  lowest(pool: string, family: Family, service: ServiceView, accepts: (ip: Ip) => boolean): Ip | undefined {
     const group = sharingGroup(service)
-    const addresses = group === undefined ? undefined : this.#groups.get(placeOf(group, pool, family))
+    const addresses = group === undefined ? undefined : this.#groups.get(groupKey(group, pool, family))
     if (addresses === undefined || service.ports.some((port) => addresses.taken.get(port) === addresses.ips.length))
       return undefined
-    return addresses.ips.find(may)
+    return addresses.ips.find(accepts)
   }
 
   #remove(ip: Ip): void {
@@ -208,7 +219,7 @@ export class SharedAddresses {
   }
 }
 
-/** The name of a pool has no line break. */
-function placeOf(group: string, pool: string, family: Family): string {
+/** The key is unambiguous, because the name of a pool contains no line break. */
+function groupKey(group: string, pool: string, family: Family): string {
   return `${pool}\n${family}\n${group}`
 }

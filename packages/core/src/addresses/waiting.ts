@@ -1,16 +1,19 @@
-/** Services that wait for something by their last decision, and the last refusal that each was informed of. */
+/** Tracks which Services wait for something, according to their last decision, and the last refusal that was reported for each. */
 import type { ServiceKey } from '../facts.ts'
 
-/** Address: a freed one may help. Pools: another configuration may help. Nothing: it has all addresses that it needs, or is another allocator's. */
+/**
+ * What must change before a Service can get a better decision: an `Address` is freed, or the `Pools` are edited. `Nothing` means that it
+ * has all its addresses, or belongs to another allocator.
+ */
 export type WaitsFor = 'Nothing' | 'Address' | 'Pools'
 
 export class WaitingServices {
   readonly #reported = new Map<ServiceKey, string>()
-  /** With their sharing groups. */
+  /** The sharing group of each Service that waits for an address. */
   readonly #forAddress = new Map<ServiceKey, string | undefined>()
   readonly #keys = new Set<ServiceKey>()
   readonly #groups = new Map<string, number>()
-  /** For an address or for pools. */
+  /** The Services that wait for an address or for pools. */
   readonly all = new Set<ServiceKey>()
 
   get forAddress(): ReadonlySet<ServiceKey> {
@@ -21,7 +24,7 @@ export class WaitingServices {
     return this.#groups.has(sharingGroup)
   }
 
-  /** True: the refusal is news. */
+  /** Records a decision. Returns true if the refusal differs from the last one, and so must be reported. */
   note(key: ServiceKey, refusal: string | undefined, waitsFor: WaitsFor, sharingGroup: string | undefined): boolean {
     const before = this.#reported.get(key)
     if (refusal === undefined) this.#reported.delete(key)

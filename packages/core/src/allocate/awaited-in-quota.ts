@@ -1,6 +1,7 @@
 /**
- * An address that a restore keeps for a missing Service counts in the quota of its namespace. That Service may have been deleted on purpose,
- * so after five minutes the address gives way to a Service of the same namespace that the quota refuses.
+ * After a restore from a backup, a claim keeps its address for a Service that may not exist yet (restore.ts). Such an "awaited" address
+ * counts in the quota of its namespace. The Service may have been deleted on purpose, so after five minutes the address is released if
+ * the quota refuses another Service of that namespace.
  */
 import { familyOf } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -12,7 +13,10 @@ import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 import type { AwaitedAddress } from '../reserve/quotas.ts'
 import { compareIps } from '../sorted.ts'
 
-/** Adds to the refusal of a quota the address that gives way next, if the Service is served once such addresses have. */
+/**
+ * Adds to a QuotaExceeded refusal the awaited address that is released next. The refusal stays as it is if the Service would get no
+ * address even after all awaited ones were released.
+ */
 export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index: AddressIndex, now: number): Refusal {
   if (refusal.why !== 'QuotaExceeded' || service.request.ips.some((ip) => index.whyNotHold(ip, service) !== undefined))
     return refusal
@@ -31,12 +35,18 @@ export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index
   return first !== undefined && refusal.used - awaited.length < refusal.limit ? { ...refusal, awaited: first } : refusal
 }
 
-/** The order of names takes both addresses of a dual-stack Service from the same missing one. */
+/**
+ * Sorts by the end of the wait, then by Service. So a dual-stack Service takes the room for both its addresses from the same missing
+ * Service.
+ */
 function compareAwaited(a: AwaitedAddress, b: AwaitedAddress): number {
   return (a.until ?? 0) - (b.until ?? 0) || Number(a.for > b.for) - Number(a.for < b.for) || compareIps(a.ip, b.ip)
 }
 
-/** The Services that the claim awaits, and that do not exist. An address that an existing Service moves to stays promised to it. */
+/**
+ * Lists the Services that the claim awaits and that do not exist. The list is empty if an existing Service is about to move to the
+ * address.
+ */
 function listMissing(claim: ClaimView, index: AddressIndex, now: number): readonly ServiceKey[] {
   const isMissing = (key: ServiceKey) => index.serviceOf(key) === undefined
   if (openMoveOf(claim, now)?.to.keys().every(isMissing) === false) return []

@@ -1,6 +1,9 @@
 /**
- * The choices of a controller for reservations that name a pool, until their statuses show them: reserved at once in its index, and given to
- * nobody in between, not even to whom it is for. If a controller stops before it has written its choice, the addresses are free again.
+ * Chooses the addresses of reservations with spec.fromPool, which name a pool and a number instead of addresses.
+ *
+ * The controller remembers a choice until the status of the reservation shows it. Meanwhile the addresses are reserved in its index, and
+ * no Service gets them, not even one that the reservation is for. If the controller stops before it has written the status, the addresses
+ * are free again.
  */
 
 import { familyOf, type Ip } from '@clarion/inet'
@@ -13,10 +16,10 @@ import type { Reservation } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
 
 export class ChosenAddresses {
-  /** By uid. */
+  /** The addresses that this controller has chosen, by the uid of the reservation. */
   readonly #made = new Map<string, readonly Ip[]>()
 
-  /** Tells the index of the reservations that there are, with what was chosen for them here. */
+  /** Passes the current reservations to the index, together with the addresses that this controller has chosen for them. */
   useReservations(index: AddressIndex, objects: Iterable<ReservationView>): void {
     const all = [...objects]
     const uids = new Set(all.map(({ uid }) => uid))
@@ -24,23 +27,25 @@ export class ChosenAddresses {
     index.useReservations(all.map((object) => this.#with(object)))
   }
 
-  /** For those in the index that have fewer than they ask for. True: something was chosen, and the index is to be told. */
+  /** Chooses addresses for the reservations that have too few. If it returns true, call `useReservations` to reserve them in the index. */
   choose(index: AddressIndex): boolean {
-    let any = false
-    for (const [{ object, chosen: before }, { chosen: now }] of chooseAddresses(index)) {
-      if (now.length === before.length) continue
-      this.#made.set(object.uid, now)
-      any = true
+    let hasChosen = false
+    for (const [{ object, chosen: before }, { chosen: after }] of chooseAddresses(index)) {
+      if (after.length === before.length) continue
+      this.#made.set(object.uid, after)
+      hasChosen = true
     }
-    return any
+    return hasChosen
   }
 
-  /** Others may have given them meanwhile. */
+  /** Drops all choices, because another controller may have assigned those addresses meanwhile. */
   forget(): void {
     this.#made.clear()
   }
 
-  /** If the status has others, another controller chose them. */
+  /**
+   * Adds the chosen addresses that the status does not show yet. If the status shows different ones, another controller's choice has won.
+   */
   #with(object: ReservationView): ReservationView {
     const ours = this.#made.get(object.uid)
     const agrees = ours !== undefined && object.chosen.every((ip, i) => ip === ours[i])
@@ -48,14 +53,18 @@ export class ChosenAddresses {
   }
 }
 
-/** Addresses for a reservation that names a pool instead: those that its own Services have, then the lowest free ones. */
+/** The addresses for a reservation with spec.fromPool: first those that its Services already have, then the lowest free ones. */
 export interface Choice {
-  /** Those chosen before, and what could be found to add. */
+  /** The addresses that were chosen earlier, followed by the new ones. */
   readonly chosen: readonly Ip[]
+  /** Why the reservation still has too few addresses, or undefined if it has enough. */
   readonly missing: 'PoolUnknown' | 'PoolExhausted' | 'NetBoxAwaited' | undefined
 }
 
-/** The oldest first; for those that have fewer addresses than they ask for. No two are given the same. */
+/**
+ * Returns a choice for each reservation that has fewer addresses than it asks for. No two reservations get the same address. The pools
+ * are left as they were.
+ */
 export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, Choice> {
   const { pools, constraints } = index
   const taken: PoolPosition[] = []
@@ -96,15 +105,15 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
 }
 
 /**
- * Unreserved addresses of its pool that Services have which request it or which it binds. A reservation that is created again from its
- * manifest chooses these, so that its Services do not move. O(Services)
+ * Returns the unreserved addresses that the reservation's Services already have in its pool. Its Services are those that request it or
+ * that it binds. A reservation that is created again from its manifest chooses these addresses, so that no Service moves. O(Services)
  */
 function findHeldFor(reservation: Reservation, index: AddressIndex): readonly Ip[] {
   const { constraints } = index
   const { name, autoBind, fromPool } = reservation
-  const isItsOwn = (service: ServiceView) =>
+  const usesReservation = (service: ServiceView) =>
     (service.request.reservation === name || autoBind.has(service.key)) && constraints.isFor(reservation, service)
-  const held = [...index.services()].filter(isItsOwn).flatMap((service) => assignedTo(index, service))
+  const held = [...index.services()].filter(usesReservation).flatMap((service) => assignedTo(index, service))
   const isOpen = (ip: Ip) => index.poolAt(ip)?.name === fromPool?.pool && constraints.reserved.of(ip) === undefined
   return [...new Set(held)].filter(isOpen).sort(compareIps)
 }

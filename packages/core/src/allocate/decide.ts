@@ -1,7 +1,10 @@
 /**
- * Decides the addresses of one Service, in this order: it keeps the addresses that its status shows, if it may; else it gets back those
- * that it has a claim of; else those that it had in a backup (restore.ts); else it gets a new address (find-address.ts). Only
- * a move that an operator has ordered comes before all that (move-back.ts).
+ * Decides which addresses one Service gets. The first of these that is possible wins:
+ *
+ * - A move that an operator has ordered (move-back.ts).
+ * - The addresses that its status shows, or else those that it has a claim of (keep-addresses.ts).
+ * - The addresses that it had in a restored backup (restore.ts).
+ * - New addresses (find-address.ts).
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -51,14 +54,17 @@ export function decide(service: ServiceView, index: AddressIndex, now: number): 
   return { ...refused(refusal), ips: service.ips, pool: lost.pool }
 }
 
-/** A Service takes no other address while its restored one waits for NetBox. */
+/** Returns a refusal while the Service's restored address waits for a sync with NetBox. The Service takes no other address meanwhile. */
 function whyRestoredMustWait({ service, ips, now }: AllocationRequest, index: AddressIndex): Refusal | undefined {
   if (service.ips.length > 0 || ips.length > 0) return undefined
   const refusals = index.restoredFor(service, now).map((ip) => index.whyNotGain(ip, service, now))
   return refusals.find((refusal) => refusal?.why === 'NetBoxAwaited')
 }
 
-/** The former addresses of a restored Service, or the wait that comes before other addresses. Undefined: it is treated as a new one. */
+/**
+ * Returns the addresses that a restored Service had in the backup. If it cannot have them, it returns a refusal for as long as the
+ * Service must wait before it takes others. Undefined means that the Service is treated as a new one.
+ */
 function findRestored(request: AllocationRequest, index: AddressIndex): Found | Refusal | undefined {
   const { service, now } = request
   const ips = request.ips.length === 0 ? findFormerIps(service, index, now) : undefined
@@ -76,6 +82,7 @@ function refused(refusal: Refusal, lost?: Refusal): Refused {
   return { decision: 'Refused', refusal, ips: [], pool: undefined, lost }
 }
 
+/** The refusals that may end when some address is freed. */
 const HELPED_BY_AN_ADDRESS: ReadonlySet<Refusal['why']> = new Set([
   'PoolsExhausted',
   'PoolExhausted',
@@ -89,11 +96,12 @@ const HELPED_BY_AN_ADDRESS: ReadonlySet<Refusal['why']> = new Set([
   'ReservationChoosing',
   'QuotaExceeded',
   'RestoreUnderWay',
-  'NetBoxAwaited', // a released address of the pool stays open
-  'NotForNamespace', // of one pool: a reservation may have addresses in others
+  'NetBoxAwaited', // a released address of the pool needs no new sync
+  'NotForNamespace', // this and the next refusal concern one pool, and a reservation may have addresses in others
   'NotForService',
 ])
 
+/** Returns what must change before the Service can get a better decision, and so when to plan it again. */
 export function waitsFor(decision: Decision): WaitsFor {
   if (decision.decision === 'Refused') return HELPED_BY_AN_ADDRESS.has(decision.refusal.why) ? 'Address' : 'Pools'
   return 'additional' in decision && decision.additional !== undefined ? 'Address' : 'Nothing'

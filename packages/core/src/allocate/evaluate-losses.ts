@@ -1,14 +1,17 @@
 /**
- * Decides what becomes of losses (losses.ts). `helm uninstall metallb` deletes the CRDs and all pools with them, and a typing error in a
- * pool or a label takes as many addresses. So if many Services would lose addresses at once, or no pool is left, there is a hold:
- * everything stays until the edit is undone or an operator confirms exactly that release.
+ * Protects Services from losing their addresses to a mistaken edit of the configuration. A "loss" is an address that a Service would have
+ * to give up although its own request has not changed (losses.ts). Each loss gets one of two treatments:
  *
- * A smaller loss gets a delay, because the objects of one edit arrive one by one. An operator who splits a pool shrinks it before the
- * other pool exists, a pool's new selector comes before the label of its namespaces, and the deletion of a CRD begins with one pool.
- * After the delay the edit is whole: the loss is gone, has become a hold, or was meant.
+ * - A release hold, if many Services are affected or no pool is left. They keep their addresses until the edit is undone, or until an
+ *   operator confirms exactly that release with a token. This catches a typo in a pool or a label, and `helm uninstall metallb`, which
+ *   deletes the CRDs and with them all pools.
+ * - A delay otherwise, because the objects of one edit arrive one by one. An operator who splits a pool shrinks it before the second pool
+ *   exists, a pool's new selector comes before the label of its namespaces, and the deletion of a CRD begins with one pool. When the
+ *   delay ends, the edit is complete: the loss has vanished, has become a release hold, or was intended.
  *
- * A restarted controller computes the same token. It does not know what was released in the minute before its start, because clocks of
- * two processes are not compared. A hold that has shrunk below the threshold shows in the conditions of its Services.
+ * A restarted controller computes the same token. It learns from the conditions of the Services of a release hold that has shrunk below
+ * the thresholds. It does not know what was released in the minute before its start, because the clocks of two processes are never
+ * compared.
  */
 
 import type { Withheld } from '../addresses/decision.ts'
@@ -17,32 +20,40 @@ import type { ServiceKey, ServiceView } from '../facts.ts'
 import type { Loss, Losses } from './losses.ts'
 import { isSaidToBeHeld } from './messages.ts'
 
-const MANY = 5 // Services
-const SHARE = 0.1
-/** Configurations in quick succession count as one: the pools of a deleted CRD go one by one. */
-const TOGETHER_MS = 60_000
-/** After this time a Service stays held however few remain. A shorter hold may be a step of an edit, as when a pool is split. */
-const STEP_MS = 2 * FOLLOW_MS
+// A mass release affects at least this many Services, and more than this fraction of the Services that have an address.
+const MASS_RELEASE_MIN_SERVICES = 5
+const MASS_RELEASE_FRACTION = 0.1
+/** Releases within this window are added up, because the pools of a deleted CRD disappear one by one. */
+const RELEASE_WINDOW_MS = 60_000
+/**
+ * A release hold that has lasted this long continues even if it shrinks below the thresholds of a mass release. A shorter one may be
+ * only an intermediate state of an edit, such as the split of a pool.
+ */
+const HOLD_STICKS_AFTER_MS = 2 * FOLLOW_MS
 
-/** These Services keep everything, until the edit is undone or the token is confirmed. */
+/** A blocked release. Its Services keep their addresses until the edit is undone or an operator confirms the token. */
 export interface ReleaseHold {
+  /** Identifies exactly these losses under exactly these address ranges, so that it cannot confirm another edit. */
   readonly token: string
   readonly why: 'NoPools' | 'OutsidePools'
-  /** The causes of its losses, as the end of a sentence. */
+  /** The causes of the losses, worded to follow "because" in a message. */
   readonly because: string
+  /** The Services that would lose an address. */
   readonly lost: ReadonlyMap<ServiceKey, ServiceView>
+  /** How many Services have an address. */
   readonly assigned: number
-  /** When each Service joined it. Empty for a few that are held only because no pool is left. */
+  /** When each Service entered the release hold, by `serviceIdOf`. Empty if the losses are few, and held only because no pool is left. */
   readonly since: ReadonlyMap<string, number>
 }
 
+/** The result of `evaluateLosses`, and the state for its next call. */
 export interface GuardState {
   readonly releaseHold: ReleaseHold | undefined
-  /** Services that lost addresses to a configuration without being held, and when. */
+  /** When each Service was last allowed to lose an address because its delay had ended, by `serviceIdOf`. */
   readonly allowed: ReadonlyMap<string, number>
-  /** Services with a small loss, and until when they keep their addresses. */
+  /** The Services with a small loss, which keep their addresses until their delay ends. */
   readonly delayed: ReadonlyMap<ServiceKey, Delay>
-  /** The losses of a confirmed release that are not carried out yet: to release thousands takes a while. */
+  /** The confirmed losses that are not carried out yet, by `fingerprintOf`. Releasing thousands of addresses takes a while. */
   readonly confirmed: ReadonlySet<string>
 }
 
@@ -58,42 +69,47 @@ export const INITIAL_GUARD_STATE: GuardState = {
   confirmed: new Set(),
 }
 
-/** Must be called for every configuration, at start, and after a confirmation by the operator. `hash` gives hexadecimal text. */
+/**
+ * Decides which of the current losses are held, delayed or allowed. Call it at startup, after each change of the configuration, after an
+ * operator's confirmation, and when a delay ends.
+ */
 export function evaluateLosses(
   before: GuardState,
   { assigned, lost: all, ranges }: Losses,
   { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: LossContext,
 ): GuardState {
-  const recent = new Map([...before.allowed].filter(([, at]) => now - at < TOGETHER_MS))
-  const leaving = new Set(all.map(textOf).filter((text) => before.confirmed.has(text)))
+  const recent = new Map([...before.allowed].filter(([, at]) => now - at < RELEASE_WINDOW_MS))
+  const leaving = new Set(all.map(fingerprintOf).filter((text) => before.confirmed.has(text)))
   const state: GuardState = { releaseHold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
-  const lost = all.filter((loss) => !leaving.has(textOf(loss)))
+  const lost = all.filter((loss) => !leaving.has(fingerprintOf(loss)))
   if (lost.length === 0) return state
-  const ids = new Set(lost.map(idOf))
+  const ids = new Set(lost.map(serviceIdOf))
   const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
   const count = lost.length + gone
   const joinedAt = (id: string) => before.releaseHold?.since.get(id) ?? now
-  const isLasting = (loss: Loss) => (isStart ? !noPools && isSaidToBeHeld(loss.view) : now - joinedAt(idOf(loss)) >= STEP_MS)
-  const isLarge = (count >= MANY && count > SHARE * (assigned + gone)) || lost.some(isLasting)
+  const isLasting = (loss: Loss) =>
+    isStart ? !noPools && isSaidToBeHeld(loss.view) : now - joinedAt(serviceIdOf(loss)) >= HOLD_STICKS_AFTER_MS
+  const isLarge =
+    (count >= MASS_RELEASE_MIN_SERVICES && count > MASS_RELEASE_FRACTION * (assigned + gone)) || lost.some(isLasting)
   if (noPools || isLarge) {
-    const token = hash([...lost.map(textOf), ...ranges].sort().join('\n')).slice(0, 8)
-    if (token === confirmed) return { ...state, confirmed: new Set([...leaving, ...lost.map(textOf)]) }
+    const token = hash([...lost.map(fingerprintOf), ...ranges].sort().join('\n')).slice(0, 8)
+    if (token === confirmed) return { ...state, confirmed: new Set([...leaving, ...lost.map(fingerprintOf)]) }
     const held = new Map(lost.map(({ view }) => [view.key, view]))
     const since = new Map(isLarge ? ids.values().map((id) => [id, isStart ? Number.NEGATIVE_INFINITY : joinedAt(id)]) : [])
     const because = [...new Set(lost.map(({ because }) => because))].sort().join(', or ')
     return { ...state, releaseHold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
   }
   const delayed = findDelays({ ...before, allowed: recent }, lost, now, delayMs)
-  for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(idOf(loss), now)
+  for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(serviceIdOf(loss), now)
   return { ...state, delayed }
 }
 
-function idOf({ view }: Loss): string {
+function serviceIdOf({ view }: Loss): string {
   return `${view.key} ${view.uid}`
 }
 
-function textOf(loss: Loss): string {
-  return [idOf(loss), ...loss.ips, ...loss.claims].join(' ')
+function fingerprintOf(loss: Loss): string {
+  return [serviceIdOf(loss), ...loss.ips, ...loss.claims].join(' ')
 }
 
 /** Each Service waits once: from the moment when its loss was first seen. */
@@ -105,7 +121,7 @@ function findDelays(
 ): ReadonlyMap<ServiceKey, Delay> {
   const open = lost.flatMap((loss) => {
     const { view } = loss
-    if (allowed.has(idOf(loss))) return []
+    if (allowed.has(serviceIdOf(loss))) return []
     const running = delayed.get(view.key)
     const until = running?.view.uid === view.uid ? running.until : now + delayMs
     return now < until ? [[view.key, { view, until }] as const] : []
@@ -115,37 +131,42 @@ function findDelays(
 
 export interface LossContext {
   readonly noPools: boolean
-  /** The program has just started, so a release may have been held for long. */
+  /** True for the first evaluation after startup. An earlier process may have held the same release for a long time. */
   readonly isStart?: boolean | undefined
-  /** The release that an operator has confirmed, if any. */
+  /** The token that an operator has put into the annotation `CONFIRM_RELEASE`, if any. */
   readonly confirmed: string | undefined
-  /** Milliseconds, monotonic. */
+  /** Monotonic time in milliseconds. */
   readonly now: number
+  /** Returns a hash in hexadecimal. The token is its first eight digits. */
   readonly hash: (text: string) => string
-  /** How long a small loss waits. With 0 the caller asks for the final state. */
+  /** How long a small loss is delayed. Pass 0 to get the final state at once. */
   readonly delayMs?: number | undefined
 }
 
-/** Whether the guard has let this loss pass. */
+/** Whether the Service may lose its addresses now: an operator has confirmed the loss, or its delay has recently ended. */
 export function isAllowed({ allowed, confirmed }: GuardState, loss: Loss, now: number): boolean {
-  const at = allowed.get(idOf(loss))
-  return confirmed.has(textOf(loss)) || (at !== undefined && now - at < TOGETHER_MS)
+  const at = allowed.get(serviceIdOf(loss))
+  return confirmed.has(fingerprintOf(loss)) || (at !== undefined && now - at < RELEASE_WINDOW_MS)
 }
 
-/** Why a Service keeps addresses that it would lose; undefined if it may lose them. */
+/** Returns why the Service keeps its addresses despite the loss, or undefined if the loss is neither held nor delayed. */
 export function whyKept({ releaseHold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
-  const then = releaseHold?.lost.get(view.key) ?? delayed.get(view.key)?.view
-  if (then?.uid !== view.uid) return undefined
+  const protectedService = releaseHold?.lost.get(view.key) ?? delayed.get(view.key)?.view
+  if (protectedService?.uid !== view.uid) return undefined
   return releaseHold === undefined
     ? { why: 'PoolJustGone', because }
     : { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
 }
 
-/** For the operator. A report that lasts leaves out the total, which is counted only when the release is judged. */
+/**
+ * Explains a release hold to the operator, and how to end it. Set `isLasting` for a text that stays on display. It omits the total number
+ * of Services, which is counted only when the losses are evaluated, and so would go stale.
+ */
 export function releaseHoldMessage({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
   const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${because}`
   const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
   return `${release}. They keep them until that change is undone, ${confirm}`
 }
 
+/** The annotation, on the namespace of the pools, with which an operator confirms a held release. */
 export const CONFIRM_RELEASE = 'clarion.dev/confirm-release'

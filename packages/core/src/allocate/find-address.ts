@@ -1,7 +1,7 @@
 /**
- * New addresses for a Service that can keep none. One function for each source, in the order in which they are tried: the addresses
- * that it requests, the reservation that it names, reservations that name it or its namespace, the pool that it names, pools for its
- * namespace, pools for all. Both addresses of a Service come from one pool.
+ * Finds new addresses for a Service that can keep none. Each source has a function, and they are tried in this order: the addresses that
+ * the Service requests, the reservation that it names, reservations that bind it or its namespace, the pool that it names, pools that are
+ * pinned to its namespace, pools for everybody. Both addresses of a dual-stack Service come from one pool.
  */
 
 import { type Family, familyOf, type Ip } from '@clarion/inet'
@@ -29,8 +29,10 @@ export function findAddress(request: AllocationRequest, index: AddressIndex): Fo
 }
 
 /**
- * A PreferDualStack Service with one address gets one of the other family from the same pool. Unlike MetalLB this looks at its cluster
- * addresses, so that a Service of a single-stack cluster does not gain and lose a second address in turn. Undefined: it needs none.
+ * Finds the missing address of a PreferDualStack Service that has only one, in the same pool. Returns undefined if it needs none.
+ *
+ * Unlike MetalLB, this considers the Service's cluster IPs. Otherwise a Service in a single-stack cluster would gain and lose a second
+ * address in turn.
  */
 export function findSecondAddress(
   ips: readonly Ip[],
@@ -45,13 +47,15 @@ export function findSecondAddress(
     addressIn(pool, family, { ...request, reservation }, index, 'all'),
   )
   return (
-    attempts.find((one) => typeof one === 'string') ?? attempts[0] ?? { why: 'PoolExhausted', pool: pool.name, wanted: family }
+    attempts.find((attempt) => typeof attempt === 'string') ??
+    attempts[0] ?? { why: 'PoolExhausted', pool: pool.name, wanted: family }
   )
 }
 
 /**
- * The reservation that the Service names, else those that bind it and have this family, beginning with that of its first address.
- * Undefined stands for the unreserved addresses.
+ * Lists the reservations from which a second address may come; the entry `undefined` stands for the pool's unreserved addresses. A
+ * reservation that the Service names is the only source. Otherwise those that bind the Service and have this family are tried, beginning
+ * with the reservation of its first address.
  */
 function findSecondSources(
   first: Ip,
@@ -60,8 +64,8 @@ function findSecondSources(
   { service, reservation, now }: AllocationRequest,
   { constraints: { reserved } }: AddressIndex,
 ): readonly (Reservation | undefined)[] {
-  const canServe = (one: Reservation) =>
-    !isExpired(one, now) && reserved.ownOf(one).some((span) => span.family === family && pool.meets(span))
+  const canServe = (candidate: Reservation) =>
+    !isExpired(candidate, now) && reserved.ownOf(candidate).some((span) => span.family === family && pool.meets(span))
   const bound = [service.key, service.namespace]
     .map((name) => reserved.boundTo(name).filter(canServe))
     .find(({ length }) => length > 0)
@@ -70,11 +74,11 @@ function findSecondSources(
 }
 
 function requestedAddresses({ service, ips, now }: AllocationRequest, index: AddressIndex): Found | Refusal {
-  const home = findAssignablePool(index, ips)
-  if (isRefusal(home)) return home
-  const { pool = home.name } = service.request
-  if (home.name !== pool) return { why: 'PoolNotCompatible', ips, pool, home: home.name }
-  const notFor = whyNotFor(home.view, service, index)
+  const poolOfIps = findAssignablePool(index, ips)
+  if (isRefusal(poolOfIps)) return poolOfIps
+  const { pool = poolOfIps.name } = service.request
+  if (poolOfIps.name !== pool) return { why: 'PoolNotCompatible', ips, pool, home: poolOfIps.name }
+  const notFor = whyNotFor(poolOfIps.view, service, index)
   if (notFor !== undefined) return { why: notFor, pool }
   for (const ip of ips) {
     const refusal = index.whyNotGain(ip, service, now) ?? index.whyNotHold(ip, service)
@@ -84,34 +88,36 @@ function requestedAddresses({ service, ips, now }: AllocationRequest, index: Add
 }
 
 /**
- * The pool of the address must still be for the Service. Its autoAssign does not matter: reserved addresses are not assigned automatically.
+ * Finds addresses in a reservation. The serviceAllocation of their pool must still permit the Service. The pool's autoAssign does not
+ * matter, because reserved addresses are not assigned automatically.
  */
 function fromReservation(reservation: Reservation, request: AllocationRequest, index: AddressIndex): Found | Refusal {
   const { name } = reservation
   const { service, families, now } = request
   const { pool } = service.request
   const pools = poolsOf(reservation, index)
-  const fitting = pools.filter((one) => pool === undefined || one.name === pool)
-  const open = fitting.filter(({ view }) => whyNotFor(view, service, index) === undefined)
+  const fitting = pools.filter((candidate) => pool === undefined || candidate.name === pool)
+  const permitted = fitting.filter(({ view }) => whyNotFor(view, service, index) === undefined)
   if (pool !== undefined && pools.length > 0 && fitting.length === 0) {
     return { why: 'RequestContradicts', asked: `pool ${pool}`, reservation: name }
   }
   if (isExpired(reservation, now)) return { why: 'ReservationExpired', reservation: name }
   const limits: Refusal[] = []
-  const tried = open.length > 0 ? open : fitting
+  const tried = permitted.length > 0 ? permitted : fitting
   const found = firstPoolWith(tried, 'FromReservation', { ...request, reservation }, index, 'free', limits)
   return found ?? limits[0] ?? { why: 'ReservationExhausted', reservation: name, wanted: families }
 }
 
-/** By name. */
+/** Returns the pools that contain addresses of the reservation, in order of name. */
 function poolsOf(reservation: Reservation, { pools, constraints }: AddressIndex): readonly Pool[] {
   const own = constraints.reserved.ownOf(reservation)
   return [...(pools?.all() ?? [])].filter((pool) => own.some((span) => pool.meets(span)))
 }
 
 /**
- * Reservations that bind the Service, or its namespace. While one has addresses of its families, the Service waits for one of them rather
- * than take another. Undefined: no reservation does.
+ * Finds addresses in the reservations that bind `bound`, which is the key of the Service or its namespace. If such a reservation has
+ * addresses of the Service's families but none is free, the Service waits rather than take another address. Returns undefined if no
+ * reservation applies.
  */
 function fromBoundReservations(bound: string, request: AllocationRequest, index: AddressIndex): Found | Refusal | undefined {
   const { service, families, now } = request
@@ -121,7 +127,7 @@ function fromBoundReservations(bound: string, request: AllocationRequest, index:
   for (const reservation of reserved.boundTo(bound)) {
     const pools = poolsOf(reservation, index).filter(({ name }) => pool === undefined || name === pool)
     const spans = reserved.ownOf(reservation).filter(({ family }) => familiesOf(families).includes(family))
-    if (isExpired(reservation, now) || !spans.some((span) => pools.some((one) => one.meets(span)))) continue
+    if (isExpired(reservation, now) || !spans.some((span) => pools.some((candidate) => candidate.meets(span)))) continue
     const found = fromReservation(reservation, request, index)
     if (!isRefusal(found)) return found
     refusal ??= found
@@ -137,8 +143,8 @@ function fromNamedPool(name: string, request: AllocationRequest, index: AddressI
 }
 
 /**
- * The order of pools is made in pools/pools.ts. Unlike MetalLB's it is deterministic: pools of equal priority, and those for all, are tried
- * by name.
+ * Tries the pools that are pinned to the Service, and then the pools for everybody. pools/pools.ts sorts both lists. Unlike in MetalLB
+ * the order is deterministic: pools of equal priority, and those for everybody, are tried by name.
  */
 function fromAnyPool(request: AllocationRequest, index: AddressIndex): Found | Refusal {
   const { service, families } = request
@@ -155,10 +161,16 @@ function fromAnyPool(request: AllocationRequest, index: AddressIndex): Found | R
   )
 }
 
-/** Free addresses; also those that rest for other Services; also those that nodes, pods or cluster IPs use. */
+/**
+ * Which addresses a search may use: `free` ones only, with `resting-too` also those in cooldown for other Services, and with `all` also
+ * those that nodes, pods or cluster IPs use.
+ */
 type Supply = 'free' | 'resting-too' | 'all'
 
-/** An address that rests for another Service, or that the cluster itself uses, is given only if all these pools together have nothing else. */
+/**
+ * Repeats `attempt` with ever wider supplies, until the Service gets all its addresses. So an address that is in cooldown for another
+ * Service, or that the cluster itself uses, is assigned only if none of the tried pools has anything else.
+ */
 function bestSupply(
   index: AddressIndex,
   exhausted: Refusal,
@@ -183,8 +195,11 @@ function suppliesIn({ inCooldown, pools }: AddressIndex): readonly Supply[] {
 }
 
 /**
- * The first of these pools that has what the Service needs, those with an address of its own before the others. `limits` gets the reasons
- * why it may not have addresses that are free. A pool that waits for NetBox keeps its place, and the Service waits with it.
+ * Returns addresses from the first pool that has all families that the Service needs. Pools in which it has or had an address are tried
+ * first. If no pool has both families, a PreferDualStack Service gets one address, preferably of its primary family.
+ *
+ * A pool that waits for NetBox is not skipped: the Service waits with it. The reasons why free addresses were denied are appended to
+ * `limits`.
  */
 function firstPoolWith(
   pools: readonly Pool[],
@@ -196,10 +211,10 @@ function firstPoolWith(
 ): Found | Refusal | undefined {
   const { service, families, oneIsEnough, own, inherited } = request
   const needed = familiesOf(families)
-  const homes = [...own, ...inherited].flatMap((ip) => (needed.includes(familyOf(ip)) ? (index.poolAt(ip) ?? []) : []))
-  const ordered = homes.length === 0 ? pools : new Set([...homes.filter((home) => pools.includes(home)), ...pools])
-  let primary: Found | Refusal | undefined
-  let secondary: Found | Refusal | undefined
+  const ownPools = [...own, ...inherited].flatMap((ip) => (needed.includes(familyOf(ip)) ? (index.poolAt(ip) ?? []) : []))
+  const ordered = ownPools.length === 0 ? pools : new Set([...ownPools.filter((ownPool) => pools.includes(ownPool)), ...pools])
+  let withPrimaryFamily: Found | Refusal | undefined
+  let withOtherFamily: Found | Refusal | undefined
   for (const pool of ordered) {
     const notFor = whyNotFor(pool.view, service, index)
     if (notFor !== undefined) {
@@ -211,23 +226,24 @@ function firstPoolWith(
     if (missing.limit !== undefined) limits.push(missing.limit)
     const [ip] = ips
     const additional = missing.limit ?? ({ why: 'PoolExhausted', pool: pool.name, wanted: missing.family } as const)
-    const best: Found | Refusal =
+    const partial: Found | Refusal =
       ip !== undefined && oneIsEnough ? { ips, pool: pool.name, how, additional } : { why: 'NetBoxAwaited', pool: pool.name }
-    if (missing.says === 'NetBoxAwaited') return best
+    if (missing.says === 'NetBoxAwaited') return partial
     const family = ip === undefined ? awaited[0] : familyOf(ip)
     if (family === undefined || !oneIsEnough) continue
-    if (family === service.primaryFamily) primary ??= best
-    else secondary ??= best
+    if (family === service.primaryFamily) withPrimaryFamily ??= partial
+    else withOtherFamily ??= partial
   }
-  return primary ?? secondary
+  return withPrimaryFamily ?? withOtherFamily
 }
 
+/** What one pool can give to a Service. */
 interface Offer {
-  /** IPv4 before IPv6, whatever the order of spec.ipFamilies. */
+  /** IPv4 comes before IPv6, whatever the order of spec.ipFamilies. */
   readonly ips: readonly Ip[]
-  /** The families that it may serve after the next pass of NetBox. */
+  /** The families that the pool may serve after the next sync with NetBox. */
   readonly awaited: readonly Family[]
-  /** The first family that the pool cannot serve. One that is only awaited comes last. */
+  /** The first family that the pool cannot serve. A family that only waits for NetBox is named only if no other is missing. */
   readonly missing: Missing | undefined
 }
 
@@ -256,8 +272,9 @@ function limitWord({ why }: Refusal): Missing['says'] {
 }
 
 /**
- * The Service's own address there, else the lowest that it may share, else one that rests for its sharing group, else a free one: sharing
- * saves addresses. Undefined: there is none.
+ * Finds an address of one family in one pool. In order of preference, it is the Service's own, the lowest that it can share, one in
+ * cooldown for its sharing group, or a free one. Sharing comes early because it saves addresses. Returns undefined if the pool has none,
+ * and a refusal if something else keeps the Service from the pool's addresses.
  */
 export function addressIn(
   pool: Pool,
@@ -268,15 +285,15 @@ export function addressIn(
 ): Ip | Refusal | undefined {
   const { service, reservation, own, inherited, leaves, now } = request
   const { reserved } = index.constraints
-  const isHere = (ip: Ip) => familyOf(ip) === family && index.poolAt(ip) === pool
-  // Where reservations overlap, a Service keeps any listed address, but gains only those that count for this reservation.
-  const mine =
-    own.find((ip) => isHere(ip) && (reservation === undefined || reservationHas(reservation, ip))) ??
-    inherited.find((ip) => isHere(ip) && (reservation === undefined || reserved.of(ip) === reservation))
-  if (mine !== undefined) return mine
+  const isInPool = (ip: Ip) => familyOf(ip) === family && index.poolAt(ip) === pool
+  // Where reservations overlap, a Service keeps any address that its reservation lists, but gains only those that belong to it.
+  const ownIp =
+    own.find((ip) => isInPool(ip) && (reservation === undefined || reservationHas(reservation, ip))) ??
+    inherited.find((ip) => isInPool(ip) && (reservation === undefined || reserved.of(ip) === reservation))
+  if (ownIp !== undefined) return ownIp
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
   const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
-  // An address with a person's data in NetBox is shared only while it is in use, which a restored one may not be.
+  // An address whose NetBox record has a person's data is shared only while it is in use, which a restored claim does not prove.
   const mayJoin = (ip: Ip) => mayHold(ip) && !(reserved.isKept(ip) && awaitsAllHolders(index.claimAt(ip)))
   const shared = index.shared.lowest(pool.name, family, service, mayJoin)
   if (shared !== undefined) return shared
@@ -289,7 +306,7 @@ export function addressIn(
   const mayWake = (ip: Ip) => !reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
   const group = sharingGroup(service)
   const kept = group === undefined ? [] : index.inCooldown.keptFor(group)
-  const free = kept.find((ip) => isHere(ip) && mayWake(ip)) ?? findNextFree(index, pool, family)
+  const free = kept.find((ip) => isInPool(ip) && mayWake(ip)) ?? findNextFree(index, pool, family)
   if (free !== undefined) return free
   const lastResort =
     index.constraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
@@ -301,25 +318,32 @@ export function addressIn(
   return lastResort ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }
 
-/** The answer of a pool to a Service that requests none in particular. */
+/** Whether one pool could serve a Service, and if not, why. */
 export interface PoolAnswer {
   readonly pool: string
-  /** HasOneFamily: it could give one address, and two are needed. */
+  /** `HasOneFamily` means that the pool could give one address, while the Service needs two. */
   readonly says: 'HasRoom' | 'HasOneFamily' | 'NotAutoAssign' | Missing['says'] | NotFor
   /** The family that is missing or full. */
   readonly family?: Family
 }
 
 /**
- * For `clarion explain`: pools in the order in which they would be tried, then the others by name. Decisions do not include this, because
- * there may be many pools.
+ * Tells for each pool whether it could serve the Service, for `clarion explain`. The pools come in the order in which they would be
+ * tried, followed by the others by name. A Decision does not include this, because there may be many pools.
  */
 export function explainPools(service: ServiceView, index: AddressIndex, now: number): readonly PoolAnswer[] {
   const { pools } = index
   const families = ipFamilies(service.clusterFamilies)
   if (pools === undefined || families === undefined) return []
-  const asks = { ips: [], reservation: undefined, invalid: undefined }
-  const request: AllocationRequest = { service, families, oneIsEnough: false, ...asks, ...addressesFor(index, service, now), now }
+  const noWishes = { ips: [], reservation: undefined, invalid: undefined }
+  const request: AllocationRequest = {
+    service,
+    families,
+    oneIsEnough: false,
+    ...noWishes,
+    ...addressesFor(index, service, now),
+    now,
+  }
   return [...new Set([...pools.pinned, ...pools.open, ...pools.all()])].map((pool): PoolAnswer => {
     const { name } = pool
     const notFor = whyNotFor(pool.view, service, index)

@@ -17,7 +17,7 @@ import type { Pool } from '../pools/pool.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { reservationHas } from '../reserve/reservations.ts'
 
-/** Why the Service would not get these addresses although it had their claims. */
+/** Returns why the Service could not keep these addresses even if it had their claims, or undefined if it could. */
 export function whyNotKeep(
   ips: readonly Ip[],
   service: ServiceView,
@@ -53,7 +53,7 @@ function readTerms(service: ServiceView, index: AddressIndex): Terms | Refusal {
   return { service, families, oneIsEnough, ...request }
 }
 
-/** Its request, checked against its families and the reservation that it names. */
+/** Returns the addresses or the reservation that the Service requests, or why the request does not fit its families or that reservation. */
 function requestedBy(
   service: ServiceView,
   families: IpFamilies,
@@ -73,7 +73,7 @@ function requestedBy(
   return hasAll ? { ips, reservation: undefined } : { why: 'RequestContradicts', asked: ips.join(' and '), reservation: name }
 }
 
-/** One address, or two of different families. */
+/** Returns the families of a valid list of addresses: one address, or two of different families. Any other list is refused. */
 function familiesOfAddresses(ips: readonly Ip[]): IpFamilies | Refusal {
   const [first, second] = ips.map(familyOf)
   if (first === undefined) return { why: 'NoAddress' }
@@ -84,13 +84,13 @@ function familiesOfAddresses(ips: readonly Ip[]): IpFamilies | Refusal {
 
 interface ToKeep {
   readonly ips: readonly Ip[]
-  /** Undefined: it can keep none. */
+  /** The pool of `ips`. It is undefined if the Service can keep no address. */
   readonly pool: Pool | undefined
-  /** Why it cannot keep the addresses that its status shows. */
+  /** Why the Service cannot keep the addresses that its status shows. */
   readonly lost: Refusal | undefined
 }
 
-/** The addresses that its status shows, else one of its own for each family. */
+/** Returns the addresses that the Service can keep: those in its status, or else its first own address of each family. */
 export function addressesToKeep(request: AllocationRequest, index: AddressIndex): ToKeep {
   const { service, families, own } = request
   const claimed = familiesOf(families).flatMap((family) => own.find((ip) => familyOf(ip) === family) ?? [])
@@ -103,7 +103,7 @@ export function addressesToKeep(request: AllocationRequest, index: AddressIndex)
   return { ips: [], pool: undefined, lost }
 }
 
-/** The pool of these addresses, or why the Service cannot keep them. */
+/** Returns the pool of these addresses, or why the Service cannot keep them. `ignoresHolders` disregards other Services that have them. */
 export function poolToKeep(
   ips: readonly Ip[],
   request: Terms,

@@ -1,11 +1,12 @@
 /**
- * A loss is an address that a Service would not keep, although it requests no other IP, pool, reservation or family than its claim records.
- * Labels are no request. A loss follows from the present objects alone, so every controller, the webhook and the commands find the same.
+ * Finds losses. A loss is an address that a Service would not keep, although it requests no other IP, pool, reservation or family than
+ * its claim records. A change of labels does not count as a request. Losses follow from the present objects alone, so every controller,
+ * the webhook and the commands find the same ones.
  *
  * Service shop/web names the reservation `door` and has 192.0.2.40, but `door` lists only 192.0.2.50:
  *
  *     the claim records `door`    the operator has edited the reservation    a loss
- *     it does not                 the owner has added the annotation         the owner's wish
+ *     it does not                 the Service's owner has just asked for it  a wish, and no loss
  */
 import { BITS, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -23,17 +24,17 @@ import { isSameSet, whyNotKeep } from './keep-addresses.ts'
 export interface Loss {
   readonly view: ServiceView
   readonly ips: readonly Ip[]
-  /** The uids of their claims: they make a token valid once. */
+  /** The uids of the claims of `ips`. They go into the token of a release hold, so that a token cannot confirm a later release. */
   readonly claims: readonly string[]
-  /** Its cause, as the end of a sentence. */
+  /** The cause of the loss, worded to follow "because" in a message. */
   readonly because: string
 }
 
 export interface Losses {
-  /** Services that have an address. */
+  /** How many Services have an address. */
   readonly assigned: number
   readonly lost: readonly Loss[]
-  /** The ranges of all pools, and of the reservations that these Services name. They keep a token from confirming another edit. */
+  /** The ranges of all pools, and of the reservations that the losing Services name. They keep a token from confirming another edit. */
   readonly ranges: readonly string[]
 }
 
@@ -54,22 +55,25 @@ const CAUSES: { readonly [Why in Cause]?: string } = {
   RequestChanged: 'the requested reservation no longer has the address',
 }
 
-/** O(Services), and that again for each reservation that Services wait for. `now` is in milliseconds since the epoch. */
+/**
+ * Finds the losses of all Services. It costs O(Services), and that again for each reservation that Services wait for. `now` is in
+ * milliseconds since the epoch.
+ */
 export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, now: number): Losses {
   const { index, lbClass } = facts
   const lost: Loss[] = []
   const others: ServiceView[] = []
   let assigned = 0
-  for (const view of services) {
-    if (!isOurs(view, lbClass) || assignedTo(index, view).length === 0) continue
+  for (const service of services) {
+    if (!isOurs(service, lbClass) || assignedTo(index, service).length === 0) continue
     assigned++
-    if (whyNotKept(view, index) === undefined) continue
-    const loss = findLoss(view, facts, now)
-    if (loss === undefined) others.push(view)
+    if (whyNotKept(service, index) === undefined) continue
+    const loss = findLoss(service, facts, now)
+    if (loss === undefined) others.push(service)
     else lost.push(loss)
   }
-  for (const view of findFollowing(lost, others, index)) {
-    if (meetsRequest(view, view.ips, index)) lost.push(lossOf(view, view.ips, 'RequestChanged', index))
+  for (const service of findFollowing(lost, others, index)) {
+    if (meetsRequest(service, service.ips, index)) lost.push(lossOf(service, service.ips, 'RequestChanged', index))
   }
   const named = new Set(lost.flatMap(({ view }) => index.constraints.reserved.get(view.request.reservation ?? '') ?? []))
   const ranges = [
@@ -79,41 +83,48 @@ export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, no
   return { assigned, lost, ranges }
 }
 
-export function findLoss(view: ServiceView, facts: LossFacts, now: number): Loss | undefined {
+export function findLoss(service: ServiceView, facts: LossFacts, now: number): Loss | undefined {
   const { index, lbClass } = facts
-  const cause = isOurs(view, lbClass) && index.pools !== undefined ? whyNotKept(view, index) : undefined
+  const cause = isOurs(service, lbClass) && index.pools !== undefined ? whyNotKept(service, index) : undefined
   if (cause === undefined) return undefined
-  const has = assignedTo(index, view)
-  const gets = decide(view, index, now).ips
-  const ips = has.filter((ip) => !gets.includes(ip) && !isLeftByNode(ip, facts))
+  const current = assignedTo(index, service)
+  const decided = decide(service, index, now).ips
+  const ips = current.filter((ip) => !decided.includes(ip) && !isLeftByNode(ip, facts))
   // A new request that cannot be met does not excuse an edit of the pools. Otherwise a Service with a mistyped annotation would lose its
   // address when the pools are deleted, while all others keep theirs.
-  const isWished = !meetsRequest(view, has, index) && (gets.length > 0 || whyNotOffered(has, view, index) === undefined)
-  return ips.length === 0 || isWished ? undefined : lossOf(view, ips, cause, index)
-}
-
-/** K3s' ServiceLB leaves the IPs of the nodes in each status. Before the first pool exists, it may still serve them. */
-function isLeftByNode(ip: Ip, { index, nodes = new Map() }: LossFacts): boolean {
-  if (index.claimAt(ip) !== undefined || index.pools?.size === 0) return false
-  const [family, first] = [familyOf(ip), ipToInt(ip)]
-  return nodes.values().some(({ networks = [] }) => networks.some((one) => one.first === first && one.length === BITS[family]))
+  const isWished =
+    !meetsRequest(service, current, index) && (decided.length > 0 || whyNotOffered(current, service, index) === undefined)
+  return ips.length === 0 || isWished ? undefined : lossOf(service, ips, cause, index)
 }
 
 /**
- * A Service stays outside its edited reservation while that is full. If these losses make room there, it follows, and may make room for
- * others. They all count with the losses, because a hold that began after their release could not be undone.
+ * Whether the address is a node's own IP without a claim, as K3s' ServiceLB leaves them in each status. Replacing such an address is no
+ * loss, unless there is no pool yet: ServiceLB may then still serve it.
  */
-function findFollowing(lost: readonly Loss[], views: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
-  const queues = Map.groupBy(views, ({ request }) => index.constraints.reserved.get(request.reservation ?? ''))
+function isLeftByNode(ip: Ip, { index, nodes = new Map() }: LossFacts): boolean {
+  if (index.claimAt(ip) !== undefined || index.pools?.size === 0) return false
+  const [family, first] = [familyOf(ip), ipToInt(ip)]
+  return nodes
+    .values()
+    .some(({ networks = [] }) => networks.some((network) => network.first === first && network.length === BITS[family]))
+}
+
+/**
+ * Finds the Services that will move as a consequence of the losses. A Service stays outside its edited reservation while that is full. If
+ * a loss frees an address there, the Service moves in, and may in turn make room for others. They all count as losses now, because a
+ * release hold that began after the first releases could not undo them.
+ */
+function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
+  const byReservation = Map.groupBy(services, ({ request }) => index.constraints.reserved.get(request.reservation ?? ''))
   const following = new Set<ServiceView>()
   let freed = lost.flatMap(({ ips }) => ips)
   while (freed.length > 0) {
-    const next = [...queues].flatMap(([reservation, queued]) => {
+    const next = [...byReservation].flatMap(([reservation, waiting]) => {
       const room = reservation && freed.find((ip) => reservationHas(reservation, ip) && index.poolAt(ip) !== undefined)
-      return queued.filter((view) => room && !following.has(view) && whyNotOffered([room], view, index) === undefined)
+      return waiting.filter((service) => room && !following.has(service) && whyNotOffered([room], service, index) === undefined)
     })
-    for (const view of next) following.add(view)
-    freed = next.flatMap((view) => view.ips)
+    for (const service of next) following.add(service)
+    freed = next.flatMap((service) => service.ips)
   }
   return following
 }
@@ -123,50 +134,54 @@ function lossOf(view: ServiceView, ips: readonly Ip[], cause: Cause, index: Addr
   return { view, ips, because, claims: ips.flatMap((ip) => claimOf(view, ip, index)?.uid ?? []) }
 }
 
-function claimOf(view: ServiceView, ip: Ip, index: AddressIndex): ClaimView | undefined {
+function claimOf(service: ServiceView, ip: Ip, index: AddressIndex): ClaimView | undefined {
   const claim = index.claimAt(ip)
-  return claim && isHeldBy(claim, view) ? claim : undefined
+  return claim && isHeldBy(claim, service) ? claim : undefined
 }
 
 /**
- * Why the configuration does not let the Service keep its addresses. It is not the cause if two Services show one address, or if a Service
- * has two of one family, as in the middle of a move.
+ * Returns why the configuration does not let the Service keep its addresses. Causes outside the configuration are ignored: two Services
+ * that show one address, or a Service with two addresses of one family, as in the middle of a move.
  */
-function whyNotKept(view: ServiceView, index: AddressIndex): Cause | undefined {
-  const has = assignedTo(index, view)
-  const why = has.length === 0 ? undefined : whyNotKeep(has, view, index, { ignoresHolders: true })?.why
+function whyNotKept(service: ServiceView, index: AddressIndex): Cause | undefined {
+  const has = assignedTo(index, service)
+  const why = has.length === 0 ? undefined : whyNotKeep(has, service, index, { ignoresHolders: true })?.why
   const isMalformed = why === 'SameFamilyTwice' || why === 'TooManyAddresses' || why === 'UnreadableAddresses'
-  return isMalformed ? has.map((ip) => whyNotOffered([ip], view, index)).find(Boolean) : why
+  return isMalformed ? has.map((ip) => whyNotOffered([ip], service, index)).find(Boolean) : why
 }
 
-/** Undefined if one pool has these addresses, and is for the Service. */
-function whyNotOffered(ips: readonly Ip[], view: ServiceView, index: AddressIndex): Cause | undefined {
+/** Returns undefined if one pool has all these addresses and permits the Service, and otherwise the reason why not. */
+function whyNotOffered(ips: readonly Ip[], service: ServiceView, index: AddressIndex): Cause | undefined {
   const pool = findAssignablePool(index, ips)
-  const why = isRefusal(pool) ? pool.why : whyNotFor(pool.view, view, index)
+  const why = isRefusal(pool) ? pool.why : whyNotFor(pool.view, service, index)
   return why === 'NamespaceUnknown' ? undefined : why
 }
 
-/** Whether the Service requests these addresses: they are in its pool and reservation, or were so earlier. */
-function meetsRequest(view: ServiceView, ips: readonly Ip[], index: AddressIndex): boolean {
-  const { request, clusterFamilies, familyPolicy } = view
+/** Whether these addresses meet the Service's request: they lie in the pool and reservation that it names, or did so earlier. */
+function meetsRequest(service: ServiceView, ips: readonly Ip[], index: AddressIndex): boolean {
+  const { request, clusterFamilies, familyPolicy } = service
   const families = ips.map(familyOf)
   const lacksFamily = familyPolicy !== 'PreferDualStack' && clusterFamilies.some((family) => !families.includes(family))
   if (lacksFamily || families.some((family) => !clusterFamilies.includes(family))) return false
   if (request.ips.length > 0 && !isSameSet(request.ips, ips)) return false
   const reservation = index.constraints.reserved.get(request.reservation ?? '')
   return ips.every((ip) => {
-    const claim = claimOf(view, ip, index)
-    const met = findMetRequest(view, claim)
-    // An address of another load balancer comes from no known pool.
-    const pool = met.pool ?? index.poolAt(ip)?.name ?? claim?.pool ?? view.allocatedFromPool ?? request.pool
+    const claim = claimOf(service, ip, index)
+    const met = findMetRequest(service, claim)
+    // An address that another load balancer has assigned comes from no known pool, so it is taken to be from the requested one.
+    const pool = met.pool ?? index.poolAt(ip)?.name ?? claim?.pool ?? service.allocatedFromPool ?? request.pool
     const isReserved = met.reservation === request.reservation || (reservation !== undefined && reservationHas(reservation, ip))
     return (request.pool === undefined || request.pool === pool) && isReserved
   })
 }
 
-/** Whether the owner has edited the Service so that it asks for other addresses than it shows. In doubt, without `before`, it is edited. */
-export function asksToMove(before: ServiceView | undefined, view: ServiceView, index: AddressIndex): boolean {
-  return (before === undefined || describeRequest(before) !== describeRequest(view)) && !meetsRequest(view, view.ips, index)
+/**
+ * Whether the Service was edited so that it requests other addresses than it shows. Without `before`, it is assumed to have been edited.
+ */
+export function asksToMove(before: ServiceView | undefined, service: ServiceView, index: AddressIndex): boolean {
+  return (
+    (before === undefined || describeRequest(before) !== describeRequest(service)) && !meetsRequest(service, service.ips, index)
+  )
 }
 
 function describeRequest({ request, familyPolicy, clusterFamilies }: ServiceView): string {

@@ -1,6 +1,6 @@
 /**
- * The texts about a decision: the sentence of each refusal, the events of a Service and its condition clarion.dev/AddressAssigned. Events
- * have MetalLB's reasons and sentences, because people search for them.
+ * The texts about a decision: the message of each refusal, the events of a Service, and its condition clarion.dev/AddressAssigned. Events
+ * use MetalLB's reasons and messages, because people search for them.
  */
 
 import type { Decision, Refusal } from '../addresses/decision.ts'
@@ -13,9 +13,9 @@ export type ServiceEvent = Pick<RecordEvent, 'type' | 'reason' | 'message'>
 
 export interface Messages {
   readonly condition: AssignedCondition
-  /** Recorded once, with a write of the status. */
+  /** The events that are recorded once, when the status is written. */
   readonly ofWrite: readonly ServiceEvent[]
-  /** They are true until the decision or the Service changes. They are recorded on a change, not on every pass. */
+  /** The events that describe a lasting state, such as a refusal. They are recorded when they change, and not at every reconcile. */
   readonly standing: readonly ServiceEvent[]
 }
 
@@ -39,7 +39,7 @@ export function messagesFor(service: ServiceView, decision: Decision): Messages 
   return { condition: assignedCondition(service, decision), ofWrite, standing }
 }
 
-function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
+function lossEvents(service: ServiceView, lost: Refusal): readonly ServiceEvent[] {
   switch (lost.why) {
     case 'TooManyAddresses':
     case 'SameFamilyTwice':
@@ -47,7 +47,7 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
       return [
         warning(
           'nolbIPsIPFamily',
-          `cannot tell the IP family of the service's load balancer IPs: ${refusalMessageFor(view, lost)}`,
+          `cannot tell the IP family of the service's load balancer IPs: ${refusalMessageFor(service, lost)}`,
         ),
       ]
     case 'OutsideEveryPool':
@@ -59,39 +59,42 @@ function lossEvents(view: ServiceView, lost: Refusal): readonly ServiceEvent[] {
     case 'NotForNamespace':
     case 'NotForService':
     case 'AddressReleasing': {
-      const why = `current IP for ${JSON.stringify(view.key)} not allowed by config, will attempt for new IP assignment`
-      return [normal('ClearAssignment', `${why}: ${refusalMessageFor(view, lost)}`)]
+      const why = `current IP for ${JSON.stringify(service.key)} not allowed by config, will attempt for new IP assignment`
+      return [normal('ClearAssignment', `${why}: ${refusalMessageFor(service, lost)}`)]
     }
     case 'RestoreUnderWay':
-      return [normal('ClearAssignment', `the service leaves ${quoted(view.ips)}: ${refusalMessage(lost)}`)]
+      return [normal('ClearAssignment', `the service leaves ${quoted(service.ips)}: ${refusalMessage(lost)}`)]
     default:
       return []
   }
 }
 
-function refusalEvents(view: ServiceView, refusal: Refusal, keeps: boolean): readonly ServiceEvent[] {
+function refusalEvents(service: ServiceView, refusal: Refusal, keeps: boolean): readonly ServiceEvent[] {
   switch (refusal.why) {
     case 'NoClusterIPs':
-    case 'NamespaceUnknown': // its labels are read in a moment
-    case 'ReservationChoosing': // the addresses are written in a moment
+    case 'NamespaceUnknown': // the namespace's labels are read in a moment
+    case 'ReservationChoosing': // the reservation's addresses are written in a moment
     case 'RestoreUnderWay':
       return []
     case 'NotEnoughClusterIPs':
-      return [warning('not enough clusterips', refusalMessageFor(view, refusal))]
-    case 'AddressReleasing': // its own address comes back in a moment
-      return refusal.by === view.key ? [] : [allocationFailed(view, refusal)]
+      return [warning('not enough clusterips', refusalMessageFor(service, refusal))]
+    case 'AddressReleasing': // if the Service itself releases the address, it gets it back in a moment
+      return refusal.by === service.key ? [] : [allocationFailed(service, refusal)]
     default:
       return keeps
-        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${refusalMessageFor(view, refusal)}`)]
-        : [allocationFailed(view, refusal)]
+        ? [warning('LoadBalancerFailed', `invalid requested loadbalancer IPs: ${refusalMessageFor(service, refusal)}`)]
+        : [allocationFailed(service, refusal)]
   }
 }
 
-function allocationFailed(view: ServiceView, refusal: Refusal): ServiceEvent {
-  return warning('AllocationFailed', `Failed to allocate IP for ${JSON.stringify(view.key)}: ${refusalMessageFor(view, refusal)}`)
+function allocationFailed(service: ServiceView, refusal: Refusal): ServiceEvent {
+  return warning(
+    'AllocationFailed',
+    `Failed to allocate IP for ${JSON.stringify(service.key)}: ${refusalMessageFor(service, refusal)}`,
+  )
 }
 
-/** The Warning for the owner of a held Service. `because` is the cause of its loss, as the end of a sentence. */
+/** The Warning event on a Service in a release hold. `because` is the cause of its loss, worded to follow "because". */
 export function heldEvent(because: string): ServiceEvent {
   const cause = `The Service would lose its IP, because ${because}. It keeps the IP for now, because that may be a mistake.`
   const byOwner = 'To move it now, request another pool with the annotation metallb.io/address-pool.'
@@ -108,42 +111,45 @@ function warning(reason: string, message: string): ServiceEvent {
   return { type: 'Warning', reason, message }
 }
 
-// The condition is True with the addresses and their pool, or False with the reason of the refusal and its sentence. True goes into the
-// write of the status, so that it costs nothing; other changes are written later (`assignedStep`).
+// The condition clarion.dev/AddressAssigned is True with the addresses and their pool, or False with the reason and message of the
+// refusal. True is written together with the status, so that it costs no request. Other changes are written later (`assignedStep`).
 
-/** Undefined: no condition. `as-it-is`: the present condition stays. */
+/** The wanted condition. Undefined means that the Service must have none, and `as-it-is` that the present one stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined
 
 /** Clusters store this mark in conditions, so it must never change. */
 const HELD_MARK = '(MassReleaseHeld)'
-/** Release 0.13 looks for this whole sentence. With other words, a rollback to it would end a hold that has shrunk. */
+/** Release 0.13 looks for this whole message. If it were reworded, a rollback to 0.13 would end a release hold that has shrunk. */
 const HELD = `its release is held until the change is undone or an administrator confirms it ${HELD_MARK}`
 const RESTORED = ' (restored from a backup)'
 
-/** Backups drop the condition, so it can remember what the Service's annotation cannot: that this very Service was restored. */
+/**
+ * Whether the condition marks its Service as restored. A backup drops the condition but copies the annotations, so only the condition can
+ * show that this very object was restored.
+ */
 export const isSaidToBeRestored = ({ message }: ConditionView): boolean => message.endsWith(RESTORED)
 
-/** The condition carries a hold over a restart, and shows it to commands. */
+/** Whether the Service's condition shows a release hold. That is how a restarted controller and the commands learn of it. */
 export const isSaidToBeHeld = ({ assignedCondition }: ServiceView): boolean =>
   assignedCondition?.message.includes(HELD_MARK) === true
 
-function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>, decision: Decision): AssignedCondition {
+function assignedCondition(service: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>, decision: Decision): AssignedCondition {
   switch (decision.decision) {
     case 'Kept':
     case 'Granted': {
       const { additional } = decision
-      const missing = additional === undefined ? '' : `; no second address: ${refusalMessageFor(view, additional)}`
+      const missing = additional === undefined ? '' : `; no second address: ${refusalMessageFor(service, additional)}`
       return assignedBecause(`${decision.ips.join(', ')} of pool ${decision.pool}${missing}`)
     }
     case 'Refused': {
       const { refusal, ips, pool } = decision
       const { why } = refusal
-      if (why === 'PoolsUnknown' && view.ips.length > 0) return 'as-it-is'
+      if (why === 'PoolsUnknown' && service.ips.length > 0) return 'as-it-is'
       if (why === 'FactsIncomplete' || why === 'PoolJustGone' || (why === 'MassReleaseHeld' && ips.length === 0))
         return 'as-it-is'
       // Count and token change with every Service of the hold, and would have all their conditions written again.
-      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(view, refusal)
-      if (ips.length === 0) return unassignedBecause(view, why, reason)
+      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(service, refusal)
+      if (ips.length === 0) return unassignedBecause(service, why, reason)
       return why === 'OtherAllocatorActive'
         ? 'as-it-is'
         : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${reason}`)
@@ -156,8 +162,8 @@ function assignedCondition(view: Pick<ServiceView, 'namespace' | 'ips' | 'former
 }
 
 /**
- * The write that makes its condition true; undefined where it is. `decision`: undefined while there is none. `mayBackUp`: a missing
- * annotation for backups is reason enough for a write.
+ * Returns the write that brings the condition clarion.dev/AddressAssigned up to date, or undefined if none is needed. `decision` is
+ * undefined while the Service was not planned yet. With `mayBackUp`, a missing or outdated backup annotation is reason enough to write.
  */
 export function assignedStep(
   view: ServiceView,
@@ -170,7 +176,7 @@ export function assignedStep(
   const wanted = view.isLoadBalancer && decision !== undefined ? assignedCondition(view, decision) : undefined
   if (wanted === 'as-it-is') return undefined
   if (wanted === undefined) return shown && { do: 'remove-condition', service, uid, type: ADDRESS_ASSIGNED }
-  if (wanted.status === 'True' && view.ips.length === 0) return undefined // its status comes first, and includes it
+  if (wanted.status === 'True' && view.ips.length === 0) return undefined // the coming status write includes the condition
   const step: WriteCondition = { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
   if (mayBackUp && view.lacksBackup) return { ...step, backsUp: true }
   return isSaid(shown, wanted) ? undefined : step
@@ -180,7 +186,7 @@ export function refusedWriteMessage(reason: string): string {
   return `the cluster refuses a write of the controller: ${reason}`
 }
 
-/** The write of the condition that says why a Service without an address stays so; undefined where it says that. */
+/** Returns the write of a condition which says that the cluster refuses the controller's writes, or undefined if it says so already. */
 export function refusedWriteStep(view: ServiceView, reason: string): WriteCondition | undefined {
   const { key: service, uid, assignedCondition: shown } = view
   const wanted = unassignedBecause(view, 'WriteRefused', refusedWriteMessage(reason))
@@ -235,7 +241,7 @@ export function refusalMessage(refusal: Refusal): string {
         ? `address ${refusal.ip} is kept for the service that had it, until ${dateText(refusal.until)}`
         : `no available IPs in pool ${refusal.pool}: those not in use are kept for the services that had them`
     case 'SharingDiffers':
-      return `can't change sharing key for ${JSON.stringify(refusal.service)}, address also in use by ${some(refusal.by)}${refusal.differs === undefined ? '' : `, whose ${refusal.differs} is another`}`
+      return `can't change sharing key for ${JSON.stringify(refusal.service)}, address also in use by ${listFirstFive(refusal.by)}${refusal.differs === undefined ? '' : `, whose ${refusal.differs} is another`}`
     case 'PortInUse':
       return `port ${refusal.port} is already in use on ${JSON.stringify(refusal.ip)}`
     case 'TooManySharers':
@@ -301,24 +307,23 @@ function dateText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`
 }
 
-/** The first few. */
-function some(keys: readonly ServiceKey[]): string {
+function listFirstFive(keys: readonly ServiceKey[]): string {
   const shown = keys.slice(0, 5).join()
   return keys.length > 5 ? `${shown} and ${keys.length - 5} more` : shown
 }
 
-/** The same for readers of the Service: it names no Service of another namespace. */
+/** Returns the message of a refusal for those who can read the Service. It hides the names of Services in other namespaces. */
 export function refusalMessageFor({ namespace }: { readonly namespace: string }, refusal: Refusal): string {
   if (!('by' in refusal) || refusal.by === undefined) return refusalMessage(refusal)
-  const known = (by: ServiceKey): ServiceKey => (by.startsWith(`${namespace}/`) ? by : 'another service')
+  const visibleName = (by: ServiceKey): ServiceKey => (by.startsWith(`${namespace}/`) ? by : 'another service')
   return refusalMessage(
     refusal.why === 'SharingDiffers'
-      ? { ...refusal, by: [...new Set(refusal.by.map(known))] }
-      : { ...refusal, by: known(refusal.by) },
+      ? { ...refusal, by: [...new Set(refusal.by.map(visibleName))] }
+      : { ...refusal, by: visibleName(refusal.by) },
   )
 }
 
-/** As Go prints a slice of strings with %q. */
+/** Formats a list as Go's %q formats a slice of strings, because MetalLB's messages look so. */
 function quoted(texts: readonly string[]): string {
   return `[${texts.map((text) => JSON.stringify(text)).join(' ')}]`
 }

@@ -1,21 +1,22 @@
 /**
- * Carries out `clarion restore --move`. The command only notes a Move on the claim of each address that goes back to a Service. A Service
- * keeps its present addresses until its former ones are free, so a chain of moves unwinds from its end. A cycle has no end:
+ * Carries out `clarion restore --move`, which returns Services to the addresses that they had in a backup. The command only records a
+ * Move on the claim of each such address. A Service keeps its present addresses until its former ones are free, so a chain of moves
+ * unwinds from its end. A cycle has no end, so one Service must step aside:
  *
  *     web has .1, and had .2     web steps aside to the free .3, or to no address if the pool is full
  *     dns has .2, and had .1     dns moves to .1
  *                                web moves to .2
  *
- * Each step is an ordinary decision with the ordinary writes, and follows from the present claims alone. So no address is doubled, and any
- * controller can go on where another has stopped.
+ * Each step is an ordinary decision with the ordinary writes, and follows from the present claims alone. So no address is assigned twice,
+ * and any controller can continue where another has stopped.
  *
- * The Move names a Service until its status shows the addresses, so a new leader does not undo half a move. A claim with a Move rests
- * when it loses its last holder, so no other Service gets the address.
+ * The Move names a Service until its status shows the addresses, so a new leader does not undo half a move. A claim with a Move enters a
+ * cooldown when it loses its last holder, so that no other Service gets the address.
  *
  * A Service steps aside only if every Service that it waits for, directly or not, has all its annotations and may have its addresses.
  * From then on the controller needs nothing from the command. So a command that dies at any write leaves no Service without an
  * address. The Services of a cycle move one after the other, so in a full pool the first has no address for as long as its cycle
- * takes. The command rehearses these rules, and orders only moves that succeed.
+ * takes. The command simulates these rules, and orders only moves that succeed.
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -34,7 +35,10 @@ interface Destination {
   readonly pool: Pool
 }
 
-/** `keeps` says whether the Service can keep the addresses that it shows. Undefined: no move changes anything for it now. */
+/**
+ * Decides about a Service that a move names. `keeps` says whether it could keep the addresses in its status. Returns undefined if no move
+ * changes anything for the Service now.
+ */
 export function decideMove(request: AllocationRequest, keeps: boolean, index: AddressIndex): Granted | Refused | undefined {
   const { service, now } = request
   const [move] = index.movesOf(service.key, now)
@@ -48,23 +52,23 @@ export function decideMove(request: AllocationRequest, keeps: boolean, index: Ad
   }
   const { ips, pool } = destination
   const isForOthers = (ip: Ip) => openMoveOf(index.claimAt(ip), now)?.to.has(service.key) === false
-  const leaving = withoutAddresses(request, service.ips.filter(isForOthers))
+  const requestWhileLeaving = withoutAddresses(request, service.ips.filter(isForOthers))
   if (ips.every((ip) => index.whyNotHold(ip, service) === undefined)) {
-    const second = findSecondAddress(ips, pool, leaving, index)
-    const all = typeof second === 'string' ? [...ips, second] : ips
+    const second = findSecondAddress(ips, pool, requestWhileLeaving, index)
+    const allIps = typeof second === 'string' ? [...ips, second] : ips
     const additional = isRefusal(second) ? second : undefined
-    return { decision: 'Granted', ips: all, pool: pool.name, how: 'Claimed', lost, additional }
+    return { decision: 'Granted', ips: allIps, pool: pool.name, how: 'Claimed', lost, additional }
   }
   if (keeps && !mustStepAside(service, index, now)) return undefined
   // The detour stays in the pool, because another pool may be announced on another network.
-  const detour = findUnpromised(requestingPool(leaving, pool.name), index)
+  const detour = findUnpromised(requestingPool(requestWhileLeaving, pool.name), index)
   if (detour !== undefined) return { decision: 'Granted', ...detour, lost }
   return { decision: 'Refused', refusal: why, ips: [], pool: undefined, lost }
 }
 
 /**
- * A Service that waits for the holder of a claim is planned when that claim changes, and not at each step of every other Service.
- * Undefined: no move names it.
+ * Returns what a Service in a move waits for, or undefined if no move names it. While another Service holds its destination, the answer
+ * is `Pools`, although no pool must change. The Service is then planned when that claim changes, and not whenever any address is freed.
  */
 export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: number): WaitsFor | undefined {
   if (index.movesOf(service.key, now).length === 0) return undefined
@@ -72,7 +76,10 @@ export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: num
   return service.ips.length > 0 && findOrderedIps(service, index, now).some(isHeld) ? 'Pools' : 'Address'
 }
 
-/** The addresses that a Service has yet to move to. There are none until the command has noted the move on all their claims. */
+/**
+ * Returns the addresses that the Service still has to move to. The list is empty until the command has recorded the move on all their
+ * claims.
+ */
 function findOrderedIps({ key, ips: shown }: ServiceView, index: AddressIndex, now: number): readonly Ip[] {
   const move = index.movesOf(key, now).find(({ to }) => to.has(key))
   const ips = move?.to.get(key)?.toSorted(compareIps) ?? []
@@ -80,7 +87,10 @@ function findOrderedIps({ key, ips: shown }: ServiceView, index: AddressIndex, n
   return isComplete && ips.some((ip) => !shown.includes(ip)) ? ips : []
 }
 
-/** Undefined: the Service does not move, or something else than their present holders keeps it from its former addresses. */
+/**
+ * Returns the addresses that the Service moves to. It is undefined if the Service does not move, or if anything but their present holders
+ * keeps it from them.
+ */
 function findDestination(service: ServiceView, index: AddressIndex, now: number): Destination | undefined {
   const ips = findOrderedIps(service, index, now)
   if (ips.length === 0 || ips.some((ip) => index.whyNotGain(ip, service, now) !== undefined)) return undefined
@@ -90,8 +100,9 @@ function findDestination(service: ServiceView, index: AddressIndex, now: number)
 }
 
 /**
- * Follows the Services that this one waits for, and those that they wait for. It steps aside only if they lead back to it, and all of them
- * will move, so that it is sure to get its addresses. The lowest uid of a cycle is chosen.
+ * Whether the Service must give up its addresses to break a cycle of moves. It follows the Services that hold its destination, those that
+ * hold theirs, and so on. The Service steps aside only if they lead back to it and all of them will move, because only then is it certain
+ * to get its destination. Of the Services in a cycle, the one with the lowest uid steps aside.
  */
 function mustStepAside(service: ServiceView, index: AddressIndex, now: number): boolean {
   const reached = new Map([[service.key, service]])
@@ -106,16 +117,16 @@ function mustStepAside(service: ServiceView, index: AddressIndex, now: number): 
       reached.set(key, next)
     }
   }
-  return isCycle && reached.values().every((one) => findDestination(one, index, now) !== undefined)
+  return isCycle && reached.values().every((member) => findDestination(member, index, now) !== undefined)
 }
 
-/** Finds other addresses for a Service that is in the way and has none to go back to. Undefined: it stays. */
+/** Finds other addresses for a Service that a move evicts: it is in the way, and has no former addresses. Returns undefined if it stays. */
 function makeWay(request: AllocationRequest, index: AddressIndex): Found | undefined {
   const { service, now, invalid } = request
   const isWanted = (ip: Ip) => {
     const move = openMoveOf(index.claimAt(ip), now)
     const returning = move?.evicts.includes(service.key) ? [...move.to.keys()].flatMap((key) => index.serviceOf(key) ?? []) : []
-    return returning.some((one) => findDestination(one, index, now) !== undefined)
+    return returning.some((returner) => findDestination(returner, index, now) !== undefined)
   }
   const wanted = service.ips.filter(isWanted)
   if (wanted.length === 0 || request.ips.length > 0 || invalid !== undefined) return undefined
@@ -123,14 +134,14 @@ function makeWay(request: AllocationRequest, index: AddressIndex): Found | undef
   return found !== undefined && found.ips.length >= service.ips.length ? found : undefined
 }
 
-/** Why a Service finds nothing in place of this address. Undefined: it does, or only addresses that are promised to others. */
+/** Returns why the Service finds no replacement for `ip`. It is undefined if there is one, even one that is promised to another Service. */
 export function whyNoWayOut(ip: Ip, service: ServiceView, index: AddressIndex, now: number): Refusal | undefined {
   const request = readRequest(service, index, now)
   const found = isRefusal(request) ? request : findAddress(keepingPool(withoutAddresses(request, [ip]), index), index)
   return isRefusal(found) ? found : found.additional
 }
 
-/** A Service that makes way stays in its pool, because another pool may be announced on another network. */
+/** Restricts the request to the pool of the address that the Service leaves, because another pool may be announced on another network. */
 function keepingPool(request: AllocationRequest, index: AddressIndex): AllocationRequest {
   const [left] = request.leaves ?? []
   return requestingPool(request, left && index.poolAt(left)?.name)
@@ -146,7 +157,10 @@ function withoutAddresses(request: AllocationRequest, leaves: readonly Ip[]): Al
   return { ...request, leaves, own: request.own.filter(stays), inherited: request.inherited.filter(stays) }
 }
 
-/** A Service that has an address takes none that rests for another Service of the backup. */
+/**
+ * Finds new addresses, but none that are in cooldown for another Service of the backup. A Service without any address may borrow one that
+ * a move is heading for.
+ */
 function findUnpromised(request: AllocationRequest, index: AddressIndex): Found | undefined {
   const found = findAddress(request, index)
   const isPromised = (ip: Ip) => index.claimAt(ip)?.cooldown?.isRestored === true && !request.own.includes(ip)

@@ -1,19 +1,21 @@
 /**
- * Notices another allocator at work, such as MetalLB's controller. Its writes show it: status and annotation appear together, in one write
- * that is not ours, and the address has no claim. A person writes only a status; another Clarion claims first; a copied Service with its
- * annotation has no status. Three such Services within ten minutes are needed: a person would have to write three statuses with their
- * annotations by hand.
+ * Detects another allocator at work, such as MetalLB's controller. The sign is a "foreign write": a write that is not ours gives a
+ * Service both its status and its pool annotation, and the address has no claim.
+ *
+ * Other writers look different. A person writes only a status, another Clarion creates the claim first, and a copied Service has the
+ * annotation but no status. To rule out a person who writes both by hand, three such Services within ten minutes are needed.
  */
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { isOurs, type ServiceKey, type ServiceView } from '../facts.ts'
 
-const SERVICES = 3
-const WITHIN_MS = 600_000
-/** It counts as gone after this time without such a write. */
+const MIN_FOREIGN_SERVICES = 3
+const FOREIGN_WINDOW_MS = 600_000
+/** The other allocator counts as gone after this time without a foreign write. */
 export const QUIET_MS = 60_000
 
+/** What is known about another allocator. */
 export interface Others {
-  /** Services with a foreign write, and when the last one was. */
+  /** The time of the last foreign write to each Service. */
   readonly seen: ReadonlyMap<ServiceKey, number>
   readonly active: boolean
 }
@@ -24,8 +26,8 @@ export const NO_OTHERS: Others = { seen: new Map(), active: false }
 export type WrittenStatus = Pick<ServiceView, 'uid' | 'ips' | 'allocatedFromPool'>
 
 /**
- * Whether a Service may have been given its addresses by another allocator. It counts only when our claim succeeds, because then no other
- * claim existed. `index` is from before the change; `before` undefined: the Service was not known.
+ * Whether a change of a Service looks like a foreign write. The suspicion is confirmed only when our claim of the address succeeds, which
+ * proves that no other claim existed. `index` must be from before the change. `before` is undefined if the Service was not known.
  */
 export function looksForeign(
   before: WrittenStatus | undefined,
@@ -39,19 +41,19 @@ export function looksForeign(
   return !ips.every((ip) => index.isGiven(ip, key))
 }
 
-/** A foreign write is certain. */
+/** Records a confirmed foreign write to the Service `key`. */
 export function noteForeign(others: Others, key: ServiceKey, now: number): Others {
-  const seen = new Map([...others.seen].filter(([, at]) => now - at < WITHIN_MS))
+  const seen = new Map([...others.seen].filter(([, at]) => now - at < FOREIGN_WINDOW_MS))
   seen.set(key, now)
-  return { seen, active: others.active || seen.size >= SERVICES }
+  return { seen, active: others.active || seen.size >= MIN_FOREIGN_SERVICES }
 }
 
-/** Must be called after QUIET_MS without such a write. */
+/** Returns the state in which the other allocator counts as gone. Call it after QUIET_MS without a foreign write. */
 export function afterQuiet(others: Others): Others {
   return { ...others, active: false }
 }
 
 export function othersMessage({ seen }: Others): string {
-  const some = [...seen.keys()].slice(-3).join(', ')
-  return `another controller assigns addresses to Services of this class (last: ${some}). Clarion assigns none until it has been quiet for ${QUIET_MS / 1_000} s`
+  const latest = [...seen.keys()].slice(-3).join(', ')
+  return `another controller assigns addresses to Services of this class (last: ${latest}). Clarion assigns none until it has been quiet for ${QUIET_MS / 1_000} s`
 }

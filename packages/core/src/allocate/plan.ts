@@ -4,7 +4,7 @@
  *     ServiceView    a Service as the rules read it                  facts.ts
  *     ClaimView      an AddressClaim: one address and its holders    facts.ts
  *     AddressIndex   which Service has which address                 addresses/address-index.ts
- *     Decision       what a Service gets, or why not                 decision.ts
+ *     Decision       what a Service gets, or why not                 addresses/decision.ts
  *     Effect         one write to the cluster                        effects.ts, one folder up
  *
  * Service shop/web is new, and pool `public` has 192.0.2.40 and 192.0.2.41, of which shop/api holds the first:
@@ -16,8 +16,8 @@
  *     withhold      may still stop both, and everything stays as it is   evaluate-losses.ts
  *     events        { do: 'record-event', reason: 'IPAllocated', … }
  *
- * The index has all addresses in use, by claim or status, before any new one is given. So a restart loses no address and gives none twice,
- * whatever the order and number of the Services in a pass.
+ * The index knows all addresses in use, by claim or status, before any new one is assigned. So a restart loses no address and assigns
+ * none twice, whatever the order and number of the Services that are planned together.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -35,38 +35,43 @@ import { moveWaitsFor } from './move-back.ts'
 import { findObstacle } from './restore.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
-  /** Follows the events of these facts. `plan` changes only this: it notes each new address here, for the next Service to see. */
+  /**
+   * The caller keeps the index up to date with the facts. `plan` changes nothing else: it records each new address here, so that the next
+   * Service sees it.
+   */
   readonly index: AddressIndex
-  /** Milliseconds since the epoch: reservations expire, and addresses rest. */
+  /** The current time in milliseconds since the epoch. Reservations and cooldowns expire by it. */
   readonly now: number
-  /** Called before anything is done for a Service. If it returns a reason, nothing is done. */
+  /** Can veto the changes to a Service: it is called before them, and if it returns a reason, nothing is done. */
   readonly withhold?: ((intent: Intent) => Withheld | undefined) | undefined
 }
 
 /** The changes that a plan is about to make for a Service. */
 export interface Intent {
   readonly key: ServiceKey
-  /** Undefined: it is gone. */
+  /** The Service, or undefined if it was deleted. */
   readonly view: ServiceView | undefined
-  /** Addresses that it has now and loses (see `assignedTo`). */
+  /** The addresses that the Service has now (`assignedTo`) and would lose. */
   readonly loses: readonly Ip[]
-  /** A claim is deleted, or a status emptied. */
+  /** Whether a claim would be released or left, or a status emptied. */
   readonly takes: boolean
-  /** Its status will change. */
+  /** Whether the addresses in the Service's status would change. */
   readonly shows: boolean
 }
 
 export interface Plan {
   readonly decisions: ReadonlyMap<ServiceKey, Decision>
-  /** In this order for each Service; the first refused one ends them, and the Service is planned again. Services without effects have no entry. */
+  /**
+   * The effects of each Service that has any. Perform them in order, stop at the first that is refused, and then plan the Service again.
+   */
   readonly effects: ReadonlyMap<ServiceKey, readonly Effect[]>
-  /** The effects free addresses: time to plan `index.waiting` when they are done. */
+  /** Whether the effects free addresses. If so, plan the Services of `index.waiting` once the effects are done. */
   readonly freed: boolean
-  /** Planned addresses are free again: time to plan it now. */
+  /** Whether an address that was only planned has become available. If so, plan the Services of `index.waiting` at once. */
   readonly unplanned: boolean
 }
 
-/** Every key that a first pass must plan: all Services, and deleted ones that claims still name. */
+/** Returns the keys to plan after a start: all Services, and the deleted ones that claims still name. */
 export function allKeys(facts: Pick<AddressFacts, 'services' | 'claims'>): ReadonlySet<ServiceKey> {
   const keys = new Set(facts.services.keys())
   for (const claim of facts.claims.values()) for (const { service } of claim.holders) keys.add(service)
@@ -78,12 +83,12 @@ export function plan(facts: AllocationFacts, keys: Iterable<ServiceKey>): Plan {
   const effects = new Map<ServiceKey, readonly Effect[]>()
   let freed = false
   let unplanned = false
-  let requestsAreServed = facts.index.requesters.size === 0
+  let areRequestsSetAside = facts.index.requesters.size === 0
   for (const key of [...new Set(keys)].sort(planOrder(facts.services))) {
     const service = facts.services.get(key)
-    if (!requestsAreServed && service !== undefined && gainsUnrequested(service, facts)) {
+    if (!areRequestsSetAside && service !== undefined && gainsUnrequested(service, facts)) {
       unplanned = setAsideRequested(facts) || unplanned
-      requestsAreServed = true
+      areRequestsSetAside = true
     }
     const planned = service === undefined ? planGone(key, facts) : planService(service, facts)
     decisions.set(key, planned.decision)
@@ -95,8 +100,8 @@ export function plan(facts: AllocationFacts, keys: Iterable<ServiceKey>): Plan {
 }
 
 /**
- * Services with most addresses come first; then, unlike MetalLB, those that request certain addresses, because they can have no others,
- * and those that had addresses in a backup; then the oldest.
+ * Returns the order in which Services are planned. Those that show the most addresses come first. Then, unlike in MetalLB, come those
+ * that request certain addresses, because they can have no others, and those that had addresses in a backup. Then the oldest comes first.
  */
 export function planOrder(services: ReadonlyMap<ServiceKey, ServiceView>): (a: ServiceKey, b: ServiceKey) => number {
   const shown = (service?: ServiceView) => (service === undefined ? 0 : service.ips.length + service.unreadableIps.length)
@@ -113,8 +118,9 @@ function gainsUnrequested(service: ServiceView, { index, lbClass, now }: Allocat
 }
 
 /**
- * Notes requested addresses as planned, before another Service takes them or the last room in their quota. The order of a pass is not
- * enough, because a Service is in no pass while its writes are open. Returns true if a waiting Service may now be able to share one.
+ * Marks all requested addresses as planned, before another Service takes them or the last room in their quota. `planOrder` is not enough
+ * for that, because a Service is not planned while its writes are in flight. Returns true if a waiting Service may now be able to share
+ * one of the addresses.
  */
 function setAsideRequested(facts: AllocationFacts): boolean {
   const { services, index, now } = facts
@@ -131,7 +137,10 @@ function setAsideRequested(facts: AllocationFacts): boolean {
   return opened
 }
 
-/** The two addresses of a Service are freed one after the other. A Service that requests both keeps the first while it waits for the second. */
+/**
+ * Returns the free address that a dual-stack Service keeps planned while it waits for the other one that it requests. The two addresses
+ * of the former holder are freed one after the other, and a third Service could otherwise take the first.
+ */
 function findFreedHalf(service: ServiceView, decision: Decision, { services, index, now }: AllocationFacts): readonly Ip[] {
   if (decision.decision !== 'Refused' || !('ip' in decision.refusal)) return []
   const awaited = index.claimAt(decision.refusal.ip)
@@ -160,7 +169,9 @@ function askToWithhold(
 interface Planned {
   readonly decision: Decision
   readonly effects: readonly Effect[]
+  /** Whether the effects free an address, as `Plan.freed`. */
   readonly frees: boolean
+  /** Whether a planned address has become available, as `Plan.unplanned`. */
   readonly unplanned: boolean
 }
 
@@ -171,7 +182,7 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
     // A claim of a Service of another class may be another installation's: it is never changed, and no Service of ours gets its address.
     const former = planGone(key, facts, uid)
     if (former.effects.length > 0) return former
-    return leave(key, { decision: 'NotOurs', why: isLoadBalancer ? 'OtherClass' : 'NotLoadBalancer' }, index, 'Nothing')
+    return doNothing(key, { decision: 'NotOurs', why: isLoadBalancer ? 'OtherClass' : 'NotLoadBalancer' }, index, 'Nothing')
   }
   // The API server empties the status when the type changes; claim and annotation stay until the allocator removes them.
   const decision: Decision = isLoadBalancer ? decide(service, index, now) : { decision: 'Cleared', why: 'NotLoadBalancer' }
@@ -185,10 +196,10 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const writes = effectsFor(service, decision, condition, index, now)
   const { effects, unclaimed, writesStatus, frees } = writes
   const withheld = askToWithhold(service, writes, facts)
-  if (withheld !== undefined) return stay(key, withheld, { ips: service.ips, pool }, index)
+  if (withheld !== undefined) return keepWithheld(key, withheld, { ips: service.ips, pool }, index)
 
   const unplanned = index.notePlanned(key, [...unclaimed, ...findFreedHalf(service, decision, facts)])
-  const hasChanged = index.noteDecided(key, textOf(standing), waits)
+  const hasChanged = index.noteDecided(key, joinEvents(standing), waits)
   const events = [...(writesStatus ? ofWrite : []), ...(hasChanged ? standing : [])]
   return {
     decision,
@@ -202,22 +213,25 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
   }
 }
 
-/** Releases one missing holder of a restored claim that is in the way, or ends its rest. The Service stays as it is, and is then planned again. */
+/**
+ * Removes what a restored backup has left in the Service's way: it releases one awaited holder of a restored claim, or ends that claim's
+ * cooldown. The Service stays as it is, and is planned again afterwards. Returns undefined if nothing is to be removed now.
+ */
 function clearObstacle(service: ServiceView, decision: Decision, facts: AllocationFacts): Planned | undefined {
   const { services, index, withhold, now } = facts
   const obstacle = findObstacle(decision, index, now)
   if (obstacle === undefined || obstacle.until !== undefined) return undefined
   const by = obstacle.holder
   if (services.has(by) && index.serviceOf(by) === undefined) return undefined // The claim may be another installation's.
-  const has = { ips: service.ips, pool: service.allocatedFromPool }
+  const current = { ips: service.ips, pool: service.allocatedFromPool }
   const withheld = withhold?.({ key: by, view: undefined, loses: [], takes: true, shows: false })
-  if (withheld !== undefined) return stay(service.key, withheld, has, index)
+  if (withheld !== undefined) return keepWithheld(service.key, withheld, current, index)
   index.noteDecided(service.key, undefined, 'Address')
   return {
     decision: {
       decision: 'Refused',
       refusal: { why: 'AddressReleasing', ip: obstacle.claim.address, by },
-      ...has,
+      ...current,
       lost: undefined,
     },
     effects:
@@ -227,44 +241,53 @@ function clearObstacle(service: ServiceView, decision: Decision, facts: Allocati
   }
 }
 
-/** The configuration was refused, and there is no earlier one: everything stays, and a Service that waits gets the reason. */
+/**
+ * Plans a Service while the configuration is invalid and no earlier one is known. Nothing changes, but a Service without an address gets
+ * an event with the reason.
+ */
 function poolsUnknown(service: ServiceView, decision: Refused, index: AddressIndex): Planned {
   const { key, uid, ips } = service
   const { standing } = messagesFor(service, decision)
   const events = ips.length === 0 && index.claimsOf(key).length === 0 ? standing : []
-  const hasChanged = index.noteDecided(key, textOf(events), 'Pools')
+  const hasChanged = index.noteDecided(key, joinEvents(events), 'Pools')
   const effects = hasChanged ? events.map((event) => ({ do: 'record-event', service: key, uid, ...event }) as const) : []
   return { decision, effects, frees: false, unplanned: false }
 }
 
-function textOf(events: readonly ServiceEvent[]): string | undefined {
+function joinEvents(events: readonly ServiceEvent[]): string | undefined {
   return events.length === 0 ? undefined : events.map(({ reason, message }) => `${reason}: ${message}`).join('\n')
 }
 
-/** A deleted Service: its claims are released. `living`: the uid of another one that has its name now. */
+/** Plans the release of a deleted Service's claims. `living` is the uid of the Service that has its name now, if any. */
 function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, living?: string): Planned {
   const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, key, now) === undefined)
   const effects = releaseClaims(claims, key, index, now, living === undefined ? undefined : { uid: living, isServed: true })
-  if (effects.length === 0) return leave(key, { decision: 'NotOurs', why: 'ServiceGone' }, index, 'Nothing')
+  if (effects.length === 0) return doNothing(key, { decision: 'NotOurs', why: 'ServiceGone' }, index, 'Nothing')
   const withheld = withhold?.({ key, view: undefined, loses: [], takes: true, shows: false })
   const ips = claims.map(({ address }) => address)
-  if (withheld !== undefined) return stay(key, withheld, { ips, pool: claims[0]?.pool }, index)
-  return { ...leave(key, { decision: 'Cleared', why: 'ServiceGone' }, index, 'Nothing'), effects, frees: true }
+  if (withheld !== undefined) return keepWithheld(key, withheld, { ips, pool: claims[0]?.pool }, index)
+  return { ...doNothing(key, { decision: 'Cleared', why: 'ServiceGone' }, index, 'Nothing'), effects, frees: true }
 }
 
-/** It keeps its addresses, and is planned again when the reason has ended. */
-function stay(key: ServiceKey, refusal: Withheld, has: Pick<Refused, 'ips' | 'pool'>, index: AddressIndex): Planned {
-  return leave(key, { decision: 'Refused', refusal, ...has, lost: undefined }, index, 'Pools')
+/** Lets a Service keep its addresses because its changes are withheld. It is planned again when the reason has ended. */
+function keepWithheld(key: ServiceKey, refusal: Withheld, current: Pick<Refused, 'ips' | 'pool'>, index: AddressIndex): Planned {
+  return doNothing(key, { decision: 'Refused', refusal, ...current, lost: undefined }, index, 'Pools')
 }
 
-/** Nothing is done. Addresses that were planned for it are free again. */
-function leave(key: ServiceKey, decision: Decision, index: AddressIndex, waits: 'Nothing' | 'Pools'): Planned {
+/** Returns a plan without effects, and frees the addresses that were only planned for the Service. */
+function doNothing(key: ServiceKey, decision: Decision, index: AddressIndex, waits: 'Nothing' | 'Pools'): Planned {
   index.noteDecided(key, undefined, waits)
   return { decision, effects: [], frees: false, unplanned: index.notePlanned(key, []) }
 }
 
-const TAKING: ReadonlySet<Effect['do']> = new Set(['mark-releasing', 'delete-claim', 'rest-claim', 'mark-leaving', 'leave-claim'])
+const RELEASING_EFFECTS: ReadonlySet<Effect['do']> = new Set([
+  'mark-releasing',
+  'delete-claim',
+  'rest-claim',
+  'mark-leaving',
+  'leave-claim',
+])
 
 function takesAway(effect: Effect): boolean {
-  return TAKING.has(effect.do) || (effect.do === 'write-status' && effect.ips.length === 0)
+  return RELEASING_EFFECTS.has(effect.do) || (effect.do === 'write-status' && effect.ips.length === 0)
 }

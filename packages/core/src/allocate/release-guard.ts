@@ -1,4 +1,7 @@
-/** Every plan passes this guard. It finds the losses (losses.ts), has them judged (evaluate-losses.ts), and withholds what must wait. */
+/**
+ * The guard that every plan must pass. It finds the addresses that Services would lose to an edit of the configuration (losses.ts), has
+ * these losses evaluated (evaluate-losses.ts), and withholds the writes that must wait.
+ */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import { evaluateLosses, type GuardState, INITIAL_GUARD_STATE, isAllowed, type LossContext, whyKept } from './evaluate-losses.ts'
@@ -8,13 +11,14 @@ import type { Intent } from './plan.ts'
 interface GuardOptions extends LossFacts {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart'>
-  /** Milliseconds since the epoch. */
+  /** Returns the time in milliseconds since the epoch. */
   readonly wallNow: () => number
-  readonly onEvaluated?: (now: GuardState, before: GuardState) => void
+  readonly onEvaluated?: (after: GuardState, before: GuardState) => void
 }
 
+/** The circumstances under which the controller withholds writes even without a loss. */
 export interface Doubts {
-  /** All objects could be read. An object that cannot be read may exist all the same. */
+  /** Whether all objects could be read. If not, nothing is released, because an unreadable object may still use the address. */
   readonly factsComplete: boolean
   readonly otherAllocatorActive: boolean
 }
@@ -31,7 +35,7 @@ export class ReleaseGuard {
     return this.#state
   }
 
-  /** Must be called at the start, after each edit of an operator, and when a delay ends. O(Services) */
+  /** Updates `state`. Call it at startup, after each edit by an operator, and when a delay ends. O(Services) */
   evaluateLosses(): void {
     const { services, index, lossContext, wallNow, onEvaluated } = this.#options
     if (index.pools === undefined) return
@@ -42,11 +46,11 @@ export class ReleaseGuard {
     onEvaluated?.(this.#state, before)
   }
 
-  findLoss(view: ServiceView): Loss | undefined {
-    return findLoss(view, this.#options, this.#options.wallNow())
+  findLoss(service: ServiceView): Loss | undefined {
+    return findLoss(service, this.#options, this.#options.wallNow())
   }
 
-  /** Why nothing is done for a Service, and everything stays. */
+  /** Returns why the planned changes to a Service must wait, or undefined if they may be made. */
   whyWithheld({ view, loses, takes, shows }: Intent, doubts: Doubts): Withheld | undefined {
     if (!doubts.factsComplete && (takes || loses.length > 0)) return { why: 'FactsIncomplete' }
     if (doubts.otherAllocatorActive && shows) return { why: 'OtherAllocatorActive' }
@@ -54,11 +58,12 @@ export class ReleaseGuard {
   }
 
   /**
-   * A loss also arises without an edit of the configuration: a label of the Service changes, or its reservation gets a free address.
-   * It is judged then. An address without a claim that turns up between edits comes from another writer, and is replaced at once.
+   * Returns why the Service keeps its addresses despite a loss. A loss can also arise between edits of the configuration, when a label of
+   * the Service changes or its reservation gets a free address, so a new loss is evaluated here. An address without a claim is not: it
+   * comes from another writer, and is replaced at once.
    */
-  #whyKept(view: ServiceView): Withheld | undefined {
-    const loss = this.findLoss(view)
+  #whyKept(service: ServiceView): Withheld | undefined {
+    const loss = this.findLoss(service)
     if (loss === undefined) return undefined
     const isEvaluated = whyKept(this.#state, loss) !== undefined || isAllowed(this.#state, loss, this.#options.lossContext().now)
     if (!isEvaluated && loss.claims.length > 0) this.evaluateLosses()

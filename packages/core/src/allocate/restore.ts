@@ -1,23 +1,23 @@
 /**
- * A restored backup arrives object by object, in any order, with new uids and without statuses. Two waits keep the addresses apart
- * meanwhile. A restored claim waits for the Services that it names. A restored Service that cannot have its former addresses waits before
- * it takes others, because those may belong to a Service that comes later.
+ * Keeps addresses with their Services while a backup is restored. The objects arrive one by one, in any order, with new uids and without
+ * statuses, so both sides wait. A restored claim waits for the Services that it names. A restored Service that cannot have its former
+ * addresses waits before it takes others, because those may belong to a Service that comes later.
  *
- * A restored claim awaits its Services for a day, and addresses/precedence.ts says what comes before it. For five minutes no other Service
- * can get the address. Then it rests until the day is over, as in a cool-down: it goes to another Service only if that one requests it or
- * finds no other. A rest names one Service, so a claim with a sharing key keeps its holders instead.
+ * A restored claim awaits its Services for a day, unless something outranks it (addresses/precedence.ts). For five minutes no other
+ * Service can get the address. For the remainder of the day the address is in cooldown: another Service gets it only if it requests it or
+ * finds no other. A cooldown names only one Service, so a claim with a sharing key keeps its holders instead.
  *
  * The annotation `status.clarion.dev/backup` has a copy of what cannot be computed again. On a Service it holds the name and the
  * addresses, and nothing that would differ after the Service is created again.
  *
- * - A Service without an address counts as restored if its annotation names one. If it names none, the Service counts as restored
- *   while it has no condition, or one that says so.
+ * - A Service without an address counts as restored if its annotation names an address. If the annotation names none, the Service counts
+ *   as restored while it has no condition, or a condition that marks it as restored.
  * - A claim counts as restored if it lacks `status.since`, or if `metadata.managedFields` shows that another program created it.
  *   Clocks cannot tell: a claim may be restored within a second of its creation.
  * - Each change of a restored claim is one write, so no crash forgets its address. No status is written for a uid from the backup, so
  *   the phase Releasing is not needed.
- * - In the handover a Service replaces the holder of its name. The same write lists the holders that are still awaited, in
- *   `status.clarion.dev/restore`.
+ * - When a restored Service arrives, it replaces the holder of its name in the claim. The same write lists the holders that are still
+ *   awaited, in `status.clarion.dev/restore`.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -26,13 +26,14 @@ import type { Decision } from '../addresses/decision.ts'
 import { awaitedHolders, CLAIM_WAITS_MS, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
 import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
 
+/** How long a restored Service that cannot have its former addresses waits before it takes others. */
 export const SERVICE_WAITS_MS = 20_000
 
-/** An awaited Service of a restored claim with which a Service cannot share, or whose address fills its quota. */
+/** An awaited holder of a restored claim that blocks another Service: they cannot share the address, or the address fills the quota. */
 export interface Obstacle {
   readonly claim: ClaimView
   readonly holder: ServiceKey
-  /** Undefined: it gives way now. */
+  /** When the holder gives way, in milliseconds since the epoch. Undefined means now. */
   readonly until: number | undefined
 }
 
@@ -46,7 +47,10 @@ function findInQuota(decision: Decision, index: AddressIndex): Obstacle | undefi
   return claim && { claim, holder: awaited.for, until: awaited.until }
 }
 
-/** The holder gives way at once to a Service that uses the address. A request waits five minutes, and wins only against a missing Service. */
+/**
+ * Finds an awaited holder that clashes with the Service on an address. The holder gives way at once if the Service already uses the
+ * address. If the Service only requests it, the holder gives way after five minutes, and only if no Service of its name exists.
+ */
 function findClash(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
   const lost = 'lost' in decision ? decision.lost : undefined
   const refusals = [lost, 'refusal' in decision ? decision.refusal : undefined]
@@ -66,13 +70,19 @@ function findClash(decision: Decision, index: AddressIndex, now: number): Obstac
   return waits ? { claim, holder, until: endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now) } : undefined
 }
 
-/** Each new pool begins the wait again: pools may be restored long after the Services. */
+/**
+ * Returns until when a restored Service waits before it takes new addresses, or undefined if the wait is over. Each new pool restarts the
+ * wait, because pools may be restored long after the Services.
+ */
 export function serviceWaitsUntil({ created }: ServiceView, { pools }: AddressIndex, now: number): number | undefined {
   const since = [...(pools?.all() ?? [])].reduce((newest, { view }) => Math.max(newest, view.created ?? 0), created)
   return endOfWait(since, SERVICE_WAITS_MS, now)
 }
 
-/** The addresses that a Service had in the backup, which may be none. Undefined: it was not restored, or it has addresses again. */
+/**
+ * Returns the addresses that a Service had in the backup, which may be none. It is undefined if the Service was not restored, or has
+ * addresses again.
+ */
 export function findFormerIps(service: ServiceView, index: AddressIndex, now: number): readonly Ip[] | undefined {
   if (service.ips.length > 0) return undefined
   const claimed = index
@@ -81,7 +91,9 @@ export function findFormerIps(service: ServiceView, index: AddressIndex, now: nu
   return claimed.every((ip) => service.formerIps?.includes(ip)) ? service.formerIps : claimed
 }
 
-/** When a wait ends that concerns this Service. No event reports that, so the Service must be planned again then. */
+/**
+ * Returns the next time at which a wait of a restore ends for this Service. No watch event reports that, so requeue the Service for then.
+ */
 export function nextEndOfWait(key: ServiceKey, decision: Decision, index: AddressIndex, now: number): number | undefined {
   if (decision.decision === 'Refused' && decision.refusal.why === 'RestoreUnderWay') return decision.refusal.until
   const ofClaims = index.claimsOf(key).map((claim) => claimWaitsUntil(claim, key, now))

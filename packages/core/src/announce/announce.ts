@@ -1,3 +1,7 @@
+/**
+ * Decides which nodes may announce a Service in layer 2, and in which order. The result does not depend on which speakers are alive:
+ * each speaker applies that itself (elect.ts).
+ */
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
 import { checkService, type NotAnnounceable } from './announceable.ts'
@@ -9,24 +13,30 @@ import type { Rank } from './rank.ts'
 /** The nodes that may announce a Service, in order. One owner announces all of its addresses. */
 export interface Announcement {
   readonly service: ServiceKey
-  /** At least one; the first decides the order. IPv6 addresses are included: the responder decides whether it can answer for them. */
+  /**
+   * The Service's addresses, of which the first decides the order of the nodes. IPv6 addresses are included, even if a node cannot answer
+   * for them.
+   */
   readonly ips: readonly Ip[]
   readonly pool: string
-  /** Annotation clarion.dev/conflict of the pool; undefined: warn, and yield for a node's gateway. */
+  /** The pool's annotation clarion.dev/conflict. Without it, speakers warn of a conflict, but yield the address of a node's gateway. */
   readonly conflict?: ConflictPolicy | undefined
-  /** The advertisements it is announced under. */
+  /** The L2Advertisements that cover the pool and select the Service. */
   readonly advertisements: readonly AdvertisementView[]
-  /** In election order; the first that is alive is the owner. */
+  /** The nodes that may announce the Service, in election order. As a rule, the first whose speaker is alive is the owner. */
   readonly candidates: readonly string[]
-  /** The order of speakers that ignore preferredNodeSelectors. undefined: no advertisement has any. */
+  /** The order that speakers use if they ignore preferredNodeSelectors. It is undefined if no advertisement has any. */
   readonly byHash?: readonly string[] | undefined
-  /** Candidates on nodes that are neither cordoned nor unavailable: heartbeats prefer them. undefined: all are alike. */
+  /**
+   * The candidates that are neither cordoned nor unavailable, which the heartbeat election prefers. If all available ones are cordoned,
+   * these are the available ones. It is undefined if all candidates are alike.
+   */
   readonly lasting?: readonly string[] | undefined
-  /** Candidates with the condition NetworkUnavailable. MetalLB leaves them out, so they come last in each order. undefined: none. */
+  /** The candidates with the condition NetworkUnavailable, if any. MetalLB leaves them out, so they come last in each order. */
   readonly unavailable?: readonly string[] | undefined
-  /** Candidates whose pods all terminate, while another one has a ready pod. They keep their place in each order. undefined: none. */
+  /** The candidates whose pods all terminate, while another candidate has a ready pod. They keep their place in each order. */
   readonly terminating?: readonly string[] | undefined
-  /** The other nodes of the cluster, by name. */
+  /** The nodes that are no candidates, each with the reason, in order of name. */
   readonly outOfTheRunning: readonly { readonly node: string; readonly why: OutOfTheRunning }[]
 }
 
@@ -34,7 +44,10 @@ export interface Announcement {
 export type NotAnnounced =
   NotAnnounceable | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
 
-/** Decides about one Service as MetalLB's speakers do (metallb-compatibility.md#election). Its decision `before` only saves work. */
+/**
+ * Finds the candidates of a Service as MetalLB's speakers do (metallb-compatibility.md#election). Passing the previous result as `before`
+ * only saves work.
+ */
 export function announce(
   facts: AnnounceFacts,
   key: ServiceKey,
@@ -47,21 +60,21 @@ export function announce(
   const advertisements = advertisementsOf(service, pool.name, facts)
   if (advertisements.length === 0) return { service: key, why: 'NoMatchingAdvertisement', pool: pool.name }
 
-  const running: string[] = []
+  const eligible: string[] = []
   const outOfTheRunning: { node: string; why: OutOfTheRunning }[] = []
   const [cordoned, withoutNetwork] = [new Set<string>(), new Set<string>()]
   const whyOut = evaluateNodes(service, advertisements, facts)
   for (const node of facts.nodes.values()) {
     const why = whyOut(node)
-    if (why === undefined) running.push(node.name)
+    if (why === undefined) eligible.push(node.name)
     else outOfTheRunning.push({ node: node.name, why })
     if (node.unschedulable) cordoned.add(node.name)
     if (node.networkUnavailable) withoutNetwork.add(node.name)
   }
   const former = formerOrder(before, first)
-  const isRunning = (node: NodeView | undefined): boolean => node !== undefined && whyOut(node) === undefined
-  const hasSameCandidates = former.length === running.length && former.every((name) => isRunning(facts.nodes.get(name)))
-  const hashed = hasSameCandidates ? former : updateElectionOrder(first, running, rank, former)
+  const isEligible = (node: NodeView | undefined): boolean => node !== undefined && whyOut(node) === undefined
+  const hasSameCandidates = former.length === eligible.length && former.every((name) => isEligible(facts.nodes.get(name)))
+  const hashed = hasSameCandidates ? former : updateElectionOrder(first, eligible, rank, former)
   const available = without(hashed, withoutNetwork)
   const unavailable = available === hashed ? [] : hashed.filter((name) => withoutNetwork.has(name))
   const byHash = unavailable.length === 0 ? hashed : available.concat(unavailable)
@@ -84,7 +97,7 @@ export function announce(
   }
 }
 
-/** The same as `announce`, if nothing but cordons has changed. It judges no node again. */
+/** Updates an announcement after nodes were only cordoned or uncordoned. The result is that of `announce`, but costs less. */
 export function withCordons(before: Announcement, cordoned: ReadonlySet<string>): Announcement {
   return { ...before, lasting: findLasting(listAvailable(before), cordoned, before.candidates.length) }
 }
@@ -95,7 +108,10 @@ function findLasting(available: readonly string[], cordoned: ReadonlySet<string>
   return lasting.length > 0 && lasting.length < candidates ? lasting : undefined
 }
 
-/** The candidates against which nothing counts. If only cordoned or unavailable nodes have a ready pod, that does not count against them. */
+/**
+ * Returns the best class of candidates: those that have a ready pod, and are neither cordoned nor unavailable. A ready pod matters most,
+ * so if only cordoned or unavailable nodes have one, those are returned.
+ */
 export function listWanted(
   lists: Pick<Announcement, 'candidates' | 'lasting' | 'unavailable' | 'terminating'>,
 ): readonly string[] {
@@ -109,7 +125,7 @@ export function listWanted(
 const without = (names: readonly string[], others: ReadonlySet<string>): readonly string[] =>
   others.size === 0 ? names : compact(names.filter((name) => !others.has(name)))
 
-/** The candidates of a decision that are in the order of their hashes for this address. */
+/** Returns the available candidates of the previous result in hash order, or none if that order was computed for another address. */
 function formerOrder(before: Announcement | NotAnnounced | undefined, address: Ip): readonly string[] {
   return before === undefined || 'why' in before || before.ips[0] !== address ? [] : listAvailable(before)
 }
@@ -118,7 +134,7 @@ function listAvailable({ candidates, byHash = candidates, unavailable }: Announc
   return unavailable === undefined ? byHash : byHash.slice(0, -unavailable.length)
 }
 
-/** The highest score comes first, and equal ones keep their order. */
+/** Sorts nodes by the score of their preferredNodeSelectors, the highest first. Nodes with equal scores keep their order. */
 function byScore(
   names: readonly string[],
   advertisements: readonly AdvertisementView[],
@@ -131,7 +147,10 @@ function byScore(
 /** The interfaces a Service is announced on: `all` of them, or these names and no other. */
 export type Interfaces = 'all' | readonly string[]
 
-/** The union over the advertisements that select the node; an advertisement that names no interface means all of them. Names ascending. */
+/**
+ * Returns the interfaces on which a node announces the Service: the sorted union over the advertisements that select the node. An
+ * advertisement that names no interface means all of them.
+ */
 export function interfacesOn(announcement: Pick<Announcement, 'advertisements'>, node: NodeView): Interfaces {
   const names = new Set<string>()
   for (const ad of announcement.advertisements) {

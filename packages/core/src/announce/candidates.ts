@@ -1,10 +1,11 @@
+/** Decides which nodes are "candidates" of a Service: nodes that may announce it in layer 2. */
 import { matches } from '../config/selector.ts'
 import { type AdvertisementView, compact, type EndpointView, type NodeView, type ServiceView } from '../facts.ts'
 import type { AnnounceFacts } from './facts.ts'
 
 /** Why a node of the cluster cannot announce a Service (metallb-compatibility.md#election). */
 export type OutOfTheRunning =
-  | 'NodeOutOfService' // read without gossip only: otherwise the members show who is alive, and MetalLB's speakers do not read taints
+  | 'NodeOutOfService' // only without gossip, which otherwise shows who is alive; MetalLB's speakers read no taints
   | 'NodeLabeledExcludeBalancers'
   | 'NoMatchingAdvertisement' // none of the Service's advertisements selects the node
   | 'NoLocalEndpoints'
@@ -17,7 +18,7 @@ export const NETWORK_RESTART_MS = 30_000
 
 export const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
-/** Returns a function that tells why a node may not announce the Service under these advertisements; undefined: it may. */
+/** Returns a function that tells why a node may not announce the Service, or returns undefined if the node is a candidate. */
 export function evaluateNodes(
   service: ServiceView,
   advertisements: readonly AdvertisementView[],
@@ -34,7 +35,7 @@ export function evaluateNodes(
   }
 }
 
-/** Whether every election treats two states of a node alike. undefined: the node does not exist. */
+/** Whether a change of a node from `a` to `b` leaves all elections as they are. Undefined stands for a node that does not exist. */
 export function isSameForElections(
   a: NodeView | undefined,
   b: NodeView | undefined,
@@ -54,32 +55,31 @@ export function isSameForElections(
   )
 }
 
-/** The advertisements that carry this Service's addresses: they cover the pool and their service selectors, if any, match. */
+/** Returns the L2Advertisements that cover the pool, and whose serviceSelectors, if any, match the Service. */
 export function advertisementsOf(service: ServiceView, pool: string, facts: AnnounceFacts): readonly AdvertisementView[] {
   return compact(
     facts.config.l2Advertisements.filter((ad) => ad.pools.has(pool) && matchesAny(ad.serviceSelectors, service.labels)),
   )
 }
 
-/** The sum of the weights of the preferences that match the node, over the advertisements that select it. */
+/** Returns a node's score: the summed weights of the preferredNodeSelectors that match it, in the advertisements that select it. */
 export function scoreOf(advertisements: readonly AdvertisementView[], node: NodeView): number {
   const preferences = advertisements.flatMap((ad) => (selectsNode(ad, node) ? (ad.preferences ?? []) : []))
   return preferences.reduce((sum, { weight, selector }) => sum + (matches(selector, node.labels) ? weight : 0), 0)
 }
 
-/** Whether the advertisement is for this node. */
 export function selectsNode(ad: AdvertisementView, node: NodeView): boolean {
   return matchesAny(ad.nodeSelectors, node.labels)
 }
 
-/** Whether any endpoint can serve, on any node or on none. */
+/** Whether the Service has any endpoint that can serve, including endpoints without a node. */
 export function anybodyServes(slices: readonly EndpointView[]): boolean {
   return slices.some((slice) => slice.servingElsewhere || slice.servingNodes.length > 0)
 }
 
 /**
- * The candidates on which all pods of a Local Service terminate. A stopping server closes its port long before its endpoint stops serving,
- * so these nodes come late. Returns undefined if all candidates are alike.
+ * Returns the candidates on which all pods of a Service with externalTrafficPolicy Local are terminating. A stopping server closes its
+ * port long before its endpoint stops serving, so the election avoids these nodes. Returns undefined if all candidates are alike.
  */
 export function findTerminating(
   service: ServiceView,
@@ -97,7 +97,7 @@ function servingNodes(slices: readonly EndpointView[]): ReadonlySet<string> {
   return new Set(slices.flatMap((slice) => slice.servingNodes))
 }
 
-/** No selectors select everything. */
+/** Whether the labels match any of the selectors. An empty list matches everything. */
 export function matchesAny(selectors: AdvertisementView['nodeSelectors'], labels: ReadonlyMap<string, string>): boolean {
   return selectors.length === 0 || selectors.some((selector) => matches(selector, labels))
 }

@@ -4,10 +4,13 @@ import type { AdvertisementView, Configuration, ServiceView } from '../facts.ts'
 
 /** Whether any advertisement covers a Service's addresses, wherever its endpoints are. */
 export interface Coverage {
-  /** `Others`: see `isLeftToOthers`. */
+  /** The kind of advertisement that covers the Service. `Others` means that another program announces it (`isLeftToOthers`). */
   readonly by: 'L2' | 'OnlyBGP' | 'None' | 'Others'
   readonly pool: string
-  /** The advertisements that cover the pool and select the Service: `L2Advertisement/x`. If there is any of L2, those of BGP are left out. */
+  /**
+   * The advertisements that cover the pool and select the Service, such as `L2Advertisement/x`. BGPAdvertisements are listed only if no
+   * L2Advertisement is.
+   */
   readonly advertisements: readonly string[]
   /** The advertisements that cover the pool and do not select the Service. */
   readonly others: readonly string[]
@@ -15,7 +18,7 @@ export interface Coverage {
 
 type Covering = Pick<AdvertisementView, 'name' | 'pools' | 'serviceSelectors'>
 
-/** Undefined (unknown) if no L2Advertisement announces them and BGP was not read. */
+/** Finds the advertisements that cover a Service. Returns undefined if no L2Advertisement does, and the BGP objects were not read. */
 export function coverage(
   { labels }: Pick<ServiceView, 'labels'>,
   pool: string,
@@ -31,7 +34,7 @@ export function coverage(
 
 /**
  * Whether another program announces the addresses, such as Calico by BGP. Such an installation has neither speakers nor advertisements.
- * `makesGossipKey`: the controller was told to make the speakers' Secret, so speakers are meant to run.
+ * `makesGossipKey` says that the controller was told to create the speakers' Secret, which shows that speakers are meant to run.
  */
 export function isLeftToOthers(
   { speakers, config }: { readonly speakers: { readonly size: number }; readonly config: ConfigObjects },
@@ -44,6 +47,9 @@ function select(kind: string, advertisements: readonly Covering[], pool: string,
   const covering = advertisements.filter(({ pools }) => pools.has(pool))
   const selects = ({ serviceSelectors }: Covering) =>
     serviceSelectors.length === 0 || serviceSelectors.some((selector) => matches(selector, labels))
-  const named = (some: readonly Covering[]) => some.map(({ name }) => `${kind}/${name}`)
-  return { selecting: named(covering.filter(selects)), others: named(covering.filter((one) => !selects(one))) }
+  const named = (list: readonly Covering[]) => list.map(({ name }) => `${kind}/${name}`)
+  return {
+    selecting: named(covering.filter(selects)),
+    others: named(covering.filter((advertisement) => !selects(advertisement))),
+  }
 }

@@ -2,7 +2,7 @@ import type { Ip } from '@clarion/inet'
 import { compact } from '../facts.ts'
 import type { Rank } from './rank.ts'
 
-/** The candidates of an address, the preferred owner first. Every node computes the same order, whatever the order of its facts. */
+/** Sorts the candidates of an address, the preferred owner first. Every node computes the same order, whatever the order of `nodes`. */
 export function inElectionOrder(address: Ip, nodes: readonly string[], rank: Rank): readonly string[] {
   return nodes
     .map((node) => ({ node, rank: rank(node, address) }))
@@ -10,7 +10,10 @@ export function inElectionOrder(address: Ip, nodes: readonly string[], rank: Ran
     .map((candidate) => candidate.node)
 }
 
-/** The same as `inElectionOrder`, from an earlier result for this address. Only new nodes and a few neighbours are ranked. */
+/**
+ * Returns the same as `inElectionOrder`, but reuses the `former` order of this address. New nodes are inserted by binary search, which
+ * needs few hashes.
+ */
 export function updateElectionOrder(
   address: Ip,
   nodes: readonly string[],
@@ -33,7 +36,7 @@ export function updateElectionOrder(
   return compact(order)
 }
 
-/** The owner: the first candidate that is alive; undefined if none is. */
+/** Returns the owner, which is the first candidate that is alive, or undefined if none is. */
 export function elect(candidatesInOrder: readonly string[], alive: ReadonlySet<string>): string | undefined {
   return candidatesInOrder.find((node) => alive.has(node))
 }

@@ -2,14 +2,14 @@ import { type HealthByNode, isBootWait, type NodeHealth } from '../node-health.t
 import { type Announcement, listWanted } from './announce.ts'
 import type { OutOfTheRunning } from './candidates.ts'
 
-/** The standing of a node for a Service. */
+/** Why a node does or does not answer for a Service. In the remarks below, "it" is the node. */
 export type Standing =
   | 'Owner'
   | 'NotOwner' // it could announce, but a better candidate is alive
   | 'Cordoned' // it could announce, and leaves the address to nodes that are not cordoned
   | 'NodeNetworkUnavailable' // it answers only if no other node can
   | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
-  | 'Returning' // it comes before the owner, and takes the address when it has been heard for long enough
+  | 'Returning' // it ranks before the owner, and takes the address once the owner has heard it for long enough
   | 'WaitsForProxy' // it has just booted, and takes no address from a living node
   | 'WaitsForCNIAgent' // it has not forwarded since its boot, so it answers only if no other node can
   | 'Unhealthy' // its health makes it rank last
@@ -19,10 +19,10 @@ export type Standing =
 
 const FAILED_CHECKS: readonly (string | undefined)[] = ['ForwardingOff', 'ProxyUnhealthy']
 
-/** A node that waits for its proxy keeps its rank, and only takes nothing from a living node. */
+/** A node that waits for its service proxy does not rank last. It keeps its rank, and only takes no address from a living node. */
 const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect === 'RanksLast' && health.reason !== 'WaitsForProxy'
 
-/** The node that has the address when all is calm. It ranks the nodes as the speakers do. */
+/** Predicts which node owns the address once no failover is in progress. It ranks the nodes as the speakers do. */
 export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>, health?: HealthByNode): string | undefined {
   const { candidates, terminating, unavailable } = announcement
   const wanted = new Set(listWanted(announcement))
@@ -39,14 +39,20 @@ export function expectedOwner(announcement: Announcement, alive: ReadonlySet<str
   return best[0]
 }
 
-/** A speaker does not know the reasons of the other nodes, so the reader of its standings adds them. An owner answers all the same. */
+/**
+ * Refines the standing of a standby node by its health. The speaker that reports the standings does not know why other nodes are
+ * unhealthy, so the reader adds that. An owner keeps its standing, because it answers anyway.
+ */
 export function applyHealth(standing: string, { reason, effect }: NodeHealth): string {
   const isStandby = standing === 'NotOwner' || standing === 'Returning'
   if (!isStandby || effect !== 'RanksLast') return standing
   return (isBootWait(reason) ? reason : 'Unhealthy') satisfies Standing
 }
 
-/** Every node with its standing: first the candidates in election order, then the others by name. `owner`: the node that answers; null: none does. */
+/**
+ * Lists every node with its standing: the candidates in election order, then the others. `owner` is the node that answers, or null if
+ * none does.
+ */
 export function explain(
   announcement: Announcement,
   alive: ReadonlySet<string>,

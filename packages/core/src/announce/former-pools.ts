@@ -1,6 +1,6 @@
 /**
- * The Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long if a mass release is held.
- * Meanwhile speakers and controllers decide about it with the last configuration that had its pool, and with the present pods and nodes.
+ * Remembers the Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long during a release
+ * hold. Meanwhile it is announced by the last configuration that had its pool, but with the present pods and nodes.
  */
 import { poolOfAll } from '../config/pool-of-all.ts'
 import type { Configuration, ServiceKey, ServiceView } from '../facts.ts'
@@ -17,14 +17,17 @@ export class FormerPools {
     this.#facts = facts
   }
 
-  noteChange(before: Configuration, now: Configuration): void {
+  noteChange(before: Configuration, after: Configuration): void {
     for (const [key, service] of this.#facts.services) {
-      if (service.ips.length === 0 || poolOfAll(service, now.pools)) this.#kept.delete(key)
+      if (service.ips.length === 0 || poolOfAll(service, after.pools)) this.#kept.delete(key)
       else if (poolOfAll(service, before.pools)) this.#kept.set(key, { ips: service.ips, config: before })
     }
   }
 
-  /** undefined: the present configuration applies. A Service that has lost those IPs is forgotten. */
+  /**
+   * Returns the former configuration of a Service, or undefined if the present one applies. A Service whose IPs have changed is
+   * forgotten.
+   */
   configOf = (key: ServiceKey): Configuration | undefined => {
     const kept = this.#kept.get(key)
     if (kept === undefined || sameNames(kept.ips, this.#facts.services.get(key)?.ips)) return kept?.config
@@ -33,7 +36,7 @@ export class FormerPools {
   }
 }
 
-/** A former configuration gives only pools and advertisements, because routes go to the present peers. */
+/** Combines the pools and advertisements of a former configuration with the present BGP peers, because routes can only go to those. */
 export const withPeersOf = ({ bgp }: Configuration, former: Configuration): Configuration => ({
   ...former,
   bgp: bgp && { ...bgp, advertisements: former.bgp?.advertisements ?? [] },

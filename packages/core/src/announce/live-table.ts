@@ -5,51 +5,54 @@ import { sameEntry, type TableDelta, type TableEntry, tableEntry } from './table
 
 type Decision = Announcement | NotAnnounced
 
-/** The new state of a decision or a node. */
+/** The input for one update of the table. */
 export interface TableChange {
+  /** The Services that were just decided again, each with its new and its previous decision. */
   readonly decided: readonly { readonly now: Decision; readonly before: Decision | undefined }[]
-  /** The present ones. */
+  /** The current decisions of all Services. */
   readonly decisions: ReadonlyMap<ServiceKey, Decision>
+  /** The node whose table this is. */
   readonly self: NodeView
-  /** `self` or the configuration changed: every entry may change. */
+  /** The node or the configuration has changed, so every entry must be computed again. */
   readonly isAllOther: boolean
 }
 
 /**
- * The table of one node, updated with each decision: only the changed entries cost time. An address has one entry, hence one owner: if
- * several Services show it in their status, the Service whose key comes first decides.
+ * The table of one node: for each announced address, the entry that the speaker's worker thread needs to elect its owner. An update costs
+ * time only for the addresses that it concerns. An address has one entry, and so one owner: if several Services share it, the Service
+ * whose key sorts first decides.
  */
 export class LiveTable {
   readonly #table = new Map<Ip, TableEntry>()
-  /** The Services that show an address which several show; for all others the entry names the only one. */
+  /** The Services of each address that several Services show. For any other address, its entry names the only Service. */
   readonly #sharers = new Map<Ip, ReadonlySet<ServiceKey>>()
 
   get now(): ReadonlyMap<Ip, TableEntry> {
     return this.#table
   }
 
-  /** The changes of the table: each address once, and only if its entry differs. */
+  /** Updates the table, and returns one delta for each address whose entry has changed. */
   change({ decided, decisions, self, isAllOther }: TableChange): readonly TableDelta[] {
-    const showing = new Map<Ip, Set<ServiceKey>>()
+    const servicesByDirtyIp = new Map<Ip, Set<ServiceKey>>()
     const markDirty = (ip: Ip) => {
-      const services = showing.get(ip) ?? new Set(this.#showing(ip))
-      showing.set(ip, services)
+      const services = servicesByDirtyIp.get(ip) ?? new Set(this.#showing(ip))
+      servicesByDirtyIp.set(ip, services)
       return services
     }
     for (const { now, before } of decided) {
       for (const ip of shownBy(before)) markDirty(ip).delete(now.service)
       for (const ip of shownBy(now)) markDirty(ip).add(now.service)
     }
-    const untouched = isAllOther ? [...this.#table.values()].filter(({ address }) => !showing.has(address)) : []
-    for (const [ip, services] of showing) {
+    const otherEntries = isAllOther ? [...this.#table.values()].filter(({ address }) => !servicesByDirtyIp.has(address)) : []
+    for (const [ip, services] of servicesByDirtyIp) {
       if (services.size > 1) this.#sharers.set(ip, services)
       else this.#sharers.delete(ip)
     }
-    const settle = (ip: Ip, decider: ServiceKey | undefined) =>
+    const update = (ip: Ip, decider: ServiceKey | undefined) =>
       this.#settle(ip, decider === undefined ? undefined : decisions.get(decider), self) ?? []
     return [
-      ...[...showing].flatMap(([ip, services]) => settle(ip, [...services].sort()[0])),
-      ...untouched.flatMap(({ address, service }) => settle(address, service)),
+      ...[...servicesByDirtyIp].flatMap(([ip, services]) => update(ip, [...services].sort()[0])),
+      ...otherEntries.flatMap(({ address, service }) => update(address, service)),
     ]
   }
 

@@ -1,12 +1,13 @@
 /**
- * `/owners` of a speaker: an answer without end, one JSON object per line. The first lines say everything, later ones only what has changed.
- * It names the addresses of the speaker's own node and the moves to it, and with `?all` those of every node on its links.
+ * The format of a speaker's `/owners`, an endless HTTP response with one JSON object per line. The first lines give the whole state, and
+ * later ones only the changes. The stream covers the addresses of the speaker's own node and the moves to it, and with `?all` those of
+ * every node on its links.
  *
  * Speakers before 0.3.0 answer 404. As in speaker-state.ts, fields and values are only added. Times are RFC 3339.
  */
 import type { AddressState, LinkState, SpeakerState, STATE_VERSION } from './speaker-state.ts'
 
-/** A line comes at least so often, so that a client notices a dead speaker. */
+/** The speaker sends a line at least this often, so that a client notices when it has died. */
 export const OWNERS_PING_MS = 3_000
 
 export interface OwnersLine {
@@ -28,14 +29,14 @@ export interface SpeakerSummary {
   /** The reasons why the speaker is not ready. */
   readonly missing: readonly string[]
   readonly links: readonly LinkState[]
-  /** The nodes that it knows by gossip or heartbeats. Null: it has no gossip, or has only just started. */
+  /** The nodes that the speaker knows by gossip or heartbeats. It is null if the speaker has no gossip, or has only just started. */
   readonly members: readonly string[] | null
   /** The nodes that fell silent without leaving. Gossip keeps them among the members for some seconds. */
   readonly lost: readonly { readonly node: string; readonly since: string }[]
-  /** As in `/state`. */
+  /** The nodes that the speaker has lost in the last ten minutes, as in `/state`. */
   readonly losses?: SpeakerState['losses']
   readonly health?: SpeakerState['health']
-  /** Its history of moves begins at this time. Null: it keeps none. */
+  /** When the speaker's history of moves begins, or null if it keeps none. */
   readonly movesSince: string | null
 }
 
@@ -46,6 +47,6 @@ export interface AddressMove {
   readonly to: string
   readonly at: string
   readonly because: string
-  /** The time from the last heartbeat of a lost holder to the first announcement of its successor. Null: it was not measured. */
+  /** The time from the last heartbeat of the lost owner to the first announcement of its successor, or null if it was not measured. */
   readonly outageMs: number | null
 }

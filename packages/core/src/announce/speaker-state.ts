@@ -1,6 +1,6 @@
 /**
- * The answers of a speaker, as JSON on its node's loopback address: `/state`, about itself; `/explain?service=NS/NAME`, about one Service
- * as it sees it. They have no secrets, and are short enough to read: lists end, and `more` is the number of items left out.
+ * The JSON that a speaker serves on its node's loopback address: `/state` describes the speaker, and `/explain?service=NS/NAME` one
+ * Service as the speaker sees it. The responses have no secrets, and long lists are truncated to keep them readable.
  *
  * The client may be of another version. Within v1 fields and values are only added: ignore unknown ones.
  */
@@ -11,15 +11,15 @@ import type { NodeLosses } from './unsteady.ts'
 
 export const STATE_VERSION = 'clarion.dev/state/v1'
 
-/** A list that ends: `more` items were left out. */
+/** A truncated list: `more` items were left out. */
 export interface Some<T> {
   readonly items: readonly T[]
   readonly more: number
 }
 
-interface Said {
+interface ResponseHeader {
   readonly apiVersion: typeof STATE_VERSION
-  /** The node that answers. */
+  /** The node whose speaker sends the response. */
   readonly node: string
   /** The program's version. */
   readonly version: string
@@ -27,37 +27,40 @@ interface Said {
   readonly at: string
 }
 
-/** `/state` */
-export interface SpeakerState extends Said {
+/** The response to `/state`. */
+export interface SpeakerState extends ResponseHeader {
   readonly kind: 'SpeakerState'
   /** Start of the speaker, RFC 3339. */
   readonly started: string
-  /** The reasons why it is not ready; empty when it is. */
+  /** The reasons why the speaker is not ready. The list is empty when it is ready. */
   readonly missing: readonly string[]
-  /** Gossip members, this speaker among them; null without gossip, where every speaker counts as alive. */
+  /** The gossip members, including this speaker. It is null without gossip, where every speaker counts as alive. */
   readonly members: Some<string> | null
-  /** Addresses of speakers that still use a former gossip key: they know no other. Missing before 0.2.0. */
+  /** The addresses of the speakers that know only a former gossip key. Missing before 0.2.0. */
   readonly onFormerKey?: readonly string[] | undefined
-  /** The verdict on its node. It is missing while the node is healthy, and before 0.10.0. */
+  /** The speaker's verdict on the health of its node. It is missing while the node is healthy, and before 0.10.0. */
   readonly health?: NodeHealth | undefined
-  /** Other nodes whose heartbeats this speaker hears. Missing before 0.2.0, and where it sends none. */
+  /** The other nodes whose heartbeats this speaker hears. Missing before 0.2.0, and if the speaker sends no heartbeats. */
   readonly heartbeatsFrom?: Some<string> | undefined
-  /** HeartbeatsNotHeard: living members with a card in the subnet of an interface, unheard there. Missing before 0.3.0. */
+  /**
+   * The living gossip members that have a NIC in the subnet of an interface, but whose heartbeats do not arrive there
+   * (HeartbeatsNotHeard). Missing before 0.3.0.
+   */
   readonly unheard?: Some<LinkOwner> | undefined
-  /** The nodes that it has lost in the last ten minutes. Missing before 0.4.0. */
+  /** The nodes whose heartbeats this speaker has lost in the last ten minutes. Missing before 0.4.0. */
   readonly losses?: readonly NodeLosses[] | undefined
-  /** Interfaces whose heartbeats are further apart than the profile asks. Missing before 0.4.0. */
+  /** The interfaces whose heartbeats are further apart than the failover profile asks for. Missing before 0.4.0. */
   readonly slowInterfaces?: readonly SlowInterface[] | undefined
-  /** The BGP peers that it dials, with states and counts for a bug report. Missing before 0.3.0. */
+  /** The BGP peers that the speaker dials, with states and counts for a bug report. Missing before 0.3.0. */
   readonly sessions?: Some<{ readonly name: string; readonly state: string; readonly routesSent: number }> | undefined
-  /** Missing before 0.9.0. */
+  /** The addresses whose packets a router seems to filter. Missing before 0.9.0. */
   readonly routerNotAnswering?: Some<RouterNotAnswering> | undefined
   readonly links: Some<LinkState>
   /** Addresses that this node answers for, or would if it could. */
   readonly addresses: Some<AddressState>
 }
 
-/** The router answers the node's own probes on the interface, but no request that has this address as its sender. */
+/** The router answers ARP or NDP requests from the node's own IP on the interface, but none that have this address as their sender. */
 export interface RouterNotAnswering {
   readonly address: string
   readonly interface: string
@@ -70,7 +73,7 @@ export const ROUTER_REMEDY =
 export interface SlowInterface {
   readonly interface: string
   readonly intervalMs: number
-  /** ManyMembers or BondDelay. */
+  /** Why the heartbeats are slower: ManyMembers or BondDelay. */
   readonly why: string
 }
 
@@ -81,42 +84,45 @@ export const SLOW_REMEDIES: Readonly<Record<string, string>> = {
 
 export interface LinkState {
   readonly name: string
-  /** Null for a link that is not used. */
+  /** Whether the link has a carrier. It is null for a link that is not used for announcing. */
   readonly carrier: boolean | null
-  /** Why it is not used for announcing; null if it is. */
+  /** Why the link is not used for announcing, or null if it is used. */
   readonly refused: string | null
-  /** Missing before 0.2.0. */
+  /** The link's MAC address. Missing before 0.2.0. */
   readonly mac?: string | undefined
-  /** It has no carrier, and is the node's only way into the subnet of an announced address. Missing before 0.13.0. */
+  /** The link has no carrier, and is the node's only path into the subnet of an announced address. Missing before 0.13.0. */
   readonly isNeeded?: boolean | undefined
 }
 
 /** An address and its owner, as this speaker has elected it. */
 export interface OwnerState {
   readonly address: string
-  /** Null: none. */
+  /** The node that owns the address, or null if none does. */
   readonly owner: string | null
-  /** The time when this speaker learned it, RFC 3339. */
+  /** When this speaker learned of that owner, in RFC 3339. */
   readonly since: string
   /** The reason of the last change, and the member whose coming or going caused it. */
   readonly because: string
   readonly member: string | null
-  /** The owner answers with the MAC of this node, whose speaker restarts, so traffic stays there. Missing before 0.3.0. */
+  /**
+   * The owner answers with the MAC of the node named here, whose speaker restarts, so that traffic stays on that node. Missing before
+   * 0.3.0.
+   */
   readonly standsInFor?: string | undefined
-  /** False: this speaker is the owner, and does not answer. */
+  /** False means that this speaker is the owner, but does not answer. */
   readonly answered?: boolean | undefined
   /** Whether a subnet of this speaker's node has the address. Missing if one of its links has no address or no IPv6, and before 0.3.0. */
   readonly inSubnet?: boolean | undefined
   /** If the owner differs between links: the node that answers on each link of this speaker's node. */
   readonly holders?: readonly LinkOwner[] | undefined
-  /** Another machine answers for it, as the owner has found out. */
+  /** Another machine that answers for the address, if the owner has found one. */
   readonly conflict?: MachineState | undefined
 }
 
 export interface MachineState {
   readonly mac: string
   readonly interface: string
-  /** It is this node of the cluster. */
+  /** The name of the machine's Node, if it belongs to the cluster. */
   readonly node?: string | undefined
 }
 
@@ -127,30 +133,30 @@ export interface LinkOwner {
 
 export interface AddressState extends OwnerState {
   readonly service: string
-  /** Links on which it is answered; none: on no link. */
+  /** The links on which the address is answered. The list may be empty. */
   readonly interfaces: readonly string[]
 }
 
-/** `/explain?service=NS/NAME` */
-export interface ServiceState extends Said {
+/** The response to `/explain?service=NS/NAME`. */
+export interface ServiceState extends ResponseHeader {
   readonly kind: 'ServiceState'
   readonly service: string
-  /** Why no node announces it; null if one may. */
+  /** Why no node may announce the Service, or null if some node may. */
   readonly refused: string | null
-  /** Why no node answers, or none for some address; null if one does. Speakers of 0.1 do not have it. */
+  /** Why no node answers for the Service, or for one of its addresses. It is null if all are answered, and missing in 0.1. */
   readonly unanswered?: UnansweredWords | null | undefined
   readonly pool: string | null
   readonly advertisements: readonly string[]
   /** Candidates in the order of the election, then the other nodes. */
   readonly candidates: Some<CandidateState>
   readonly addresses: readonly OwnerState[]
-  /** Links on which this node answers for it. */
+  /** The links on which this node answers for the Service. */
   readonly interfaces: readonly string[]
 }
 
 export interface CandidateState {
   readonly node: string
-  /** 1 is first; null: no candidate. */
+  /** The node's place in the election, beginning with 1. It is null if the node is no candidate. */
   readonly rank: number | null
   /** One of core's `Standing`, or a value of a later version. */
   readonly standing: Standing | (string & {})

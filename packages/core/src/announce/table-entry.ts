@@ -3,33 +3,33 @@ import type { ConflictPolicy, NodeView, ServiceKey } from '../facts.ts'
 import { type Announcement, type Interfaces, interfacesOn } from './announce.ts'
 
 /**
- * The worker's facts about one address: enough to elect and to answer without a question to any other part. It is plain data, because it
- * crosses threads.
+ * All that the speaker's worker thread needs to elect the owner of one address and to answer for it. It is plain data, because it is sent
+ * from the main thread.
  */
 export interface TableEntry {
   readonly address: Ip
   readonly service: ServiceKey
-  /** In the order of their hashes, whether alive or not. */
+  /** The nodes that may announce the address, in the order of their hashes, whether their speakers are alive or not. */
   readonly candidates: readonly string[]
-  /** The same in the order of preferredNodeSelectors, which applies while all gossip members know it. */
+  /** The candidates in the order of preferredNodeSelectors. This order applies only while all gossip members support it. */
   readonly preferred?: readonly string[] | undefined
-  /** Candidates on nodes that are neither cordoned nor unavailable; undefined: all of them. */
+  /** The candidates that are neither cordoned nor unavailable. Undefined means that all candidates are alike. */
   readonly lasting?: readonly string[] | undefined
-  /** The last candidates, which have the condition NetworkUnavailable; undefined: none. */
+  /** The candidates with the condition NetworkUnavailable, if any. They come last in both orders. */
   readonly unavailable?: readonly string[] | undefined
-  /** Candidates whose pods all terminate, while another one has a ready pod; undefined: none. */
+  /** The candidates whose pods all terminate, while another candidate has a ready pod. Undefined means none. */
   readonly terminating?: readonly string[] | undefined
-  /** The address whose hash gives the order: the first of the Service. */
+  /** The address whose hashes give the order. It is the first address of the Service, so that all its addresses have one owner. */
   readonly rankedBy: Ip
-  /** On this node; none: no advertisement selects it. */
+  /** The interfaces on which this node announces the address. The list is empty if no advertisement selects the node. */
   readonly interfaces: Interfaces
-  /** The reaction to another machine that answers for it; undefined: warn. */
+  /** What to do if another machine answers for the address. Undefined means `warn`. */
   readonly conflict?: ConflictPolicy | undefined
 }
 
 export type TableDelta = { readonly do: 'set'; readonly entry: TableEntry } | { readonly do: 'delete'; readonly address: Ip }
 
-/** The fields that come from the Service that decides about an address. */
+/** Builds the entry of an address for the node `self`, from the announcement of its Service. */
 export function tableEntry(announcement: Announcement, address: Ip, self: NodeView): TableEntry {
   const { service, candidates, byHash, lasting, unavailable, terminating, ips, conflict } = announcement
   const interfaces = interfacesOn(announcement, self)
@@ -43,7 +43,6 @@ export function tableEntry(announcement: Announcement, address: Ip, self: NodeVi
   return { address, service, candidates: byHash ?? candidates, rankedBy: ips[0] ?? address, interfaces, ...optional }
 }
 
-/** Whether two entries are the same. */
 export function sameEntry(a: TableEntry, b: TableEntry): boolean {
   return (
     a.service === b.service &&

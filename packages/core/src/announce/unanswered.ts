@@ -1,6 +1,6 @@
 /**
- * Why no node answers for a Service: one reason, one sentence and one remedy for each case. The speaker's log, the condition
- * clarion.dev/Announced and the command line use them.
+ * Why no node answers for a Service: one reason, one message and one remedy for each case. The speaker's log, the condition
+ * clarion.dev/Announced and the command line all use them.
  */
 import { HEALTH_WORDS } from '../node-health.ts'
 import type { Announcement, Interfaces, NotAnnounced } from './announce.ts'
@@ -12,21 +12,21 @@ export interface Unanswered extends UnansweredWords {
   readonly why: ServiceReason | NodeReason
 }
 
-/** As a program of another version may write it. */
+/** A reason with its texts. `why` is any string here, because a program of another version may have written it. */
 export interface UnansweredWords {
   readonly why: string
   readonly message: string
-  /** In the imperative. */
+  /** What the operator should do, in the imperative. */
   readonly remedy: string
 }
 
-/** Reasons that hold on every node. */
-type ServiceReason = NotAnnounced['why'] | 'NoCandidate' // each node has a reason of its own
+/** The reasons that concern the Service as a whole. */
+type ServiceReason = NotAnnounced['why'] | 'NoCandidate' // the nodes have different reasons, or there is no node
 
-/** Reasons of single nodes. */
+/** The reasons that concern a single node. */
 type NodeReason = OutOfTheRunning | 'NoSpeaker' | OwnFault
 
-/** Why the owner does not answer; only its own speaker knows. */
+/** Why the elected owner does not answer. Only its own speaker can know these reasons. */
 export type OwnFault = 'AddressConflict' | 'ConfigNotLoaded' | 'NoLinks' | 'LinksCut' | 'InterfaceMissing' | 'SocketClosed'
 
 interface NodeFault {
@@ -34,7 +34,7 @@ interface NodeFault {
   readonly why: NodeReason
   /** The interfaces that the node does not have. */
   readonly interfaces?: readonly string[]
-  /** MACs that answer in its place. */
+  /** The MACs of other machines that answer for the address in the node's place. */
   readonly machines?: readonly string[]
 }
 
@@ -58,7 +58,7 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
   NoCandidate: ['the cluster has no Node', 'see whether the speakers may list Nodes'],
 }
 
-/** The text after the name of a node. */
+/** The message and remedy for each reason of a node. The message follows the node's name, so "it" is the node. */
 export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
   Owner: ['it answers', ''],
   Cordoned: ['the node is cordoned', 'uncordon the node after its maintenance: until then it answers only if no other node can'],
@@ -113,7 +113,10 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
   SocketClosed: ['its speaker cannot open a packet socket', 'see LinkFault in the log of its speaker'],
 }
 
-/** `alive`: nodes whose speakers are heard. `own`: facts of the owner's speaker. Undefined: every address is answered for. */
+/**
+ * Returns why no node answers for a Service, or undefined if all its addresses are answered. `alive` has the nodes whose speakers are
+ * heard, and `own` is the problem that the owner's speaker has found with itself, if any.
+ */
 export function unanswered(
   decision: Announcement | NotAnnounced,
   alive: ReadonlySet<string>,
@@ -127,7 +130,7 @@ export function unanswered(
   return own === undefined ? undefined : ofNodes([own])
 }
 
-/** Why the links of a node let it answer for none of the addresses; undefined: they are no reason. */
+/** Returns why the node's links let it answer on none of `interfaces`, or undefined if at least one link can. */
 export function ownFault(
   interfaces: Interfaces,
   links: readonly { readonly name: string; readonly carrier: boolean }[],
@@ -143,17 +146,17 @@ function ofService(why: ServiceReason): Unanswered {
   return { why, message, remedy }
 }
 
-/** The common reason, if all nodes have the same. */
+/** Sums up the reasons of several nodes. If all have the same reason, that is the result's reason, and otherwise it is NoCandidate. */
 function ofNodes(nodes: readonly NodeFault[]): Unanswered {
   const byReason = [...Map.groupBy(nodes, ({ why }) => why)]
-  const said = byReason.map(([why, those]) => {
-    const names = those.map(({ node }) => node)
-    const details = those.flatMap(({ interfaces = [], machines = [] }) => [...interfaces, ...machines])
+  const parts = byReason.map(([why, faults]) => {
+    const names = faults.map(({ node }) => node)
+    const details = faults.flatMap(({ interfaces = [], machines = [] }) => [...interfaces, ...machines])
     return `${few(names, ', ')}: ${OF_NODE[why][0]}${details.length === 0 ? '' : `: ${few(details, ', ')}`}`
   })
   const [only] = byReason
   if (only === undefined) return ofService('NoCandidate')
-  const message = `no node answers (${said.join('; ')})`
+  const message = `no node answers (${parts.join('; ')})`
   if (byReason.length === 1) return { why: only[0], message, remedy: OF_NODE[only[0]][1] }
   return { why: 'NoCandidate', message, remedy: byReason.map(([why]) => OF_NODE[why][1]).join('; or ') }
 }
@@ -161,32 +164,33 @@ function ofNodes(nodes: readonly NodeFault[]): Unanswered {
 /** The remedy that would let a node answer, by its standing. A speaker of a later version may send an unknown value. */
 export function standingRemedy(standing: string): string {
   const known: Readonly<Record<string, Words | undefined>> = OF_NODE
-  return (Object.hasOwn(known, standing) ? known[standing]?.[1] : undefined) ?? LATER
+  return (Object.hasOwn(known, standing) ? known[standing]?.[1] : undefined) ?? UNKNOWN_WORD_REMEDY
 }
 
-/** The same for a speaker that sends only the reason. */
+/** Returns the message and remedy for the reason of a Service, when a speaker has sent only the reason. */
 export function unansweredBecause(why: string): Pick<Unanswered, 'message' | 'remedy'> {
   const known: Readonly<Record<string, Words | undefined>> = OF_SERVICE
-  const [message, remedy] = (Object.hasOwn(known, why) ? known[why] : undefined) ?? [why, LATER]
+  const [message, remedy] = (Object.hasOwn(known, why) ? known[why] : undefined) ?? [why, UNKNOWN_WORD_REMEDY]
   return { message, remedy }
 }
 
-const LATER = 'use the clarion command of the speaker’s version: this one does not know the word'
+const UNKNOWN_WORD_REMEDY = 'use the clarion command of the speaker’s version: this one does not know the word'
 
-/** For a message that stands alone. */
+/** Joins reason, message and remedy into one text, as conditions and statuses carry it. */
 export function unansweredText({ why, message, remedy }: UnansweredWords): string {
   return `${why}: ${message}. ${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`
 }
 
-/** The facts behind `unansweredText`; undefined for any other text. */
+/** Parses a text of `unansweredText` back into its parts. Returns undefined for any other text. */
 export function readUnanswered(text: string): UnansweredWords | undefined {
   const [, why, message, remedy] = /^(\w+): (.+?)\. (.+)\.$/.exec(text) ?? []
   if (why === undefined || message === undefined || remedy === undefined) return undefined
   return { why, message, remedy: `${remedy.charAt(0).toLowerCase()}${remedy.slice(1)}` }
 }
 
-const MAX_NAMES = 16 // a message is read by people
+const MAX_NAMES = 16 // keeps a message readable
 
+/** Joins the first MAX_NAMES words, and adds how many were left out. */
 export function few(words: readonly string[], between: string): string {
   const more = words.length - MAX_NAMES
   return more <= 0 ? words.join(between) : `${words.slice(0, MAX_NAMES).join(between)} and ${more} more`

@@ -1,4 +1,7 @@
-/** A node that the others lose again and again. The page, `doctor` and the alert ClarionNodeLostRepeatedly use these numbers and words. */
+/**
+ * Finds "unsteady" nodes, whose heartbeats the other speakers lose again and again. The web UI, `doctor` and the alert
+ * ClarionNodeLostRepeatedly share these numbers and texts.
+ */
 
 export const LOSSES_WITHIN_MS = 600_000
 const MIN_LOSSES = 3
@@ -12,7 +15,7 @@ export interface NodeLosses {
 /** Takes the counts of all speakers, and returns the highest one of each node that was lost too often. */
 export function findUnsteadyNodes(reports: readonly (readonly NodeLosses[])[]): readonly NodeLosses[] {
   const often = reports.flat().filter(({ count }) => count >= MIN_LOSSES)
-  return [...new Map(often.toSorted((a, b) => a.count - b.count).map((one) => [one.node, one])).values()]
+  return [...new Map(often.toSorted((a, b) => a.count - b.count).map((losses) => [losses.node, losses])).values()]
 }
 
 export const describeLosses = (count: number): string => `its heartbeats were lost ${count} times in ten minutes`

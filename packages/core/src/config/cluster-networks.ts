@@ -1,9 +1,9 @@
 /**
- * Pools that contain addresses which the cluster itself uses: of nodes, of pods, cluster IPs. Some clusters of one node mean it so. Such a
- * pool is valid and warned of, and these addresses are assigned last.
+ * Finds the addresses in pools that the cluster itself uses for nodes, pods or cluster IPs. Some single-node clusters do that on purpose.
+ * So such a pool is valid, but gets a warning, and these addresses are assigned last.
  *
- * Addresses in spec.externalIPs are assigned last too: Envoy Gateway lists a Gateway's address there. Any tenant can write that field, so it
- * must not block a pool, and it is warned of only when another Service has the address.
+ * Addresses in spec.externalIPs are assigned last too, because Envoy Gateway lists a Gateway's address there. Any tenant can write that
+ * field, so it must not block a pool, and it causes a warning only when another Service has the address.
  */
 import {
   BITS,
@@ -24,9 +24,9 @@ import { firstPlace } from '../sorted.ts'
 import type { Nodes } from './bgp/local-pref.ts'
 import { type ConfigFault, faultAt } from './fault.ts'
 
-const MAX_WARNINGS = 5 // warnings of one pool: a pool that lies over the whole network would name each node
+const MAX_WARNINGS = 5 // for each pool; one that covers the whole network would otherwise name every node
 
-/** The objects of the API that show them. */
+/** The objects that show which addresses the cluster itself uses. */
 export interface ClusterNetworks {
   readonly nodes?: Nodes | undefined
   readonly services?:
@@ -38,14 +38,15 @@ export interface ClusterNetworks {
 
 /** RFC 4291, 2.6.1: every router answers for the first address of a network, and so do nodes, because they forward. */
 const ANYCAST = 'the subnet-router anycast address of the nodes'
-const HOSTS = 2n ** 64n // addresses of an IPv6 network
+const HOSTS = 2n ** 64n // the number of addresses in an IPv6 /64
 
+/** An address or a network that the cluster itself uses. */
 interface Used {
   readonly cidr: Cidr
   readonly fault: 'AddressOfNode' | 'AddressOfService'
-  /** After `is`. It is undefined if the use needs no warning. */
+  /** What the address is used for, worded to follow "is" in a warning. It is undefined if the use needs no warning. */
   readonly what: string | undefined
-  /** It is a single address of this node. */
+  /** The name of the node, if `cidr` is one of its own addresses. */
   readonly node?: string | undefined
 }
 
@@ -59,7 +60,7 @@ export interface PoolsInCluster {
   readonly warnings: readonly ConfigFault[]
 }
 
-/** O((pools + networks) log pools) */
+/** Adds `usedByCluster` and `nodeIps` to the pools, and warns of the overlaps. O((pools + networks) log pools) */
 export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetworks): PoolsInCluster {
   const byFamily = Map.groupBy(
     pools.flatMap(({ name, cidrs }) => cidrs.map((cidr): Block => ({ pool: name, cidr }))),
@@ -69,19 +70,19 @@ export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetw
   const warnings = new Map<string, ConfigFault[]>()
   const used = new Map<string, Cidr[]>()
   const ofNodes = new Map<string, (readonly [Ip, string])[]>()
-  for (const one of usedBy(networks)) {
-    const { cidr } = one
+  for (const use of usedBy(networks)) {
+    const { cidr } = use
     const blocks = byFamily.get(cidr.family) ?? []
-    let warned: string | undefined
+    let lastWarnedPool: string | undefined
     for (let i = firstPlace(blocks, (block) => cidrLast(block.cidr) < cidr.first); i < blocks.length; i++) {
       const block = blocks[i]
       if (block === undefined || block.cidr.first > cidrLast(cidr)) break
-      listOf(used, block.pool).push(block.cidr.length > cidr.length ? block.cidr : cidr) // one lies in the other
-      if (one.node !== undefined) listOf(ofNodes, block.pool).push([ipFromInt(cidr.first, cidr.family), one.node])
-      if (warned === block.pool || one.what === undefined) continue
-      warned = block.pool
+      listOf(used, block.pool).push(block.cidr.length > cidr.length ? block.cidr : cidr) // the smaller network, which lies in the other
+      if (use.node !== undefined) listOf(ofNodes, block.pool).push([ipFromInt(cidr.first, cidr.family), use.node])
+      if (lastWarnedPool === block.pool || use.what === undefined) continue
+      lastWarnedPool = block.pool
       const faults = listOf(warnings, block.pool)
-      if (faults.length < MAX_WARNINGS) faults.push(faultOf(block.pool, one))
+      if (faults.length < MAX_WARNINGS) faults.push(faultOf(block.pool, use))
     }
   }
   return {
@@ -95,12 +96,12 @@ export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetw
   }
 }
 
-/** A pool that has nothing but addresses of nodes in a family is meant so. */
+/** Returns the node addresses that are in the pool by accident. If a pool has nothing but node addresses in a family, that is intended. */
 function keepAccidental({ cidrs }: PoolView, nodeIps: ReadonlyMap<Ip, string>): ReadonlyMap<Ip, string> {
   const byFamily = Map.groupBy(nodeIps, ([ip]) => familyOf(ip))
   const sizeOf = (family: Family) =>
     cidrs.reduce((sum, cidr) => (cidr.family === family ? sum + cidrLast(cidr) - cidr.first + 1n : sum), 0n)
-  return new Map([...byFamily].flatMap(([family, its]) => (BigInt(its.length) < sizeOf(family) ? its : [])))
+  return new Map([...byFamily].flatMap(([family, ofFamily]) => (BigInt(ofFamily.length) < sizeOf(family) ? ofFamily : [])))
 }
 
 function* usedBy({ nodes, services, serviceCidrs }: ClusterNetworks): IterableIterator<Used> {
@@ -121,7 +122,9 @@ function* usedBy({ nodes, services, serviceCidrs }: ClusterNetworks): IterableIt
   }
   for (const [key, { clusterIps = [] }] of services ?? []) {
     for (const ip of clusterIps) {
-      const cidr = known.some((one) => cidrContains(one.cidr, ip)) ? undefined : parseCidr(`${ip}/${ip.includes(':') ? 128 : 32}`)
+      const cidr = known.some((serviceCidr) => cidrContains(serviceCidr.cidr, ip))
+        ? undefined
+        : parseCidr(`${ip}/${ip.includes(':') ? 128 : 32}`)
       if (cidr !== undefined) yield { cidr, fault: 'AddressOfService', what: `the cluster IP of Service ${key}` }
     }
   }
@@ -152,7 +155,7 @@ function listOf<T>(lists: Map<string, T[]>, name: string): T[] {
   return list
 }
 
-/** Ascending, IPv4 first; none lies in another. */
+/** Drops the networks that lie in another one, and sorts the others in ascending order, IPv4 first. */
 function outermost(cidrs: readonly Cidr[]): readonly Cidr[] {
   const sorted = cidrs.toSorted(
     (a, b) => BITS[a.family] - BITS[b.family] || (a.first === b.first ? a.length - b.length : a.first < b.first ? -1 : 1),

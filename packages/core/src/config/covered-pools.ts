@@ -3,6 +3,7 @@ import { byText, type ConfigFault, faultAt, itemOf, type Place, quote } from './
 import type { LabelSelector } from './objects.ts'
 import { matches, readSelectors } from './selector.ts'
 
+/** The fields by which an advertisement chooses its pools. */
 export interface Covering {
   readonly ipAddressPools: readonly string[]
   readonly ipAddressPoolSelectors: readonly LabelSelector[]
@@ -19,27 +20,28 @@ export function indexPools(pools: readonly PoolView[]): PoolIndex {
 }
 
 /**
- * The pools of an advertisement: the named and the selected ones, or all if it has neither. A named pool that does not exist may come
- * later. An advertisement for all of them has the index's own set.
+ * Returns the pools of an advertisement: the named and the selected ones, or all if it has neither list. A named pool that does not exist
+ * is only a warning, because it may be created later. All advertisements for all pools share the index's set of names.
  */
 export function readCoveredPools(
   { ipAddressPools, ipAddressPoolSelectors }: Covering,
   at: (field: string) => Place,
   { pools, names: existing }: PoolIndex,
 ): { readonly pools: ReadonlySet<string>; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const { seen, ...said } = readNames(ipAddressPools, at('spec.ipAddressPools'), existing, ['PoolUnknown', 'IPAddressPool'])
+  const { seen, ...problems } = readNames(ipAddressPools, at('spec.ipAddressPools'), existing, ['PoolUnknown', 'IPAddressPool'])
   const { selectors, faults } = readSelectors(ipAddressPoolSelectors, at('spec.ipAddressPoolSelectors'))
   const named = [...seen].filter((name) => existing.has(name))
-  const selected = selectors.length === 0 ? [] : pools.filter(({ labels }) => selectors.some((one) => matches(one, labels)))
+  const selected =
+    selectors.length === 0 ? [] : pools.filter(({ labels }) => selectors.some((selector) => matches(selector, labels)))
   const all = ipAddressPools.length === 0 && ipAddressPoolSelectors.length === 0
   return {
     pools: all ? existing : new Set([...named, ...selected.map(({ name }) => name)].sort(byText)),
-    faults: [...said.faults, ...faults],
-    warnings: said.warnings,
+    faults: [...problems.faults, ...faults],
+    warnings: problems.warnings,
   }
 }
 
-/** Names of objects: no name twice, and a warning for each object that does not exist. */
+/** Checks a list of object names. A name that is listed twice is an error, and one that does not exist is a warning. */
 export function readNames(
   written: readonly string[],
   place: Place,

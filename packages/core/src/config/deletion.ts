@@ -1,19 +1,20 @@
-/** What distinguishes an operator's deletion from the loss of a CRD. */
+/** What tells an operator's deletion of objects from the deletion of their CRD, which removes them too. */
 import type { ServiceKey, ServiceView } from '../facts.ts'
 
-/** The deletion of the last object of a kind was meant if the kind still exists after this time. */
+/** If a kind still exists this long after its last object was deleted, the deletion was deliberate. */
 export const DELIBERATE_MS = 10_000
 
 /** Objects that are deleted together follow each other within this time. */
 export const FOLLOW_MS = 1_000
 
+/** The evidence about why objects have vanished. */
 export interface Signs {
-  /** Kinds that are not served, or that a full list found empty after it had objects. */
+  /** The kinds that the API server no longer serves, or that a relist found empty after they had objects. */
   readonly gone: ReadonlySet<string>
-  /** Kinds whose watch is interrupted: a deleted object may be back. */
+  /** The kinds whose watch is interrupted, so that a deleted object may be back without our knowledge. */
   readonly stale: ReadonlySet<string>
-  /** Milliseconds, monotonic. */
+  /** Monotonic time in milliseconds. */
   readonly now: number
-  /** Objects are kept only for the addresses of these. */
+  /** Deleted objects stay in force only while the addresses of these Services depend on them. */
   readonly services: ReadonlyMap<ServiceKey, Pick<ServiceView, 'ips' | 'allocatedFromPool'>>
 }

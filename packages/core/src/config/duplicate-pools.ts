@@ -1,6 +1,7 @@
 /**
- * Twins are pools with exactly the same addresses. The webhook admits them, because a tool that deletes last renames a pool in this way.
- * They still overlap, so the last valid configuration stays in force until one is deleted.
+ * Handles duplicates, which are pools with exactly the same addresses. The webhook admits them, because tools rename a pool by creating
+ * the new one before they delete the old one. Duplicates still overlap, so the last valid configuration stays in force until one is
+ * deleted.
  */
 import { cidrText } from '@clarion/inet'
 import type { Configuration } from '../facts.ts'
@@ -9,15 +10,18 @@ import type { ConfigObject, ConfigObjects, IPAddressPoolSpec } from './objects.t
 import { readPools } from './pools.ts'
 import { type Beside, readConfig } from './read-config.ts'
 
-/** The addresses of a pool as one text; a pool with faults is like no other. */
+/** Returns a text that is equal for pools with the same addresses. A pool with errors equals no other. */
 export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
   const { pools, faults } = readPools([pool])
   return faults.length > 0 ? pool.name : pools.flatMap(({ cidrs }) => cidrs.map(cidrText).sort()).join()
 }
 
 /**
- * A controller that starts beside twins has no last valid configuration, so it leaves out the younger twins. The other pools must equal
- * those of the `kept` copy. The speakers have refused any later edit, so that edit would move Services to addresses that nobody announces.
+ * Reads the configuration without the younger one of duplicate pools, for a controller that starts while they exist and so has no last
+ * valid configuration.
+ *
+ * It returns undefined unless the remaining pools equal those of the stored copy `kept`. The speakers have refused any later edit, so
+ * that edit would move Services to addresses that nobody announces.
  */
 export function readWithoutDuplicates(
   objects: ConfigObjects,

@@ -1,15 +1,15 @@
-/** A fault of the operator's configuration, in a form that a person, a condition and a test can all use. */
+/** An error or a warning about the operator's configuration, in a form that a person, a condition and a test can all use. */
 export interface ConfigFault {
   readonly fault: ConfigFaultWord
-  /** `IPAddressPool/web` */
+  /** The kind and name of the object, such as `IPAddressPool/web`. */
   readonly object: string
-  /** `spec.addresses[1]` */
+  /** The path of the field, such as `spec.addresses[1]`. */
   readonly field: string
-  /** The faulty text; empty where something is missing. */
+  /** The faulty value. It is empty if the problem is that something is missing. */
   readonly entry: string
-  /** One sentence that stands alone: it names object and field, and holds the fragment of MetalLB's that tools match on. */
+  /** A message that stands alone, because it names object and field. It contains MetalLB's words where tools match on them. */
   readonly message: string
-  /** The nodes on which a BGP fault counts, sorted. undefined: on all, or the nodes are unknown. */
+  /** The nodes that a BGP fault affects, sorted. It is undefined if all are affected, or if the nodes are unknown. */
   readonly nodes?: readonly string[]
 }
 
@@ -56,7 +56,7 @@ export type ConfigFaultWord =
   | 'KeepaliveLongerThanHold'
   | 'PasswordTwice'
   | 'ProfileInUse' // refuses a deletion
-  | 'PoolTwice' // a warning at admission; afterwards they overlap
+  | 'PoolTwice' // a warning at admission; once stored, the two pools cause AddressesOverlap
   // Warnings: the configuration is valid all the same.
   | 'PoolUnknown'
   | 'PeerUnknown'
@@ -96,7 +96,9 @@ const MAX_NAMED_NODES = 5
 /** The message of a fault without its object, for a list that shows the object beside it. */
 export const faultWithoutObject = ({ object, message }: ConfigFault): string => message.replace(`${object}, `, '')
 
-/** The same fault, with its nodes in the message. Faults are compared without them, because nodes come and go. */
+/**
+ * Appends the affected nodes to the message of a fault. Do that only for display: faults are compared by message, and nodes come and go.
+ */
 export function nameNodes(fault: ConfigFault): ConfigFault {
   const { nodes, message } = fault
   if (nodes === undefined) return fault
@@ -105,34 +107,34 @@ export function nameNodes(fault: ConfigFault): ConfigFault {
   return { ...fault, message: `${message} (this affects ${where})` }
 }
 
-/** The place of one item of a list. */
+/** Returns the place of one item in the list at `place`. */
 export function itemOf(place: Place, index: number): Place {
   return { object: place.object, field: `${place.field}[${index}]` }
 }
 
-/** One order for the same faults, whatever the order in which they were found: by object, field (indexes in numeric order) and sentence. */
+/** Sorts faults by object, field and message, so that their order does not depend on how they were found. */
 export function sortFaults(faults: readonly ConfigFault[]): readonly ConfigFault[] {
   return faults.toSorted(
-    (a, b) => byText(a.object, b.object) || byText(countable(a.field), countable(b.field)) || byText(a.message, b.message),
+    (a, b) => byText(a.object, b.object) || byText(padIndexes(a.field), padIndexes(b.field)) || byText(a.message, b.message),
   )
 }
 
-/** Indexes padded, so that [10] comes after [9]. */
-function countable(field: string): string {
+/** Pads the indexes in a field's path, so that [10] sorts after [9]. */
+function padIndexes(field: string): string {
   return field.replace(/\d+/g, (digits) => digits.padStart(8, '0'))
 }
 
-/** The order of UTF-16 code units, the same on every machine. */
+/** Compares by UTF-16 code units, which unlike a locale's order is the same on every machine. */
 export function byText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** Quoted, control characters escaped, and cut to a readable length. */
+/** Quotes a user's text for a message. It escapes control characters, and cuts the text to a readable length. */
 export function quote(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)
 }
 
-/** A fault per name that several objects of a kind have. An API server has no such objects, but a folder of manifests may. */
+/** Reports each name that several objects of one kind have. That cannot happen in an API server, but it can in a folder of manifests. */
 export function namesTwice(
   objects: readonly { readonly name: string }[],
   kind: string,

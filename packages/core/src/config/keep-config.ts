@@ -1,12 +1,14 @@
 /**
- * Keeps the configuration in force when the operator's objects vanish: `helm uninstall metallb` deletes the CRDs, and every pool and
- * advertisement with them (allocation.md). The last objects of a missing kind stay in force for announcing, until there are new ones or
- * no address depends on them.
+ * Keeps the configuration in force when the operator's objects vanish. `helm uninstall metallb` deletes the CRDs, and with them every
+ * pool and advertisement (allocation.md). The last objects of a missing kind are then "kept": speakers go on announcing by them, until
+ * there are new ones or no address depends on them.
  *
- * Pools always stay. The controller's guard decides whether a Service keeps its address, and the Service's status shows the result.
- * Advertisements: an operator who deletes the only one means it, but the deletion of a CRD also deletes them one by one. A moment later the
- * difference shows. So they stay for that moment, and for good if the kind is gone, was found empty as a whole, or the pools went too.
- * One of several stays for a second, in which its pool may follow: the pool's Services then keep it (announce/former-pools.ts).
+ * - The last pools are always kept. The controller's release guard decides whether a Service keeps its address, and the Service's status
+ *   shows the result.
+ * - The last advertisements may have been deleted on purpose, or one by one with their CRD, and the difference shows only later. So they
+ *   stay for DELIBERATE_MS. They are kept for good if the kind is gone, if a relist found it empty, or if the pools went too.
+ * - One of several advertisements stays for a second (FOLLOW_MS), in which its pool may be deleted too. The pool's Services then keep the
+ *   advertisement (announce/former-pools.ts).
  */
 import { keepBgp, type OpenDeletions } from './bgp/keep-bgp.ts'
 import { DELIBERATE_MS, FOLLOW_MS, type Signs } from './deletion.ts'
@@ -17,18 +19,21 @@ import { readPools } from './pools.ts'
 export type KeptKind = 'IPAddressPool' | 'L2Advertisement' | BgpKind
 
 export interface KeptConfig {
-  /** In force. */
+  /** The objects in force, including the deleted ones that are kept. */
   readonly objects: ConfigObjects
-  /** Kinds of which none is left; the last objects are in force. */
+  /** The kinds of which no object is left, and whose last objects stay in force. */
   readonly kept: readonly KeptKind[]
-  /** Until then it is open whether the operator meant to delete the advertisements. */
+  /** All L2Advertisements were deleted. They stay until this time, by which it shows whether the operator meant that. */
   readonly openUntil: number | undefined
-  /** Until then deleted L2Advertisements stay beside the present ones. */
+  /** Until this time, deleted L2Advertisements stay in force beside the remaining ones. */
   readonly graceUntil?: number | undefined
   readonly bgpDeletions?: OpenDeletions | undefined
   /** The times at which deletions of BGP objects take effect. */
   readonly bgpDueAt?: readonly number[] | undefined
-  /** Deleted advertisements. `objects` has them narrowed. */
+  /**
+   * This field and the next have deleted advertisements as they were written. `objects` has them narrowed to the pools that depend on
+   * them.
+   */
   readonly keptL2?: KeptAdvertisements<L2AdvertisementSpec> | undefined
   readonly keptBgp?: KeptAdvertisements<BGPAdvertisementSpec> | undefined
 }
@@ -43,7 +48,10 @@ export const NOTHING_KEPT: KeptConfig = {
 export const keepsObjects = ({ kept, openUntil, graceUntil, bgpDeletions }: KeptConfig): boolean =>
   kept.length > 0 || openUntil !== undefined || graceUntil !== undefined || Boolean(bgpDeletions?.size)
 
-/** The next configuration in force. Must be called again at each time that it names, and while it keeps objects after changes of Services. */
+/**
+ * Returns the configuration in force, given the objects that were just `read`. Call it again at each time that the result names, and
+ * after each change of Services while deleted objects are kept.
+ */
 export function keepConfig(before: KeptConfig, read: ConfigObjects, signs: Signs): KeptConfig {
   const { keptL2, keptBgp } = before
   const last = withAdvertisements(before, keptL2?.asWritten, keptBgp?.asWritten)
@@ -58,13 +66,13 @@ export function keepConfig(before: KeptConfig, read: ConfigObjects, signs: Signs
   const isBgpDeleted = bgpObjects !== undefined && read.bgp?.advertisements.length === 0 && bgpObjects.advertisements.length > 0
   const l2 = isL2Deleted ? narrowAdvertisements(l2Advertisements, keptL2?.protects, inUse, pools) : undefined
   const bgp = isBgpDeleted ? narrowAdvertisements(bgpObjects.advertisements, keptBgp?.protects, inUse, pools) : undefined
-  // The kinds that nothing depends on are judged again, as if they had never had objects.
+  // A kind that no address depends on is evaluated again, as if it had never had objects.
   const needed = withAdvertisements(last, isL2Deleted && !l2 ? [] : undefined, isBgpDeleted && !bgp ? [] : undefined)
   const next = withAdvertisements(keepDeleted(needed, read, signs), l2?.inForce, bgp?.inForce)
   return { ...next, ...(l2 && { keptL2: l2.kept }), ...(bgp && { keptBgp: bgp.kept }) }
 }
 
-/** undefined leaves a list as it is. */
+/** Replaces the L2Advertisements and the BGPAdvertisements of a configuration. Pass undefined to leave a list as it is. */
 function withAdvertisements(
   config: KeptConfig,
   l2Advertisements = config.objects.l2Advertisements,
@@ -111,7 +119,7 @@ function keepLayer2(before: KeptConfig, read: ConfigObjects, { gone, stale, now 
   return now < openUntil || stale.has('L2Advertisement') ? { ...withDeleted, openUntil } : asRead
 }
 
-/** For the operator. */
+/** Tells the operator which kinds have vanished, and how many of their objects stay in force. */
 export function keptMessage({ objects, kept, keptL2, keptBgp }: KeptConfig): string {
   const counts = {
     IPAddressPool: objects.pools.length,

@@ -15,13 +15,13 @@ export interface KeptAdvertisements<Spec> {
   readonly protects: ReadonlySet<Ip>
 }
 
-/** The addresses of one Service. They have no pool while that is deleted, and it may come back. */
+/** The addresses of one Service. `pool` is undefined while their pool is deleted; it may come back. */
 export interface AddressesInUse {
   readonly ips: readonly Ip[]
   readonly pool: string | undefined
 }
 
-/** Addresses that never came from a pool belong to another load balancer. */
+/** Lists the addresses of all Services. Those that never came from a pool are left out, because they belong to another load balancer. */
 export function findAddressesInUse(services: Signs['services'], pools: readonly PoolView[]): readonly AddressesInUse[] {
   return [...services.values()].flatMap((service) => {
     const { ips, allocatedFromPool } = service
@@ -31,7 +31,10 @@ export function findAddressesInUse(services: Signs['services'], pools: readonly 
   })
 }
 
-/** Returns undefined when no address depends on them. Without `protects` they were deleted just now. */
+/**
+ * Restricts deleted advertisements to the pools of the addresses that they protect, or returns undefined if no address depends on them.
+ * `protects` comes from the previous call, and is undefined if they were deleted just now.
+ */
 export function narrowAdvertisements<Spec extends Covering>(
   asWritten: readonly ConfigObject<Spec>[],
   protects: ReadonlySet<Ip> | undefined,
@@ -52,7 +55,7 @@ export function narrowAdvertisements<Spec extends Covering>(
   const inForce = covering.flatMap(({ object, covered }) => {
     const ipAddressPools = covered.filter((pool) => needed.has(pool))
     if (ipAddressPools.length === covered.length) return object
-    // An empty list would mean all pools.
+    // An advertisement without any needed pool is dropped, because an empty list would mean all pools.
     return ipAddressPools.length === 0 ? [] : { ...object, spec: { ...object.spec, ipAddressPools, ipAddressPoolSelectors: [] } }
   })
   const isWhole = asWritten.every((object, i) => object === inForce[i])

@@ -1,4 +1,4 @@
-/** L2Advertisements as the rules see them (metallb-compatibility.md#objects). */
+/** Parses and validates L2Advertisements (metallb-compatibility.md#objects). */
 import type { AdvertisementView, PoolView } from '../facts.ts'
 import { anyOf } from './bgp/local-pref.ts'
 import { indexPools, type PoolIndex, readCoveredPools } from './covered-pools.ts'
@@ -8,7 +8,7 @@ import { parseSelector, readSelectors } from './selector.ts'
 
 type L2AdvertisementObject = ConfigObject<L2AdvertisementSpec>
 
-/** By name. A named pool that does not exist is a warning: it may come later. */
+/** Returns the advertisements in order of name. A named pool that does not exist is only a warning, because it may be created later. */
 export function readL2Advertisements(
   objects: readonly L2AdvertisementObject[],
   pools: readonly PoolView[],
@@ -18,7 +18,7 @@ export function readL2Advertisements(
   readonly warnings: readonly ConfigFault[]
 } {
   const index = indexPools(pools)
-  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index))
+  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readAdvertisement(object, index))
   return {
     advertisements: withoutRepeats(read.map(({ view }) => view)),
     faults: [...read.flatMap(({ faults }) => faults), ...namesTwice(objects, 'L2Advertisement', 'AdvertisementNameTwice')],
@@ -26,7 +26,7 @@ export function readL2Advertisements(
   }
 }
 
-function readOne({ name, spec }: L2AdvertisementObject, pools: PoolIndex) {
+function readAdvertisement({ name, spec }: L2AdvertisementObject, pools: PoolIndex) {
   const at = (field: string): Place => ({ object: `L2Advertisement/${name}`, field })
   const covered = readCoveredPools(spec, at, pools)
   const byNode = readSelectors(spec.nodeSelectors, at('spec.nodeSelectors'))
@@ -43,7 +43,7 @@ function readOne({ name, spec }: L2AdvertisementObject, pools: PoolIndex) {
   return {
     view,
     faults: [...covered.faults, ...byNode.faults, ...byService.faults],
-    warnings: [...covered.warnings, ...warnings, ...doubtful(spec.interfaces, at('spec.interfaces'))],
+    warnings: [...covered.warnings, ...warnings, ...warnOfImpossibleNames(spec.interfaces, at('spec.interfaces'))],
   }
 }
 
@@ -65,32 +65,34 @@ function readPreferences(
   return { preferences, warnings }
 }
 
-const LONGEST_NAME = 15 // IFNAMSIZ less its zero
+const MAX_INTERFACE_NAME_LENGTH = 15 // IFNAMSIZ without the terminating zero byte
 
-/** Names of interfaces are used as written: a pattern matches nothing, nor does a name that no interface can have. */
-function doubtful(interfaces: readonly string[], place: Place): readonly ConfigFault[] {
+/** Warns of names that no interface can have. Names are compared exactly, so a pattern matches nothing. */
+function warnOfImpossibleNames(interfaces: readonly string[], place: Place): readonly ConfigFault[] {
   return interfaces.flatMap((name, i) => {
-    const isPossible = name.length > 0 && name.length <= LONGEST_NAME && !/[\s/:*?[\](){}|^$\\+]/.test(name)
+    const isPossible = name.length > 0 && name.length <= MAX_INTERFACE_NAME_LENGTH && !/[\s/:*?[\](){}|^$\\+]/.test(name)
     const what = `no interface is called ${quote(name)}; names are exact, and patterns are not read`
     return isPossible ? [] : [faultAt(itemOf(place, i), 'InterfaceDoubtful', name, what)]
   })
 }
 
-/** Two advertisements that differ only in their names have the same effect on a pool; the first by name is kept. */
+/**
+ * Removes from each advertisement the pools that an earlier one already announces in the same way. One that has no pool left is dropped.
+ */
 function withoutRepeats(advertisements: readonly AdvertisementView[]): readonly AdvertisementView[] {
-  const saidOf = new Map<string, Set<string>>() // effect → pools
+  const poolsByEffect = new Map<string, Set<string>>()
   return advertisements.flatMap((advertisement) => {
-    if (advertisement.preferences !== undefined) return [advertisement] // their weights add up
+    if (advertisement.preferences !== undefined) return [advertisement] // repeated preferences do have an effect: their weights add up
     const effect = effectOf(advertisement)
-    const said = saidOf.get(effect) ?? new Set()
-    saidOf.set(effect, said)
-    const pools = new Set([...advertisement.pools].filter((pool) => !said.has(pool)))
-    for (const pool of pools) said.add(pool)
+    const covered = poolsByEffect.get(effect) ?? new Set()
+    poolsByEffect.set(effect, covered)
+    const pools = new Set([...advertisement.pools].filter((pool) => !covered.has(pool)))
+    for (const pool of pools) covered.add(pool)
     return pools.size === 0 && advertisement.pools.size > 0 ? [] : [{ ...advertisement, pools }]
   })
 }
 
-/** Equal texts mean the same nodes, Services and interfaces, in any order. */
+/** Returns a text that is equal for advertisements with the same nodes, Services and interfaces, in any order. */
 function effectOf({ nodeSelectors, serviceSelectors, interfaces }: AdvertisementView): string {
   return JSON.stringify([anyOf(nodeSelectors), anyOf(serviceSelectors), interfaces.toSorted(byText)])
 }

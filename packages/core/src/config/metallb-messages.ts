@@ -1,6 +1,6 @@
 /**
- * The sentences of a ConfigurationState's errorSummary. Tools compare them as a whole with MetalLB's, for the faults that pass admission:
- * references to objects that may come later. The log has our own sentences, which name the field.
+ * The messages in a ConfigurationState's errorSummary. For errors that pass admission, such as a reference to a missing object, tools
+ * compare the whole message with MetalLB's. The log has our own messages, which name the field.
  */
 import type { ConfigFault } from './fault.ts'
 

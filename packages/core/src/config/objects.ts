@@ -1,11 +1,11 @@
-/** The metallb.io objects as written (defaults filled in by `kube`): fields and their meaning as in MetalLB's CRDs. */
+/** The metallb.io objects as the operator wrote them, with defaults filled in. The fields mean the same as in MetalLB's CRDs. */
 
 export interface ConfigObject<Spec> {
   readonly name: string
   readonly labels: ReadonlyMap<string, string>
   /** The annotations that rules read (`POOL_ANNOTATIONS`, `BGP_ANNOTATIONS`), if there are any. */
   readonly annotations?: Readonly<Record<string, string>> | undefined
-  /** Milliseconds since the epoch. Undefined: the object is not created yet, or has no date. */
+  /** The creationTimestamp in milliseconds since the epoch. It is undefined if the object is not created yet, or has no date. */
   readonly created?: number | undefined
   readonly spec: Spec
 }
@@ -72,9 +72,9 @@ export interface BGPPeerSpec {
   readonly connectTime?: string | undefined
   readonly routerID?: string | undefined
   readonly nodeSelectors: readonly LabelSelector[]
-  /** Never logged, and never part of a fault. */
+  /** The password must never appear in a log or in a fault. */
   readonly password?: string | undefined
-  /** The kept configuration has this mark in place of the password. It is no field of the CRD. */
+  /** The stored copy of the configuration has this mark in place of the password. It is no field of the CRD. */
   readonly passwordNotKept?: boolean | undefined
   readonly passwordSecret?: { readonly name?: string | undefined } | undefined
   readonly bfdProfile?: string | undefined
@@ -101,7 +101,6 @@ export interface CommunitySpec {
 
 export type BgpKind = 'BGPAdvertisement' | 'BGPPeer' | 'BFDProfile' | 'Community'
 
-/** The BGP objects. */
 export interface BgpObjects {
   readonly advertisements: readonly ConfigObject<BGPAdvertisementSpec>[]
   readonly peers: readonly ConfigObject<BGPPeerSpec>[]
@@ -112,7 +111,7 @@ export interface BgpObjects {
 export interface ConfigObjects {
   readonly pools: readonly ConfigObject<IPAddressPoolSpec>[]
   readonly l2Advertisements: readonly ConfigObject<L2AdvertisementSpec>[]
-  /** undefined: not read yet, or not by this program. */
+  /** Undefined if the BGP objects were not read yet, or if this program does not read them. */
   readonly bgp: BgpObjects | undefined
   /** The BGP kinds whose objects have vanished with their CRD, and stay in force. */
   readonly keptBgpKinds?: readonly BgpKind[] | undefined

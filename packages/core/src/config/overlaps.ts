@@ -4,12 +4,12 @@ import { byText, type ConfigFault, faultAt, itemOf, type Place } from './fault.t
 
 /** One entry of a pool's addresses, and its networks. */
 export interface AddressEntry {
-  /** The index of the entry in its list. */
+  /** The place of the list of addresses, in which this entry has the position `index`. */
   readonly place: Place
   readonly index: number
   readonly written: string
   readonly cidrs: readonly Cidr[]
-  /** When its pool was created; undefined: after all others. */
+  /** When the entry's pool was created. Without a time, the pool counts as the youngest. */
   readonly created?: number | undefined
 }
 
@@ -20,9 +20,9 @@ interface Network {
 }
 
 /**
- * A fault for every two entries of which one has a network inside the other's, reported on the later entry (by age of the pool, its name,
- * then position). If networks nest three deep, each is reported against the outermost. Two networks are apart or one lies in the other, so
- * after sorting one pass suffices: O(n log n).
+ * Returns an error for each pair of entries that overlap. It is reported on the later entry, by the age of its pool, then its name, then
+ * the position. If networks nest three deep, each is reported against the outermost. Two networks are either apart or nested, so one scan
+ * of the sorted networks is enough: O(n log n).
  */
 export function findOverlaps(entries: readonly AddressEntry[]): readonly ConfigFault[] {
   const faults = new Map<string, ConfigFault>()
@@ -43,7 +43,7 @@ function networksOf(entry: AddressEntry): readonly Network[] {
   return entry.cidrs.map((cidr) => ({ cidr, last: cidrLast(cidr), entry }))
 }
 
-/** By address, the wider network first. */
+/** Sorts networks by their first address, and the wider one first if that is equal. */
 function byPosition(a: Network, b: Network): number {
   if (a.cidr.family !== b.cidr.family) return a.cidr.family === 'ipv4' ? -1 : 1
   if (a.cidr.first !== b.cidr.first) return a.cidr.first < b.cidr.first ? -1 : 1

@@ -1,4 +1,4 @@
-/** IPAddressPools as the rules see them (metallb-compatibility.md#objects). */
+/** Parses and validates IPAddressPools (metallb-compatibility.md#objects). */
 import {
   type Cidr,
   cidrLast,
@@ -19,7 +19,7 @@ import { readSelectors } from './selector.ts'
 
 type PoolObject = ConfigObject<IPAddressPoolSpec>
 
-/** By name. One with faults is among the pools all the same, with the parts that could be read. */
+/** Returns the pools in order of name. One that has errors is included, with the parts that could be parsed. */
 export function readPools(objects: readonly PoolObject[]): {
   readonly pools: readonly PoolView[]
   readonly faults: readonly ConfigFault[]
@@ -71,13 +71,13 @@ function readPool({ name, labels, annotations, created, spec }: PoolObject): {
 /** Networks whose addresses no client on a LAN can reach. */
 const UNUSABLE = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', '::1/128', 'ff00::/8'].flatMap((text) => parseCidr(text) ?? [])
 
-/** An entry that is valid, and probably not meant. */
+/** Warns of an entry that is valid but probably a mistake: a CIDR with host bits, or addresses that no client can reach. */
 function doubtsAbout({ place, index, written, cidrs }: AddressEntry): readonly ConfigFault[] {
   const at = itemOf(place, index)
   const [cidr] = cidrs
   const typed = parseIp(written.slice(0, Math.max(0, written.indexOf('/'))).trim())
   const isOff = cidr !== undefined && typed !== undefined && ipToInt(typed) !== cidr.first
-  const unusable = UNUSABLE.find((one) => cidrs.some((cidr) => cidrsOverlap(one, cidr)))
+  const unusable = UNUSABLE.find((network) => cidrs.some((cidr) => cidrsOverlap(network, cidr)))
   return [
     ...(isOff
       ? [faultAt(at, 'HostBitsSet', written, `${written} begins at ${ipFromInt(cidr.first, cidr.family)}: ${spanOf(cidr)}`)]
@@ -97,10 +97,7 @@ function doubtsAbout({ place, index, written, cidrs }: AddressEntry): readonly C
 
 const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${ipFromInt(cidrLast(cidr), cidr.family)}`
 
-/**
- * The content of our annotations on an IPAddressPool. MetalLB accepts any pool with them, so an unreadable one causes a warning, and has no
- * effect.
- */
+// Clarion's annotations on an IPAddressPool. MetalLB accepts a pool whatever they say, so an invalid one is ignored with a warning.
 const COOLDOWN_ANNOTATION = 'clarion.dev/rest-released'
 export const ORDER = 'clarion.dev/order'
 export const CONFLICT = 'clarion.dev/conflict'
@@ -108,8 +105,8 @@ export const NETBOX_TAG = 'clarion.dev/netbox-tag'
 const NETBOX_SPARE = 'clarion.dev/netbox-spare'
 export const POOL_ANNOTATIONS: readonly string[] = [COOLDOWN_ANNOTATION, ORDER, CONFLICT, NETBOX_TAG, NETBOX_SPARE]
 
-const SHORTEST = 1_000
-const LONGEST = 366 * 24 * 3_600_000
+const MIN_COOLDOWN_MS = 1_000
+const MAX_COOLDOWN_MS = 366 * 24 * 3_600_000
 
 const ORDERS: readonly PoolOrder[] = ['lowest', 'least-recently-used']
 const CONFLICT_POLICIES: readonly ConflictPolicy[] = ['warn', 'yield', 'defend']
@@ -119,7 +116,7 @@ const NO_COOLDOWN =
 const NO_ORDER = `is not an order: write ${ORDERS.join(' or ')}; the lowest free address is assigned`
 const NO_POLICY = `is no policy for conflicts: write ${CONFLICT_POLICIES.join(', ')}; conflicts are reported, and the address is announced`
 
-/** An annotation that cannot be read adds to `warnings`. */
+/** Parses Clarion's annotations of a pool. For each invalid one, it appends a warning to `warnings`. */
 function readPoolAnnotations(
   annotations: Readonly<Record<string, string>>,
   at: (field: string) => Place,
@@ -134,8 +131,8 @@ function readPoolAnnotations(
     return value
   }
   const cooldown = read(COOLDOWN_ANNOTATION, parseCooldown, 'RestInvalid', NO_COOLDOWN)
-  const order = read(ORDER, (text) => ORDERS.find((one) => one === text), 'OrderInvalid', NO_ORDER) ?? 'lowest'
-  const conflict = read(CONFLICT, (text) => CONFLICT_POLICIES.find((one) => one === text), 'ConflictInvalid', NO_POLICY)
+  const order = read(ORDER, (text) => ORDERS.find((known) => known === text), 'OrderInvalid', NO_ORDER) ?? 'lowest'
+  const conflict = read(CONFLICT, (text) => CONFLICT_POLICIES.find((known) => known === text), 'ConflictInvalid', NO_POLICY)
   const netbox = readNetBoxRule(annotations, place, warnings)
   return {
     cooldown,
@@ -152,7 +149,10 @@ const MAX_SPARES = 100
 const asksForSpares = (annotations: Readonly<Record<string, string>>): boolean =>
   !/^\s*0+\s*$/.test(annotations[NETBOX_SPARE] ?? '0')
 
-/** An unreadable number of spares voids the tag too. Otherwise a pass would open a range that other clusters share. */
+/**
+ * Parses the NetBox annotations. An invalid number of spares voids the tag too, because a sync would otherwise open a range that other
+ * clusters share.
+ */
 function readNetBoxRule(
   annotations: Readonly<Record<string, string>>,
   place: (name: string) => Place,
@@ -173,18 +173,18 @@ function readNetBoxRule(
   return { tag, spares: Number(spares) }
 }
 
-/** `24h`, `1h30m,strict` */
+/** Parses a cooldown such as `24h` or `1h30m,strict`. Returns undefined for an invalid text. */
 export function parseCooldown(text: string): CooldownRule | undefined {
   const [duration = '', word, ...more] = text.split(',').map((part) => part.trim())
   const ms = parseDuration(duration)
-  if (ms === undefined || ms < SHORTEST || ms > LONGEST) return undefined
+  if (ms === undefined || ms < MIN_COOLDOWN_MS || ms > MAX_COOLDOWN_MS) return undefined
   if (more.length > 0 || (word !== undefined && word !== 'strict')) return undefined
   return { ms, strict: word === 'strict' }
 }
 
 // The Services that a pool is for: IPAddressPool, spec.serviceAllocation (metallb-compatibility.md#choosing-an-address).
 
-/** A pool is pinned as soon as the field exists: an empty one is for every Service, but is tried before pools that are not pinned. */
+/** A pool is "pinned" as soon as spec.serviceAllocation exists. An empty one admits every Service, but is tried before unpinned pools. */
 function readServiceAllocation(
   written: ServiceAllocationSpec | null | undefined,
   place: Place,

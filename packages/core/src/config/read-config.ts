@@ -7,11 +7,14 @@ import { readL2Advertisements } from './l2-advertisements.ts'
 import type { ConfigObjects } from './objects.ts'
 import { readPools } from './pools.ts'
 
-/** Node selectors are compared with the nodes; without any, nothing is proved to be apart. */
+/**
+ * What is needed to read a configuration besides its objects. The nodes show whether two node selectors overlap; without nodes, only
+ * equal or empty selectors do.
+ */
 export interface Beside extends ClusterNetworks {
-  /** The last valid one: its BGP part stays where the new BGP objects have faults. */
+  /** The last valid configuration. Its BGP part stays in force where the new BGP objects have errors. */
   readonly before?: Configuration | undefined
-  /** The speaker of this node reads: it judges only the BGP objects that apply to it. */
+  /** The node of the speaker that reads. Only the BGP objects that apply to this node are validated. */
   readonly node?: string | undefined
 }
 
@@ -21,8 +24,9 @@ export type ConfigRead = {
 } & ({ readonly config: Configuration } | { readonly faults: readonly ConfigFault[] })
 
 /**
- * The operator's objects as one configuration, or all their faults. One fault refuses the whole, and the last valid configuration stays in
- * force; but a BGP fault refuses only the BGP part, on the nodes that it affects. The order of the objects does not change the result.
+ * Parses the operator's objects into one configuration, or returns all their errors. One error refuses the whole, and the caller keeps
+ * the last valid configuration in force. An error in a BGP object refuses only the BGP part, and only on the nodes that it affects. The
+ * order of the objects does not change the result.
  */
 export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigRead {
   const { nodes = new Map(), node, before } = beside
@@ -33,16 +37,18 @@ export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigR
     faults: l2Faults,
     warnings: l2Warnings,
   } = readL2Advertisements(objects.l2Advertisements, pools)
-  const read = objects.bgp && readBgp(objects.bgp, pools, { written: objects.pools, nodes, node, before: before?.bgp })
-  const bgpFaults = sortFaults(read?.faults ?? [])
+  const bgpRead = objects.bgp && readBgp(objects.bgp, pools, { written: objects.pools, nodes, node, before: before?.bgp })
+  const bgpFaults = sortFaults(bgpRead?.faults ?? [])
   const faults = sortFaults([...poolFaults, ...l2Faults])
-  const said = [...poolWarnings, ...clusterWarnings, ...l2Warnings, ...(read?.warnings ?? [])]
-  if (faults.length > 0) return { faults, bgpFaults, warnings: sortFaults(said) }
-  const config: Configuration = { pools, l2Advertisements, bgp: read?.bgp ?? before?.bgp }
-  return { config, warnings: sortFaults([...said, ...unannouncedPools(config)]), bgpFaults }
+  const allWarnings = [...poolWarnings, ...clusterWarnings, ...l2Warnings, ...(bgpRead?.warnings ?? [])]
+  if (faults.length > 0) return { faults, bgpFaults, warnings: sortFaults(allWarnings) }
+  const config: Configuration = { pools, l2Advertisements, bgp: bgpRead?.bgp ?? before?.bgp }
+  return { config, warnings: sortFaults([...allWarnings, ...unannouncedPools(config)]), bgpFaults }
 }
 
-/** A warning for each pool whose addresses are announced for no Service. Without BGP objects these pools are unknown. */
+/**
+ * Warns of each pool that no advertisement announces. While the BGP objects are not read, that cannot be known, and nothing is returned.
+ */
 function unannouncedPools({ pools, l2Advertisements, bgp }: Configuration): readonly ConfigFault[] {
   if (bgp === undefined) return []
   const byL2 = new Set(l2Advertisements.flatMap((advertisement) => [...advertisement.pools]))

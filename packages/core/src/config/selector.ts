@@ -1,13 +1,13 @@
-/** Label selectors as Kubernetes has them, parsed once. */
+/** Parses and matches Kubernetes' label selectors. */
 import { byText, type ConfigFault, faultAt, itemOf, type Place, quote } from './fault.ts'
 import type { LabelSelector, LabelSelectorRequirement } from './objects.ts'
 
-/** All requirements must hold; without any it selects everything. */
+/** A parsed label selector. All its requirements must be met, so without any it selects everything. */
 export interface Selector {
   readonly requirements: readonly SelectorRequirement[]
   /**
-   * `app=web,tier in (a,b),!old`, as kubectl takes it. Labels by key, then expressions as written, values sorted: selectors that are the
-   * same for MetalLB have the same text.
+   * The selector as kubectl takes it, such as `app=web,tier in (a,b),!old`. Labels are sorted by key, expressions follow as written, and
+   * values are sorted, so that selectors which MetalLB takes for equal have the same text.
    */
   readonly text: string
 }
@@ -26,7 +26,7 @@ export interface SelectorFault {
   readonly message: string
 }
 
-/** Refuses what Kubernetes refuses, and also an expression or a value that is written twice. */
+/** Parses a selector. It refuses what Kubernetes refuses, and also an expression or a value that is written twice. */
 export function parseSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector): Selector | SelectorFault {
   const labels = Object.entries(matchLabels).sort(([a], [b]) => byText(a, b))
   const requirements: SelectorRequirement[] = []
@@ -76,7 +76,7 @@ function requirementText({ key, operator, values }: SelectorRequirement): string
   return `${key} ${operator === 'In' ? 'in' : 'notin'} (${[...values].sort(byText).join(',')})`
 }
 
-/** NotIn holds for an object without the label too. */
+/** Whether the labels meet all requirements. As in Kubernetes, NotIn also matches an object that lacks the label. */
 export function matches(selector: Selector, labels: ReadonlyMap<string, string>): boolean {
   return selector.requirements.every((requirement) => holds(requirement, labels.get(requirement.key)))
 }
@@ -94,9 +94,7 @@ function holds({ operator, values }: SelectorRequirement, value: string | undefi
   }
 }
 
-// A field that lists selectors: any of them may match.
-
-/** The selectors without faults, as written; no two in one list may be the same. */
+/** Parses a list of selectors, and returns the valid ones in their order. A selector that is listed twice is an error. */
 export function readSelectors(
   written: readonly LabelSelector[],
   place: Place,
@@ -120,7 +118,7 @@ const NAME_LENGTH = 63
 const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/ // RFC 1123 §2.1
 const SUBDOMAIN_LENGTH = 253
 
-/** Why this is no label key, as a sentence; undefined if it is one. */
+/** Returns why the text is no valid label key, or undefined if it is valid. */
 function whyNoLabelKey(key: string): string | undefined {
   const slash = key.indexOf('/')
   const prefix = slash < 0 ? undefined : key.slice(0, slash)
@@ -130,7 +128,7 @@ function whyNoLabelKey(key: string): string | undefined {
   return isName(key.slice(slash + 1)) ? undefined : `${quote(key)} is not a label key`
 }
 
-/** Why this is no label value, as a sentence; undefined if it is one. An empty value is one. */
+/** Returns why the text is no valid label value, or undefined if it is valid. An empty value is valid. */
 function whyNoLabelValue(value: string): string | undefined {
   return value === '' || isName(value) ? undefined : `${quote(value)} is not a label value`
 }

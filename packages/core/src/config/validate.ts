@@ -1,8 +1,11 @@
 /**
- * The effect of an object on the configuration, before it is written: one function for each kind, for an admission webhook. As in MetalLB
- * a fault refuses, and references that depend on the order in which objects are made refuse nothing; unlike there
- *  - a fault that existed elsewhere refuses no object;
- *  - an edit of a pool is also compared with the advertisements; their faults are warnings, as are all faults that MetalLB accepts.
+ * Validation for the admission webhook, with one function for each kind. Each parses the configuration with and without the incoming
+ * object, and reports the problems that the object has or causes. As in MetalLB, an error denies the request, but a reference to a
+ * missing object does not, because that object may be applied next. There are two differences from MetalLB:
+ *
+ * - An error that another object already had never denies the request.
+ * - A change of a pool is also checked against the advertisements. Errors that it causes there are only warnings, like all problems that
+ *   MetalLB accepts.
  */
 
 import type { ClusterNetworks } from './cluster-networks.ts'
@@ -21,62 +24,68 @@ import type {
 } from './objects.ts'
 import { readConfig } from './read-config.ts'
 
-/** The existing objects. More kinds allow more warnings; refusals need the kinds that MetalLB lists for each (metallb-compatibility.md#admission). */
+/**
+ * The objects in the cluster before the request. Each function below names the kinds that it needs to find errors, and further kinds only
+ * add warnings (metallb-compatibility.md#admission).
+ */
 export interface Existing extends ConfigObjects, ClusterNetworks {}
 
 export interface Verdict {
-  /** Any of them refuses the object. */
+  /** The errors. The request is denied if there is any. */
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
 }
 
 /**
- * Compared with pools. A new pool may have the addresses of another one: this is how a tool that deletes last renames a pool. Until then the
- * configuration has a fault, and the last valid one stays in force.
+ * Validates an IPAddressPool, also against the other pools.
+ *
+ * Pools must not overlap, with one exception: a new pool may have exactly the addresses of an existing one, because tools rename a pool
+ * by creating the new one before they delete the old one. While both exist the configuration is invalid, and the last valid one stays in
+ * force.
  */
 export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing: Existing): Verdict {
-  const after = { ...existing, pools: replaced(existing.pools, incoming) }
+  const after = { ...existing, pools: upsertByName(existing.pools, incoming) }
   const verdict = validateChange(existing, after, `IPAddressPool/${incoming.name}`)
   const isNew = !existing.pools.some(({ name }) => name === incoming.name)
-  const former = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
-  if (former === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
-  const what = `IPAddressPool/${former.name} has the same addresses: no change of the configuration takes effect until one of the two is deleted`
+  const renamed = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
+  if (renamed === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
+  const what = `IPAddressPool/${renamed.name} has the same addresses: no change of the configuration takes effect until one of the two is deleted`
   const place = { object: `IPAddressPool/${incoming.name}`, field: 'spec.addresses' }
-  return { faults: [], warnings: sortFaults([...verdict.warnings, faultAt(place, 'PoolTwice', former.name, what)]) }
+  return { faults: [], warnings: sortFaults([...verdict.warnings, faultAt(place, 'PoolTwice', renamed.name, what)]) }
 }
 
-/** Compares it with L2Advertisements and pools. */
+/** Validates an L2Advertisement against the other L2Advertisements and the pools. */
 export function validateL2Advertisement(incoming: ConfigObject<L2AdvertisementSpec>, existing: Existing): Verdict {
-  const after = { ...existing, l2Advertisements: replaced(existing.l2Advertisements, incoming) }
+  const after = { ...existing, l2Advertisements: upsertByName(existing.l2Advertisements, incoming) }
   return validateChange(existing, after, `L2Advertisement/${incoming.name}`)
 }
 
-/** Compares it with BGPAdvertisements, pools and nodes. */
+/** Validates a BGPAdvertisement against the other BGPAdvertisements, the pools and the nodes. */
 export function validateBGPAdvertisement(incoming: ConfigObject<BGPAdvertisementSpec>, existing: Existing): Verdict {
-  const advertisements = replaced(bgpOf(existing).advertisements, incoming)
+  const advertisements = upsertByName(bgpOf(existing).advertisements, incoming)
   const after = withBgp(existing, { advertisements })
   return validateChange(existing, after, `BGPAdvertisement/${incoming.name}`)
 }
 
-/** Compares it with BGPPeers and nodes. */
+/** Validates a BGPPeer against the other BGPPeers and the nodes. */
 export function validateBGPPeer(incoming: ConfigObject<BGPPeerSpec>, existing: Existing): Verdict {
-  const after = withBgp(existing, { peers: replaced(bgpOf(existing).peers, incoming) })
+  const after = withBgp(existing, { peers: upsertByName(bgpOf(existing).peers, incoming) })
   return validateChange(existing, after, `BGPPeer/${incoming.name}`)
 }
 
-/** Checks it alone. */
+/** Only the profile's own fields can deny the request. */
 export function validateBFDProfile(incoming: ConfigObject<BFDProfileSpec>, existing: Existing): Verdict {
-  const after = withBgp(existing, { bfdProfiles: replaced(bgpOf(existing).bfdProfiles, incoming) })
+  const after = withBgp(existing, { bfdProfiles: upsertByName(bgpOf(existing).bfdProfiles, incoming) })
   return validateChange(existing, after, `BFDProfile/${incoming.name}`)
 }
 
-/** Compares it with Communities. */
+/** Validates a Community against the other Communities: an alias must not be defined twice. */
 export function validateCommunity(incoming: ConfigObject<CommunitySpec>, existing: Existing): Verdict {
-  const after = withBgp(existing, { communities: replaced(bgpOf(existing).communities, incoming) })
+  const after = withBgp(existing, { communities: upsertByName(bgpOf(existing).communities, incoming) })
   return validateChange(existing, after, `Community/${incoming.name}`)
 }
 
-/** The only deletion that is refused: of a profile that a session uses. */
+/** Denies the deletion of a BFDProfile that a BGPPeer refers to. No other deletion is ever denied. */
 export function validateBFDProfileDeletion(name: string, existing: Existing): Verdict {
   const users = bgpOf(existing).peers.filter(({ spec }) => spec.bfdProfile === name)
   const faults = users.map((peer) =>
@@ -90,21 +99,30 @@ export function validateBFDProfileDeletion(name: string, existing: Existing): Ve
   return { faults: sortFaults(faults), warnings: [] }
 }
 
-/** A fault that later objects may fix refuses nothing, and no webhook of MetalLB refuses pools because of echo mode. */
-const LATER: ReadonlySet<ConfigFaultWord> = new Set(['CommunityUnknown', 'ProfileUnknown', 'EchoWithIPv6'])
-/** A pool has this warning until its advertisement exists, which is mostly written after it. The webhook warns of silenced Services instead. */
-const TOO_EARLY: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdvertised', 'PoolOnlyBGPAdvertised'])
+/**
+ * The errors that admission reports as warnings. A missing Community or BFDProfile may be applied next, and MetalLB's webhooks do not
+ * deny IPv6 pools because of BFD's echo mode.
+ */
+const WARN_ONLY: ReadonlySet<ConfigFaultWord> = new Set(['CommunityUnknown', 'ProfileUnknown', 'EchoWithIPv6'])
+/**
+ * The warnings that admission omits. A pool is usually applied before its advertisement, so nearly every new pool would get one. Instead,
+ * the webhook warns if a change leaves a Service unannounced.
+ */
+const SUPPRESSED_WARNINGS: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdvertised', 'PoolOnlyBGPAdvertised'])
 
-/** Faults of objects of its own kind refuse it, if it causes them. */
+/**
+ * Reports the problems of the `incoming` object, and those that it newly causes in other objects. Only errors in objects of its own kind
+ * deny the request.
+ */
 function validateChange(before: Existing, after: Existing, incoming: string): Verdict {
   const kind = incoming.slice(0, incoming.indexOf('/') + 1)
   const known = new Set(everythingWrong(before).map(({ message }) => message))
   const why = everythingWrong(after).filter(({ object, message }) => object === incoming || !known.has(message))
-  const refuses = ({ fault, object, isWarning }: Found) => !isWarning && !LATER.has(fault) && object.startsWith(kind)
+  const refuses = ({ fault, object, isWarning }: Found) => !isWarning && !WARN_ONLY.has(fault) && object.startsWith(kind)
   const plain = (found: readonly Found[]) => sortFaults(found.map(({ isWarning: _, ...fault }) => nameNodes(fault)))
   return {
     faults: plain(why.filter(refuses)),
-    warnings: plain(why.filter((found) => !refuses(found) && !TOO_EARLY.has(found.fault))),
+    warnings: plain(why.filter((found) => !refuses(found) && !SUPPRESSED_WARNINGS.has(found.fault))),
   }
 }
 
@@ -121,7 +139,7 @@ function everythingWrong(existing: Existing): readonly Found[] {
   ]
 }
 
-function replaced<T extends { readonly name: string }>(list: readonly T[], incoming: T): readonly T[] {
+function upsertByName<T extends { readonly name: string }>(list: readonly T[], incoming: T): readonly T[] {
   return [...list.filter(({ name }) => name !== incoming.name), incoming]
 }
 

@@ -1,21 +1,21 @@
 /**
- * Leader election on a Lease as a rule: state and event, with the time inside, to state and request. The holder of the Lease renews it; a controller that
- * does not looks at it, and takes it when it is free: released, or unchanged for its whole duration since we saw it change, on our own
- * monotonic clock. Wall clocks are never compared.
+ * The controllers' leader election on a Lease, as a pure state machine: `stepLead` takes a state and an event, and returns the next state
+ * and the request to send. The holder renews the Lease. A standby polls it, and takes it when it is free: released, or unchanged for its
+ * whole duration since the standby saw it change. Each controller uses its own monotonic clock, and wall clocks are never compared.
  *
- * Three times ensure that a leader is the only one that writes. `until` counts from before the renewal was sent, the observers' wait
- * from after they saw it; a request is given up at `ends`, which comes before their wait is over; and `from`: a Lease that nobody is
- * known to have let go (it was not there) is waited out.
+ * Three times ensure that only the leader writes. It begins no write from `until` on, which counts from before its renewal was sent,
+ * while the wait of a standby counts from after it saw that renewal. It gives up all writes at `ends`, before that wait is over. And it
+ * begins none before `from`: if it had to create the Lease, an earlier leader may still be writing, so it waits for a whole duration.
  *
- * A short Lease serves only a standby, and each renewal is a write to etcd. So the holder writes `alone` into the Lease, and a standby
- * objects by removing it. Without an objection the holder changes to a long Lease; after one it tries again a minute later. A wrong
- * `alone` only delays a takeover, because every observer waits for the duration that the Lease states.
+ * A short Lease helps only a standby to take over, and each renewal is a write to etcd. So the holder writes the flag `alone` into the
+ * Lease, and a standby "objects" by removing it. Without an objection the holder changes to a long Lease, and after one it tries again a
+ * minute later. A wrong `alone` only delays a takeover, because every standby waits for the duration that the Lease states.
  *
- * - Writes under the long Lease may still be open, so a new standby's takeover is quick only after about seven seconds.
+ * - Writes under the long Lease may still be in flight, so a new standby's takeover is quick only after about seven seconds.
  * - A controller before 0.6 does not object. It waits for the stated duration, and takes over within 14 s.
- * - A controller that stops releases the Lease, unless a write has failed within the last duration and may still be done.
- * - A deleted Lease is waited out for its last known duration. A controller that never saw it waits 3 s, and may then write beside a
- *   lone leader until that one renews. The claims cover this case.
+ * - A controller that stops releases the Lease, unless a write has failed within the last duration and may still take effect.
+ * - After the Lease was deleted, a controller waits for its last known duration. One that never saw the Lease waits 3 s, and may then
+ *   write beside a lone leader until that one renews. The AddressClaims keep them from assigning an address twice.
  */
 import {
   type LeadTimes,
@@ -28,45 +28,48 @@ import {
   REQUEST,
 } from './lease.ts'
 
+/** The state of one controller in the election. All times are monotonic milliseconds. */
 export interface Lead {
-  /** Unique to this process, so that a Lease of a former life is another's. */
+  /** Our identity in the Lease. It is unique to this process, so that a Lease from before a restart counts as another controller's. */
   readonly me: string
   readonly times: LeadTimes
-  /** It wants the Lease; until then it only looks, so that its wait is half over when it does. */
+  /** Whether we compete for the Lease. Until then we only poll it, so that part of the wait for its expiry is already over when we join. */
   readonly joins: boolean
+  /** The Lease as we last saw it. It is undefined before the first answer. */
   readonly lease: LeaseView | 'absent' | undefined
-  /** When we saw it become so. */
+  /** When we first saw the Lease in its present version. */
   readonly since: number
-  /** It may be another one by now: it is read before anything is written. */
+  /** The Lease may have changed without our knowledge, so it must be read before it is written. */
   readonly doubt: boolean
+  /** The request that is in flight, and when it was sent. */
   readonly asking: { readonly request: LeaseRequest; readonly sent: number } | undefined
-  /** When to do something, unless something is under way. */
+  /** When to send the next request, unless one is in flight. */
   readonly due: number
-  /** Our hold is known to have followed another's end. */
+  /** Whether we hold the Lease, as a successful write of ours has shown. */
   readonly holds: boolean
-  /** No write is begun before, nor from `until` on; those begun are over at `ends`. */
+  /** A write may begin at `from` or later, and before `until`. Writes in flight are given up at `ends`. */
   readonly from: number
   readonly until: number
   readonly ends: number
-  /** The duration that the server's speed calls for. */
+  /** The Lease duration that suits the API server's speed. It doubles after a slow answer, and halves after a quick one. */
   readonly seconds: number
-  /** Writes may be open until then, so no duration that we state ends sooner. */
+  /** Writes under an earlier Lease may be in flight until this time, so no duration that we write may end sooner. */
   readonly coveredUntil: number
-  /** Renewals say `alone` from then on. */
+  /** From this time on, our renewals set the flag `alone`. */
   readonly saysAloneAt: number
-  /** Since when our `alone` stands in the Lease. */
+  /** Since when our flag `alone` has stood in the Lease without an objection. */
   readonly aloneSince: number | undefined
-  /** The duration stays long until then: a server that stalled will probably stall again. */
+  /** Until this time `seconds` is not shortened, because a server that has stalled will probably stall again. */
   readonly calmAt: number
   readonly stopped: boolean
 }
 
-/** `dice` is from 0 up to 1. */
+/** `dice` is a random number from 0 up to 1, which adds jitter to the next request. */
 export type LeadEvent =
   | { readonly type: 'tick'; readonly now: number; readonly dice: number }
   | { readonly type: 'answer'; readonly now: number; readonly dice: number; readonly answer: LeaseAnswer }
   | { readonly type: 'join'; readonly now: number }
-  /** `idle`: every write that was sent has been answered, so whoever comes next need not wait. */
+  /** `idle` says that every write that was sent has been answered, so the next leader need not wait. */
   | { readonly type: 'stop'; readonly now: number; readonly idle: boolean }
 
 export function startLead(me: string, times: LeadTimes, now: number, joins = true): Lead {
@@ -79,7 +82,7 @@ export function startLead(me: string, times: LeadTimes, now: number, joins = tru
     doubt: true,
     asking: undefined,
     due: now,
-    ...NOTHING,
+    ...NOT_HOLDING,
     seconds: times.shortest,
     coveredUntil: now,
     calmAt: now,
@@ -91,9 +94,16 @@ const CALM_AFTER_MS = 60_000
 const OBJECTION_WITHIN_MS = 5_000
 const SAY_ALONE_AGAIN_MS = 60_000
 const LONG_AGO = Number.NEGATIVE_INFINITY
-const NOTHING = { holds: false, from: LONG_AGO, until: LONG_AGO, ends: LONG_AGO, saysAloneAt: LONG_AGO, aloneSince: undefined }
+const NOT_HOLDING = {
+  holds: false,
+  from: LONG_AGO,
+  until: LONG_AGO,
+  ends: LONG_AGO,
+  saysAloneAt: LONG_AGO,
+  aloneSince: undefined,
+}
 
-/** Whether a write may be begun at this moment: the last thing looked at before it is sent. */
+/** Whether this controller may begin a write now. Check it immediately before the write is sent. */
 export function mayWrite({ holds, from, until, stopped }: Lead, now: number): boolean {
   return holds && !stopped && now >= from && now < until
 }
@@ -103,7 +113,7 @@ export function writeWithin({ ends }: Lead, now: number): number {
   return Math.max(0, ends - now)
 }
 
-/** Milliseconds after which a request of the election itself counts as lost. */
+/** Milliseconds after which a request for the Lease itself counts as lost. */
 export function askWithin({ seconds }: Lead): number {
   return seconds * 1_000 * RENEW * 2
 }
@@ -112,13 +122,13 @@ export function stepLead(lead: Lead, event: LeadEvent): readonly [Lead, LeaseReq
   if (event.type === 'stop') return stop(lead, event.now, event.idle)
   if (lead.stopped) return [lead, undefined]
   if (event.type === 'join') return [{ ...lead, joins: true, due: Math.min(lead.due, event.now) }, undefined]
-  if (event.type === 'answer') return [hear(lead, event.answer, event.now, event.dice), undefined]
+  if (event.type === 'answer') return [handleAnswer(lead, event.answer, event.now, event.dice), undefined]
   if (lead.asking !== undefined || event.now < lead.due) return [lead, undefined]
-  const request = next(lead, event.now)
+  const request = nextRequest(lead, event.now)
   return [{ ...lead, asking: { request, sent: event.now } }, request]
 }
 
-function next(lead: Lead, now: number): LeaseRequest {
+function nextRequest(lead: Lead, now: number): LeaseRequest {
   const { me, joins, lease, since, doubt } = lead
   if (lease === undefined || doubt || !joins) return { do: 'read' }
   const seconds = Math.max(wantedSeconds(lead, now), Math.ceil((lead.coveredUntil - now) / 1_000))
@@ -142,7 +152,7 @@ function isFree(lease: LeaseView, since: number, now: number): boolean {
   return lease.holder === '' || now >= since + lease.seconds * 1_000
 }
 
-function hear(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead {
+function handleAnswer(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead {
   const { asking } = lead
   if (asking === undefined) return lead
   const { request, sent } = asking
@@ -155,19 +165,20 @@ function hear(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead 
   // The precondition of our objection proves that the holder has not renewed.
   const same = request.do === 'object' || sameLease(lead.lease, lease)
   const seen = { ...waiting, lease, since: same ? lead.since : now, doubt: false }
-  if (lease === 'absent') return watch({ ...letGo(seen), coveredUntil: endOfDeleted(lead, now) }, now, dice)
+  if (lease === 'absent') return schedulePoll({ ...stopHolding(seen), coveredUntil: endOfDeleted(lead, now) }, now, dice)
   if (lease.holder !== lead.me) {
     const objectsNow = lease.alone && lead.joins && request.do === 'read'
-    return objectsNow ? { ...letGo(seen), due: now } : watch(letGo(seen), now, dice)
+    return objectsNow ? { ...stopHolding(seen), due: now } : schedulePoll(stopHolding(seen), now, dice)
   }
-  return noteAlone('seconds' in request ? hold(seen, request, sent, now, dice) : { ...seen, due: now }, lease, now)
+  return noteAlone('seconds' in request ? afterOwnWrite(seen, request, sent, now, dice) : { ...seen, due: now }, lease, now)
 }
 
-/** The holder of a deleted Lease may have renewed it a moment ago. */
+/** Returns until when the holder of a deleted Lease may still write. It may have renewed the Lease just before the deletion. */
 function endOfDeleted({ lease, coveredUntil }: Lead, now: number): number {
   return typeof lease === 'object' ? Math.max(coveredUntil, now + lease.seconds * 1_000) : coveredUntil
 }
 
+/** Tracks our flag `alone` in a Lease that we hold. If it has vanished, a standby has objected, and we set it again a minute later. */
 function noteAlone(lead: Lead, lease: LeaseView, now: number): Lead {
   if (lease.alone) return { ...lead, aloneSince: lead.aloneSince ?? now }
   return lead.aloneSince === undefined ? lead : { ...lead, aloneSince: undefined, saysAloneAt: now + SAY_ALONE_AGAIN_MS }
@@ -177,22 +188,29 @@ function sameLease(a: Lead['lease'], b: LeaseView | 'absent'): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && a.version === b.version)
 }
 
-/** Another controller holds it, or none. */
-function letGo(lead: Lead): Lead {
-  return { ...lead, ...NOTHING, seconds: lead.times.shortest }
+/** Resets the state of a holder, because the Lease is another controller's or nobody's. */
+function stopHolding(lead: Lead): Lead {
+  return { ...lead, ...NOT_HOLDING, seconds: lead.times.shortest }
 }
 
-function watch(lead: Lead, now: number, dice: number): Lead {
+/** Schedules a standby's next request: the next poll, or the moment when the Lease expires if that comes first. */
+function schedulePoll(lead: Lead, now: number, dice: number): Lead {
   const { joins, lease, since, times } = lead
   if (!joins) return { ...lead, due: now + times.shortest * 1_000 * RENEW }
   if (typeof lease !== 'object' || lease.holder === '') return { ...lead, due: now }
-  const poll = now + times.shortest * 1_000 * RENEW * (0.7 + dice * 0.4)
-  const free = since + (lease.seconds + times.shortest * dice * 0.1) * 1_000
-  return { ...lead, due: Math.min(poll, free) }
+  const pollAt = now + times.shortest * 1_000 * RENEW * (0.7 + dice * 0.4)
+  const freeAt = since + (lease.seconds + times.shortest * dice * 0.1) * 1_000
+  return { ...lead, due: Math.min(pollAt, freeAt) }
 }
 
-/** A write of ours is done, and we hold the Lease. */
-function hold(lead: Lead, request: Extract<LeaseRequest, { seconds: number }>, sent: number, now: number, dice: number): Lead {
+/** Starts or extends our time as leader after we have created, taken or renewed the Lease, and schedules the next renewal. */
+function afterOwnWrite(
+  lead: Lead,
+  request: Extract<LeaseRequest, { seconds: number }>,
+  sent: number,
+  now: number,
+  dice: number,
+): Lead {
   const { seconds } = request
   const span = wantedSeconds(lead, sent) * 1_000
   const renewAfter = span * (isAlone(lead, sent) ? RENEW_ALONE : RENEW)
@@ -210,7 +228,7 @@ function hold(lead: Lead, request: Extract<LeaseRequest, { seconds: number }>, s
   return took >= slowFrom / 4 || now < lead.calmAt ? held : shortened(held)
 }
 
-/** The server is slow: what is renewed in time must last longer. */
+/** Doubles the Lease's duration, up to the longest, because the API server is slow and renewals could otherwise come too late. */
 function stretched(lead: Lead, now: number): Lead {
   return { ...lead, seconds: Math.min(lead.times.longest, lead.seconds * 2), calmAt: now + CALM_AFTER_MS }
 }
@@ -223,7 +241,9 @@ function retryAfter({ times }: Lead, dice: number): number {
   return times.shortest * 1_000 * RENEW * (0.2 + dice * 0.2)
 }
 
-/** Ends at once. A Lease that is released is free for the next one; of one that is not, it waits for the end. */
+/**
+ * Stops leading at once. If we hold the Lease and no write is in flight, we release it. Otherwise the next leader waits until it expires.
+ */
 function stop(lead: Lead, now: number, idle: boolean): readonly [Lead, LeaseRequest | undefined] {
   const { lease, me, stopped } = lead
   const ended = { ...lead, stopped: true }

@@ -1,22 +1,22 @@
-/** The Lease as the election sees it (coordination.k8s.io/v1). Its times are other clocks' and are never compared: a version says that it changed. */
+/** The fields of a Lease that the election reads. Its timestamps come from other clocks and are ignored: only `version` shows a renewal. */
 export interface LeaseView {
-  /** Empty: nobody, it was released. */
+  /** The identity of the holder. It is empty after the Lease was released. */
   readonly holder: string
-  /** spec.leaseDurationSeconds: so long after its last change, as the observer sees it, it is free. */
+  /** spec.leaseDurationSeconds. The Lease is free once an observer has seen no change for this long. */
   readonly seconds: number
   /** spec.leaseTransitions */
   readonly transitions: number
   /** resourceVersion, the precondition of every write. */
   readonly version: string
-  /** The holder has written that it is alone, and no standby has objected. */
+  /** The holder has declared that no other controller runs, and no standby has objected (lead.ts). */
   readonly alone?: boolean
 }
 
-/** One request at a time; each is answered by one LeaseAnswer. */
+/** A request to the API server about the Lease. Only one is in flight at a time, and each gets one LeaseAnswer. */
 export type LeaseRequest =
   | { readonly do: 'read' }
   | { readonly do: 'create'; readonly holder: string; readonly seconds: number }
-  /** Renews what `holder` has; `transitions` where it takes the Lease over. */
+  /** `renew` extends our own Lease, and `take` takes a free one over, with `transitions` raised by one. */
   | {
       readonly do: 'renew' | 'take'
       readonly holder: string
@@ -30,32 +30,37 @@ export type LeaseRequest =
   | { readonly do: 'release'; readonly version: string }
 
 /**
- * The Lease as it is, also after a write that was done. Refused: a precondition failed or it is gone, so somebody else wrote. Lost: no
- * answer in time, or none that helps; what was sent may be done all the same.
+ * The Lease as it is after the request, or a failure. `refused` means that a precondition has failed or the Lease is gone, so somebody
+ * else has written. `lost` means that no useful answer came in time, and the request may have taken effect anyway.
  */
 export type LeaseAnswer = { readonly lease: LeaseView | 'absent' } | { readonly failure: 'refused' | 'lost' }
 
-/**
- * Shares of a Lease's duration. A write is begun up to `MAY_WRITE` after the renewal that counts was sent, and has `REQUEST` to end: both
- * together stay below one by more than two clocks can differ that are each wrong by 1 %.
- */
+// Fractions of a Lease's duration. MAY_WRITE and REQUEST add up to less than 1, with a margin for two clocks that are each off by 1 %.
+
+/** A write may begin until this long after the last successful renewal was sent. */
 export const MAY_WRITE = 2 / 3
+/** Writes in flight get this much more time before they are given up. */
 export const REQUEST = 0.3
+/** The interval between renewals. */
 export const RENEW = 1 / 4
+/** The interval between renewals while no other controller stands by. */
 export const RENEW_ALONE = 1 / 3
 
 export interface LeadTimes {
-  /** Whole seconds: a Lease's duration, and how far it stretches while the server is slow. */
+  /** The usual duration of the Lease, in whole seconds. While the API server is slow, it grows up to `longest`. */
   readonly shortest: number
   readonly longest: number
   /** The duration while no other controller stands by. */
   readonly alone: number
 }
 
-/** Leader lost to next leader: at most 1.1 renewals until it is seen for the last time, the duration, and the dice: 4.2 s. */
+/**
+ * With these times a standby takes over within 4.2 s: up to 1.1 polls until it sees the last renewal, then the duration, then some
+ * jitter.
+ */
 export const LEAD_TIMES: LeadTimes = { shortest: 3, longest: 12, alone: 10 }
 
-/** The name of the controllers' Lease: those of different classes work side by side. */
+/** Returns the name of the controllers' Lease. Each load balancer class has its own, so that their controllers work side by side. */
 export function leaseName(lbClass: string): string {
   const suffix = lbClass.toLowerCase().replace(/[^a-z0-9.]+/g, '-')
   return suffix === '' ? 'clarion-controller' : `clarion-controller-${suffix}`

@@ -15,14 +15,14 @@ export class BlockedNodes {
     else this.#failed.set(node, (this.#failed.get(node) ?? 0) + 1)
   }
 
-  /** Call it after each round of probes. It forgets the failed probes of nodes that may be down. */
+  /** Returns the blocked nodes. Call it after each round of probes. It forgets the failed probes of nodes that may really be down. */
   find(facts: MarkingFacts): readonly string[] {
     for (const node of this.#failed.keys()) if (!mustAccept(node, facts)) this.#failed.delete(node)
     return [...this.#failed].flatMap(([node, count]) => (count >= UNREACHABLE_AFTER_PROBES ? node : [])).sort()
   }
 }
 
-/** The speaker's pod is ready, and neither Kubernetes nor another speaker misses the node. */
+/** Whether a node ought to accept probes: its speaker's pod is ready, and neither Kubernetes nor another speaker reports it as lost. */
 function mustAccept(node: string, { speakers, nodes, reports }: MarkingFacts): boolean {
   const isMissed = nodes.get(node)?.notReady === true || reports.values().some((lost) => lost.includes(node))
   return !isMissed && speakers.values().some((pod) => pod.node === node && pod.state === 'ready')

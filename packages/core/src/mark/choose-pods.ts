@@ -1,9 +1,9 @@
-/** Which pods of a dead node are marked. */
+/** Chooses which pods of a dead node the controller marks as not ready (see losses.ts). */
 import type { BackendSlice, MarkingFacts, PodRef } from './facts.ts'
 
 export interface MarkingScope {
   readonly lbClass: string | undefined
-  /** An empty list stands for all namespaces. */
+  /** The namespaces whose pods may be marked. An empty list means all namespaces. */
   readonly namespaces: readonly string[]
 }
 
@@ -14,8 +14,9 @@ export interface PodChoice {
 }
 
 /**
- * Returns the node's ready pods behind our Services with policy Cluster. Endpoints on `reported` nodes, of which this node is one, replace
- * none: another controller may be marking them at this moment.
+ * Returns the node's ready pods behind our Services with externalTrafficPolicy Cluster. A pod is spared if some port of any Service would
+ * lose its last endpoint. Endpoints on the `reported` nodes, which include this node, do not count as remaining, because another
+ * controller may be marking them at this moment.
  */
 export function choosePods(
   node: string,
@@ -24,17 +25,18 @@ export function choosePods(
   scope: MarkingScope,
 ): readonly PodChoice[] {
   const slices = [...facts.slices.values()]
-  const survives = ({ backends }: BackendSlice) => backends.some((one) => one.isReady && !reported.has(one.node ?? ''))
+  const survives = ({ backends }: BackendSlice) =>
+    backends.some((backend) => backend.isReady && !reported.has(backend.node ?? ''))
   const servedElsewhere = new Set(slices.filter(survives).flatMap(portKeys))
   const isEndangered = (slice: BackendSlice) => portKeys(slice).some((key) => !servedElsewhere.has(key))
   const isBalanced = (slice: BackendSlice) => {
     const service = facts.services.get(slice.service)
     return service?.isLoadBalancer === true && service.loadBalancerClass === scope.lbClass && !service.onlyLocalEndpoints
   }
-  const last = findPods(slices.filter(isEndangered), node, 'ready')
+  const lastEndpoints = findPods(slices.filter(isEndangered), node, 'ready')
   return Array.from(findPods(slices.filter(isBalanced), node, 'ready').values(), (pod) => {
     if (scope.namespaces.length > 0 && !scope.namespaces.includes(pod.namespace)) return { pod, spared: 'NamespaceNotListed' }
-    return { pod, spared: last.has(pod.uid) ? 'LastEndpoint' : undefined }
+    return { pod, spared: lastEndpoints.has(pod.uid) ? 'LastEndpoint' : undefined }
   })
 }
 

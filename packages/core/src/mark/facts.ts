@@ -15,7 +15,7 @@ export interface MarkingFacts {
 
 export interface BackendSlice {
   readonly service: ServiceKey
-  /** Address family and name of each port, such as `IPv4/http`. An endpoint replaces another only on the same port. */
+  /** The address family and name of each port, such as `IPv4/http`. An endpoint can stand in for another only on the same port. */
   readonly ports: readonly string[]
   readonly backends: readonly Backend[]
 }

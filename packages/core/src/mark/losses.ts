@@ -6,15 +6,18 @@
  *     1.2 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
  *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
  *
- * Silence proves nothing of a node that a firewall hides from the controller, so the controller also probes all nodes in calm times.
+ * Silence proves nothing about a node that a firewall hides from the controller, so the controller also probes all nodes routinely.
  * Nothing here makes a pod ready again. If the node lives, its kubelet does that within ten seconds.
  */
 import { choosePods, findPods, type MarkingScope, type PodChoice } from './choose-pods.ts'
 import type { MarkingFacts } from './facts.ts'
 
 const REPORTS_NEEDED = 2
-/** One unanswered probe may be the death itself, before its reports have come. */
+/**
+ * After this many unanswered routine probes, a node counts as hidden by a firewall. One is too few, because the node may just have died.
+ */
 export const UNREACHABLE_AFTER_PROBES = 2
+/** After a kubelet has made a marked pod ready again, its node's pods are not marked for this long. */
 const SPARE_AFTER_UNDO_MS = 600_000
 
 /** Every verdict but `Dead` spares all pods of the node. */
@@ -30,12 +33,15 @@ export const LOSS_VERDICTS = [
 ] as const
 export type LossVerdict = (typeof LOSS_VERDICTS)[number]
 
-/** A refusal comes from a living kernel without a speaker. */
+/** The result of a TCP connection to a node's gossip port. `refused` means that the node's kernel is alive, but no speaker listens. */
 export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
-/** The answers of the lost node and its reporters, which were all tried at the same moment. */
+/** One round of probes: the answers of the lost node and of its reporters, which were all probed at the same moment. */
 export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
 
-/** A loss lasts while the node is reported, and until Kubernetes notices it too. A new one begins when it gains or loses its second report. */
+/**
+ * A node that speakers report as lost. The loss ends when the reports end, or when Kubernetes notices it too. It is replaced by a new
+ * loss when it gains or loses its second report.
+ */
 export interface Loss {
   readonly node: string
   /** Enough speakers report the node. */
@@ -45,6 +51,7 @@ export interface Loss {
   unready: Set<string> | undefined
   /** The uids of the pods whose mark was written. */
   readonly marked: Set<string>
+  /** A pod of the node has become ready again, which proves that its kubelet is alive. */
   isUndone: boolean
 }
 
@@ -57,14 +64,17 @@ export class Losses {
   readonly #scope: MarkingScope
   readonly #losses = new Map<string, Loss>()
   readonly #sparedUntil = new Map<string, number>()
-  /** The unanswered probes of calm times since the last answer. A node that has never answered has no entry. */
+  /**
+   * For each node, the number of routine probes that it has not answered since its last answer. A node that has never answered has no
+   * entry.
+   */
   readonly #unanswered = new Map<string, number>()
 
   constructor(scope: MarkingScope) {
     this.#scope = scope
   }
 
-  /** Takes the present facts, and returns the losses that begin with them. */
+  /** Updates the losses from the present facts, and returns the new ones. */
   follow(facts: MarkingFacts, now: number): readonly Loss[] {
     const { confirmed, reported, speakers } = tallyReports(facts)
     const lost = new Map([...reported].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
@@ -91,9 +101,10 @@ export class Losses {
     return begun
   }
 
+  /** Whether the loss is still current, and has neither ended nor been replaced. */
   stands = (loss: Loss): boolean => this.#losses.get(loss.node) === loss
 
-  /** Takes the result of a probe in calm times. */
+  /** Records the result of a routine probe. */
   noteProbe(node: string, answer: ProbeAnswer): void {
     const before = this.#unanswered.get(node)
     if (answer !== 'silent') this.#unanswered.set(node, 0)
@@ -104,7 +115,7 @@ export class Losses {
     return (this.#unanswered.get(node) ?? UNREACHABLE_AFTER_PROBES) < UNREACHABLE_AFTER_PROBES
   }
 
-  /** Returns a verdict that needs no probe. */
+  /** Returns a verdict against marking that follows from the facts alone, or undefined if the probes must decide. */
   findVeto(loss: Loss, facts: MarkingFacts): LossVerdict | undefined {
     const { reported, speakers } = tallyReports(facts)
     if (facts.isStale) return 'FactsStale'
@@ -114,7 +125,10 @@ export class Losses {
     return loss.isUndone || this.#sparedUntil.has(loss.node) ? 'MarkUndone' : undefined
   }
 
-  /** The loss must stand after `follow` has taken these facts. */
+  /**
+   * Decides whether the node is dead, and which pods to mark. Call `follow` with the same facts first, and check that the loss still
+   * `stands`.
+   */
   decide(loss: Loss, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LossDecision {
     const verdict = this.findVeto(loss, facts) ?? evaluateTries(loss, tries)
     if (verdict !== 'Dead') return { verdict, pods: [] }
@@ -125,7 +139,10 @@ export class Losses {
     return { verdict, pods: pods.filter(({ pod }) => !loss.marked.has(pod.uid)) }
   }
 
-  /** Only a living kubelet makes a pod ready. All pods of the node count, because another controller may have marked them first. */
+  /**
+   * Notices a pod that becomes ready again, which only a living kubelet can cause. All pods of the node count, not only those that we
+   * have marked, because another controller may have marked them first.
+   */
   #noteReadiness(loss: Loss, { slices }: MarkingFacts, now: number): void {
     const { node, unready } = loss
     if (unready === undefined || loss.isUndone) return
@@ -141,14 +158,20 @@ function isLeaving(node: string, { speakers, nodes }: MarkingFacts): boolean {
   return nodes.get(node)?.notReady !== true && speakers.values().some((pod) => pod.node === node && pod.state === 'terminating')
 }
 
-/** Reporters that accept every try prove that the controller's own network works, and that their reports are not left over. */
+/**
+ * The node is dead if it was silent in every round, while enough reporters accepted every probe. Their answers prove that the
+ * controller's own network works, and that their reports are not left over from dead speakers.
+ */
 function evaluateTries({ node, reporters }: Loss, tries: readonly ProbeTry[]): LossVerdict {
   if (tries.some((answers) => answers.get(node) !== 'silent')) return 'NodeAnswers'
   const witnesses = reporters.filter((reporter) => tries.every((answers) => answers.get(reporter) === 'accepted'))
   return tries.length > 0 && witnesses.length >= REPORTS_NEEDED ? 'Dead' : 'ReportersUnreachable'
 }
 
-/** `confirmed` has the nodes with enough reporters. One reporter is enough for `reported`, unless it is lost and cannot withdraw its report. */
+/**
+ * Collects the reporters of each node. `confirmed` has the nodes with enough reporters. `reported` also has those with a single one,
+ * unless that reporter is itself confirmed as lost, and so cannot withdraw its report.
+ */
 function tallyReports(facts: MarkingFacts) {
   const speakers = new Set(facts.speakers.values().map(({ node }) => node))
   const reportersOf = new Map<string, readonly string[]>()

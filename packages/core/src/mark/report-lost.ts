@@ -1,10 +1,16 @@
 /** The speaker's half of early marking: which nodes it reports as lost. losses.ts has the controller's half. */
 
-/** The controller needs two reports, so one reporter may fail. More would only load the API server. */
+/**
+ * Only this many speakers report a lost node. The controller needs two reports, so one reporter may fail. More would only load the API
+ * server.
+ */
 const REPORTERS = 3
-/** A majority that is gone for longer was not only stalled: the switch may have failed. */
+/** If a speaker misses the majority for longer than this, the others have not just stalled: it was cut off, perhaps by a failed switch. */
 const LONGEST_STALL_MS = 3_000
-/** The ports of a switch return one by one, and the last ones get this time before they count as lost. */
+/**
+ * After a speaker was cut off, the ports of the switch return one by one. Nodes get this much time to be heard again before they count as
+ * lost.
+ */
 const AWAIT_PORTS_MS = 5_000
 
 export interface Hearing {
@@ -13,6 +19,7 @@ export interface Hearing {
   readonly speakers: ReadonlySet<string>
   /** The other nodes whose heartbeats arrive on any link. */
   readonly heard: readonly string[]
+  /** Ranks the possible reporters of a lost node. Those with the smallest strings report it. */
   readonly rank: (reporter: string, lost: string) => string
   readonly now: number
 }
@@ -21,18 +28,18 @@ export interface LostReport {
   readonly lost: readonly string[]
   /** When each node was heard last. A node that was never heard may be on another LAN, so its silence means nothing. */
   readonly heardAt: ReadonlyMap<string, number>
-  /** It is undefined while this speaker hears a majority. */
+  /** Since when this speaker has heard no majority of the nodes. It is undefined while it hears one. */
   readonly minoritySince: number | undefined
-  /** The last time at which the majority had been gone for longer than a stall. */
+  /** The last time at which this speaker had been without a majority for longer than LONGEST_STALL_MS. */
   readonly cutOffAt: number
 }
 
 export const NO_LOST_REPORT: LostReport = { lost: [], heardAt: new Map(), minoritySince: undefined, cutOffAt: -Infinity }
 
 /**
- * A speaker that hears a majority reports the nodes that are silent now. Without a majority it adds no node. It keeps its report through a
- * stall of another speaker, because the controller would otherwise begin its probes again. Among three nodes, one death and one stall
- * already cost the majority.
+ * Returns the nodes that this speaker reports as lost. While it hears a majority, those are the silent nodes for which it is one of the
+ * reporters. Without a majority it adds no node, but keeps its report, because the controller would otherwise have to begin its probes
+ * again. That case is common: among three nodes, one death and one stalled speaker already cost the majority.
  */
 export function findLostNodes({ self, speakers, heard, rank, now }: Hearing, last: LostReport): LostReport {
   const living = new Set([self, ...heard].filter((node) => speakers.has(node)))

@@ -1,13 +1,18 @@
 /**
- * A set of the integers 0…size-1 that knows the lowest one missing. A tree of 32 ways: every node keeps one bit for each child that is
- * full, so the way down to the lowest gap is one "count trailing zeros" per level, at most ten levels. A child exists only while it is
- * neither empty nor full: memory grows with the fragments, never with the size.
+ * A set of the integers 0…size-1 that quickly finds the lowest one that is missing. Pools use it to find their lowest free address.
+ *
+ * It is a tree in which each node has 32 slots, and a mask of the slots that are full. So the path to the lowest gap takes one "count
+ * trailing zeros" on each of at most ten levels. A slot has a child only while it is neither empty nor full, so memory grows with the
+ * fragmentation, and never with the size.
  */
 
-/** Ten levels of five bits: offsets stay exact as numbers. */
+/** Ten levels of five bits each. Offsets of this size are still exact as JavaScript numbers. */
 export const MAX_BITS = 50
 
-/** Integers of a group of 32 (number `leaf`) that are never missing, as a mask; one that is born full belongs past the size. */
+/**
+ * Returns, as a mask, the integers that are always in the set, for the group of 32 with the number `leaf`. It must not be all ones within
+ * the size.
+ */
 export type Born = (leaf: number) => number
 
 const FULL = -1 // 32 ones; masks are signed, so that they stay small integers in the engine
@@ -17,9 +22,9 @@ export class BitTrie {
   readonly #born: Born
   readonly #root: Node
 
-  constructor(size: number, born: Born = () => 0) {
+  constructor(size: number, initial: Born = () => 0) {
     this.#size = size
-    this.#born = born
+    this.#born = initial
     let unit = 32
     while (unit * 32 < size) unit *= 32
     this.#root = emptyNode(unit, 0)
@@ -30,10 +35,10 @@ export class BitTrie {
     let at = 0
     let node = this.#root
     for (;;) {
-      const way = lowestZero(node.full)
-      if (way === 32) return undefined // only where the root's 32 ways end with the size
-      at += way * node.unit
-      const child = childAt(node, way)
+      const slot = lowestZero(node.full)
+      if (slot === 32) return undefined // only if the size fills all 32 slots of the root
+      at += slot * node.unit
+      const child = childAt(node, slot)
       if (typeof child === 'object') node = child
       else return this.#within(at + lowestZero(child ?? this.#born(at / 32)))
     }
@@ -47,7 +52,7 @@ export class BitTrie {
     this.#change(this.#root, value, value, false)
   }
 
-  /** Adds all from first to last: O(log size), however many. */
+  /** Adds all integers from `first` to `last` inclusive, in O(log size). */
   addRun(first: number, last: number): void {
     this.#fill(this.#root, 0, first, last)
   }
@@ -56,52 +61,57 @@ export class BitTrie {
     return value < this.#size ? value : undefined
   }
 
-  #change(node: Node, value: number, rest: number, present: boolean): void {
-    const way = Math.floor(rest / node.unit)
-    const below = rest - way * node.unit
-    const wasFull = (node.full & (1 << way)) !== 0
+  /** Adds or deletes `value` in the subtree of `node`. `offset` is the value, counted from the start of that node. */
+  #change(node: Node, value: number, offset: number, present: boolean): void {
+    const slot = Math.floor(offset / node.unit)
+    const below = offset - slot * node.unit
+    const wasFull = (node.full & (1 << slot)) !== 0
     if (node.unit === 32) {
-      const born = this.#born((value - below) / 32)
-      const child = wasFull ? FULL : childAt(node, way)
-      const before = typeof child === 'number' ? child : born
-      const after = present ? before | (1 << below) : before & (~(1 << below) | born)
-      settle(node, way, after, after === FULL, after === born)
+      const initial = this.#born((value - below) / 32)
+      const child = wasFull ? FULL : childAt(node, slot)
+      const before = typeof child === 'number' ? child : initial
+      const after = present ? before | (1 << below) : before & (~(1 << below) | initial)
+      setSlot(node, slot, after, after === FULL, after === initial)
     } else {
-      const child = childAt(node, way)
+      const child = childAt(node, slot)
       const next = typeof child === 'object' ? child : emptyNode(node.unit / 32, wasFull ? FULL : 0)
       this.#change(next, value, below, present)
-      settle(node, way, next, next.full === FULL, next.full === 0 && next.partly === 0)
+      setSlot(node, slot, next, next.full === FULL, next.full === 0 && next.partly === 0)
     }
   }
 
-  /** First and last are inside the node, which begins at `base`; they count from there. */
+  /**
+   * Adds a run to the subtree of `node`, which begins at the integer `base`. `first` and `last` count from there, and lie inside the
+   * node.
+   */
   #fill(node: Node, base: number, first: number, last: number): void {
     const { unit } = node
-    for (let way = Math.floor(first / unit); way <= Math.floor(last / unit); way++) {
-      if ((node.full & (1 << way)) !== 0) continue
-      const from = Math.max(first - way * unit, 0)
-      const to = Math.min(last - way * unit, unit - 1)
-      const child = childAt(node, way)
-      if (from === 0 && to === unit - 1) settle(node, way, FULL, true, false)
+    for (let slot = Math.floor(first / unit); slot <= Math.floor(last / unit); slot++) {
+      if ((node.full & (1 << slot)) !== 0) continue
+      const from = Math.max(first - slot * unit, 0)
+      const to = Math.min(last - slot * unit, unit - 1)
+      const child = childAt(node, slot)
+      if (from === 0 && to === unit - 1) setSlot(node, slot, FULL, true, false)
       else if (unit === 32) {
-        const born = this.#born((base + way * unit) / 32)
-        const after = (typeof child === 'number' ? child : born) | onesBetween(from, to)
-        settle(node, way, after, after === FULL, after === born)
+        const initial = this.#born((base + slot * unit) / 32)
+        const after = (typeof child === 'number' ? child : initial) | onesBetween(from, to)
+        setSlot(node, slot, after, after === FULL, after === initial)
       } else {
         const next = typeof child === 'object' ? child : emptyNode(unit / 32, 0)
-        this.#fill(next, base + way * unit, from, to)
-        settle(node, way, next, next.full === FULL, next.full === 0 && next.partly === 0)
+        this.#fill(next, base + slot * unit, from, to)
+        setSlot(node, slot, next, next.full === FULL, next.full === 0 && next.partly === 0)
       }
     }
   }
 }
 
-/** A child is a node, or just above the bottom the mask of 32 integers. */
+/** A node of the tree. On the lowest level, where `unit` is 32, its children are masks of 32 integers instead of nodes. */
 interface Node {
-  /** How many integers one child holds: 32 or a higher power of it. */
+  /** How many integers one slot covers: 32 or a higher power of 32. */
   readonly unit: number
+  /** One bit for each slot that is full. */
   full: number
-  /** One bit for each child there is; the children stand in this order without gaps. */
+  /** One bit for each slot that is partly filled. Only these slots have a child, and `children` lists them in order without gaps. */
   partly: number
   readonly children: (Node | number)[]
 }
@@ -110,33 +120,33 @@ function emptyNode(unit: number, full: number): Node {
   return { unit, full, partly: 0, children: [] }
 }
 
-function childAt(node: Node, way: number): Node | number | undefined {
-  return node.partly & (1 << way) ? node.children[rank(node, way)] : undefined
+function childAt(node: Node, slot: number): Node | number | undefined {
+  return node.partly & (1 << slot) ? node.children[childIndex(node, slot)] : undefined
 }
 
-/** Puts a child in its place, or leaves it out when a bit says as much. */
-function settle(node: Node, way: number, child: Node | number, full: boolean, empty: boolean): void {
-  const bit = 1 << way
+/** Stores a child in its slot. A full or an empty child is dropped, because the node's masks describe it. */
+function setSlot(node: Node, slot: number, child: Node | number, full: boolean, empty: boolean): void {
+  const bit = 1 << slot
   const there = (node.partly & bit) !== 0
   if (full) node.full |= bit
   else node.full &= ~bit
   if (full || empty) {
-    if (there) node.children.splice(rank(node, way), 1)
+    if (there) node.children.splice(childIndex(node, slot), 1)
     node.partly &= ~bit
   } else if (there) {
-    node.children[rank(node, way)] = child
+    node.children[childIndex(node, slot)] = child
   } else {
-    node.children.splice(rank(node, way), 0, child)
+    node.children.splice(childIndex(node, slot), 0, child)
     node.partly |= bit
   }
 }
 
-/** Children before this one. */
-function rank(node: Node, way: number): number {
-  return ones(node.partly & ((1 << way) - 1))
+/** Returns the index of a slot in `children`, which is the number of partly filled slots before it. */
+function childIndex(node: Node, slot: number): number {
+  return countOnes(node.partly & ((1 << slot) - 1))
 }
 
-/** Position of the lowest zero bit; 32 when there is none. */
+/** Returns the position of the lowest zero bit, or 32 if there is none. */
 function lowestZero(mask: number): number {
   const zeros = ~mask
   return zeros === 0 ? 32 : 31 - Math.clz32(zeros & -zeros)
@@ -146,7 +156,7 @@ function onesBetween(from: number, to: number): number {
   return (FULL << from) & (FULL >>> (31 - to))
 }
 
-function ones(mask: number): number {
+function countOnes(mask: number): number {
   let bits = mask - ((mask >>> 1) & 0x55555555)
   bits = (bits & 0x33333333) + ((bits >>> 2) & 0x33333333)
   return Math.imul((bits + (bits >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24

@@ -1,6 +1,6 @@
 /**
- * The free addresses of a pool, in the order in which its CIDRs were written and lowest first inside each. Nothing is scanned: a trie over the
- * CIDRs says which is the first with room, a trie in each says where.
+ * Finds the next free address of a pool: in the first CIDR that has room, in the order written, and there the lowest. Nothing is scanned.
+ * One BitTrie records which CIDRs are full, and one for each CIDR records its addresses in use.
  */
 import { BITS, type Cidr, cidrSize, ipFromInt, rangeCidrs } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'
@@ -9,18 +9,21 @@ import { firstPlace } from '../sorted.ts'
 import { type Span, spanOfCidr, spansMeet } from '../span.ts'
 import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
 
-/** One CIDR of a pool. Offsets count from its first address; past 2^50 they are rounded and only ever counted. */
+/**
+ * One CIDR of a pool. An address in it is given by its offset from the first address. Offsets from 2^50 on are not tracked, and such
+ * addresses are only counted.
+ */
 export interface Block {
   readonly cidr: Cidr
-  /** Its place among the pool's blocks of its family. */
+  /** The index of the block among the pool's blocks of its family. */
   readonly place: number
-  /** Never to be found here. */
+  /** The reserved ranges, which a search never returns. */
   readonly reserved: readonly FreeRange[]
-  /** Nor these, but in `onlyUsedByCluster`. */
+  /** The ranges that the cluster itself uses. A search returns them only from the blocks of `onlyUsedByCluster`. */
   readonly usedByCluster: readonly FreeRange[]
 }
 
-/** An address, by its place among those of its pool and family. */
+/** An address, given by its block and its offset in that block. */
 export interface Spot {
   readonly block: Block
   readonly offset: number
@@ -29,7 +32,7 @@ export interface Spot {
 export class FreeAddresses {
   readonly #blocks: readonly Block[]
   readonly #tries: readonly BitTrie[]
-  /** Places of blocks without room. */
+  /** The indexes (`place`) of the blocks that have no free address. */
   readonly #full: BitTrie
 
   constructor(blocks: readonly Block[], born?: (cidr: Cidr) => Born) {
@@ -42,7 +45,7 @@ export class FreeAddresses {
     }
   }
 
-  /** O(log n), n the number of addresses taken. */
+  /** Returns the lowest free address of the first block that has one, in O(log n) for n addresses in use. */
   lowest(): Spot | undefined {
     const place = this.#full.lowestMissing()
     const block = place === undefined ? undefined : this.#blocks[place]
@@ -72,12 +75,10 @@ function reachOf(cidr: Cidr): number {
   return BITS[cidr.family] - cidr.length > MAX_BITS ? REACH : Number(cidrSize(cidr))
 }
 
-// Reserved addresses of a CIDR are not chosen automatically, in use or not.
-
-/** No more than this is ever in use of a larger block, so the lowest free one is among these. */
+/** Only this many addresses of a larger block are tracked. So many are never in use, so the lowest free one is always among them. */
 const REACH = 2 ** MAX_BITS
 
-/** First and last, counted from the CIDR's first address. */
+/** A range of offsets in a block, including both ends. Despite the name, its addresses need not be free. */
 export interface FreeRange {
   readonly first: number
   readonly last: number
@@ -86,7 +87,7 @@ export interface FreeRange {
 const WIDE = BigInt(REACH / 2)
 const NONE: readonly FreeRange[] = []
 
-/** The runs of these spans of the CIDR, ascending; runs past REACH are not kept. */
+/** Converts ascending spans inside a CIDR to ranges of offsets. What lies beyond REACH is dropped. */
 export function runsOf(cidr: Cidr, spans: Iterable<Span>): readonly FreeRange[] {
   const runs: FreeRange[] = []
   for (const { first, last } of spans) {
@@ -97,18 +98,18 @@ export function runsOf(cidr: Cidr, spans: Iterable<Span>): readonly FreeRange[] 
   return runs.length === 0 ? NONE : runs
 }
 
-/** O(log n) */
+/** Whether any of the ascending ranges contains the offset. O(log n) */
 export function isInRuns(runs: readonly FreeRange[], offset: number): boolean {
   const run = runs[firstPlace(runs, ({ last }) => last < offset)]
   return run !== undefined && run.first <= offset
 }
 
-/** The spans of one CIDR of a pool that the cluster uses itself, ascending. */
+/** Returns the parts of a pool's CIDR that the cluster itself uses, in ascending order. */
 export function usedWithin(cidr: Cidr, { usedByCluster = [] }: Pick<PoolView, 'usedByCluster'>): readonly Span[] {
   return usedByCluster.flatMap((used) => spansMeet(spanOfCidr(used), spanOfCidr(cidr)) ?? [])
 }
 
-/** The same blocks, with nothing to be found but what the cluster uses. */
+/** Returns the blocks with `usedByCluster` inverted, so that a search in them finds only the addresses that the cluster itself uses. */
 export function onlyUsedByCluster(blocks: readonly Block[]): readonly Block[] {
   return blocks.map((block) => {
     const gaps: FreeRange[] = []
@@ -123,8 +124,8 @@ export function onlyUsedByCluster(blocks: readonly Block[]): readonly Block[] {
 }
 
 /**
- * A CIDR too large to be looked at as a whole, in pieces: what is not given first in it and reaches far makes pieces of its own, or what lies
- * behind it would be out of reach.
+ * Splits a CIDR that is larger than REACH around each wide range that is reserved or used by the cluster. Such a range could otherwise
+ * cover all tracked offsets, and the free addresses behind it would never be found.
  */
 export function splitCidr(cidr: Cidr, reserved: Reserved, view: Pick<PoolView, 'usedByCluster'>): readonly Cidr[] {
   if (BITS[cidr.family] - cidr.length <= MAX_BITS) return [cidr]

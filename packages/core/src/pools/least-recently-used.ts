@@ -1,7 +1,9 @@
 /**
- * Free addresses by turns (annotation clarion.dev/order: least-recently-used): those that were never given, lowest first, then those given
- * back, the first given back first. It is remembered as long as the program runs, of so many addresses; of the rest that is given up
- * first. In a pool with a cool-down the order survives a restart: addresses are given back when they have rested.
+ * The order of a pool with the annotation clarion.dev/order: least-recently-used. Addresses that were never assigned come first, lowest
+ * first, and then the released ones, in the order of their release.
+ *
+ * The order lives in memory only, and for at most MAX_REMEMBERED released addresses. Beyond that, the oldest counts as never assigned. In
+ * a pool with a cooldown the order survives a restart, because an address arrives here only when its cooldown ends.
  */
 import { type Block, type FreeAddresses, isInRuns, type Spot } from './free-addresses.ts'
 
@@ -13,10 +15,13 @@ interface Link extends Spot {
 }
 
 export class LeastRecentlyUsed {
-  /** Addresses that were never given, as far as is remembered. */
+  /** The addresses that were never assigned, or whose release is forgotten. */
   readonly #fresh: FreeAddresses
   readonly #max: number
-  /** Free again: links of a list, for a Map walks past all that was deleted at its beginning. */
+  /**
+   * The released addresses. Their order is a linked list, because finding the first entry of a Map skips all entries that were deleted
+   * before it.
+   */
   readonly #back = new Map<string, Link>()
   #first: Link | undefined
   #last: Link | undefined
@@ -26,7 +31,7 @@ export class LeastRecentlyUsed {
     this.#max = max
   }
 
-  /** The first given back first. */
+  /** Yields the released addresses, in the order of their release. */
   *back(): IterableIterator<Spot> {
     for (let link = this.#first; link !== undefined; link = link.after) yield link
   }

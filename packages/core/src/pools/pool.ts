@@ -1,4 +1,4 @@
-/** Which addresses of one pool are in use, and which is to be given next. */
+/** Tracks which addresses of one pool are in use, and which is assigned next. */
 import { type Cidr, type Family, familyOf, type Ip, ipFromInt } from '@clarion/inet'
 import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
@@ -18,13 +18,13 @@ import {
 import { LeastRecentlyUsed } from './least-recently-used.ts'
 
 export class Pool {
-  /** Another one may come, with the same addresses. */
+  /** The pool's settings. An edit that keeps the addresses replaces this view, and keeps the Pool. */
   view: PoolView
-  readonly #side: Readonly<Record<Family, Side>>
+  readonly #side: Readonly<Record<Family, FamilyState>>
 
   constructor(view: PoolView, reserved: Reserved) {
     this.view = view
-    this.#side = { ipv4: new Side(view, 'ipv4', reserved), ipv6: new Side(view, 'ipv6', reserved) }
+    this.#side = { ipv4: new FamilyState(view, 'ipv4', reserved), ipv6: new FamilyState(view, 'ipv6', reserved) }
   }
 
   get name(): string {
@@ -39,12 +39,12 @@ export class Pool {
     return this.#side[family].blocks.length > 0
   }
 
-  /** It has an address of the span. */
+  /** Whether the pool has any address of the span. */
   meets(span: Span): boolean {
     return this.blocks(span.family).some(({ cidr }) => spansMeet(spanOfCidr(cidr), span) !== undefined)
   }
 
-  /** Its addresses in a span, in order; those that avoidBuggyIPs leaves out are among them. */
+  /** Yields the pool's addresses in a span, in order. Those that avoidBuggyIPs leaves out are included. */
   *addressesIn(span: Span): IterableIterator<Ip> {
     const { family } = span
     for (const { cidr } of this.blocks(family)) {
@@ -56,62 +56,65 @@ export class Pool {
     }
   }
 
-  /** The lowest free address that is neither reserved nor used by the cluster. O(log n), n the number of addresses in use; undefined when it is full or has no such family. */
+  /**
+   * Returns the lowest free address that is neither reserved nor used by the cluster, or undefined if there is none of this family. O(log
+   * n) for n addresses in use.
+   */
   lowestFree(family: Family): Ip | undefined {
     return ipAt(this.#side[family].free.lowest())
   }
 
-  /** The free one to be assigned next, by the pool's order. */
+  /** Returns the free address that is assigned next, by the pool's annotation clarion.dev/order. */
   nextFree(family: Family): Ip | undefined {
     const order = this.leastRecentlyUsed(family)
     return order === undefined ? this.lowestFree(family) : ipAt(order.next())
   }
 
-  /** The lowest one of those that the cluster uses itself. They are assigned where no other address is free. */
+  /** Returns the lowest unassigned address among those that the cluster itself uses. They are assigned only if no other address is free. */
   lowestUsedByCluster(family: Family): Ip | undefined {
     return ipAt(this.#side[family].ofCluster?.lowest())
   }
 
-  /** Undefined: its order is another one. */
+  /** Returns the pool's order of released addresses, or undefined if it simply assigns the lowest free one. */
   leastRecentlyUsed(family: Family): LeastRecentlyUsed | undefined {
     return this.#side[family].leastRecentlyUsed
   }
 
-  /** How many are in use. */
+  /** Counts the addresses in use, without those in cooldown. */
   inUse(family: Family): number {
     return this.#side[family].taken - this.#side[family].inCooldown
   }
 
-  /** How many are taken only because they rest. */
+  /** Counts the addresses that are taken only because they are in cooldown. */
   inCooldown(family: Family): number {
     return this.#side[family].inCooldown
   }
 
-  /** So many more of those taken rest. */
+  /** Records that one more, or one fewer, of the taken addresses is in cooldown. */
   countInCooldown(family: Family, more: 1 | -1): void {
     this.#side[family].inCooldown += more
   }
 
-  /** How many are reserved and not in use. */
+  /** Counts the addresses that are reserved and not in use. */
   reservedUnused(family: Family): bigint {
     return this.#side[family].reservedUnused
   }
 
-  /** The address is free so far. */
+  /** Marks an address as taken. It must have been free. */
   take(block: Block, offset: number): void {
     this.#side[block.cidr.family].take(block, offset)
   }
 
-  /** The address was taken. */
+  /** Marks an address as free again. It must have been taken. */
   give(block: Block, offset: number): void {
     this.#side[block.cidr.family].give(block, offset)
   }
 }
 
-class Side {
+class FamilyState {
   readonly blocks: readonly Block[]
   readonly free: FreeAddresses
-  /** Undefined: the cluster uses none of them. */
+  /** The unassigned addresses among those that the cluster itself uses. It is undefined if the cluster uses none of the pool. */
   readonly ofCluster: FreeAddresses | undefined
   readonly leastRecentlyUsed: LeastRecentlyUsed | undefined
   taken = 0
@@ -154,7 +157,7 @@ function ipAt(spot: Spot | undefined): Ip | undefined {
   return spot && ipFromInt(spot.block.cidr.first + BigInt(spot.offset), spot.block.cidr.family)
 }
 
-/** avoidBuggyIPs: IPv4 addresses ending in .0 and .255 do not exist. */
+/** Implements avoidBuggyIPs: for each group of 32 addresses of the CIDR, it masks those that end in .0 or .255. */
 function endingIn0Or255(cidr: Cidr): Born {
   const first = Number(cidr.first & 0xffn)
   return (leaf) => {
@@ -164,19 +167,18 @@ function endingIn0Or255(cidr: Cidr): Born {
   }
 }
 
-/** How many addresses of a span there are for a pool. A lone .0 counts 0 where avoidBuggyIPs leaves it out, and not -1 as in MetalLB. */
+/** Counts the addresses of a span, without those that avoidBuggyIPs leaves out. A lone .0 then counts as 0, and not as -1 as in MetalLB. */
 export function countable(span: Span, { avoidBuggyIps }: Pick<PoolView, 'avoidBuggyIps'>): bigint {
   const avoids = avoidBuggyIps && span.family === 'ipv4'
   return spanSize(span) - (avoids ? ending(0n, span) + ending(255n, span) : 0n)
 }
 
-/** How many have this last byte. */
+/** Counts the IPv4 addresses of a span that end in this byte. */
 function ending(byte: bigint, { first, last }: Span): bigint {
   return ((last - byte) >> 8n) - ((first - 1n - byte) >> 8n)
 }
 
-// The numbers in a pool's status. MetalLB adds to a number already at its end and goes negative; these stay at the end: 2^63-1 is
-// all that the status field's int64 holds.
+// The counters in a pool's status are capped at the largest int64. MetalLB's overflow and become negative.
 const MAX_COUNT = 2n ** 63n - 1n
 
 /** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out. */
@@ -200,7 +202,7 @@ export function poolCounters(pool: Pool): PoolCounters {
   }
 }
 
-/** Reserved addresses are not available to every Service, nor are those that rest strictly. */
+/** Counts the addresses that any Service could get. Reserved addresses and those in a strict cooldown are left out. */
 function available(pool: Pool, family: Family): bigint {
   const taken = pool.inUse(family) + (pool.view.cooldown?.strict === true ? pool.inCooldown(family) : 0)
   const left = capCount(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)

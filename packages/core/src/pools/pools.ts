@@ -1,4 +1,4 @@
-/** All pools at once: by name, and by address in O(log n) of the number of CIDRs. Pools do not overlap (checked with the configuration). */
+/** All pools, for lookups by name, and by address in O(log n) for n CIDRs. Validation has ensured that pools do not overlap. */
 import { type Cidr, cidrLast, type Family, familyOf, type Ip, ipFromInt, ipToInt, ipv4Int } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'
 import { noReservations, type Reserved } from '../reserve/reservations.ts'
@@ -7,55 +7,58 @@ import type { Block } from './free-addresses.ts'
 import { Pool } from './pool.ts'
 import { isForSame } from './service-allocation.ts'
 
-/** The position of an address. */
+/** Where an address lies in the pools. */
 export interface PoolPosition {
   readonly pool: Pool
   readonly block: Block
-  /** From the block's first address; rounded past 2^53. */
+  /** The distance from the block's first address. It is rounded beyond 2^53. */
   readonly offset: number
 }
 
 export class Pools {
   readonly #byName: ReadonlyMap<string, Pool>
-  /** With autoAssign, for everybody; in order of name. */
+  /** The pools with autoAssign and without spec.serviceAllocation, in order of name. */
   readonly open: readonly Pool[]
-  /** With autoAssign, pinned; in the order they are asked: lower priorities first, 0 last, then by name. */
+  /**
+   * The pools with autoAssign and spec.serviceAllocation, in the order in which they are tried: lower priorities first, 0 last, then by
+   * name.
+   */
   readonly pinned: readonly Pool[]
   readonly #reserved: Reserved
   readonly #pinnedAgain = new Set<Pool>()
-  readonly #ipv4: Spans<number>
-  readonly #ipv6: Spans<bigint>
+  readonly #ipv4: BlockSearch<number>
+  readonly #ipv6: BlockSearch<bigint>
 
   /**
-   * A pool of `before` with the same addresses keeps its used ones: it is the same index, with another view, as far as
-   * the same addresses are set apart. All others keep the order of use.
+   * A Pool of `before` is reused, with its addresses in use, if neither its addresses nor the reservations have changed. Any other Pool
+   * starts empty, and inherits only the least-recently-used order of its predecessor.
    */
   constructor(views: readonly PoolView[], reserved: Reserved = noReservations(), before?: Pools) {
     const sorted = views.toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const known = before !== undefined && isSameReserved(before.#reserved, reserved) ? before : undefined
     this.#reserved = reserved
-    const indexes = sorted.map((view) => {
+    const pools = sorted.map((view) => {
       const old = known?.get(view.name)
       if (old === undefined || !hasSameAddresses(old.view, view)) return new Pool(view, reserved)
       if (!isForSame(old.view.allocation, view.allocation)) this.#pinnedAgain.add(old)
       old.view = view
       return old
     })
-    this.#byName = new Map(indexes.map((index) => [index.name, index]))
+    this.#byName = new Map(pools.map((pool) => [pool.name, pool]))
     const auto = [...this.all()].filter(({ view }) => view.autoAssign)
     this.open = auto.filter(({ view }) => view.allocation === undefined)
-    this.pinned = auto.filter(({ view }) => view.allocation !== undefined).sort((a, b) => rank(a) - rank(b)) // stable: by name
-    this.#ipv4 = new Spans(this.#edges('ipv4', Number))
-    this.#ipv6 = new Spans(this.#edges('ipv6', (n) => n))
-    for (const index of indexes) this.#keepTurns(index, before?.get(index.name))
+    this.pinned = auto.filter(({ view }) => view.allocation !== undefined).sort((a, b) => priorityOf(a) - priorityOf(b)) // the sort is stable, so equal priorities stay in order of name
+    this.#ipv4 = new BlockSearch(this.#edges('ipv4', Number))
+    this.#ipv6 = new BlockSearch(this.#edges('ipv6', (n) => n))
+    for (const pool of pools) this.#keepTurns(pool, before?.get(pool.name))
   }
 
-  /** A pool has addresses that the cluster uses itself. */
+  /** Whether any pool has addresses that the cluster itself uses. */
   get usesClusterAddresses(): boolean {
     return [...this.all()].some(({ view }) => view.usedByCluster !== undefined)
   }
 
-  /** It has the addresses it had before, for others. */
+  /** Whether a reused pool admits other namespaces or Services than before the edit. */
   isForOthersNow(pool: Pool): boolean {
     return this.#pinnedAgain.has(pool)
   }
@@ -68,35 +71,35 @@ export class Pools {
     return this.#byName.get(name)
   }
 
-  /** In order of name. */
+  /** Returns all pools, in order of name. */
   all(): IterableIterator<Pool> {
     return this.#byName.values()
   }
 
-  /** Which pool an address belongs to; undefined where none has it, or where its pool avoids it. */
+  /** Returns where an address lies. It is undefined if no pool has the address, or if avoidBuggyIPs leaves it out. */
   find(ip: Ip): PoolPosition | undefined {
     if (familyOf(ip) === 'ipv6') {
       const at = ipToInt(ip)
-      const edge = this.#ipv6.find(at)
-      return edge && { pool: edge.pool, block: edge.block, offset: Number(at - edge.first) }
+      const range = this.#ipv6.find(at)
+      return range && { pool: range.pool, block: range.block, offset: Number(at - range.first) }
     }
     const at = ipv4Int(ip)
-    const edge = this.#ipv4.find(at)
-    if (edge === undefined || (edge.pool.view.avoidBuggyIps && isBuggy(at))) return undefined
-    return { pool: edge.pool, block: edge.block, offset: at - edge.first }
+    const range = this.#ipv4.find(at)
+    if (range === undefined || (range.pool.view.avoidBuggyIps && isBuggy(at))) return undefined
+    return { pool: range.pool, block: range.block, offset: at - range.first }
   }
 
-  #keepTurns(index: Pool, before: Pool | undefined): void {
-    if (index === before) return
+  #keepTurns(pool: Pool, before: Pool | undefined): void {
+    if (pool === before) return
     for (const family of ['ipv4', 'ipv6'] as const) {
       for (const { block, offset } of before?.leastRecentlyUsed(family)?.back() ?? []) {
         const home = this.find(ipFromInt(block.cidr.first + BigInt(offset), family))
-        if (home?.pool === index) index.leastRecentlyUsed(family)?.giveBack(home.block, home.offset)
+        if (home?.pool === pool) pool.leastRecentlyUsed(family)?.giveBack(home.block, home.offset)
       }
     }
   }
 
-  #edges<N>(family: Family, toNumber: (n: bigint) => N): Edge<N>[] {
+  #edges<N>(family: Family, toNumber: (n: bigint) => N): BlockRange<N>[] {
     return [...this.all()].flatMap((pool) =>
       pool.blocks(family).map((block) => {
         const { cidr } = block
@@ -111,12 +114,12 @@ function isSameReserved(a: Reserved, b: Reserved): boolean {
 }
 
 function hasSameAddresses(a: PoolView, b: PoolView): boolean {
-  const isUsedAlike = areSame(a.usedByCluster ?? [], b.usedByCluster ?? [])
-  return a.avoidBuggyIps === b.avoidBuggyIps && a.order === b.order && isUsedAlike && areSame(a.cidrs, b.cidrs)
+  const isUsedAlike = areSameCidrs(a.usedByCluster ?? [], b.usedByCluster ?? [])
+  return a.avoidBuggyIps === b.avoidBuggyIps && a.order === b.order && isUsedAlike && areSameCidrs(a.cidrs, b.cidrs)
 }
 
-/** In the same order. */
-function areSame(a: readonly Cidr[], b: readonly Cidr[]): boolean {
+/** The order of the CIDRs matters, because it decides which address is assigned next. */
+function areSameCidrs(a: readonly Cidr[], b: readonly Cidr[]): boolean {
   const same = (cidr: Cidr, i: number) => {
     const other = b[i]
     return other?.first === cidr.first && other.length === cidr.length && other.family === cidr.family
@@ -124,7 +127,7 @@ function areSame(a: readonly Cidr[], b: readonly Cidr[]): boolean {
   return a.length === b.length && a.every(same)
 }
 
-function rank({ view: { allocation } }: Pool): number {
+function priorityOf({ view: { allocation } }: Pool): number {
   const priority = allocation?.priority ?? 0
   return priority > 0 ? priority : Number.MAX_SAFE_INTEGER
 }
@@ -134,23 +137,23 @@ function isBuggy(address: number): boolean {
   return low === 0 || low === 255
 }
 
-interface Edge<N> {
+interface BlockRange<N> {
   readonly pool: Pool
   readonly block: Block
   readonly first: N
   readonly last: N
 }
 
-/** IPv4 searches among numbers, IPv6 among bigints. */
-class Spans<N extends number | bigint> {
-  readonly #edges: readonly Edge<N>[]
+/** Finds the block of an address by binary search. IPv4 uses numbers, which are faster, and IPv6 needs bigints. */
+class BlockSearch<N extends number | bigint> {
+  readonly #edges: readonly BlockRange<N>[]
 
-  constructor(edges: readonly Edge<N>[]) {
-    this.#edges = edges.toSorted((a, b) => (a.first < b.first ? -1 : 1))
+  constructor(ranges: readonly BlockRange<N>[]) {
+    this.#edges = ranges.toSorted((a, b) => (a.first < b.first ? -1 : 1))
   }
 
-  find(at: N): Edge<N> | undefined {
-    const edge = this.#edges[firstPlace(this.#edges, ({ last }) => last < at)]
-    return edge !== undefined && edge.first <= at ? edge : undefined
+  find(at: N): BlockRange<N> | undefined {
+    const range = this.#edges[firstPlace(this.#edges, ({ last }) => last < at)]
+    return range !== undefined && range.first <= at ? range : undefined
   }
 }

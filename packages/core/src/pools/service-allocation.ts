@@ -1,8 +1,11 @@
-/** Whether a pool is for a Service: IPAddressPool, spec.serviceAllocation. */
+/** Decides whether a pool's spec.serviceAllocation admits a Service. */
 import { matches, type Selector } from '../config/selector.ts'
 import type { Labels, PoolAllocation, PoolView, ServiceView } from '../facts.ts'
 
-/** NamespaceUnknown: the pool asks for labels of its namespace, which was not read yet. */
+/**
+ * Why a pool does not admit a Service. `NamespaceUnknown` means that the pool selects namespaces by label, and the Service's was not read
+ * yet.
+ */
 export type NotFor = 'NotForNamespace' | 'NotForService' | 'NamespaceUnknown'
 
 /** Labels of namespaces, as far as they are known. */
@@ -10,7 +13,7 @@ interface Namespaces {
   labelsOf(namespace: string): Labels | undefined
 }
 
-/** Why the pool is not for the Service. */
+/** Returns why the pool does not admit the Service, or undefined if it does. */
 export function whyNotFor(
   pool: PoolView,
   { namespace, labels }: Pick<ServiceView, 'namespace' | 'labels'>,
@@ -20,7 +23,7 @@ export function whyNotFor(
   return refusal ?? (isForService(pool, labels) ? undefined : 'NotForService')
 }
 
-/** Unlike in MetalLB, selectors that match no namespace at all let nobody in. */
+/** Returns why the pool does not admit a namespace. Unlike in MetalLB, selectors that match no namespace at all admit nobody. */
 export function whyNotForNamespace({ allocation }: PoolView, name: string, labels: Labels | undefined): NotFor | undefined {
   if (allocation === undefined) return undefined
   const { namespaces, namespaceSelectors } = allocation
@@ -38,7 +41,7 @@ function anyMatches(selectors: readonly Selector[], labels: Labels): boolean {
   return selectors.some((selector) => matches(selector, labels))
 }
 
-/** Whether they are for the same; in which order they are asked is another matter. */
+/** Whether two serviceAllocations admit the same namespaces and Services. Their priorities may differ. */
 export function isForSame(a: PoolAllocation | undefined, b: PoolAllocation | undefined): boolean {
   return whomText(a) === whomText(b)
 }

@@ -1,4 +1,4 @@
-/** The clarion.dev objects that operators write, as written: fields and their meaning as in the CRDs. */
+/** The clarion.dev objects as operators write them. The fields mean the same as in the CRDs. */
 import type { Family } from '@clarion/inet'
 import type { ConfigObject, LabelSelector } from '../config/objects.ts'
 
@@ -6,53 +6,59 @@ export interface OperatorObject<Spec> extends ConfigObject<Spec> {
   readonly uid: string
   /** creationTimestamp in milliseconds since the epoch. */
   readonly created: number
-  /** Counts the changes of the spec; undefined where nobody counts. */
+  /** metadata.generation, which counts the changes of the spec. It is undefined if the object has none. */
   readonly generation: number | undefined
 }
 
 export interface ReservationView extends OperatorObject<AddressReservationSpec> {
-  /** status.chosen, or its copy in a restored object. */
+  /** The addresses chosen for spec.fromPool, from status.chosen or, in a restored object, from the backup annotation. */
   readonly chosen: readonly string[]
-  /** Chosen besides by this controller, and not in its status yet. */
+  /** Further addresses that this controller has chosen, but not yet written to the status. */
   readonly proposed?: readonly string[]
-  /** The copy of its choice is missing or wrong. The next write of its status mends that. */
+  /** The annotation that copies the chosen addresses for backups is missing or wrong. The next write of the status repairs it. */
   readonly lacksBackup?: true
-  /** The other program that wrote it last, if it lacks the copy. */
+  /** The other program that last wrote the object. It is set only together with `lacksBackup`. */
   readonly otherWriter?: string
-  /** Only an exclusion that `clarion netbox` wrote has it. */
+  /** The report of the last syncs with NetBox. Only an exclusion that `clarion netbox` wrote has one. */
   readonly netbox?: NetBoxReport
 }
 
-/** The passes of `clarion netbox` record this on the exclusion of a pool. */
+/** What `clarion netbox` records on the exclusion of a pool at each sync, which is also called a "pass". */
 export interface NetBoxReport {
   /** The pool as namespace/name, because two installations can have pools of one name. */
   readonly pool: string
-  /** The last good pass, in milliseconds since the epoch. */
+  /** The time of the last successful sync, in milliseconds since the epoch. */
   readonly lastPass?: number | undefined
-  /** Why the passes fail since then. */
+  /** Why the syncs have failed since `lastPass`, if they have. */
   readonly failure?: string | undefined
   readonly conflictCount: number
-  /** The first conflicts of the last good pass, as sentences. */
+  /** The messages of the first conflicts that the last successful sync has found. */
   readonly conflicts: readonly string[]
-  /** For each entry of spec.addresses: why NetBox closes it. */
+  /** For each entry of spec.addresses, why NetBox keeps it from being assigned. */
   readonly closed: Readonly<Record<string, string>>
-  /** Open addresses and ranges whose records carry a person's data. Release 0.5 ignores them. */
+  /**
+   * The addresses and ranges that are not excluded, but whose NetBox records have data that a person has entered. They are not assigned
+   * automatically. Release 0.5 ignores this field.
+   */
   readonly kept?: Readonly<Record<string, KeptEntry>> | undefined
-  /** The closed addresses that have the record of another machine. Those of this cluster's former self are not among them. */
+  /** The excluded addresses that NetBox records for another machine. Records from an earlier installation of this cluster do not count. */
   readonly foreign?: readonly string[] | undefined
-  /** The addresses that NetBox's prefixes and ranges close. */
+  /** The addresses that are excluded because of prefixes and ranges in NetBox. */
   readonly blocked?: readonly string[] | undefined
-  /** The ranges in which the exclusion leaves only this cluster's records open. Releases before 0.7 do not list them. */
+  /**
+   * The ranges that a sync has covered, in which the exclusion leaves only this cluster's records open. Releases before 0.7 do not list
+   * them.
+   */
   readonly seen?: readonly string[] | undefined
-  /** The families in which the next pass can record more spares. */
+  /** The families in which the next sync can record more spare addresses. */
   readonly refills?: readonly Family[] | undefined
-  /** The ids of other clusters that have records with the tag, and how many of those addresses this cluster holds. */
+  /** For the ID of each other cluster that has records with the pool's tag, how many of those addresses this cluster uses. */
   readonly otherClusters?: Readonly<Record<string, number>> | undefined
 }
 
 export interface KeptEntry {
   readonly why: string
-  /** These Services have or had the address. Others get it only on request. */
+  /** The Services that have or had the address. Other Services get it only if they request it. */
   readonly for: readonly string[]
 }
 
@@ -67,7 +73,7 @@ export interface AddressReservationSpec {
   readonly expires?: number | undefined
 }
 
-/** Static: for some Services. Exclude: for none. */
+/** `Static` reserves addresses for certain Services, and `Exclude` keeps them from all. */
 export type ReservationMode = 'Static' | 'Exclude'
 
 export interface FromPool {

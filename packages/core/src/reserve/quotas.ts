@@ -1,4 +1,7 @@
-/** AddressQuotas as the rules see them. The CRD refuses most of what is a fault here; a folder of manifests has no CRD. */
+/**
+ * Parses AddressQuotas, counts their use, and writes their status. The CRD rejects most of the errors that are checked here, but a folder
+ * of manifests has no CRD.
+ */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import { byText, type ConfigFault, faultAt, namesTwice, type Place } from '../config/fault.ts'
 import { matches, readSelectors, type Selector } from '../config/selector.ts'
@@ -10,17 +13,20 @@ export interface Quota {
   readonly name: string
   readonly scope: QuotaScope
   readonly namespaces: ReadonlySet<string>
-  /** Any of them, or a name above. */
+  /** The quota applies to a namespace that matches any of these selectors, or that is in `namespaces`. */
   readonly namespaceSelectors: readonly Selector[]
-  /** Undefined: all. */
+  /** The pools whose addresses count. Undefined means all pools. */
   readonly pools: ReadonlySet<string> | undefined
-  /** Undefined: any number. */
+  /** The limit for each family. Undefined means no limit. */
   readonly limit: Readonly<Record<Family, number | undefined>>
   readonly faults: readonly ConfigFault[]
   readonly object: QuotaView
 }
 
-/** By name. One with faults holds the parts that could be read: a selector that cannot be read selects no namespace. */
+/**
+ * Returns the quotas in order of name. One with errors keeps the parts that could be parsed, and an invalid selector selects no
+ * namespace.
+ */
 export function readQuotas(objects: readonly QuotaView[]): readonly Quota[] {
   const twice = Map.groupBy(namesTwice(objects, 'AddressQuota', 'NameTwice'), ({ object }) => object)
   return objects
@@ -28,11 +34,11 @@ export function readQuotas(objects: readonly QuotaView[]): readonly Quota[] {
     .map((object) => readQuota(object, twice.get(`AddressQuota/${object.name}`) ?? []))
 }
 
-function readQuota(object: QuotaView, more: readonly ConfigFault[]): Quota {
+function readQuota(object: QuotaView, nameFaults: readonly ConfigFault[]): Quota {
   const { name, spec } = object
   const place = (field: string): Place => ({ object: `AddressQuota/${name}`, field })
   const read = readSelectors(spec.namespaceSelectors ?? [], place('spec.namespaceSelectors'))
-  const faults = [...more, ...read.faults]
+  const faults = [...nameFaults, ...read.faults]
   if (spec.namespaces === undefined && spec.namespaceSelectors === undefined) {
     faults.push(faultAt(place('spec'), 'QuotaForNobody', '', 'needs namespaces or namespaceSelectors; [{}] selects all'))
   }
@@ -51,7 +57,7 @@ function readQuota(object: QuotaView, more: readonly ConfigFault[]): Quota {
   }
 }
 
-/** Whether it is about a namespace; `unknown` while that depends on labels that were not read. */
+/** Whether the quota applies to a namespace. The answer is `unknown` while it depends on labels that were not read yet. */
 export function isAbout(quota: Quota, namespace: string, labels: Labels | undefined): boolean | 'unknown' {
   if (quota.namespaces.has(namespace)) return true
   if (labels === undefined) return quota.namespaceSelectors.length > 0 ? 'unknown' : false
@@ -62,11 +68,11 @@ export function countsPool(quota: Quota, pool: string): boolean {
   return quota.pools === undefined || quota.pools.has(pool)
 }
 
-// How many addresses count against each quota: every address once that a Service of its namespaces holds, or that a Static reservation
-// has bound there (its autoBind names a Service of such a namespace). Kept by changes; what is bound without being held is summed up
-// when reservations or pools change, so that a bound /64 costs no more than one address.
+// An address counts against a quota if a Service of the quota's namespaces holds it, or if a Static reservation binds it to such a
+// Service by autoBind. It counts once, however many Services share it. Held addresses are counted as they change. Bound ones are summed
+// up by ranges when reservations or pools change, so that a bound /64 costs no more than one address.
 
-/** Addresses of one pool that are bound to Services of some namespaces. */
+/** A number of addresses in one pool that a reservation binds to Services of these namespaces. */
 export interface Bound {
   readonly namespaces: ReadonlySet<string>
   readonly pool: string
@@ -78,16 +84,16 @@ export interface Bound {
 export interface Replaced {
   readonly ip: Ip
   readonly pool: string
-  /** The namespaces of the other Services that have it. */
+  /** The namespaces of the other Services that keep the address. */
   readonly keptBy: ReadonlySet<string>
 }
 
 export interface QuotaFacts {
   readonly quotas: readonly Quota[]
-  /** Undefined while the namespace was not read. */
+  /** Returns the labels of a namespace, or undefined while it was not read. */
   readonly labelsOf: (namespace: string) => Labels | undefined
   readonly bound: readonly Bound[]
-  /** The namespaces of an address; empty for most. */
+  /** Returns the namespaces to whose Services a reservation binds the address. For most addresses there are none. */
   readonly boundAt: (ip: Ip) => ReadonlySet<string>
 }
 
@@ -95,17 +101,17 @@ export interface QuotaFacts {
 export interface AwaitedAddress {
   readonly ip: Ip
   readonly for: ServiceKey
-  /** It gives way then, in milliseconds since the epoch. Undefined: it gives way now. */
+  /** When the address is released, in milliseconds since the epoch. Undefined means now. */
   readonly until: number | undefined
 }
 
-/** Why an address more would be one too many. */
+/** Why a quota keeps a Service from one more address. */
 export type QuotaRefusal =
   | {
       readonly why: 'QuotaExceeded'
       readonly quota: string
       readonly family: Family
-      /** Rounded past 2^53. */
+      /** The number of addresses that count against the quota. It is rounded beyond 2^53. */
       readonly used: number
       readonly limit: number
       readonly awaited?: AwaitedAddress
@@ -115,7 +121,7 @@ export type QuotaRefusal =
 export type Used = Readonly<Record<Family, bigint>>
 
 const NOTHING: Used = { ipv4: 0n, ipv6: 0n }
-/** The key under which a quota of scope Together counts; no namespace has this name. */
+/** The counter key of a quota with the scope Together. Other quotas have one counter for each namespace, with its name as the key. */
 const TOGETHER = ''
 
 export class QuotaCounts {
@@ -132,7 +138,7 @@ export class QuotaCounts {
     return this.#facts.quotas
   }
 
-  /** The namespaces whose Services hold an address, as they were and as they are. */
+  /** Updates the counters after the namespaces whose Services hold an address have changed from `before` to `after`. */
   change(ip: Ip, pool: string, before: ReadonlySet<string>, after: ReadonlySet<string>): void {
     if (this.#facts.quotas.length === 0) return
     const bound = this.#facts.boundAt(ip)
@@ -141,7 +147,10 @@ export class QuotaCounts {
     this.#add(pool, family, before, union(after, bound), -1n)
   }
 
-  /** Why a namespace may not gain an address; `held`: the namespaces that hold it already. */
+  /**
+   * Returns why a namespace may not gain an address, or undefined if its quotas allow it. `held` has the namespaces that already hold the
+   * address, and `replaced` the addresses that the Service gives up for it.
+   */
   against(
     ip: Ip,
     pool: string,
@@ -153,17 +162,17 @@ export class QuotaCounts {
     return quotas.length === 0 ? undefined : this.#against(pool, familyOf(ip), namespace, union(held, boundAt(ip)), replaced)
   }
 
-  /** Why it may gain none of those that are nobody's. */
+  /** Returns why a namespace may not gain any unused address of this pool and family, or undefined if its quotas allow one. */
   againstAny(pool: string, family: Family, namespace: string, replaced: readonly Replaced[] = []): QuotaRefusal | undefined {
     return this.#facts.quotas.length === 0 ? undefined : this.#against(pool, family, namespace, new Set(), replaced)
   }
 
-  /** Whether the named quota has more room for the namespace once that gives up the address. */
+  /** Whether the quota with this name has more room for the namespace once the address is given up. */
   makesRoom(replaced: Replaced, name: string, namespace: string): boolean {
     return this.quotas.some((quota) => quota.name === name && this.#makesRoom(replaced, quota, this.#under(quota, namespace)))
   }
 
-  /** By namespace, or under '' for all together. */
+  /** Returns the quota's counters by namespace. A quota with the scope Together has one counter, whose key is empty. */
   usedOf(quota: Quota): ReadonlyMap<string, Used> {
     return this.#used.get(quota) ?? new Map()
   }
@@ -175,40 +184,42 @@ export class QuotaCounts {
     counted: ReadonlySet<string>,
     replaced: readonly Replaced[],
   ): QuotaRefusal | undefined {
-    const about = this.#quotasOf(namespace)
-    if (about === 'unknown') return { why: 'NamespaceUnknown', pool }
-    for (const quota of about) {
+    const quotas = this.#quotasOf(namespace)
+    if (quotas === 'unknown') return { why: 'NamespaceUnknown', pool }
+    for (const quota of quotas) {
       const limit = quota.limit[family]
       if (limit === undefined || !countsPool(quota, pool)) continue
-      const under = this.#under(quota, namespace)
-      if (this.#underAll(quota, counted).has(under)) continue
-      if (replaced.some((old) => this.#makesRoom(old, quota, under))) continue
-      const used = (this.#used.get(quota)?.get(under) ?? NOTHING)[family]
+      const counterKey = this.#under(quota, namespace)
+      // The use does not grow if the address counts here already, or if it replaces one that counts.
+      if (this.#underAll(quota, counted).has(counterKey)) continue
+      if (replaced.some((old) => this.#makesRoom(old, quota, counterKey))) continue
+      const used = (this.#used.get(quota)?.get(counterKey) ?? NOTHING)[family]
       if (used >= BigInt(limit)) return { why: 'QuotaExceeded', quota: quota.name, family, used: Number(used), limit }
     }
     return undefined
   }
 
-  #makesRoom({ ip, pool, keptBy }: Replaced, quota: Quota, under: string): boolean {
-    return countsPool(quota, pool) && !this.#underAll(quota, union(keptBy, this.#facts.boundAt(ip))).has(under)
+  #makesRoom({ ip, pool, keptBy }: Replaced, quota: Quota, counterKey: string): boolean {
+    return countsPool(quota, pool) && !this.#underAll(quota, union(keptBy, this.#facts.boundAt(ip))).has(counterKey)
   }
 
-  /** Counts addresses for namespaces, but not where they count for others already. */
+  /** Adds `by` to the counters of these namespaces, except to those that also cover a namespace in `counted`. */
   #add(pool: string, family: Family, namespaces: ReadonlySet<string>, counted: ReadonlySet<string>, by: bigint): void {
     const quotas = new Set([...namespaces].flatMap((namespace) => this.#known(namespace)))
     for (const quota of quotas) {
       if (!countsPool(quota, pool)) continue
       const already = this.#underAll(quota, counted)
-      for (const under of this.#underAll(quota, namespaces)) if (!already.has(under)) this.#count(quota, under, family, by)
+      for (const counterKey of this.#underAll(quota, namespaces))
+        if (!already.has(counterKey)) this.#count(quota, counterKey, family, by)
     }
   }
 
-  #count(quota: Quota, under: string, family: Family, by: bigint): void {
+  #count(quota: Quota, counterKey: string, family: Family, by: bigint): void {
     const all = this.#used.get(quota) ?? new Map<string, Used>()
-    const before = all.get(under) ?? NOTHING
+    const before = all.get(counterKey) ?? NOTHING
     const after = { ...before, [family]: before[family] + by }
-    if (after.ipv4 === 0n && after.ipv6 === 0n) all.delete(under)
-    else all.set(under, after)
+    if (after.ipv4 === 0n && after.ipv6 === 0n) all.delete(counterKey)
+    else all.set(counterKey, after)
     this.#used.set(quota, all)
   }
 
@@ -216,7 +227,7 @@ export class QuotaCounts {
     return scope === 'Together' ? TOGETHER : namespace
   }
 
-  /** Under what a quota counts an address of some namespaces. */
+  /** Returns the keys of the quota's counters in which an address of these namespaces counts. */
   #underAll(quota: Quota, namespaces: ReadonlySet<string>): ReadonlySet<string> {
     const all = new Set<string>()
     for (const namespace of namespaces) if (this.#known(namespace).includes(quota)) all.add(this.#under(quota, namespace))
@@ -224,22 +235,22 @@ export class QuotaCounts {
   }
 
   #known(namespace: string): readonly Quota[] {
-    const about = this.#quotasOf(namespace)
-    return about === 'unknown' ? [] : about
+    const quotas = this.#quotasOf(namespace)
+    return quotas === 'unknown' ? [] : quotas
   }
 
-  /** The quotas about a namespace; its labels do not change while these counts are in use. */
+  /** Returns the quotas that apply to a namespace. The result is cached, because a change of labels replaces the whole QuotaCounts. */
   #quotasOf(namespace: string): readonly Quota[] | 'unknown' {
-    const there = this.#about.get(namespace)
-    if (there !== undefined) return there
+    const cached = this.#about.get(namespace)
+    if (cached !== undefined) return cached
     const { quotas, labelsOf } = this.#facts
     const labels = labelsOf(namespace)
     const answers = quotas.map((quota) => [quota, isAbout(quota, namespace, labels)] as const)
-    const about = answers.some(([, is]) => is === 'unknown')
+    const applying = answers.some(([, applies]) => applies === 'unknown')
       ? ('unknown' as const)
-      : answers.flatMap(([quota, is]) => (is === true ? quota : []))
-    this.#about.set(namespace, about)
-    return about
+      : answers.flatMap(([quota, applies]) => (applies === true ? quota : []))
+    this.#about.set(namespace, applying)
+    return applying
   }
 }
 
@@ -247,13 +258,11 @@ function union(a: ReadonlySet<string>, b: ReadonlySet<string>): ReadonlySet<stri
   return b.size === 0 ? a : new Set([...a, ...b])
 }
 
-// The status of an AddressQuota: the namespaces in use, the fullest first.
-
-/** More nobody reads. */
+/** The status lists at most this many namespaces, the fullest first. */
 const MAX_ROWS = 100
-const MAX_INT32 = 2n ** 31n - 1n // an int32
+const MAX_INT32 = 2n ** 31n - 1n // the type of the counters in the status
 
-/** `remark` is the message of a quota that is ready. */
+/** Returns the write of a quota's status. `remark` becomes the message of the condition Ready if the quota has no errors. */
 export function quotaStatus(quota: Quota, usedOf: ReadonlyMap<string, Used>, remark = ''): WriteQuotaStatus {
   const { name, object } = quota
   const used = [...usedOf].map(([namespace, { ipv4, ipv6 }]): QuotaUse => ({ namespace, ipv4: int32(ipv4), ipv6: int32(ipv6) }))

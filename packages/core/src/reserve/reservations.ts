@@ -1,13 +1,12 @@
 /**
- * Reads reservations, and says which one an address belongs to.
+ * Parses AddressReservations, and finds the one that an address belongs to.
  *
- * - No address of a reservation is assigned automatically. It is requested, or bound by `autoBind`.
- * - An exclusion counts before a Static reservation, whatever their age. Another machine has the address, so no team can use it.
- * - Otherwise the older reservation counts, by creation time and uid, for each address. A later object does not change who may use an
- *   address.
- * - `serviceAllocation` of the pool counts before the reservation. Otherwise a reservation could give away a pool that is restricted.
- * - `fromPool` chooses once, with uid and resourceVersion. If two controllers choose, the first write wins.
- * - Events name a reservation only to Services that request it or may use it. Tenants do not learn about each other.
+ * - A reserved address is never assigned automatically. A Service must request it, or be bound to it by `autoBind`.
+ * - An exclusion wins against a Static reservation, whatever their age. Another machine has the address, so no team can use it.
+ * - Otherwise the older reservation wins each address, by creation time and uid. So a later object does not change who may use it.
+ * - The pool's `serviceAllocation` applies to reserved addresses too. Otherwise a reservation could give away a restricted pool.
+ * - `fromPool` chooses once, with uid and resourceVersion as preconditions. If two controllers choose, the first write wins.
+ * - Events name a reservation only to Services that request it or may use it, so that tenants do not learn about each other.
  * - `mode` has no default, because a forgotten field would block Services.
  *
  * No Service gets an address that is not yet written to the status of its reservation. A Service that requests a reservation by name
@@ -16,8 +15,7 @@
  *
  * Out of scope: moving a Service that has an address, the order of waiting Services, reserved ports.
  *
- * In the index of a pool, reservations are runs of taken bits. A change of reservations rebuilds the index. A large IPv6 CIDR is
- * split at a wide range, so that addresses behind it can be reached.
+ * A Pool marks its reserved ranges as taken, so a change of reservations rebuilds all Pools (pools/pools.ts).
  */
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, itemOf, namesTwice, type Place } from '../config/fault.ts'
@@ -28,26 +26,29 @@ import { firstPlace } from '../sorted.ts'
 import { overlaySpans, parseSpan, parseSpans, type Span, spanOf, spansMeet, spansWithin } from '../span.ts'
 import type { AllowSpec, FromPool, KeptEntry, ReservationMode, ReservationView } from './objects.ts'
 
-/** An AddressReservation as the rules see it. Faulty parts are left out of it, on the safe side: see `readReservations`. */
+/** A parsed AddressReservation. Invalid parts are left out, in a way that opens no address (`readReservations`). */
 export interface Reservation {
   readonly name: string
   readonly mode: ReservationMode
-  /** As written, or the addresses chosen for `fromPool`; they may overlap. */
+  /** The entries of spec.addresses, or the addresses chosen for `fromPool`. They may overlap. */
   readonly entries: readonly ReservedEntry[]
-  /** Only an exclusion of NetBox has them. They are sorted, and not assigned automatically. */
+  /**
+   * The addresses whose NetBox records have a person's data, sorted. They are not assigned automatically. Only NetBox's exclusion has
+   * any.
+   */
   readonly kept: readonly (Span & KeptEntry)[]
-  /** These two are the sorted lists of NetBox's report. */
+  /** This field and the next are the lists of the same names in `NetBoxReport`, parsed and sorted. */
   readonly foreign: readonly Span[]
   readonly blocked: readonly Span[]
   readonly fromPool: FromPool | undefined
-  /** Those that were, or are about to be. */
+  /** The addresses chosen for `fromPool`, including those in `proposed`. */
   readonly chosen: readonly Ip[]
-  /** Those that are not written yet: set apart, and nobody's so far. */
+  /** The chosen addresses that are not in the status yet. They are reserved already, but no Service gets them. */
   readonly proposed: ReadonlySet<Ip>
   readonly allow: readonly Allow[]
   readonly autoBind: ReadonlySet<ServiceKey>
   readonly autoBindNamespaces: ReadonlySet<string>
-  /** Milliseconds since the epoch. */
+  /** When the reservation expires, in milliseconds since the epoch. */
   readonly expires: number | undefined
   readonly faults: readonly ConfigFault[]
   readonly object: ReservationView
@@ -58,44 +59,43 @@ export interface ReservedEntry {
   readonly span: Span
 }
 
-/** All of it must match. */
+/** One entry of spec.allow. A Service must match all parts that are given. */
 export interface Allow {
-  /** Undefined: any that the selector matches. */
+  /** The names of the permitted namespaces. If it is undefined, `namespaceSelector` alone decides. */
   readonly namespaces: ReadonlySet<string> | undefined
   readonly namespaceSelector: Selector | undefined
   readonly serviceSelector: Selector | undefined
 }
 
-/** Whether it lists an address, even if another reservation has it. */
+/** Whether the reservation lists an address, even if another reservation wins it. */
 export function reservationHas({ entries }: Reservation, ip: Ip): boolean {
   const { family, first } = spanOf(ip)
   return entries.some(({ span }) => span.family === family && span.first <= first && first <= span.last)
 }
 
-/** Nobody gains an address of it any more. */
+/** Whether the reservation has expired. Services then keep its addresses, but gain none. */
 export function isExpired({ expires }: Reservation, now: number): boolean {
   return expires !== undefined && now >= expires
 }
 
-// AddressReservations as the rules see them. The CRD refuses most of what is a fault here; a folder of manifests has no CRD.
-
 /**
- * By age: the oldest first, then by uid and name. A fault never opens an address and never closes more than was written: the addresses
- * that can be read are set apart, and an entry of `allow` that cannot be read lets nobody in.
+ * Parses reservations, and sorts them by age, then by uid and name. An error never opens an address, and never closes more than was
+ * written: the addresses that can be parsed are reserved, and an invalid entry of `allow` admits nobody. The CRD rejects most of these
+ * errors, but a folder of manifests has no CRD.
  */
 export function readReservations(objects: readonly ReservationView[]): readonly Reservation[] {
   const twice = Map.groupBy(namesTwice(objects, 'AddressReservation', 'NameTwice'), ({ object }) => object)
   return objects.map((object) => readReservation(object, twice.get(placeOf(object).object) ?? [])).sort(byAge)
 }
 
-/** If two reservations with one mode list an address, the first gets it. */
+/** Sorts the oldest reservation first. If two with the same mode list an address, the first wins it. */
 function byAge({ object: a }: Reservation, { object: b }: Reservation): number {
   return a.created - b.created || byText(a.uid, b.uid) || byText(a.name, b.name)
 }
 
-function readReservation(object: ReservationView, more: readonly ConfigFault[]): Reservation {
+function readReservation(object: ReservationView, nameFaults: readonly ConfigFault[]): Reservation {
   const { name, spec } = object
-  const faults: ConfigFault[] = [...more]
+  const faults: ConfigFault[] = [...nameFaults]
   const fault = (place: Place, word: ConfigFaultWord, entry: string, what: string) =>
     faults.push(faultAt(place, word, entry, what))
   const at = (field: string) => placeOf(object, field)
@@ -138,7 +138,7 @@ function readReservation(object: ReservationView, more: readonly ConfigFault[]):
 
 function readKept({ netbox }: ReservationView): Reservation['kept'] {
   const entries = Object.entries(netbox?.kept ?? {}).map(([written, entry]) => ({ ...parseSpan(written), ...entry }))
-  return overlaySpans(entries.filter((one) => 'family' in one))
+  return overlaySpans(entries.filter((entry) => 'family' in entry))
 }
 
 function entryOf(ip: Ip): ReservedEntry {
@@ -154,9 +154,11 @@ function readEntries(written: readonly string[], place: Place, faults: ConfigFau
   })
 }
 
-/** Undefined where it cannot be told whom it lets in. */
+/**
+ * Parses one entry of spec.allow. If it has errors, they are appended to `faults`, and the result is undefined, so that it admits nobody.
+ */
 function readAllow(spec: AllowSpec, place: Place, faults: ConfigFault[]): Allow | undefined {
-  const found = faults.length
+  const faultsBefore = faults.length
   if (spec.namespaces === undefined && spec.namespaceSelector === undefined) {
     const what = 'needs namespaces or a namespaceSelector: the labels of a Service alone must not give it an address'
     faults.push(faultAt(place, 'AllowWithoutNamespace', '', what))
@@ -166,7 +168,7 @@ function readAllow(spec: AllowSpec, place: Place, faults: ConfigFault[]): Allow 
   const namespaceSelector = selector('namespaceSelector')
   const serviceSelector = selector('serviceSelector')
   const namespaces = spec.namespaces && new Set(spec.namespaces)
-  return faults.length > found ? undefined : { namespaces, namespaceSelector, serviceSelector }
+  return faults.length > faultsBefore ? undefined : { namespaces, namespaceSelector, serviceSelector }
 }
 
 function readSelector(written: LabelSelector | undefined, place: Place, faults: ConfigFault[]): Selector | undefined {
@@ -180,29 +182,27 @@ function placeOf({ name }: ReservationView, field = ''): Place {
   return { object: `AddressReservation/${name}`, field }
 }
 
-// Which reservation an address belongs to, in O(log n) of the number of entries.
-
-/** A span that is one reservation's. */
+/** A span of addresses, and the reservation that it belongs to. */
 export interface Stretch extends Span {
   readonly reservation: Reservation
 }
 
-/** A reservation lists an address that another one has. */
+/** A span that a reservation lists, but that another reservation wins. */
 export interface Clash {
   readonly span: Span
   readonly winner: Reservation
-  /** False: the winner is a younger exclusion. */
+  /** Whether the winner is the older reservation. Otherwise it is a younger exclusion. */
   readonly isOlder: boolean
 }
 
-/** Without any. */
 export function noReservations(): Reserved {
   return new Reserved([])
 }
 
-/** More than these nobody reads. */
+/** Only this many clashes of one reservation are recorded, to keep its status readable. */
 const MAX_CLASHES = 16
 
+/** All reservations, indexed by address. A lookup costs O(log n) for n entries. */
 export class Reserved {
   readonly #byName: ReadonlyMap<string, Reservation>
   readonly #stretches: Readonly<Record<Family, Stretch[]>> = { ipv4: [], ipv6: [] }
@@ -213,9 +213,9 @@ export class Reserved {
   readonly #keptFor = new Map<ServiceKey, readonly Ip[]>()
   readonly #setApart: readonly Stretch[]
 
-  /** The oldest first. */
+  /** `reservations` must be sorted by age, the oldest first. */
   constructor(reservations: readonly Reservation[]) {
-    this.#byName = new Map(reservations.toReversed().map((one) => [one.name, one]))
+    this.#byName = new Map(reservations.toReversed().map((reservation) => [reservation.name, reservation]))
     const { Exclude: exclusions = [], Static: others = [] } = Object.groupBy(reservations, ({ mode }) => mode)
     for (const reservation of [...exclusions, ...others]) {
       for (const { span } of reservation.entries) this.#add(reservation, span)
@@ -241,6 +241,7 @@ export class Reserved {
     return this.#byName.get(name)
   }
 
+  /** Returns the reservation that an address belongs to, if any. */
   of(ip: Ip): Reservation | undefined {
     const stretches = this.#stretches[familyOf(ip)]
     if (stretches.length === 0) return undefined
@@ -249,32 +250,35 @@ export class Reserved {
     return stretch !== undefined && stretch.first <= at ? stretch.reservation : undefined
   }
 
-  /** Every address that is somebody's: ascending, apart. */
+  /** Returns all reserved spans of a family. They are in ascending order, and do not overlap. */
   stretches(family: Family): readonly Stretch[] {
     return this.#stretches[family]
   }
 
-  /** The part of a span that is not free, because a reservation owns it or NetBox keeps it: ascending, cut to it. */
+  /** Returns the parts of a span that a reservation owns or NetBox keeps, in ascending order. */
   within(span: Span): readonly Stretch[] {
     return spansWithin(this.#setApart, span)
   }
 
-  /** Whether its record in NetBox carries a person's data. That is no reservation: it can be requested and shared, and it rests. */
+  /**
+   * Whether the address's record in NetBox has a person's data. Such an address is not assigned automatically, but it is not reserved
+   * either: it can be requested and shared, and it gets a cooldown.
+   */
   isKept(ip: Ip): boolean {
     return this.#kept.length > 0 && spansWithin(this.#kept, spanOf(ip)).length > 0
   }
 
-  /** The kept addresses that the Service has or had. */
+  /** Returns the addresses with a person's data in NetBox that the Service has or had. */
   keptFor(key: ServiceKey): readonly Ip[] {
     return this.#keptFor.get(key) ?? []
   }
 
-  /** Its addresses, without those that another one has. */
+  /** Returns the spans that belong to a reservation: what it lists, without what other reservations win. */
   ownOf(reservation: Reservation): readonly Span[] {
     return this.#own.get(reservation) ?? []
   }
 
-  /** The first of them. */
+  /** Returns the first MAX_CLASHES spans that a reservation has lost to others. */
   clashesOf(reservation: Reservation): readonly Clash[] {
     return this.#clashes.get(reservation) ?? []
   }
@@ -284,6 +288,7 @@ export class Reserved {
     return this.#boundTo.get(keyOrNamespace) ?? []
   }
 
+  /** Gives a reservation the parts of `span` that belong to none yet, and records a clash for each part that another one has. */
   #add(reservation: Reservation, span: Span): void {
     const stretches = this.#stretches[span.family]
     const start = firstNotBefore(stretches, span.first)
@@ -296,28 +301,28 @@ export class Reserved {
       gained.push(part)
     }
     let [at, end] = [span.first, start]
-    for (let there = stretches[end]; there !== undefined && there.first <= span.last; there = stretches[++end]) {
-      gain(at, there.first - 1n)
-      parts.push(there)
-      at = there.last + 1n
-      if (there.reservation !== reservation) this.#clash(reservation, span, there)
+    for (let existing = stretches[end]; existing !== undefined && existing.first <= span.last; existing = stretches[++end]) {
+      gain(at, existing.first - 1n)
+      parts.push(existing)
+      at = existing.last + 1n
+      if (existing.reservation !== reservation) this.#clash(reservation, span, existing)
     }
     gain(at, span.last)
     stretches.splice(start, end - start, ...parts)
     this.#own.set(reservation, [...(this.#own.get(reservation) ?? []), ...gained])
   }
 
-  #clash(reservation: Reservation, span: Span, there: Stretch): void {
+  #clash(reservation: Reservation, span: Span, existing: Stretch): void {
     const clashes = this.#clashes.get(reservation) ?? []
-    const common = spansMeet(span, there)
-    const winner = there.reservation
+    const common = spansMeet(span, existing)
+    const winner = existing.reservation
     if (common !== undefined && clashes.length < MAX_CLASHES)
       clashes.push({ span: common, winner, isOlder: byAge(winner, reservation) <= 0 })
     this.#clashes.set(reservation, clashes)
   }
 }
 
-/** The place of the first stretch that does not end before an address. */
+/** Returns the index of the first stretch that does not end before the address `at`. */
 function firstNotBefore(stretches: readonly Stretch[], at: bigint): number {
   return firstPlace(stretches, ({ last }) => last < at)
 }

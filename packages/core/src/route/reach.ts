@@ -1,4 +1,7 @@
-/** Which peers get the routes of a Service now: the rules of route-service.ts, joined with the sessions that speakers report. */
+/**
+ * Finds the "reach" of a Service: which BGP peers get its routes now. It combines the rules of route-service.ts with the sessions that
+ * the speakers report.
+ */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AnnounceFacts } from '../announce/facts.ts'
 import type { NodeView, ServiceKey, SpeakerPodView } from '../facts.ts'
@@ -15,20 +18,26 @@ export interface SessionReport {
   readonly detail: string
   /** The default gateways that the node dials for this peer. A link-local one has its interface: `fe80::1%eth0`. */
   readonly gateways?: readonly string[] | undefined
-  /** When the session came up or went down, in milliseconds since the epoch. If the speaker leaves it out, the writer adds it. */
+  /**
+   * When the session came up or went down, in milliseconds since the epoch. If the speaker leaves it out, it is added when the report is
+   * written.
+   */
   readonly since?: number | undefined
 }
 
 /** The reports of speakers, by node. */
 export type Sessions = ReadonlyMap<string, readonly SessionReport[]>
 
-/** The nodes that have speaker pods, of which none runs. A crashed speaker cannot take back what it has reported. */
+/**
+ * Returns the nodes that have speaker pods, of which none runs. Their reports are outdated, because a crashed speaker cannot withdraw
+ * them.
+ */
 export function stoppedSpeakers(pods: ReadonlyMap<string, SpeakerPodView>): ReadonlySet<string> {
   const byNode = Map.groupBy(pods.values(), ({ node }) => node)
   return new Set([...byNode].flatMap(([node, own]) => (own.every(({ isStopped }) => isStopped) ? node : [])))
 }
 
-/** The reports, with those of stopped speakers replaced by what a speaker writes when it stops in order. */
+/** Returns the session reports, but shows all sessions of a stopped speaker as down, as that speaker would have done on an orderly stop. */
 export function believedSessions(sessions: Sessions, pods: ReadonlyMap<string, SpeakerPodView>): Sessions {
   const stopped = stoppedSpeakers(pods)
   const ended = ({ peer }: SessionReport) => ({ peer, established: false, reason: 'SpeakerStopped', families: [], detail: '' })
@@ -37,21 +46,24 @@ export function believedSessions(sessions: Sessions, pods: ReadonlyMap<string, S
 
 /** Why a node does not send a Service's routes to one of its peers; undefined if it sends them. */
 export function whyNotSent({ offers }: Routed, peer: string, node: NodeView, sessions: Sessions): string | undefined {
-  const report = sessions.get(node.name)?.find((one) => one.peer === peer)
+  const report = sessions.get(node.name)?.find((session) => session.peer === peer)
   if (report === undefined) return 'NoSessionReported'
   const isCarried = offers.some(({ peers, family }) => peers.includes(peer) && report.families.includes(family))
   if (!isCarried) return report.reason === 'Established' ? 'FamilyNotAgreed' : report.reason
   return node.notReady ? 'NodeNotReady' : undefined
 }
 
-/** `unsent` has the IP of a dual-stack Service that no peer gets, although one gets the other. */
+/**
+ * The peers that get a Service's routes, or why none does. `unsent` has the IP of a dual-stack Service that no peer gets, although one
+ * gets the other IP.
+ */
 export type Reach =
   | { readonly sentTo: readonly string[]; readonly unsent?: readonly { readonly ip: Ip; readonly why: string }[] }
   | { readonly why: string }
 
 /**
- * Makes a function that judges Services. It remembers the result for Services of policy Cluster with the same advertisements, so make a new
- * one when configuration, nodes or sessions change.
+ * Returns a function that finds the reach of a Service. It caches the results for Services with the same families and advertisements, so
+ * create a new one when the configuration, the nodes or the sessions change.
  */
 export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: ServiceKey) => Reach {
   const known = new Map<string, Reach>()
@@ -60,10 +72,11 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
 
   function reachOf(advertised: Advertised): Reach {
     const { view, advertisements } = advertised
-    const alike = [view.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
-    const ofAllNodes = known.get(alike) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
-    known.set(alike, ofAllNodes)
+    const cacheKey = [view.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
+    const ofAllNodes = known.get(cacheKey) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
+    known.set(cacheKey, ofAllNodes)
     if (!view.onlyLocalEndpoints || 'why' in ofAllNodes) return ofAllNodes
+    // With externalTrafficPolicy Local, only the nodes with an endpoint send routes.
     const names = new Set(facts.endpoints.get(view.key)?.flatMap(({ servingNodes }) => servingNodes))
     const serving = [...names].flatMap((name) => facts.nodes.get(name) ?? [])
     const reach = reachFrom(serving, advertised, facts, sessions)
@@ -73,7 +86,7 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
   return (key) => {
     const advertised = advertiseService(facts, key)
     if ('why' in advertised) {
-      // While no speaker dials, missing endpoints are no outage.
+      // While no speaker dials any peer, BGP is not in use, so missing endpoints are not reported as its outage.
       const isMoot = advertised.why === 'NoEndpoints' && isNobodyDialling
       return { why: isMoot ? (reports[0]?.reason ?? 'NoSessionReported') : advertised.why }
     }
@@ -93,7 +106,10 @@ const withPolicyCluster = (advertised: Advertised): Advertised => ({
   view: { ...advertised.view, onlyLocalEndpoints: false },
 })
 
-/** The reason of the node that came closest to sending stands for all nodes. */
+/**
+ * The reasons why a node sends no routes, beginning with the one that is closest to success. If no node sends, the first that occurs is
+ * reported.
+ */
 const CLOSEST_FIRST = [
   'NodeNotReady',
   'FamilyNotAgreed',
@@ -127,6 +143,6 @@ function reachFrom(nodes: Iterable<NodeView>, advertised: Advertised, facts: Ann
   return { why: CLOSEST_FIRST.find((why) => reasons.has(why)) ?? 'NoSessionReported' }
 }
 
-/** A Service that no speaker tries to announce by BGP shows a gap in the configuration, and no outage. */
+/** Whether no speaker even tries to announce the Service by BGP. That is a gap in the configuration, and not an outage. */
 export const isUnpeered = (reach: Reach): boolean =>
   'why' in reach && ['NoPeer', 'NodeNotSelected', 'PeerDormant', 'NoSessionReported'].includes(reach.why)

@@ -20,13 +20,16 @@ import {
 } from '../config/bgp/bgp-config.ts'
 import { compact, type EndpointView, type NodeView, type ServiceKey, type ServiceView } from '../facts.ts'
 
-/** A route that one advertisement asks for, because of one address. */
+/** A route that one advertisement asks for because of one address. RouteTable merges the offers for each prefix. */
 export interface Offer {
   readonly prefix: string
   readonly family: Family
   readonly advertisement: BgpAdvertisementView
   readonly peers: readonly string[]
-  /** Routers shall use the route only if no other node has it. This counts the reasons, and two weigh more than one. */
+  /**
+   * The number of reasons, from 0 to 2, why routers should use this route only if no other node offers it: the node is unhealthy, or is
+   * being drained. Two reasons weigh more than one.
+   */
   readonly lowered: number
   readonly bandwidthMbps: number | undefined
 }
@@ -40,7 +43,7 @@ export interface Routed {
   readonly offers: readonly Offer[]
 }
 
-/** Why a node sends no routes. With NetworkUnavailable it still sends those that no other node could send. */
+/** Why a node sends no routes. With the condition NetworkUnavailable, it still sends those that no other node could send. */
 export type NodeUnfit = 'NodeNetworkUnavailable' | 'NodeLabeledExcludeBalancers'
 
 export type RouteRefusal =
@@ -53,6 +56,7 @@ export function routeService(facts: AnnounceFacts, key: ServiceKey, node: NodeVi
   return 'why' in advertised ? advertised : routeOnNode(facts, advertised, node)
 }
 
+/** A Service with the BGPAdvertisements that cover its pool and select it. This part of the decision is the same on all nodes. */
 export interface Advertised {
   readonly view: ServiceView
   readonly pool: string
@@ -75,14 +79,14 @@ export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: 
   const selecting = advertisements.filter(({ nodeSelectors }) => matchesAny(nodeSelectors, node.labels))
   if (selecting.length === 0) return { service, why: 'NodeNotSelected' }
   if (isExcluded(node, facts.ignoreExcludeLB)) return { service, why: 'NodeLabeledExcludeBalancers' }
-  const isInstead = (other: NodeView) => !other.networkUnavailable && 'offers' in routeOnNode(facts, advertised, other)
-  if (node.networkUnavailable && facts.nodes.values().some(isInstead)) return { service, why: 'NodeNetworkUnavailable' }
-  const ready = onlyLocalEndpoints ? countReady(facts.endpoints.get(service) ?? [], node.name) : undefined
-  if (onlyLocalEndpoints && ready === undefined) return { service, why: 'NoLocalEndpoints' }
+  const canReplaceNode = (other: NodeView) => !other.networkUnavailable && 'offers' in routeOnNode(facts, advertised, other)
+  if (node.networkUnavailable && facts.nodes.values().some(canReplaceNode)) return { service, why: 'NodeNetworkUnavailable' }
+  const readyCount = onlyLocalEndpoints ? countReady(facts.endpoints.get(service) ?? [], node.name) : undefined
+  if (onlyLocalEndpoints && readyCount === undefined) return { service, why: 'NoLocalEndpoints' }
 
-  // A cordon begins a drain. Policy Local follows its pods instead, which serve until they terminate.
-  const lowered = Number(node.mayNotForward === true) + Number(onlyLocalEndpoints ? ready === 0 : node.unschedulable)
-  const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready, lowered }
+  // With policy Cluster, a cordon announces a drain. With policy Local, the node serves until all its pods terminate.
+  const lowered = Number(node.mayNotForward === true) + Number(onlyLocalEndpoints ? readyCount === 0 : node.unschedulable)
+  const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready: readyCount, lowered }
   const offers = selecting.flatMap((advertisement) => ips.flatMap((ip) => offerAddress(ip, advertisement, here)))
   if (offers.length === 0) return { service, why: 'NoPeer' }
   if (offers.some((a) => offers.some((b) => conflict(a, b)))) return { service, why: 'ConflictingAdvertisements' }
@@ -100,7 +104,10 @@ export function whyUnfit(node: NodeView, ignoreExcludeLB: boolean): NodeUnfit | 
 
 const isExcluded = ({ labels }: NodeView, ignoreExcludeLB: boolean): boolean => !ignoreExcludeLB && labels.has(EXCLUDE_LABEL)
 
-/** Whether an address goes out only in an aggregate. With policy Local, nodes without its endpoints then get its traffic too. */
+/**
+ * Whether an address goes out only in an aggregate. With externalTrafficPolicy Local, nodes without its endpoints then get its traffic
+ * too.
+ */
 export function lacksHostRoute({ offers }: Routed): boolean {
   return offers.some(
     ({ family }) => !offers.some((other) => other.family === family && other.prefix.endsWith(`/${BITS[family]}`)),
@@ -119,7 +126,7 @@ function countReady(slices: readonly EndpointView[], node: string): number | und
 
 interface OnNode {
   readonly peers: readonly BgpPeerView[]
-  /** The number of ready endpoints on the node. Policy Cluster has none. */
+  /** The number of ready endpoints on the node. It is undefined for externalTrafficPolicy Cluster. */
   readonly ready: number | undefined
   readonly lowered: number
 }
@@ -140,7 +147,10 @@ function offerAddress(ip: Ip, advertisement: BgpAdvertisementView, { peers: all,
 
 const takesFamily = (peer: BgpPeerView, family: Family): boolean => peer.bothFamilies || (familyOfPeer(peer) ?? family) === family
 
-/** The configuration is refused for such a conflict, unless it depends on the labels of a Service. */
+/**
+ * Whether two offers give one route to one peer with different localPrefs. Validation finds such a conflict earlier, unless it depends on
+ * the labels of a Service.
+ */
 const conflict = (a: Offer, b: Offer): boolean =>
   a.advertisement.localPref !== b.advertisement.localPref &&
   a.prefix === b.prefix &&

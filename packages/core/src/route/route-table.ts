@@ -12,23 +12,23 @@ export interface PeerRoute {
   readonly lowered: boolean
 }
 
-/** A route for all peers that get it, in the order of their names. Equal routes that change together are one object. */
+/** The attributes of one prefix for each peer that gets it, in order of the peers' names. Equal routes of one change share one object. */
 export type Route = readonly PeerRoute[]
 
 export interface RouteChange {
   readonly prefix: string
-  /** undefined withdraws the prefix. */
+  /** The new route, or undefined if the prefix is withdrawn. */
   readonly route: Route | undefined
 }
 
 /**
- * The routes of one node. Shared addresses, aggregates and several advertisements give a prefix several offers, and it stays while it has
- * one. A change costs only its own prefixes.
+ * The routes of one node. A prefix can have several offers, through shared addresses, aggregates or several advertisements, and it is
+ * announced while it has any. A change costs time only for the prefixes that it concerns.
  */
 export class RouteTable {
   readonly #offers = new Map<string, readonly Offer[]>()
   readonly #routes: Map<string, Route>
-  /** The prefixes of an earlier process. The first change withdraws those without an offer. */
+  /** The prefixes that the speaker announced before its restart. The first change withdraws those that have no offer. */
   #inherited: readonly string[]
 
   constructor(inherited: ReadonlyMap<string, Route> = new Map()) {
@@ -40,7 +40,7 @@ export class RouteTable {
     return this.#routes
   }
 
-  /** Replaces offers, and returns the routes that differ afterwards. */
+  /** Removes and adds offers, and returns the routes that have changed as a result. */
   change(removed: ReadonlySet<Offer>, added: readonly Offer[]): readonly RouteChange[] {
     const addedAt = Map.groupBy(added, ({ prefix }) => prefix)
     const dirty = new Set([...addedAt.keys(), ...Array.from(removed, ({ prefix }) => prefix), ...this.#inherited])
@@ -69,7 +69,10 @@ export class RouteTable {
   }
 }
 
-/** Communities are united, and the highest number counts. A route is lowered only if all its offers are. */
+/**
+ * Merges the offers of a prefix for one peer. It unites their communities, and takes the highest value of each number. The route is
+ * lowered only if all offers are.
+ */
 function mergeOffers(peer: string, all: readonly Offer[]): PeerRoute {
   const offers = all.filter(({ peers }) => peers.includes(peer))
   const highest = (read: (offer: Offer) => number | undefined) =>

@@ -1,12 +1,15 @@
 /**
- * Only a speaker knows its node's health, and that it waits for a pod network that restarts. It reports both in its ConfigurationState, and
- * every program applies them to the node before it asks the rules.
+ * Applies to the Nodes what only their speakers know: a node's health, and that its pod network is merely restarting. Each speaker
+ * reports both in its ConfigurationState, so that other programs can reach the same decisions as the speaker.
  */
 import type { NodeView, SpeakerPodView, SpeakerWait } from '../facts.ts'
 import { type HealthByNode, isBootWait, type NodeHealth } from '../node-health.ts'
 import { stoppedSpeakers } from './reach.ts'
 
-/** Returns the node as its speaker sees it. A pod network that only restarts still forwards. */
+/**
+ * Returns the node as its speaker sees it. While the speaker waits for a restarting pod network, the node still forwards, and counts as
+ * available.
+ */
 export const applyWait = (node: NodeView, wait: SpeakerWait | undefined): NodeView =>
   wait === 'WaitsForPodNetwork' ? { ...node, networkUnavailable: false } : node
 
@@ -17,18 +20,24 @@ interface ReportedFacts {
   readonly health?: HealthByNode | undefined
 }
 
-/** A speaker that has stopped cannot take its report back. */
+/** Drops the reports of speakers that have stopped, because those cannot withdraw them. */
 function dropStopped<T>(reports: ReadonlyMap<string, T> | undefined, { speakers }: ReportedFacts): Map<string, T> {
   if (!reports?.size) return new Map()
   const stopped = stoppedSpeakers(speakers)
   return new Map([...reports].filter(([node]) => !stopped.has(node)))
 }
 
-/** The waits for the pod network, by node. Those after a boot are part of a node's health. */
+/**
+ * Returns the nodes whose running speakers wait for the pod network. The waits after a boot are left out, because they are part of a
+ * node's health.
+ */
 export const believedWaits = (facts: ReportedFacts): ReadonlyMap<string, SpeakerWait> =>
   new Map([...dropStopped(facts.waits, facts)].filter(([, wait]) => wait === 'WaitsForPodNetwork'))
 
-/** The answer of a speaker replaces its written report, because a node without the API server cannot write. */
+/**
+ * Returns the health of each unhealthy node. A speaker's direct answer replaces its written report, because a node that cannot reach the
+ * API server cannot update that.
+ */
 export function believedHealth(
   facts: ReportedFacts,
   answers: readonly { readonly node: string; readonly health?: NodeHealth | undefined }[] = [],
@@ -36,7 +45,7 @@ export function believedHealth(
   const byNode = dropStopped(facts.health, facts)
   for (const { node, health } of answers) {
     if (health !== undefined) byNode.set(node, health)
-    // A speaker of 0.9 answers without its health, but writes its wait after a boot.
+    // A speaker of 0.9 omits its health from its answers, so its written wait after a boot still counts.
     else if (!isBootWait(byNode.get(node)?.reason)) byNode.delete(node)
   }
   return byNode

@@ -1,4 +1,4 @@
-/** One sentence and one remedy for each reason about BGP. Logs, conditions and the command line use them. */
+/** One message and one remedy for each reason about BGP. Logs, conditions and the command line use them. */
 import { OF_NODE, standingRemedy, unansweredBecause } from '../announce/unanswered.ts'
 
 type Words = readonly [message: string, remedy: string]
@@ -182,7 +182,10 @@ export type BgpReason = keyof typeof WORDS
 
 const KNOWN: ReadonlyMap<string, Words> = new Map(Object.entries(WORDS))
 
-/** It also takes the reasons that both protocols have, and those of a later version. */
+/**
+ * Returns the message and remedy for a reason. It also accepts the reasons that BGP shares with layer 2, and unknown ones from a later
+ * version.
+ */
 export function bgpWords(why: string): { readonly message: string; readonly remedy: string } {
   const words = KNOWN.get(why)
   return words === undefined ? unansweredBecause(why) : { message: words[0], remedy: words[1] }

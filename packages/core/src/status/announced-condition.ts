@@ -1,13 +1,14 @@
 /**
- * The condition clarion.dev/Announced of a Service: whether a node answers for its addresses, in the words of the answering speaker. It is
- * derived from the speakers' reports about themselves (ServiceL2Status), so it is as true as they are: the last report of a dead node's
- * speaker stays until it is removed. It does not count once the node is not ready. If no other node announces then, the state is unknown: a
- * speaker goes on when only its kubelet has stopped. Reports of a speaker whose container does not run never count.
+ * The condition clarion.dev/Announced of a Service says whether a node answers for its addresses. It is derived from what the speakers
+ * report about themselves (ServiceL2Status), and a dead node's last report stays until it is removed. So a report no longer counts once
+ * its node is not ready. If no other node announces then, the condition is Unknown, because a speaker keeps running when only its kubelet
+ * has stopped. Reports of a speaker whose container does not run never count.
  *
- * It is also true if BGP sends the routes to a peer. The message then names no nodes, so the reboot of a node rewrites no Service.
+ * The condition is also True if BGP sends the routes to a peer. The message then names no nodes, so the reboot of a node rewrites no
+ * Service.
  *
- * A Service without an address has none. The condition could only repeat the empty status, and would cost two more writes for each waiting
- * Service; a client that waits for True waits for a missing condition as well.
+ * A Service without an address has no such condition. It could only repeat the empty status, and would cost two more writes for each
+ * waiting Service. A client that waits for True also waits while the condition is missing.
  */
 
 import { familyOf } from '@clarion/inet'
@@ -22,20 +23,21 @@ import { describeUnserved, findIpsWithoutEndpoints } from './unserved-ips.ts'
 
 const SENT_BY_BGP = 'sent by BGP to '
 
-// The command line of one release reads the sentences of another. announced-messages.test.ts has those that were released.
+// The functions below parse the condition's message, also one that another release has written. announced-messages.test.ts has the
+// messages of all releases.
 type Shown = Pick<ServiceView, 'announcedCondition'>
 
-/** The peers that get the routes of a Service, as its condition names them. It serves readers who may not list BGPPeers. */
+/** Returns the peers that the condition names as getting the Service's routes, for users who may not list BGPPeers. */
 export function peersInCondition({ announcedCondition: shown }: Shown): string | undefined {
   return shown?.status === 'True' ? shown.message.split(SENT_BY_BGP)[1] : undefined
 }
 
-/** The nodes that its condition names as answering. It serves readers who may list only their own namespace. */
+/** Returns the nodes that the condition names as answering, for users who may list only their own namespace. */
 export function nodesInCondition({ announcedCondition: shown }: Shown): readonly string[] {
   return shown?.status === 'True' ? (shown.message.match(/(?<=from node )[\w.-]+/g) ?? []) : []
 }
 
-/** Why nothing announces the Service, in one word. It is null unless the condition is false. */
+/** Returns the reason why nothing announces the Service, as one word. It is null unless the condition is False. */
 export function whyUnannouncedInCondition({ announcedCondition: shown }: Shown): string | null {
   return shown?.status === 'False' ? (/^\w+(?=: )/.exec(shown.message)?.[0] ?? shown.reason) : null
 }
@@ -49,10 +51,13 @@ export function whyUnsentInCondition({ announcedCondition: shown }: Shown): Unan
 /** Whether the node answers for any address of the Service. */
 export const answers = ({ interfaces }: AnnouncingNode): boolean => interfaces !== undefined
 
-/** Whether the last report of a node's speaker may be outdated: the node is not ready. */
+/** Tells whether a node is not ready, so that the last report of its speaker may be outdated. */
 export type IsDown = (node: string) => boolean
 
-/** Reasons why no speaker tries to announce it. OnlyBGPAdvertised: only BGP could, and no speaker dials a peer for it. */
+/**
+ * The reasons why no speaker tries to announce a Service. `OnlyBGPAdvertised` means that only BGP could, and no speaker dials a peer for
+ * it.
+ */
 export type Uncovered = 'NotAdvertised' | 'OnlyBGPAdvertised'
 
 export function isUncovered(reason: string): reason is Uncovered {
@@ -60,8 +65,8 @@ export function isUncovered(reason: string): reason is Uncovered {
 }
 
 /**
- * The condition of one of our Services; undefined while it has no address. Reports of speakers go before the configuration: a MetalLB
- * speaker may announce addresses that ours would not.
+ * Computes the condition for one of our Services, or undefined while it has no address. The speakers' reports outrank the configuration,
+ * because a MetalLB speaker may announce addresses that ours would not.
  */
 export function announcedCondition(
   { ips }: Pick<ServiceView, 'ips'>,
@@ -76,15 +81,17 @@ export function announcedCondition(
   const byLayer2 = layer2Condition(ips, reports, covered, isDown)
   const isOnlyRouted = byLayer2.status === 'False' && covered?.by === 'OnlyBGP'
   if ('why' in reach && byLayer2.status !== 'True') return isOnlyRouted ? unsentCondition(reach.why, covered) : byLayer2
-  const ways = [
+  const protocols = [
     byLayer2.status === 'True' ? byLayer2.message : [],
     'sentTo' in reach ? SENT_BY_BGP + few(reach.sentTo, ', ') : [],
   ]
   const unsent = isOnlyRouted && 'sentTo' in reach ? (reach.unsent ?? []) : []
-  // These sentences come first, because earlier releases take all that follows SENT_BY_BGP for peers.
-  const unserved = [...unsent, ...findIpsWithoutEndpoints({ ips }, slices)].map((one) => unansweredText(describeUnserved(one)))
-  const lead = unserved.length === 0 ? '' : `${unserved.join(' ')} The Service is `
-  return { status: 'True', reason: 'Announced', message: lead + ways.flat().join('; ') }
+  // These warnings come first in the message, because earlier releases take all that follows SENT_BY_BGP for names of peers.
+  const unserved = [...unsent, ...findIpsWithoutEndpoints({ ips }, slices)].map((unservedIp) =>
+    unansweredText(describeUnserved(unservedIp)),
+  )
+  const preface = unserved.length === 0 ? '' : `${unserved.join(' ')} The Service is `
+  return { status: 'True', reason: 'Announced', message: preface + protocols.flat().join('; ') }
 }
 
 const LEFT_TO_OTHERS: ConditionView = {
@@ -110,21 +117,21 @@ function layer2Condition(
   if (sorted.length === 0)
     return {
       status: 'False',
-      ...nobody(
+      ...explainSilence(
         covered,
         reports.filter(({ node }) => !isDown(node)),
       ),
     }
-  const heard = sorted.filter(({ node }) => !isDown(node)).map(inWords)
+  const heard = sorted.filter(({ node }) => !isDown(node)).map(describeReport)
   if (heard.length > 0)
     return { status: 'True', reason: 'Announced', message: `announced${protocol(ips)} from ${few(heard, '; from ')}` }
-  const last = `announced last from ${few(sorted.map(inWords), '; from ')}`
+  const last = `announced last from ${few(sorted.map(describeReport), '; from ')}`
   return { status: 'Unknown', reason: 'NodeNotReady', message: `${last}, which is not ready any more and may still answer` }
 }
 
 /**
- * The write that makes its condition true; undefined where it is. The controller of another class keeps the condition of its Services. A
- * Service that is no load balancer any more loses the condition.
+ * Returns the write that brings the condition up to date, or undefined if none is needed. A Service of another class is left to its own
+ * controller. A Service that is no longer a LoadBalancer loses the condition.
  */
 export function conditionStep(
   view: ServiceView,
@@ -143,14 +150,14 @@ export function conditionStep(
   return { do: 'write-condition', service, uid, type: ANNOUNCED, ...wanted }
 }
 
-/** A speaker that answers for none of it reports the reason; where no L2Advertisement covers the pool, no report is needed. */
-function nobody(
+/** Explains why no node answers. If no L2Advertisement covers the Service, that is the reason. Otherwise the speakers' reports give it. */
+function explainSilence(
   covered: Coverage | undefined,
   reports: readonly AnnouncingNode[],
 ): { readonly reason: string; readonly message: string } {
   if (covered === undefined || covered.by === 'L2') {
-    const [said] = reports.flatMap((report) => report.unanswered ?? [])
-    return { reason: 'NoSpeakerAnnounces', message: said ?? NO_SPEAKER }
+    const [reported] = reports.flatMap((report) => report.unanswered ?? [])
+    return { reason: 'NoSpeakerAnnounces', message: reported ?? NO_SPEAKER }
   }
   const { message, remedy } = unansweredBecause('NoMatchingAdvertisement')
   return {
@@ -173,10 +180,10 @@ const NO_SPEAKER = unansweredText({
   remedy: 'check that the speakers run: kubectl get pods -A -l component=speaker',
 })
 
-/** Only for IPv6: an upgrade would write the conditions of all Services again if the text for IPv4 changed. */
+/** Names the protocol only for IPv6. If the text for IPv4 changed, an upgrade would rewrite the conditions of all Services. */
 const protocol = (ips: ServiceView['ips']): string => (ips.every((ip) => familyOf(ip) === 'ipv6') ? ' by NDP' : '')
 
-function inWords({ node, interfaces = [], lastMove, unanswered }: AnnouncingNode): string {
+function describeReport({ node, interfaces = [], lastMove, unanswered }: AnnouncingNode): string {
   const at = interfaces.length === 0 ? `node ${node}` : `node ${node} on ${few([...interfaces].sort(), ', ')}`
   const remarks = [lastMove, unanswered].flatMap((remark) => (remark === undefined ? [] : ` (${remark})`))
   return at + remarks.join('')

@@ -1,4 +1,4 @@
-/** The status of an AddressReservation: each address with its holder, and whether the whole is in force as written. */
+/** Computes the status of an AddressReservation: each address with its holder, and whether the reservation is in force as written. */
 import { type Ip, ipFromInt } from '@clarion/inet'
 import type { AddressIndex, Holding } from '../addresses/address-index.ts'
 import type { Choice } from '../allocate/chosen-addresses.ts'
@@ -19,18 +19,18 @@ import { whyReservationUnmatched } from './unmatched.ts'
 /** The facts behind the status, besides the reservation. */
 export interface ReservationFacts {
   readonly reserved: Reserved
-  /** Addresses of the reservation that are held, in order of address, and the Services that hold them: the first of several. */
+  /** The reservation's addresses that Services hold, in ascending order. For a shared address, `by` is the first of its Services. */
   readonly held: readonly { readonly ip: Ip; readonly by: ServiceKey }[]
-  /** Whether the reservation is for a Service that is there. */
+  /** Whether the Service exists, and the reservation admits it. */
   readonly isForHolder: (by: ServiceKey) => boolean
   /** Whether a pool has any address of a span. */
   readonly isInPool: (span: Span) => boolean
-  /** Why addresses could not be chosen, if they are still missing. */
+  /** Why the reservation has fewer addresses than its spec.fromPool asks for, if it has. */
   readonly unchosen: 'PoolUnknown' | 'PoolExhausted' | 'NetBoxAwaited' | undefined
   readonly now: number
 }
 
-/** More nobody reads. */
+/** The status lists at most this many addresses and ranges, to stay readable. */
 const MAX_ROWS = 100
 
 export function reservationStatus(reservation: Reservation, facts: ReservationFacts): WriteReservationStatus {
@@ -43,7 +43,7 @@ export function reservationStatus(reservation: Reservation, facts: ReservationFa
     chosen,
     heldBy: holdersText(facts.held.map(({ by }) => by)),
     addresses: rowsOf(reservation, facts),
-    conditions: [ready(reservation, facts), conflict(reservation, facts)],
+    conditions: [readyCondition(reservation, facts), conflictCondition(reservation, facts)],
   }
 }
 
@@ -64,7 +64,7 @@ function rowsOf(reservation: Reservation, facts: ReservationFacts): readonly Res
   return [...rows.values()].slice(0, MAX_ROWS)
 }
 
-/** The row of an entry as if it had no holder: holders stand in rows of their own. */
+/** Returns the row of an entry as if no Service held it. `rowsOf` adds a row of its own for each held address. */
 function rowOf({ written, span }: ReservedEntry, reservation: Reservation, facts: ReservationFacts): ReservedAddress {
   const address = spanSize(span) === 1n ? ipFromInt(span.first, span.family) : written
   if (!facts.isInPool(span)) return { address, state: 'OutsidePools', holder: undefined }
@@ -74,7 +74,7 @@ function rowOf({ written, span }: ReservedEntry, reservation: Reservation, facts
   return { address, state: isOwn ? 'Free' : 'HeldByOther', holder: undefined }
 }
 
-function ready(reservation: Reservation, { reserved, unchosen, isInPool, now }: ReservationFacts): NamedCondition {
+function readyCondition(reservation: Reservation, { reserved, unchosen, isInPool, now }: ReservationFacts): NamedCondition {
   const falseCondition = (reason: string, message: string): NamedCondition => ({
     type: 'Ready',
     status: 'False',
@@ -96,7 +96,7 @@ function ready(reservation: Reservation, { reserved, unchosen, isInPool, now }: 
   return { type: 'Ready', status: 'True', reason: 'InForce', message: whyReservationUnmatched(reservation, isInPool) ?? '' }
 }
 
-function conflict(reservation: Reservation, { reserved }: ReservationFacts): NamedCondition {
+function conflictCondition(reservation: Reservation, { reserved }: ReservationFacts): NamedCondition {
   const clashes = reserved.clashesOf(reservation)
   if (clashes.length === 0) return { type: 'Conflict', status: 'False', reason: 'NoConflict', message: '' }
   return { type: 'Conflict', status: 'True', reason: clashReason(clashes), message: clashes.map(clashText).join('\n') }
@@ -109,15 +109,13 @@ export function clashText({ span, winner, isOlder }: Clash): string {
   return `${spanText(span)} ${isOlder ? 'belongs to the older' : 'is excluded by the'} reservation ${winner.name}`
 }
 
-// The holders of reserved addresses, for the statuses of reservations.
-
-/** An address and the Service that has it: of several the first. */
+/** An address and the Service that has it. For a shared address, that is the first of its Services. */
 export interface HeldBy {
   readonly ip: Ip
   readonly by: ServiceKey
 }
 
-/** Addresses of reservations that are held, in order. O(addresses in use). */
+/** Returns the addresses that Services hold in each reservation, in ascending order. O(addresses in use) */
 export function heldByReservation(index: AddressIndex): ReadonlyMap<Reservation, readonly HeldBy[]> {
   const { reserved } = index.constraints
   const found = reserved.size === 0 ? [] : [...index.holdings()].flatMap((holding) => heldIn(holding))
@@ -129,7 +127,7 @@ export function heldByReservation(index: AddressIndex): ReadonlyMap<Reservation,
   )
 }
 
-/** The state of a reservation that need not be in force any more. */
+/** Returns the held addresses that a reservation lists. Unlike `heldByReservation`, it also works for a deleted reservation. */
 export function heldOf(reservation: Reservation, index: AddressIndex): readonly HeldBy[] {
   return [...index.holdings()].flatMap((holding) => (reservationHas(reservation, holding.ip) ? heldIn(holding) : []))
 }
@@ -156,8 +154,8 @@ export function reservationStatusIn(
     reserved: index.constraints.reserved,
     held,
     isForHolder: (key) => {
-      const view = services.get(key)
-      return view !== undefined && index.constraints.isFor(reservation, view)
+      const service = services.get(key)
+      return service !== undefined && index.constraints.isFor(reservation, service)
     },
     isInPool: (span) => pools.some((pool) => pool.meets(span)),
     unchosen,

@@ -1,6 +1,6 @@
 /**
  * A dual-stack Service is announced as a whole, and yet one of its IPs may serve no client: no router gets its route, or no pod has its
- * family. The condition clarion.dev/Announced stays true then, and its message begins with a sentence about that IP.
+ * family. The condition clarion.dev/Announced stays True then, and its message begins with a warning about that IP.
  */
 import { familyOf, type Ip } from '@clarion/inet'
 import { anybodyServes } from '../announce/candidates.ts'
@@ -20,8 +20,9 @@ const NO_ENDPOINTS = {
 }
 
 /**
- * Kubernetes writes a slice for each family, even an empty one. So a family without any slice proves nothing: Cilium's Gateway writes one
- * IPv4 endpoint, and serves both families.
+ * Returns the IPs of a dual-stack Service whose family has EndpointSlices, but no endpoint that can serve. Kubernetes writes a slice for
+ * each family, even an empty one. A family without any slice proves nothing: Cilium's Gateway writes one IPv4 endpoint, and serves both
+ * families.
  */
 export function findIpsWithoutEndpoints(
   { ips }: Pick<ServiceView, 'ips'>,
@@ -39,7 +40,7 @@ export function describeUnserved({ ip, why }: UnservedIp): UnansweredWords {
   return { why, message: `${ip} serves no client, because ${message}`, remedy }
 }
 
-/** Reads back what `describeUnserved` has put into the condition. It serves readers who may not list BGPPeers or EndpointSlices. */
+/** Parses what `describeUnserved` has put into the condition, for users who may not list BGPPeers or EndpointSlices. */
 export function unservedInCondition({
   ips,
   announcedCondition: shown,

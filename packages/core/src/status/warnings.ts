@@ -1,6 +1,6 @@
 /**
- * Warnings to an operator before an AddressReservation or an AddressQuota is stored, or before a reservation is deleted: what its status will
- * say, and how many it concerns. Nothing of it stands in the way.
+ * The admission webhook's warnings when an AddressReservation or an AddressQuota is applied, or a reservation is deleted. They say what
+ * the object's status will report, and how many Services are affected. They never deny the request.
  */
 import type { Ip } from '@clarion/inet'
 import { Constraints, namespaceOf } from '../addresses/constraints.ts'
@@ -16,39 +16,42 @@ import { clashText } from './reservation-status.ts'
 
 export interface StoredObjects {
   readonly pools: readonly ConfigObject<IPAddressPoolSpec>[]
-  /** By name, as they are stored. */
+  /** The reservations that exist before the request, by name. */
   readonly reservations: ReadonlyMap<string, ReservationView>
   readonly namespaces: ReadonlyMap<string, Labels>
-  /** undefined: not read yet. */
+  /** The AddressClaims, or undefined while they were not read yet. */
   readonly claims: Iterable<Pick<ClaimView, 'address' | 'holders'>> | undefined
   readonly now: number
 }
 
-/** Names in one warning. */
+/** One warning names at most this many entries. */
 const MAX_NAMED = 3
 
 export function reservationWarnings(incoming: ReservationView, context: StoredObjects): readonly string[] {
-  const { constraints, pools } = restrainedBy(context, incoming)
+  const { constraints, pools } = constraintsWith(context, incoming)
   const reservation = constraints.reserved.get(incoming.name)
   if (reservation === undefined) return []
   const { entries, fromPool, faults } = reservation
   const isInPool = (span: Span) => [...pools.all()].some((pool) => pool.meets(span))
   const outside = entries.filter(({ span }) => !isInPool(span)).map(({ written }) => written)
   const uses = [...(context.claims ?? [])].flatMap(({ address: ip, holders }) => holders.map(({ service: by }) => ({ ip, by })))
-  const said = [
+  const remarks = [
     ...(isExpired(reservation, context.now) ? ['it has expired already: no Service gets its addresses'] : []),
-    ...(outside.length === 0 ? [] : [`${named(outside)}: in no IPAddressPool yet`]),
+    ...(outside.length === 0 ? [] : [`${listFirstFew(outside)}: in no IPAddressPool yet`]),
     ...(fromPool === undefined || pools.get(fromPool.pool) !== undefined ? [] : [`there is no pool ${fromPool.pool} yet`]),
     ...constraints.reserved.clashesOf(reservation).map(clashText),
   ]
   return [
     ...faults.map(({ message }) => message),
-    ...said.map((text) => `AddressReservation/${incoming.name}: ${text}`),
+    ...remarks.map((text) => `AddressReservation/${incoming.name}: ${text}`),
     ...exclusionWarnings(incoming, uses),
   ]
 }
 
-/** An exclusion takes no address away, so it resolves no conflict until the Service has moved. */
+/**
+ * Warns of the Services that use addresses of a new exclusion. An exclusion takes no address away, so it resolves no conflict until they
+ * have moved.
+ */
 export function exclusionWarnings(
   incoming: ReservationView,
   uses: readonly { readonly ip: Ip; readonly by: ServiceKey }[],
@@ -57,14 +60,14 @@ export function exclusionWarnings(
   if (reservation?.mode !== 'Exclude') return []
   const kept = uses.filter(({ ip }) => reservationHas(reservation, ip)).map(({ ip, by }) => `${by} keeps ${ip}`)
   const step = 'To move a Service, set its annotation metallb.io/loadBalancerIPs to an address from `clarion addresses --free 1`'
-  return kept.length === 0 ? [] : [`AddressReservation/${incoming.name}: ${named(kept)}. ${step}`]
+  return kept.length === 0 ? [] : [`AddressReservation/${incoming.name}: ${listFirstFew(kept)}. ${step}`]
 }
 
-/** A deleted reservation: a Service that holds an address of it keeps it, and is only counted. */
+/** Warns, when a reservation is deleted, how many Services hold its addresses. They keep them. */
 export function releaseWarnings(gone: ReservationView, context: StoredObjects): readonly string[] {
   const { name } = gone
   if (context.claims === undefined) return [`AddressReservation/${name}: whether Services hold addresses of it is not known yet`]
-  const { reserved } = restrainedBy(context, gone).constraints
+  const { reserved } = constraintsWith(context, gone).constraints
   const held = [...context.claims].filter(({ address, holders }) => reserved.of(address)?.name === name && holders.length > 0)
   const services = new Set(held.flatMap(({ holders }) => holders.map(({ service }) => service))).size
   if (services === 0) return []
@@ -76,20 +79,20 @@ export function releaseWarnings(gone: ReservationView, context: StoredObjects): 
 }
 
 export function quotaWarnings(incoming: QuotaView, context: StoredObjects): readonly string[] {
-  const { constraints } = restrainedBy(context)
+  const { constraints } = constraintsWith(context)
   constraints.useQuotas([incoming])
   const [quota] = constraints.quotas
   if (quota === undefined) return []
-  const said = (text: string | undefined) => (text === undefined ? [] : [`AddressQuota/${incoming.name}: ${text}`])
+  const warning = (text: string | undefined) => (text === undefined ? [] : [`AddressQuota/${incoming.name}: ${text}`])
   const exceeded = quotaStatus(quota, constraints.counts.usedOf(quota)).conditions.find(({ type }) => type === 'Exceeded')
   return [
     ...quota.faults.map(({ message }) => message),
-    ...said(context.claims === undefined ? 'how many addresses are in use is not known yet' : undefined),
-    ...said(exceeded?.status === 'True' ? exceeded.message : undefined),
+    ...warning(context.claims === undefined ? 'how many addresses are in use is not known yet' : undefined),
+    ...warning(exceeded?.status === 'True' ? exceeded.message : undefined),
   ]
 }
 
-function restrainedBy(
+function constraintsWith(
   { pools: written, reservations, namespaces, claims, now }: StoredObjects,
   incoming?: ReservationView,
 ): { readonly constraints: Constraints; readonly pools: Pools } {
@@ -101,16 +104,16 @@ function restrainedBy(
     })
   const constraints = new Constraints(() => ({ pools, labelsOf: (name) => namespaces.get(name), uses }))
   const others = [...reservations.values()].filter(({ name }) => name !== incoming?.name)
-  constraints.useReservations(incoming === undefined ? others : [...others, dated(incoming, now)])
+  constraints.useReservations(incoming === undefined ? others : [...others, withCreationTime(incoming, now)])
   return { constraints, pools }
 }
 
-/** An object without an age is the youngest. */
-function dated(object: ReservationView, now: number): ReservationView {
+/** An object that is being created has no creationTimestamp yet, so it gets the current time, and counts as the youngest. */
+function withCreationTime(object: ReservationView, now: number): ReservationView {
   return object.created === 0 ? { ...object, created: now } : object
 }
 
-function named(entries: readonly string[]): string {
+function listFirstFew(entries: readonly string[]): string {
   const more = entries.length > MAX_NAMED ? [`and ${entries.length - MAX_NAMED} more`] : []
   return [...entries.slice(0, MAX_NAMED), ...more].join(', ')
 }

@@ -31,9 +31,9 @@ export interface AnnotationReader {
   flag(name: string): boolean
   family(name: string): Family | undefined
   integer(name: string, min: number, max: number): number | undefined
-  /** Returns the value of a field that has the same meaning as the annotation, and wins against it. */
+  /** Returns `value`, the value of a spec field that replaces the annotation. It adds a warning if the annotation says something else. */
   overrideBy(name: string, field: string, value: number): number
-  /** An invalid annotation is ignored, and adds a warning to this list when it is read. */
+  /** The warnings about annotations that are ignored because they are invalid. The list grows as the methods above read them. */
   readonly warnings: readonly ConfigFault[]
 }
 

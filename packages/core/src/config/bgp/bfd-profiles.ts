@@ -1,4 +1,4 @@
-/** BFDProfiles as the rules see them. */
+/** Parses and validates BFDProfiles. */
 
 import { byText, type ConfigFault, faultAt, namesTwice } from '../fault.ts'
 import type { BFDProfileSpec, ConfigObject } from '../objects.ts'
@@ -23,7 +23,7 @@ export function readBfdProfiles(objects: readonly ConfigObject<BFDProfileSpec>[]
   }
 }
 
-/** The API server enforces the ranges; a folder of manifests may not. */
+/** Reports the values that are out of range. The API server rejects them already, but a folder of manifests has no such check. */
 function outOfRange({ name, spec }: ConfigObject<BFDProfileSpec>): readonly ConfigFault[] {
   return RANGES.flatMap(([field, min, max, unit]) => {
     const value = spec[field]

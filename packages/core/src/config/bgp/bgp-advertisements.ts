@@ -1,4 +1,4 @@
-/** BGPAdvertisements as the rules see them (metallb-compatibility.md#refused-configuration). */
+/** Parses and validates BGPAdvertisements (metallb-compatibility.md#refused-configuration). */
 import { BITS, type Cidr, type Family, parseAddresses } from '@clarion/inet'
 import type { PoolView } from '../../facts.ts'
 import { indexPools, type PoolIndex, readCoveredPools, readNames } from '../covered-pools.ts'
@@ -15,7 +15,7 @@ type AdvertisementObject = ConfigObject<BGPAdvertisementSpec>
 export interface BgpContext {
   readonly pools: readonly PoolView[]
   readonly entries: PoolEntries
-  /** Names of the BGPPeers there are. */
+  /** The names of the existing BGPPeers. */
   readonly peers: ReadonlySet<string>
   readonly aliases: ReadonlyMap<string, string>
   readonly placement: Placement
@@ -27,7 +27,7 @@ interface Read {
   readonly warnings: readonly ConfigFault[]
 }
 
-/** By name. One with faults is among them all the same, with the parts that could be read. */
+/** Returns the advertisements in order of name. One that has errors is included, with the parts that could be parsed. */
 export function readBgpAdvertisements(
   objects: readonly AdvertisementObject[],
   context: BgpContext,
@@ -37,7 +37,7 @@ export function readBgpAdvertisements(
   readonly warnings: readonly ConfigFault[]
 } {
   const index = indexPools(context.pools)
-  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readOne(object, index, context))
+  const read = objects.toSorted((a, b) => byText(a.name, b.name)).map((object) => readAdvertisement(object, index, context))
   const advertisements = read.map(({ view }) => view)
   return {
     advertisements,
@@ -46,16 +46,19 @@ export function readBgpAdvertisements(
       ...localPrefConflicts(advertisements, context.pools, context.placement),
       ...namesTwice(objects, 'BGPAdvertisement', 'AdvertisementNameTwice'),
     ],
-    warnings: [...read.flatMap(({ warnings }) => warnings), ...repeats(advertisements)],
+    warnings: [...read.flatMap(({ warnings }) => warnings), ...warnOfRepeats(advertisements)],
   }
 }
 
-/** A lowered route exceeds both limits (bgp, rules/path.ts). */
+/**
+ * These two limits keep every ordinary route better than a "lowered" one, with which a node sheds traffic (rules/path.ts in the package
+ * bgp).
+ */
 const MAX_PREPENDS = 10
 const HIGHEST_MED = 4_000_000_000
 const MAX_MBPS = 100_000
 
-function readOne(object: AdvertisementObject, pools: PoolIndex, { entries, peers, aliases }: BgpContext): Read {
+function readAdvertisement(object: AdvertisementObject, pools: PoolIndex, { entries, peers, aliases }: BgpContext): Read {
   const { name, spec } = object
   const annotations = readAnnotations('BGPAdvertisement', object)
   const at = (field: string): Place => ({ object: `BGPAdvertisement/${name}`, field })
@@ -89,7 +92,10 @@ function readOne(object: AdvertisementObject, pools: PoolIndex, { entries, peers
   }
 }
 
-/** An alias that no Community defines may be defined later. Until then the advertisement is not used, because it would go out without it. */
+/**
+ * Resolves an advertisement's communities and aliases. An alias that no Community defines is an error, although it may be defined later,
+ * because the routes would otherwise go out without that community.
+ */
 function readCommunityNames(written: readonly string[], place: Place, aliases: ReadonlyMap<string, string>) {
   const communities = new Set<string>()
   const faults: ConfigFault[] = []
@@ -108,32 +114,32 @@ function readCommunityNames(written: readonly string[], place: Place, aliases: R
   return { communities: [...communities].sort(byText), faults }
 }
 
-/** MetalLB refuses two advertisements with the same bytes; two that differ only in their names have the same effect. */
-function repeats(advertisements: readonly BgpAdvertisementView[]): readonly ConfigFault[] {
-  const first = new Map<string, string>()
-  const texts = new Map<ReadonlySet<string>, string>() // most are for the same pools
+/** Warns of advertisements that differ from an earlier one only in their name, and so have no effect. MetalLB refuses exact copies. */
+function warnOfRepeats(advertisements: readonly BgpAdvertisementView[]): readonly ConfigFault[] {
+  const firstNameByEffect = new Map<string, string>()
+  const texts = new Map<ReadonlySet<string>, string>() // a cache, because most advertisements share one set of pools
   return advertisements.flatMap((advertisement) => {
     const { name, pools, nodeSelectors, serviceSelectors, isPrependInSpec: _, ...rest } = advertisement
     const poolText = texts.get(pools) ?? JSON.stringify([...pools])
     texts.set(pools, poolText)
     const effect = JSON.stringify([poolText, anyOf(nodeSelectors), anyOf(serviceSelectors), rest])
-    const before = first.get(effect)
-    if (before === undefined) first.set(effect, name)
+    const before = firstNameByEffect.get(effect)
+    if (before === undefined) firstNameByEffect.set(effect, name)
     if (before === undefined || before === name) return []
     const place = { object: `BGPAdvertisement/${name}`, field: 'spec' }
     return [faultAt(place, 'AdvertisementRepeated', before, `it repeats BGPAdvertisement/${before}`)]
   })
 }
 
-// Prefix lengths of what is announced by BGP, compared with the pools (metallb-compatibility.md#refused-configuration).
+// The checks of aggregationLength, the prefix length of the announced routes (metallb-compatibility.md#refused-configuration).
 
-/** An entry of a pool's addresses, and the widest network of each family in it. */
+/** An entry of a pool's spec.addresses, with the prefix length of its widest network in each family. */
 interface Entry {
   readonly written: string
   readonly widest: Readonly<Partial<Record<Family, number>>>
 }
 
-/** The readable entries of pools, by the pool's name. */
+/** The entries of spec.addresses that could be parsed, by the name of their pool. */
 export type PoolEntries = ReadonlyMap<string, readonly Entry[]>
 
 export function poolEntries(pools: readonly ConfigObject<IPAddressPoolSpec>[]): PoolEntries {
@@ -141,7 +147,7 @@ export function poolEntries(pools: readonly ConfigObject<IPAddressPoolSpec>[]): 
     const cidrs = parseAddresses(written)
     return 'fault' in cidrs ? [] : [{ written, widest: { ...widest('ipv4', cidrs), ...widest('ipv6', cidrs) } }]
   }
-  const byName = Map.groupBy(pools, ({ name }) => name) // a folder may hold two of one name
+  const byName = Map.groupBy(pools, ({ name }) => name) // a folder of manifests may have two pools of one name
   return new Map(
     [...byName].map(([name, same]) => {
       const lists = same.map(({ spec }) => spec.addresses).sort((a, b) => byText(a.join(), b.join()))
@@ -156,7 +162,7 @@ function widest(family: Family, cidrs: readonly Cidr[]): Entry['widest'] {
 }
 
 const FIELDS = { ipv4: 'aggregationLength', ipv6: 'aggregationLengthV6' } as const
-const LEAST = { ipv4: 1, ipv6: 0 } // as in MetalLB's schema, which has no least for IPv6
+const MIN_LENGTH = { ipv4: 1, ipv6: 0 } // as in MetalLB's schema, which has no minimum for IPv6
 const NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
 
 function aggregationFaults(
@@ -168,15 +174,18 @@ function aggregationFaults(
   const lengths = (['ipv4', 'ipv6'] as const).flatMap((family) => {
     const place = at(`spec.${FIELDS[family]}`)
     const length = spec[FIELDS[family]]
-    if (length >= LEAST[family] && length <= BITS[family]) return tooShort(family, length, place, covered, entries)
-    const what = `invalid aggregation length ${length} for ${NAMES[family]}: from ${LEAST[family]} to ${BITS[family]}`
+    if (length >= MIN_LENGTH[family] && length <= BITS[family])
+      return checkNotWiderThanPool(family, length, place, covered, entries)
+    const what = `invalid aggregation length ${length} for ${NAMES[family]}: from ${MIN_LENGTH[family]} to ${BITS[family]}`
     return [faultAt(place, 'AggregationTooLong', String(length), what)]
   })
-  return [...lengths, ...withSelectors(spec, at('spec.serviceSelectors'))]
+  return [...lengths, ...checkNoServiceSelectors(spec, at('spec.serviceSelectors'))]
 }
 
-/** A route must not be wider than the pool's entry: the rest of it may belong to another network. The first such entry stands for all. */
-function tooShort(
+/**
+ * A route must not be wider than the pool's entry, because the surplus may belong to another network. Only the first such entry is named.
+ */
+function checkNotWiderThanPool(
   family: Family,
   length: number,
   place: Place,
@@ -195,8 +204,8 @@ function tooShort(
   return [faultAt(place, 'AggregationTooShort', String(length), what)]
 }
 
-/** The API server enforces this; a folder of manifests may not. */
-function withSelectors(spec: BGPAdvertisementSpec, place: Place): readonly ConfigFault[] {
+/** Refuses aggregation together with serviceSelectors. The API server does that already, but a folder of manifests has no such check. */
+function checkNoServiceSelectors(spec: BGPAdvertisementSpec, place: Place): readonly ConfigFault[] {
   const { serviceSelectors, aggregationLength, aggregationLengthV6 } = spec
   if (serviceSelectors.length === 0 || (aggregationLength === BITS.ipv4 && aggregationLengthV6 === BITS.ipv6)) return []
   const what =

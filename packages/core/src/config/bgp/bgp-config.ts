@@ -1,8 +1,8 @@
-/** The BGP configuration, as the rules see it. */
+/** The parsed BGP configuration. */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { Selector } from '../selector.ts'
 
-/** Each by name. */
+/** Each list is sorted by name. */
 export interface BgpConfig {
   readonly advertisements: readonly BgpAdvertisementView[]
   readonly peers: readonly BgpPeerView[]
@@ -13,27 +13,27 @@ export const NO_BGP: BgpConfig = { advertisements: [], peers: [], bfdProfiles: [
 
 export interface BgpAdvertisementView {
   readonly name: string
-  /** Names of the pools it covers, selectors resolved. */
+  /** The names of the pools that the advertisement covers, by name or by selector. */
   readonly pools: ReadonlySet<string>
   readonly aggregationLength: number
   readonly aggregationLengthV6: number
   readonly localPref: number
-  /** `65000:1` and `large:65000:1:2`, aliases resolved, each once and sorted. */
+  /** The communities in the forms `65000:1` and `large:65000:1:2`, sorted and without duplicates. Aliases are resolved. */
   readonly communities: readonly string[]
-  /** Names; empty: every peer. */
+  /** The names of the BGPPeers that get the routes. An empty list means every peer. */
   readonly peers: readonly string[]
-  /** Any of them; empty: every node. */
+  /** A node must match any of these selectors. An empty list selects every node. */
   readonly nodeSelectors: readonly Selector[]
-  /** Any of them; empty: every Service. */
+  /** A Service must match any of these selectors. An empty list selects every Service. */
   readonly serviceSelectors: readonly Selector[]
-  /** External peers see the own AS this many more times in the path. */
+  /** How many extra times our AS number is prepended to the AS path for eBGP peers. */
   readonly prepend?: number | undefined
-  /** It comes from spec.asPathPrepend, and not from the annotation. */
+  /** Whether `prepend` comes from spec.asPathPrepend, and not from the annotation. */
   readonly isPrependInSpec?: boolean
   readonly med?: number | undefined
-  /** Services of policy Local get host routes beside the aggregate. */
+  /** Services with externalTrafficPolicy Local get host routes beside the aggregate. */
   readonly hostRoutes?: boolean | undefined
-  /** Routes of policy Local carry this link bandwidth for each ready endpoint on the node. */
+  /** The link bandwidth that the routes of a Service with externalTrafficPolicy Local carry for each ready endpoint on the node. */
   readonly mbpsPerEndpoint?: number | undefined
 }
 
@@ -43,11 +43,11 @@ export const isForPeer = ({ peers }: BgpAdvertisementView, { name }: BgpPeerView
 export interface BgpPeerView {
   readonly name: string
   readonly myASN: number
-  /** Shown to the peer instead of myASN. */
+  /** The AS number that is shown to the peer instead of myASN. */
   readonly localASN: number | undefined
-  /** A number, or any of the own AS or of another one. */
+  /** The peer's AS number. `internal` accepts our own AS, and `external` any other. */
   readonly peerASN: number | 'internal' | 'external'
-  /** An address, the interface at whose other end the peer is, or each node's default gateways of a family. */
+  /** Where the peer is: at an address, at the other end of an interface, or at each node's default gateways of a family. */
   readonly at: { readonly address: Ip } | { readonly interface: string } | { readonly gateway: Family }
   readonly port: number
   readonly vrf: string
@@ -56,33 +56,33 @@ export interface BgpPeerView {
   readonly timers: PeerTimers
   readonly nodeSelectors: readonly Selector[]
   readonly password: string | undefined
-  /** Name of the Secret that holds it. */
+  /** The name of the Secret that has the password. */
   readonly passwordSecret: string | undefined
   readonly bfdProfile: string | undefined
   readonly gracefulRestart: boolean
-  /** The router keeps the routes this long during a graceful restart. undefined: the BGP speaker chooses. */
+  /** How long the router keeps the routes during a graceful restart. If it is undefined, the speaker chooses. */
   readonly restartSeconds?: number | undefined
   readonly ebgpMultiHop: boolean
-  /** Routes of both families in one session. */
+  /** Whether one session carries the routes of both IPv4 and IPv6. */
   readonly bothFamilies: boolean
   /** The annotation clarion.dev/take-over asks speakers to dial the peer, although another program may have served it. */
   readonly takeOver?: boolean | undefined
-  /** The peer has a password, which the kept configuration lacks. */
+  /** The peer comes from the stored copy of the configuration, which omits its password. */
   readonly passwordNotKept?: boolean | undefined
 }
 
-/** The family of the peer's address. An unnumbered peer may have either. */
+/** Returns the family of the peer's address. It is undefined for an unnumbered peer, which may have either. */
 export const familyOfPeer = ({ at }: Pick<BgpPeerView, 'at'>): Family | undefined =>
   'address' in at ? familyOf(at.address) : 'gateway' in at ? at.gateway : undefined
 
-/** Milliseconds; undefined: the BGP speaker chooses. */
+/** The timers of a session, in milliseconds. The speaker chooses those that are undefined. */
 export interface PeerTimers {
   readonly hold: number | undefined
   readonly keepalive: number | undefined
   readonly connect: number | undefined
 }
 
-/** Milliseconds; undefined: the BFD speaker chooses. */
+/** A BFDProfile. Intervals are in milliseconds, and the speaker chooses the values that are undefined. */
 export interface BfdProfileView {
   readonly name: string
   readonly receiveInterval: number | undefined

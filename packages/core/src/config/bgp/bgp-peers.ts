@@ -1,4 +1,4 @@
-/** BGPPeers as the rules see them (metallb-compatibility.md#refused-configuration). */
+/** Parses and validates BGPPeers (metallb-compatibility.md#refused-configuration). */
 import { type Family, type Ip, parseIp } from '@clarion/inet'
 import { parseDuration } from '../duration.ts'
 import { byText, type ConfigFault, faultAt, namesTwice, type Place, quote } from '../fault.ts'
@@ -12,8 +12,8 @@ import { findClashes, type Seat } from './peer-clashes.ts'
 type PeerObject = ConfigObject<BGPPeerSpec>
 
 /**
- * By name. One with faults is among them all the same, with the parts that could be read. Only speakers read the Secrets of
- * passwords, and report a missing one.
+ * Returns the peers in order of name. One that has errors is included, with the parts that could be parsed. The Secrets of passwords are
+ * not checked here, because only the speakers read them.
  */
 export function readBgpPeers(
   objects: readonly PeerObject[],
@@ -42,20 +42,20 @@ interface Read {
   readonly warnings: readonly ConfigFault[]
 }
 
-/** The field has 12 bits (RFC 4724 §3). */
+/** The restart time of a graceful restart has 12 bits on the wire (RFC 4724 §3). */
 const MAX_RESTART_SECONDS = 4_095
 
 function readPeer(object: PeerObject): Read {
   const { name, spec } = object
   const annotations = readAnnotations('BGPPeer', object)
   const at = (field: string): Place => ({ object: `BGPPeer/${name}`, field })
-  const addresses: ConfigFault[] = []
+  const addressFaults: ConfigFault[] = []
   const address = (field: 'peerAddress' | 'sourceAddress' | 'routerID'): Ip | undefined => {
     const written = spec[field]
     if (written === undefined || written === '') return undefined
     const ip = parseIp(written)
     const what = `invalid BGPPeer address ${quote(written)}: not an IP address` // tools match on MetalLB's words
-    if (ip === undefined) addresses.push(faultAt(at(`spec.${field}`), 'PeerAddressInvalid', written, what))
+    if (ip === undefined) addressFaults.push(faultAt(at(`spec.${field}`), 'PeerAddressInvalid', written, what))
     return ip
   }
   const { myASN, peerPort: port, vrf = '', interface: link = '', peerAddress = '' } = spec
@@ -91,16 +91,24 @@ function readPeer(object: PeerObject): Read {
   return {
     view,
     seat,
-    faults: [...exclusions(spec, at), ...checkPlace(spec, gateway, at), ...addresses, ...timerFaults, ...selectorFaults],
+    faults: [
+      ...checkFieldCombinations(spec, at),
+      ...checkPeerLocation(spec, gateway, at),
+      ...addressFaults,
+      ...timerFaults,
+      ...selectorFaults,
+    ],
     warnings: [...annotations.warnings, ...(spec.disableMP ? [deprecated] : [])],
   }
 }
 
 /**
- * A default gateway needs an address or an interface too, because releases up to 0.4 ignore its annotation. They refuse all BGP objects if a
- * peer has neither, and they dial the node itself at an address of zeros. An interface that does not exist is harmless.
+ * Checks that a peer has exactly one of peerAddress and interface.
+ *
+ * A peer at the default gateway needs one too, as a placeholder, because releases up to 0.4 ignore the annotation. They refuse all BGP
+ * objects if a peer has neither, and they dial the node itself at an address of zeros. An interface that does not exist is harmless.
  */
-function checkPlace(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: string) => Place): readonly ConfigFault[] {
+function checkPeerLocation(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: string) => Place): readonly ConfigFault[] {
   const { peerAddress = '', interface: link = '' } = spec
   const fault = (field: string, entry: string, what: string) => [faultAt(at(`spec.${field}`), 'PeerAddressUnclear', entry, what)]
   if (peerAddress !== '' && link !== '')
@@ -116,8 +124,8 @@ function checkPlace(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: 
   return isMissing ? fault('peerAddress', '', 'neither peerAddress nor interface is given') : []
 }
 
-/** Required fields, and fields that exclude each other. Zero is no AS number (RFC 7607), and an absent field means the same as an empty one. */
-function exclusions(spec: BGPPeerSpec, at: (field: string) => Place): readonly ConfigFault[] {
+/** Checks required fields, and fields that exclude each other. An empty field counts as absent, and so does the AS number 0 (RFC 7607). */
+function checkFieldCombinations(spec: BGPPeerSpec, at: (field: string) => Place): readonly ConfigFault[] {
   const faults: ConfigFault[] = []
   const fault = (field: string, ...[word, entry, what]: [ConfigFault['fault'], string, string]) =>
     faults.push(faultAt(at(`spec.${field}`), word, entry, what))
@@ -153,12 +161,12 @@ function exclusions(spec: BGPPeerSpec, at: (field: string) => Place): readonly C
   return faults
 }
 
-/** Timers of a BGP session. RFC 4271 §4.2: a hold time is zero or at least three seconds. */
 const SECOND = 1_000 // ms
+/** A hold time is zero or at least three seconds (RFC 4271 §4.2). */
 const MIN_HOLD = 3 * SECOND
 const LONGEST_CONNECT = 65_535 * SECOND
 
-/** If only one is given, it decides the other: a keepalive is a third of the hold time. */
+/** Parses the timers of a peer. If only one of holdTime and keepaliveTime is given, the other follows from the ratio of three to one. */
 function readTimers(spec: BGPPeerSpec, at: (field: string) => Place): { timers: PeerTimers; faults: readonly ConfigFault[] } {
   const faults: ConfigFault[] = []
   const read = (field: 'holdTime' | 'keepaliveTime' | 'connectTime', why: (ms: number) => string | undefined) => {

@@ -1,8 +1,8 @@
-/** Names for communities. */
+/** Parses BGP communities, and the Community objects that define aliases for them. */
 import { byText, type ConfigFault, faultAt, itemOf, quote } from '../fault.ts'
 import type { CommunitySpec, ConfigObject } from '../objects.ts'
 
-/** Community by alias. A second definition is reported on the later object, by name. */
+/** Returns the community of each alias. If an alias is defined twice, the error is reported on the object whose name sorts later. */
 export function readCommunities(objects: readonly ConfigObject<CommunitySpec>[]): {
   readonly aliases: ReadonlyMap<string, string>
   readonly faults: readonly ConfigFault[]
@@ -40,17 +40,17 @@ function textOf({ spec }: ConfigObject<CommunitySpec>): string {
 const UINT16 = 65_535
 const UINT32 = 4_294_967_295
 
-/** A community in its canonical form, or why it is none, with the fragments that tools match on. */
+/** Returns a community in its canonical form, or why the text is invalid. The messages contain MetalLB's words, which tools match on. */
 export function parseCommunity(text: string): { readonly community: string } | { readonly why: string } {
   const parts = text.split(':')
-  if (parts.length === 2) return sections(text, parts, UINT16, '')
+  if (parts.length === 2) return parseSections(text, parts, UINT16, '')
   if (parts.length !== 4) return { why: `invalid community format: ${quote(text)} is neither 65000:1 nor large:65000:1:2` }
   const [kind, ...numbers] = parts
   if (kind !== 'large') return { why: `invalid community: expected community to be of format large, not ${quote(text)}` }
-  return sections(text, numbers, UINT32, 'large:')
+  return parseSections(text, numbers, UINT32, 'large:')
 }
 
-function sections(text: string, parts: readonly string[], max: number, prefix: string) {
+function parseSections(text: string, parts: readonly string[], max: number, prefix: string) {
   const numbers = parts.map((part) => (/^\d+$/.test(part) ? Number(part) : Number.NaN))
   const wrong = numbers.findIndex((number) => !(number <= max))
   if (wrong < 0) return { community: `${prefix}${numbers.join(':')}` }

@@ -5,7 +5,10 @@ import { annotationField, PREPEND } from './annotations.ts'
 import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
 
-/** A node that is back within the hold time resets its old connection, which looks like a graceful restart. Few boot faster than this. */
+/**
+ * Few nodes reboot faster than this. A node that is back within the hold time resets its old connection, which the router takes for a
+ * graceful restart.
+ */
 const FASTEST_REBOOT_MS = 10_000
 
 export function findDoubts({ peers, advertisements }: BgpConfig, placement: Placement): readonly ConfigFault[] {

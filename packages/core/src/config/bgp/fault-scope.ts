@@ -1,5 +1,5 @@
 /**
- * A fault of the BGP objects counts only on the nodes that use the faulty object.
+ * Limits an error in the BGP objects to the nodes that use the faulty object.
  *
  *     BGPPeer "tor-b" selects n3, and names a missing BFDProfile
  *     n3 keeps its last valid BGP configuration, and reports the fault
@@ -10,7 +10,7 @@ import type { BgpObjects } from '../objects.ts'
 import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, NO_BGP } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
 
-/** These objects select nodes. Profiles and communities apply through them. */
+/** The objects that select nodes. A BFDProfile or a Community applies to a node only through such a "user". */
 type User = BgpPeerView | BgpAdvertisementView
 
 export class FaultScope {
@@ -19,7 +19,7 @@ export class FaultScope {
   readonly #placement: Placement
   readonly #faults: readonly ConfigFault[]
   readonly #peers: ReadonlyMap<string, readonly BgpPeerView[]>
-  /** An invalid selector may have been meant for any node. */
+  /** The users with an invalid node selector. It may have been meant for any node, so they count as applying to all. */
   readonly #unplaced: ReadonlySet<User>
 
   constructor(objects: BgpObjects, bgp: BgpConfig, faults: readonly ConfigFault[], placement: Placement) {
@@ -32,13 +32,19 @@ export class FaultScope {
     this.#unplaced = new Set(ofSelectors.flatMap((fault) => this.#findUsers(fault)))
   }
 
-  /** Gives a fault its `nodes`. The fault of a pair of objects comes with the nodes on which they meet. */
-  locate({ nodes: met, ...fault }: ConfigFault): ConfigFault {
-    const nodes = new Set(met ?? this.#findUsers(fault).flatMap((user) => this.#nodesOf(user)))
+  /**
+   * Sets the `nodes` of a fault, unless it affects all nodes. A conflict of two objects already has the nodes that both select, and keeps
+   * them.
+   */
+  locate({ nodes: commonNodes, ...fault }: ConfigFault): ConfigFault {
+    const nodes = new Set(commonNodes ?? this.#findUsers(fault).flatMap((user) => this.#nodesOf(user)))
     return nodes.size === this.#placement.nodesOf([]).size ? fault : { ...fault, nodes: [...nodes].sort(byText) }
   }
 
-  /** The present objects, without the faulty ones. Where a fault counts, their versions in `before` stand in. */
+  /**
+   * Returns the BGP configuration to use. A suspect object that applies only to affected nodes is replaced by its version in `before`, or
+   * dropped. If all nodes are affected, the result is `before`.
+   */
   configInForce(before: BgpConfig = NO_BGP): BgpConfig {
     if (this.#faults.length === 0) return this.#bgp
     const all = this.#placement.nodesOf([])
@@ -55,19 +61,24 @@ export class FaultScope {
     return { advertisements: inForce(advertisements, before.advertisements), peers: inForce(peers, before.peers), bfdProfiles }
   }
 
+  /** Returns the peers and advertisements that a fault concerns. */
   #findUsers({ fault, object, entry }: ConfigFault): readonly User[] {
     const { advertisements, peers } = this.#bgp
     const [kind, name = ''] = object.split(/\/(.*)/)
     if (kind === 'BGPPeer') return this.#peers.get(name) ?? []
     if (kind === 'BGPAdvertisement') return advertisements.filter((advertisement) => advertisement.name === name)
     if (kind === 'BFDProfile') return peers.filter(({ bfdProfile }) => bfdProfile === name)
+    // The fault is in a Community, so it concerns the advertisements that use the faulty alias.
     const defined = this.#objects.communities.flatMap(({ spec }) => spec.communities)
     const aliases = fault === 'AliasTwice' ? [entry] : defined.filter(({ value = '' }) => value === entry).map(({ name }) => name)
     const using = this.#objects.advertisements.filter(({ spec }) => spec.communities.some((alias) => aliases.includes(alias)))
-    return advertisements.filter((advertisement) => using.some((one) => one.name === advertisement.name))
+    return advertisements.filter((advertisement) => using.some((user) => user.name === advertisement.name))
   }
 
-  /** An advertisement for certain peers applies only where one of them does. An unknown peer may come to any node. */
+  /**
+   * Returns the nodes that a peer or an advertisement applies to. An advertisement for certain peers applies only where one of them does,
+   * unless one is unknown, because that one may later select any node.
+   */
   #nodesOf(user: User): readonly string[] {
     const selected = [...this.#placement.nodesOf(this.#unplaced.has(user) ? [] : user.nodeSelectors)]
     if (!('peers' in user) || user.peers.length === 0 || !user.peers.every((name) => this.#peers.has(name))) return selected

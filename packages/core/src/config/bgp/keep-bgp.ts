@@ -1,22 +1,25 @@
 /**
- * Keeps the BGP objects in force when they vanish with their CRDs. The API server deletes such objects one by one, and the kind last. So a
- * deleted object stays for a second, in which the others of its kind would follow. If none is left, they all stay for DELIBERATE_MS. If the
- * kind is gone by then, they stay until there are new ones.
+ * Keeps the BGP objects in force when they vanish because their CRD is deleted. The API server then deletes the objects one by one, and
+ * the kind last, which at first looks like an operator's deletion. So a deleted object stays in force for a second (FOLLOW_MS), in which
+ * the others of its kind would follow. If none is left, they all stay for DELIBERATE_MS. If the kind is gone by then, they stay until
+ * there are new ones.
  */
 import { DELIBERATE_MS, FOLLOW_MS, type Signs } from '../deletion.ts'
 import type { BgpKind, BgpObjects, ConfigObject } from '../objects.ts'
 
-/** The time of the first deletion that is not in force yet, by kind. */
+/** For each kind with deletions that have not taken effect yet, the time of the first one. */
 export type OpenDeletions = ReadonlyMap<BgpKind, number>
 
 export interface KeptBgp {
+  /** The objects in force. */
   readonly objects: BgpObjects | undefined
+  /** The kinds that are gone, and whose last objects stay in force. */
   readonly kept: readonly BgpKind[]
-  /** undefined: the objects come from an earlier process, so their deletion is not recent. */
+  /** Undefined means that the objects come from an earlier process, so their deletion is not recent, and gets no delay. */
   readonly deletions: OpenDeletions | undefined
 }
 
-/** The next objects in force. The function must be called again at each time of `dueAt`. */
+/** Returns the objects in force, given those that were just `read`. Call it again at each time in `dueAt`. */
 export function keepBgp(
   before: KeptBgp,
   read: BgpObjects | undefined,

@@ -1,6 +1,7 @@
 /**
- * Routes of one pool with different LOCAL_PREF: refused unless the two advertisements provably never meet: other routes (aggregation
- * lengths), other peers, or other nodes. With serviceSelectors it depends on the Service, and the BGP speaker decides.
+ * Finds BGPAdvertisements that would give one route different values of LOCAL_PREF. Two advertisements of a pool with different values
+ * are refused, unless they provably never meet: their aggregation lengths, their peers or their nodes differ. With serviceSelectors the
+ * conflict depends on the Service, so it is found later, when its routes are computed (route/route-service.ts).
  */
 import type { NodeView, PoolView } from '../../facts.ts'
 import { byText, type ConfigFault, faultAt } from '../fault.ts'
@@ -19,8 +20,8 @@ interface Conflict {
 }
 
 /**
- * One fault for each advertisement, against the first by name that it conflicts with. Pools with the same families and the same
- * advertisements are compared once, not for each pool.
+ * Returns at most one error for each advertisement, which names the first advertisement by name that it conflicts with. Pools with the
+ * same families and the same advertisements are checked only once.
  */
 export function localPrefConflicts(
   advertisements: readonly BgpAdvertisementView[],
@@ -49,9 +50,12 @@ interface Competition {
   readonly competing: readonly BgpAdvertisementView[]
 }
 
-/** The advertisements of each pool, once for all pools that are alike. Those for the same set of pools are grouped. */
+/**
+ * Lists the advertisements that compete in each pool. Of pools with the same families and the same advertisements, only the first is
+ * listed.
+ */
 function competitions(evaluated: readonly BgpAdvertisementView[], pools: readonly PoolView[]): readonly Competition[] {
-  const bySet = [...Map.groupBy(evaluated, (one) => one.pools)]
+  const bySet = [...Map.groupBy(evaluated, (advertisement) => advertisement.pools)]
   const setsOf = new Map<string, number[]>(pools.map(({ name }) => [name, []]))
   for (const [i, [set]] of bySet.entries()) for (const pool of set) setsOf.get(pool)?.push(i)
   const alike = new Map<string, Competition>()
@@ -68,27 +72,27 @@ function competitions(evaluated: readonly BgpAdvertisementView[], pools: readonl
 
 function* conflictsAmong(competing: readonly BgpAdvertisementView[], families: Families, placement: Placement) {
   for (const [i, later] of competing.entries()) {
-    const earlier = competing.slice(0, i).find((other) => meet(other, later, families, placement))
+    const earlier = competing.slice(0, i).find((other) => isConflict(other, later, families, placement))
     if (earlier !== undefined) yield { later, earlier }
   }
 }
 
-function meet(a: BgpAdvertisementView, b: BgpAdvertisementView, families: Families, placement: Placement): boolean {
+function isConflict(a: BgpAdvertisementView, b: BgpAdvertisementView, families: Families, placement: Placement): boolean {
   return (
     a.localPref !== b.localPref &&
     sameRoutes(a, b, families) &&
-    samePeers(a.peers, b.peers) &&
+    havePeerInCommon(a.peers, b.peers) &&
     placement.share(a.nodeSelectors, b.nodeSelectors)
   )
 }
 
-/** In a pool of both families they never meet only if both lengths differ. */
+/** Whether two advertisements announce the same prefixes of a pool. In a dual-stack pool, equal lengths in one family are enough. */
 function sameRoutes(a: BgpAdvertisementView, b: BgpAdvertisementView, { ipv4, ipv6 }: Families): boolean {
   return (ipv4 && a.aggregationLength === b.aggregationLength) || (ipv6 && a.aggregationLengthV6 === b.aggregationLengthV6)
 }
 
-/** None named means every peer. */
-function samePeers(a: readonly string[], b: readonly string[]): boolean {
+/** An empty list means every peer. */
+function havePeerInCommon(a: readonly string[], b: readonly string[]): boolean {
   return a.length === 0 || b.length === 0 || a.some((peer) => b.includes(peer))
 }
 
@@ -104,7 +108,7 @@ function conflictFault({ later, earlier, pool }: Conflict): ConfigFault {
 
 export type Nodes = ReadonlyMap<string, Pick<NodeView, 'labels' | 'networks'>>
 
-/** The nodes that node selectors select, of those there are. Each list of selectors is matched once. */
+/** Resolves node selectors to the existing nodes. It caches the result for each list of selectors. */
 export class Placement {
   readonly #nodes: Nodes
   readonly #known = new Map<string, ReadonlySet<string>>()
@@ -113,7 +117,10 @@ export class Placement {
     this.#nodes = nodes
   }
 
-  /** Whether both select a node. While no node is known, only an equal selector or an empty list shows that. */
+  /**
+   * Whether some node is selected by both lists. While no node is known, that is assumed only if a list is empty or both have the same
+   * selector.
+   */
   share(a: readonly Selector[], b: readonly Selector[]): boolean {
     const [keyA, keyB] = [anyOf(a), anyOf(b)]
     if (this.#nodes.size === 0) return keyA.length === 0 || keyB.length === 0 || keyA.some((text) => keyB.includes(text))
@@ -129,38 +136,43 @@ export class Placement {
     return [...this.nodesOf(a)].filter((node) => nodesB.has(node))
   }
 
-  /** None selects every node. */
+  /** Returns the nodes that match any of the selectors. An empty list selects every node. */
   nodesOf(selectors: readonly Selector[]): ReadonlySet<string> {
     const key = anyOf(selectors).join('|')
     const known = this.#known.get(key)
     if (known !== undefined) return known
-    const selected = [...this.#nodes].filter(([, { labels }]) => key === '' || selectors.some((one) => matches(one, labels)))
+    const selected = [...this.#nodes].filter(
+      ([, { labels }]) => key === '' || selectors.some((selector) => matches(selector, labels)),
+    )
     const nodes = new Set(selected.map(([name]) => name))
     this.#known.set(key, nodes)
     return nodes
   }
 
-  /** The peers that meet on a node: one list for each node, in the given order. Nodes with the same peers have one list together. */
+  /**
+   * Groups objects by the nodes that they select: each list has the objects of one node, in the order given. Nodes with the same objects
+   * share one list.
+   */
   meetings<T extends { readonly nodeSelectors: readonly Selector[] }>(all: readonly T[]): readonly (readonly T[])[] {
     if (this.#nodes.size === 0) return groupBySelector(all)
-    const order = new Map(all.map((one, i) => [one, i]))
-    const alike = [...Map.groupBy(all, ({ nodeSelectors }) => anyOf(nodeSelectors).join('|')).values()]
+    const order = new Map(all.map((object, i) => [object, i]))
+    const groups = [...Map.groupBy(all, ({ nodeSelectors }) => anyOf(nodeSelectors).join('|')).values()]
     const byNode = new Map<string, number[]>()
-    for (const [i, [some]] of alike.entries()) {
-      for (const node of this.nodesOf(some?.nodeSelectors ?? [])) {
-        const here = byNode.get(node)
-        if (here === undefined) byNode.set(node, [i])
-        else here.push(i)
+    for (const [i, [sample]] of groups.entries()) {
+      for (const node of this.nodesOf(sample?.nodeSelectors ?? [])) {
+        const groupIndexes = byNode.get(node)
+        if (groupIndexes === undefined) byNode.set(node, [i])
+        else groupIndexes.push(i)
       }
     }
-    const lists = new Map([...byNode.values()].map((here) => [here.join(), here]))
-    return [...lists.values()].map((here) =>
-      here.flatMap((i) => alike[i] ?? []).sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)),
+    const lists = new Map([...byNode.values()].map((groupIndexes) => [groupIndexes.join(), groupIndexes]))
+    return [...lists.values()].map((groupIndexes) =>
+      groupIndexes.flatMap((i) => groups[i] ?? []).sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)),
     )
   }
 }
 
-/** Groups the objects that would meet on any node that a selector matches: those with that selector, and those without any. */
+/** Groups objects while no node is known. Each selector gets a list of the objects that have it, and of those that select every node. */
 function groupBySelector<T extends { readonly nodeSelectors: readonly Selector[] }>(
   all: readonly T[],
 ): readonly (readonly T[])[] {
@@ -170,7 +182,9 @@ function groupBySelector<T extends { readonly nodeSelectors: readonly Selector[]
   return Array.from(selectors, (text) => all.filter((_, i) => textsOf[i]?.length === 0 || textsOf[i]?.includes(text)))
 }
 
-/** Equal texts mean the same selection. No selector means the same as one that selects everything. */
+/**
+ * Returns a list of selectors in canonical form, so that equal results mean the same selection. A list that selects everything is empty.
+ */
 export function anyOf(selectors: readonly Selector[]): readonly string[] {
   const texts = selectors.map(({ text }) => text).sort(byText)
   return texts.includes('') ? [] : texts

@@ -1,6 +1,6 @@
 /**
- * The faults of two BGPPeers that meet on a node. MetalLB judges pairs in its FRR modes only. Two sessions with one peer make no sense in
- * any mode and are refused here; a limit of MetalLB's FRR configuration alone is a warning.
+ * Finds pairs of BGPPeers that clash on a node which both select. MetalLB checks pairs only in its FRR modes. Two sessions with one
+ * router make no sense in any mode, so they are an error here. What only MetalLB's FRR configuration cannot express is a warning.
  */
 import type { Family } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, quote } from '../fault.ts'
@@ -8,13 +8,13 @@ import type { Selector } from '../selector.ts'
 import { annotationField, DEFAULT_GATEWAY } from './annotations.ts'
 import type { Placement } from './local-pref.ts'
 
-/** The fields by which pairs are judged. */
+/** The fields of a BGPPeer that are compared with those of other peers. */
 export interface Seat {
   readonly name: string
   readonly nodeSelectors: readonly Selector[]
-  /** Address or interface; empty if neither is given. */
+  /** The peer's address or interface. It is empty if neither is given. */
   readonly at: string
-  /** With a default gateway `at` is a placeholder. Older speakers compare it all the same, so it must not clash either. */
+  /** Set for a peer at the default gateway. `at` is then a placeholder, but must not clash either, because older speakers compare it. */
   readonly gateway?: Family | undefined
   readonly vrf: string
   readonly port: number
@@ -25,7 +25,7 @@ export interface Seat {
 interface Rule {
   readonly fault: ConfigFaultWord
   readonly field: string
-  /** Only peers of one group are compared; undefined: with none. */
+  /** Only peers with the same group are compared. A peer whose group is undefined is compared with none. */
   readonly group: (seat: Seat) => string | undefined
   readonly clash: (seat: Seat, first: Seat) => boolean
   readonly entry: (seat: Seat) => string
@@ -97,24 +97,24 @@ export function findClashes(
 }
 
 /**
- * On each node every peer of a group is compared with the first one by name: if two peers differ, one of them differs from the first. A
- * peer is reported once, so a thousand peers do not cause a million comparisons.
+ * Applies one rule. On each node, every peer of a group is compared only with the first by name: if two peers differ, one of them differs
+ * from the first. So a thousand peers do not cause a million comparisons. Each peer is reported at most once.
  */
 function clashesBy({ fault, field, group, clash, entry, what }: Rule, seats: readonly Seat[], placement: Placement) {
-  const crowded = [...Map.groupBy(seats, group)].filter(([key, { length }]) => key !== undefined && length > 1)
-  const told = new Map<Seat, Seat>()
-  for (const [, inGroup] of crowded) {
-    const [some] = inGroup
-    if (some === undefined || inGroup.every((seat) => seat === some || !clash(seat, some))) continue
+  const groupsOfSeveral = [...Map.groupBy(seats, group)].filter(([key, { length }]) => key !== undefined && length > 1)
+  const clashesWith = new Map<Seat, Seat>()
+  for (const [, inGroup] of groupsOfSeveral) {
+    const [sample] = inGroup
+    if (sample === undefined || inGroup.every((seat) => seat === sample || !clash(seat, sample))) continue
     for (const [first, ...others] of placement.meetings(inGroup)) {
       if (first === undefined) continue
       for (const seat of others) {
-        const before = told.get(seat)
-        if (clash(seat, first) && (before === undefined || byText(first.name, before.name) < 0)) told.set(seat, first)
+        const before = clashesWith.get(seat)
+        if (clash(seat, first) && (before === undefined || byText(first.name, before.name) < 0)) clashesWith.set(seat, first)
       }
     }
   }
-  return [...told].map(([seat, first]) => ({
+  return [...clashesWith].map(([seat, first]) => ({
     said: faultAt({ object: `BGPPeer/${seat.name}`, field }, fault, entry(seat), what(seat, first)),
     seat,
     first,

@@ -11,25 +11,30 @@ import { FaultScope } from './fault-scope.ts'
 import { type Nodes, Placement } from './local-pref.ts'
 
 interface BgpContext {
+  /** The pools as the operator wrote them. */
   readonly written: readonly ConfigObject<IPAddressPoolSpec>[]
   readonly nodes: Nodes
-  /** Only the faults and warnings that count on this node are wanted. While it is unknown, all are. */
+  /** The node of the speaker that reads. Only problems that affect it are returned. If it is undefined or not among `nodes`, all are. */
   readonly node: string | undefined
+  /** The last valid BGP configuration. */
   readonly before: BgpConfig | undefined
 }
 
-/** The BGP configuration in force, and the faults of the objects. If these count on all nodes, it is `before`, or else NO_BGP. */
+/**
+ * Parses the BGP objects, and returns the configuration in force with all problems. If the errors affect all nodes, the configuration is
+ * `before`, or else NO_BGP.
+ */
 export function readBgp(
   objects: BgpObjects,
   pools: readonly PoolView[],
   { written, nodes, node, before }: BgpContext,
 ): { readonly bgp: BgpConfig; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
-  const own = [...nodes].filter(([name]) => name === node)
-  const placement = new Placement(own.length > 0 ? new Map(own) : nodes)
+  const ownNode = [...nodes].filter(([name]) => name === node)
+  const placement = new Placement(ownNode.length > 0 ? new Map(ownNode) : nodes)
   const { bfdProfiles, faults: profileFaults } = readBfdProfiles(objects.bfdProfiles)
   const { aliases, faults: communityFaults } = readCommunities(objects.communities)
-  const { peers, ...saidOfPeers } = readBgpPeers(objects.peers, placement)
-  const { advertisements, ...saidOfAdvertisements } = readBgpAdvertisements(objects.advertisements, {
+  const { peers, ...peerProblems } = readBgpPeers(objects.peers, placement)
+  const { advertisements, ...advertisementProblems } = readBgpAdvertisements(objects.advertisements, {
     pools,
     entries: poolEntries(written),
     peers: new Set(objects.peers.map(({ name }) => name)),
@@ -40,19 +45,26 @@ export function readBgp(
   const faults = [
     ...profileFaults,
     ...communityFaults,
-    ...saidOfPeers.faults,
+    ...peerProblems.faults,
     ...unknownProfiles(bgp),
-    ...saidOfAdvertisements.faults,
+    ...advertisementProblems.faults,
     ...echoWithIpv6(bgp, pools, placement),
   ]
-  const warnings = [...saidOfPeers.warnings, ...saidOfAdvertisements.warnings, ...findDoubts(bgp, placement)]
+  const warnings = [...peerProblems.warnings, ...advertisementProblems.warnings, ...findDoubts(bgp, placement)]
   const scope = new FaultScope(objects, bgp, faults, placement)
-  const locate = (said: readonly ConfigFault[]) =>
-    said.map((fault) => scope.locate(fault)).filter((fault) => own.length === 0 || fault.nodes === undefined)
-  return { bgp: scope.configInForce(before), faults: locate(faults), warnings: own.length === 0 ? warnings : locate(warnings) }
+  const locate = (problems: readonly ConfigFault[]) =>
+    problems.map((fault) => scope.locate(fault)).filter((fault) => ownNode.length === 0 || fault.nodes === undefined)
+  return {
+    bgp: scope.configInForce(before),
+    faults: locate(faults),
+    warnings: ownNode.length === 0 ? warnings : locate(warnings),
+  }
 }
 
-/** A session with BFD must not run without it; the profile may come later. */
+/**
+ * Reports peers whose BFDProfile does not exist. That is an error although the profile may come later, because the session must not run
+ * without BFD.
+ */
 function unknownProfiles({ peers, bfdProfiles }: BgpConfig): readonly ConfigFault[] {
   const known = new Set(bfdProfiles.map(({ name }) => name))
   return peers.flatMap(({ name, bfdProfile }) => {
@@ -62,23 +74,23 @@ function unknownProfiles({ peers, bfdProfiles }: BgpConfig): readonly ConfigFaul
   })
 }
 
-/** BFD's echo mode works only with IPv4: a peer that gets IPv6 routes cannot use it. */
+/** Reports peers that get IPv6 routes and use BFD's echo mode, which works only with IPv4. */
 function echoWithIpv6(
   { peers, bfdProfiles, advertisements }: BgpConfig,
   pools: readonly PoolView[],
   placement: Placement,
 ): readonly ConfigFault[] {
   const echo = new Set(bfdProfiles.filter(({ echoMode }) => echoMode).map(({ name }) => name))
-  const watched = peers.filter(({ bfdProfile }) => bfdProfile !== undefined && echo.has(bfdProfile))
-  if (watched.length === 0) return []
+  const echoPeers = peers.filter(({ bfdProfile }) => bfdProfile !== undefined && echo.has(bfdProfile))
+  if (echoPeers.length === 0) return []
   const ipv6 = new Set(pools.filter(({ cidrs }) => cidrs.some(({ family }) => family === 'ipv6')).map(({ name }) => name))
-  const telling = advertisements.flatMap(({ name, pools, peers, nodeSelectors }) => {
-    const pool = [...pools].find((one) => ipv6.has(one))
+  const ipv6Advertisements = advertisements.flatMap(({ name, pools, peers, nodeSelectors }) => {
+    const pool = [...pools].find((poolName) => ipv6.has(poolName))
     return pool === undefined ? [] : [{ name, pool, peers: new Set(peers), nodeSelectors }]
   })
-  return watched.flatMap(({ name, bfdProfile = '', nodeSelectors }) => {
-    const forPeer = telling.filter(({ peers }) => peers.size === 0 || peers.has(name))
-    const by = forPeer.find((one) => placement.share(one.nodeSelectors, nodeSelectors)) ?? forPeer[0]
+  return echoPeers.flatMap(({ name, bfdProfile = '', nodeSelectors }) => {
+    const forPeer = ipv6Advertisements.filter(({ peers }) => peers.size === 0 || peers.has(name))
+    const by = forPeer.find((advertisement) => placement.share(advertisement.nodeSelectors, nodeSelectors)) ?? forPeer[0]
     if (by === undefined) return []
     const what = `the profile has echo mode, and IPv6 addresses of IPAddressPool/${by.pool} are advertised to this peer by BGPAdvertisement/${by.name}`
     const fault = faultAt({ object: `BGPPeer/${name}`, field: 'spec.bfdProfile' }, 'EchoWithIPv6', bfdProfile, what)
