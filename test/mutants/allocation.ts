@@ -40,7 +40,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'one address is chosen for two reservations',
     file: 'packages/core/src/allocate/chosen-addresses.ts',
-    find: '        home.pool.take(home.block, home.offset)\n',
+    find: '    position.pool.take(position.block, position.offset)\n',
     replace: '',
     tests: ['packages/core/src/allocate/model-reserved'],
   },

@@ -62,8 +62,8 @@ export function spanSize({ first, last }: Span): bigint {
 
 /** Returns the intersection of two spans, or undefined if they have no address in common. */
 export function spansMeet(a: Span, b: Span): Span | undefined {
-  const [, { first }] = a.first < b.first ? [a, b] : [b, a]
-  const [{ last }] = a.last < b.last ? [a, b] : [b, a]
+  const { first } = a.first < b.first ? b : a
+  const { last } = a.last < b.last ? a : b
   return a.family === b.family && first <= last ? { family: a.family, first, last } : undefined
 }
 

@@ -66,8 +66,8 @@ export class AddressIndex {
     { serviceOf: (key) => this.#services.get(key), isAwaited: (group) => this.#waiting.hasGroup(group) },
     this.constraints,
   )
-  readonly #claims = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
-  readonly #moves = new ClaimsByService(movedBy)
+  readonly #claimsByHolder = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
+  readonly #claimsByMover = new ClaimsByService(movedBy)
   /** The addresses whose claims came from a backup and still await a Service. */
   readonly #awaiting = new Set<Ip>()
   /** The LoadBalancer Services of our class. */
@@ -76,7 +76,7 @@ export class AddressIndex {
   readonly #uses: Uses = {
     records: this.#records,
     givenTo: (key) => [
-      ...this.#claims.of(key),
+      ...this.#claimsByHolder.of(key),
       ...this.plannedOf(key),
       ...this.restoredCooldownsOf(key).map(({ address }) => address),
     ],
@@ -124,7 +124,7 @@ export class AddressIndex {
   usePools(config: Configuration | undefined): ReadonlySet<ServiceKey> {
     this.forgetHidden()
     this.#config = config
-    const dirty = this.#usePools()
+    const dirty = this.#rebuildPools()
     return new Set([...dirty.flatMap((ip) => [...this.concerned(ip)]), ...this.#waiting.all])
   }
 
@@ -139,7 +139,7 @@ export class AddressIndex {
   /** Replaces all reservations. Plan all Services afterwards. O(addresses in use) */
   useReservations(objects: Iterable<ReservationView>): void {
     this.constraints.useReservations(objects)
-    this.#usePools()
+    this.#rebuildPools()
   }
 
   /** Replaces all quotas. Plan all Services afterwards. */
@@ -147,7 +147,7 @@ export class AddressIndex {
     this.constraints.useQuotas(objects)
   }
 
-  #usePools(): readonly Ip[] {
+  #rebuildPools(): readonly Ip[] {
     const dirty = this.#records.usePools(this.#config, this.constraints.reserved)
     this.#namespaces.usePools(this.#records.pools)
     this.constraints.forgetCounts()
@@ -189,8 +189,8 @@ export class AddressIndex {
   /** Records the claim of an address, or with undefined its deletion. Returns true if an address became free or shareable. */
   noteClaim(ip: Ip, claim: ClaimView | undefined): boolean {
     const { claim: before, plannedFor } = this.#records.at(ip)
-    this.#claims.replace(before, claim)
-    this.#moves.replace(before, claim)
+    this.#claimsByHolder.replace(before, claim)
+    this.#claimsByMover.replace(before, claim)
     if (claim !== undefined && (claim.cooldown?.isRestored || awaitedHolders(claim).length > 0)) this.#awaiting.add(ip)
     else this.#awaiting.delete(ip)
     const stillPlannedFor = claim === undefined ? plannedFor : plannedFor.filter((key) => this.#mayStillHave(key, claim))
@@ -278,10 +278,13 @@ export class AddressIndex {
     if (precedence.row !== 'Ordinary') return precedence.refusal
     const record = this.#records.at(ip)
     const pool = this.poolAt(ip)?.name
-    const unseen = pool === undefined || record.shownBy.length > 0 ? undefined : this.constraints.whyUnseen(pool, ip)
+    const awaitsNetBox = pool === undefined || record.shownBy.length > 0 ? undefined : this.constraints.whyUnseen(pool, ip)
     const refusal =
-      unseen ?? whyKept(record.claim, this.cooldownRuleOf(ip), service, now) ?? this.constraints.whyReserved(ip, service, now)
-    if (refusal !== undefined || pool === undefined || !this.constraints.hasQuotas) return refusal
+      awaitsNetBox ??
+      whyKept(record.claim, this.cooldownRuleOf(ip), service, now) ??
+      this.constraints.whyReserved(ip, service, now)
+    if (refusal !== undefined) return refusal
+    if (pool === undefined || !this.constraints.hasQuotas) return undefined
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
     return this.constraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
@@ -295,7 +298,7 @@ export class AddressIndex {
   /** Returns the addresses that are kept for the Service because it had them in a restored backup. */
   restoredFor(service: ServiceView, now: number): readonly Ip[] {
     const { key } = service
-    const named = [...this.#moves.of(key), ...this.#claims.of(key), ...this.inCooldown.keptFor(key)]
+    const named = [...this.#claimsByMover.of(key), ...this.#claimsByHolder.of(key), ...this.inCooldown.keptFor(key)]
     return named.filter((ip) => awaitsUntil(this.claimAt(ip), service, now) !== undefined)
   }
 
@@ -310,7 +313,7 @@ export class AddressIndex {
 
   /** Returns the unexpired moves of `clarion restore --move` that send the Service back to an address, or evict it. */
   movesOf(key: ServiceKey, now: number): readonly Move[] {
-    return this.#moves.of(key).flatMap((ip) => openMoveOf(this.claimAt(ip), now) ?? [])
+    return this.#claimsByMover.of(key).flatMap((ip) => openMoveOf(this.claimAt(ip), now) ?? [])
   }
 
   /**
@@ -345,7 +348,7 @@ export class AddressIndex {
 
   /** Returns the claims that have a holder of this name, in order of address. The holder may be a deleted Service of the same name. */
   claimsOf(key: ServiceKey): readonly ClaimView[] {
-    return this.#claims.of(key).flatMap((ip) => this.#records.at(ip).claim ?? [])
+    return this.#claimsByHolder.of(key).flatMap((ip) => this.#records.at(ip).claim ?? [])
   }
 
   /** Returns the addresses that the Service will have, and holds no claim of yet. */
@@ -380,7 +383,7 @@ export class AddressIndex {
   #followMoves(claim: ClaimView): ReadonlySet<ServiceKey> {
     const reached = new Set(movedBy(claim))
     for (const key of reached) {
-      const holders = this.#moves.of(key).flatMap((ip) => this.claimAt(ip)?.holders ?? [])
+      const holders = this.#claimsByMover.of(key).flatMap((ip) => this.claimAt(ip)?.holders ?? [])
       for (const { service } of holders) reached.add(service)
     }
     return reached

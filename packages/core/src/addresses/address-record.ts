@@ -41,15 +41,18 @@ export class AddressRecords {
   usePools(config: Configuration | undefined, reserved: Reserved): readonly Ip[] {
     const pools = config && new Pools(config.pools, reserved, this.#pools)
     this.#pools = pools
-    return [...this.#records.keys()].filter((ip) => {
-      const position = this.#positions.get(ip)
-      if (position !== undefined && pools?.get(position.pool.name) === position.pool) return pools.isForOthersNow(position.pool)
-      this.#positions.delete(ip)
-      this.#take(ip)
-      this.#noteCooldown(ip)
-      this.refresh(ip)
-      return position !== undefined || this.#positions.has(ip)
-    })
+    return [...this.#records.keys()].filter((ip) => this.#placeInPools(ip, pools))
+  }
+
+  /** Looks up an address in the new pools. Returns true if its Services must be planned again. */
+  #placeInPools(ip: Ip, pools: Pools | undefined): boolean {
+    const before = this.#positions.get(ip)
+    if (before !== undefined && pools?.get(before.pool.name) === before.pool) return pools.isForOthersNow(before.pool)
+    this.#positions.delete(ip)
+    this.#take(ip)
+    this.#noteCooldown(ip)
+    this.refresh(ip)
+    return before !== undefined || this.#positions.has(ip)
   }
 
   at(ip: Ip): AddressRecord {
@@ -76,13 +79,16 @@ export class AddressRecords {
     const before = this.#records.get(ip)
     const after = { ...(before ?? FREE), ...part }
     const freesQuota = this.#noteNamespaces(ip, before ?? FREE, after)
-    if (!isFree(after)) {
-      this.#records.set(ip, after)
-      if (before === undefined) this.#take(ip)
-      const cooldownChanged = this.#noteCooldown(ip)
-      const wasReleasing = before?.claim?.phase === 'Releasing' && after.claim?.phase !== 'Releasing'
-      return this.refresh(ip, wasReleasing) || freesQuota || cooldownChanged
-    }
+    if (isFree(after)) return this.#free(ip)
+    this.#records.set(ip, after)
+    if (before === undefined) this.#take(ip)
+    const cooldownChanged = this.#noteCooldown(ip)
+    const wasReleasing = before?.claim?.phase === 'Releasing' && after.claim?.phase !== 'Releasing'
+    return this.refresh(ip, wasReleasing) || freesQuota || cooldownChanged
+  }
+
+  /** Returns an address to its pool. The result is true if the address was in use. */
+  #free(ip: Ip): boolean {
     const position = this.#positions.get(ip)
     if (position !== undefined) {
       position.pool.give(position.block, position.offset)

@@ -70,23 +70,35 @@ function endCooldown(claim: ClaimView, edit: JoinClaim): Edited {
 
 function join(claim: ClaimView, edit: JoinClaim): Edited {
   const { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone, endsMove } = edit
-  const ending = endsMove && claim.move?.to.has(service) ? claim.move : undefined
+  const endedMove = endsMove && claim.move?.to.has(service) ? claim.move : undefined
   const staying = claim.holders.filter(({ uid }) => uid !== onlyIfGone?.uid)
-  const { mine, others } = splitHolders({ ...claim, holders: staying }, serviceUid)
-  if (mine?.releasing !== undefined) return refuse(`${service} is leaving the claim of ${claim.address}`)
-  const isSame = isSameSharing(claim.sharing, sharing)
-  const isThere = isSame && mine !== undefined && mine.ports.join() === ports.join() && pool === claim.pool
-  if (isThere && isSameRecord(mine.met, edit.met) && ending === undefined) return claim
-  if (others.length > 0) {
-    if (sharing === undefined || !isSame) return refuse(`${claim.address} is shared by another key, or not at all`)
-    if (mine === undefined && others.length >= MAX_HOLDERS) return refuse(`${claim.address} has ${others.length} holders`)
-    const taken = new Set(others.flatMap((holder) => holder.ports))
-    const clash = ports.find((port) => taken.has(port))
-    if (clash !== undefined) return refuse(`port ${clash} is already in use on ${claim.address}`)
-  }
+  const { own, others } = splitHolders({ ...claim, holders: staying }, serviceUid)
+  if (own?.releasing !== undefined) return refuse(`${service} is leaving the claim of ${claim.address}`)
+
+  const isListedAlready =
+    isSameSharing(claim.sharing, sharing) && own !== undefined && own.ports.join() === ports.join() && pool === claim.pool
+  if (isListedAlready && isSameRecord(own.met, edit.met) && endedMove === undefined) return claim
+  const clash = whyCannotShare(claim, edit, others, own === undefined)
+  if (clash !== undefined) return refuse(clash)
+
   const holder = holderFor(edit)
-  const holders = mine === undefined ? [...others, holder] : staying.map((listed) => (listed === mine ? holder : listed))
-  return { pool, sharing, holders, ...(ending && { remainingMove: withoutService(ending, service) }) }
+  const holders = own === undefined ? [...others, holder] : staying.map((listed) => (listed === own ? holder : listed))
+  return { pool, sharing, holders, ...(endedMove && { remainingMove: withoutService(endedMove, service) }) }
+}
+
+function whyCannotShare(
+  claim: ClaimView,
+  { sharing, ports }: JoinClaim,
+  others: readonly Holder[],
+  isNew: boolean,
+): string | undefined {
+  if (others.length === 0) return undefined
+  if (sharing === undefined || !isSameSharing(claim.sharing, sharing))
+    return `${claim.address} is shared by another key, or not at all`
+  if (isNew && others.length >= MAX_HOLDERS) return `${claim.address} has ${others.length} holders`
+  const takenPorts = new Set(others.flatMap((holder) => holder.ports))
+  const port = ports.find((wanted) => takenPorts.has(wanted))
+  return port === undefined ? undefined : `port ${port} is already in use on ${claim.address}`
 }
 
 function withoutService(move: Move, key: ServiceKey): Move | null {
@@ -95,23 +107,23 @@ function withoutService(move: Move, key: ServiceKey): Move | null {
 }
 
 function markLeaving(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
-  const { mine, others } = splitHolders(claim, serviceUid)
-  if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
+  const { own, others } = splitHolders(claim, serviceUid)
+  if (claim.uid !== claimUid || own === undefined) return refuse(`the claim of ${claim.address} is another one now`)
   if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
   const releasing = onlyIfAt.resourceVersion
   return {
     pool: claim.pool,
     sharing: claim.sharing,
-    holders: claim.holders.map((listed) => (listed === mine ? { ...mine, releasing } : listed)),
+    holders: claim.holders.map((listed) => (listed === own ? { ...own, releasing } : listed)),
   }
 }
 
 function leave(claim: ClaimView, { claimUid, serviceUid, since, onlyIfGone }: LeaveClaim): Edited {
-  const { mine, others } = splitHolders(claim, serviceUid)
-  if (claim.uid !== claimUid || mine === undefined) return refuse(`the claim of ${claim.address} is another one now`)
+  const { own, others } = splitHolders(claim, serviceUid)
+  if (claim.uid !== claimUid || own === undefined) return refuse(`the claim of ${claim.address} is another one now`)
   if (others.length === 0) return refuse(`nobody else holds ${claim.address} any more`)
-  if (onlyIfGone === undefined && (since === undefined || mine.releasing !== since)) {
-    return refuse(`${mine.service} is not on its way out of ${claim.address}, or again`)
+  if (onlyIfGone === undefined && (since === undefined || own.releasing !== since)) {
+    return refuse(`${own.service} is not on its way out of ${claim.address}, or again`)
   }
   return { pool: claim.pool, sharing: claim.sharing, holders: others }
 }
@@ -147,7 +159,7 @@ export function whyNotEnded({ address, uid, resourceVersion, phase }: ClaimView,
 }
 
 function splitHolders({ holders }: ClaimView, uid: string) {
-  return { mine: holders.find((holder) => holder.uid === uid), others: holders.filter((holder) => holder.uid !== uid) }
+  return { own: holders.find((holder) => holder.uid === uid), others: holders.filter((holder) => holder.uid !== uid) }
 }
 
 export function isSameSharing(a: Sharing | undefined, b: Sharing | undefined): boolean {

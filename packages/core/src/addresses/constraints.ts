@@ -24,14 +24,14 @@ export interface UsageFacts {
 }
 
 export class Constraints {
-  readonly #counted: () => UsageFacts
+  readonly #usageFacts: () => UsageFacts
   #reserved = noReservations()
   #quotas: readonly Quota[] = []
   /** The counters of the quotas. They are computed on first use, and dropped when pools, reservations, quotas or namespaces change. */
   #counts: QuotaCounts | undefined
 
   constructor(usageFacts: () => UsageFacts) {
-    this.#counted = usageFacts
+    this.#usageFacts = usageFacts
   }
 
   get hasQuotas(): boolean {
@@ -84,12 +84,12 @@ export class Constraints {
 
   /** Whether other clusters use the pool's range too, coordinated through NetBox. */
   isShared(pool: string | undefined): boolean {
-    return pool !== undefined && this.#counted().pools?.get(pool)?.view.isShared === true
+    return pool !== undefined && this.#usageFacts().pools?.get(pool)?.view.isShared === true
   }
 
   /** Returns the ranges of a shared pool that no sync with NetBox has covered yet, sorted. Other clusters may use any address in them. */
   unseenIn(pool: string): readonly Span[] {
-    const view = this.#counted().pools?.get(pool)?.view
+    const view = this.#usageFacts().pools?.get(pool)?.view
     if (!view?.isShared) return []
     const { seen, lastPass } = this.#reportOf(pool) ?? {}
     const isFromEarlierRelease = seen === undefined && lastPass !== undefined && view.netbox !== undefined
@@ -113,11 +113,11 @@ export class Constraints {
   }
 
   isFor(reservation: Reservation, service: ServiceView): boolean {
-    return isFor(reservation, service, this.#counted().labelsOf(service.namespace))
+    return isFor(reservation, service, this.#usageFacts().labelsOf(service.namespace))
   }
 
   #count(): QuotaCounts {
-    const { pools, labelsOf, uses } = this.#counted()
+    const { pools, labelsOf, uses } = this.#usageFacts()
     const counts = new QuotaCounts({
       quotas: this.#quotas,
       labelsOf,

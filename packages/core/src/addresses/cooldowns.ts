@@ -61,17 +61,18 @@ export class CooldownAddresses {
   /** Returns the address of a pool that has been in cooldown longest, among those that pass `accepts`. O(log n) if the oldest passes. */
   longest(pool: string, family: Family, accepts: (ip: Ip) => boolean): Ip | undefined {
     const heap = this.#byRelease.get(heapKey(pool, family))
-    const passed: CooldownAddress[] = []
-    let found: Ip | undefined
-    for (let first = heap?.first; first !== undefined && found === undefined; first = heap?.first) {
-      const { address } = first.claim
-      if (this.#isCurrent(first) && accepts(address)) found = address
-      else {
-        if (this.#isCurrent(first)) passed.push(first)
-        heap?.pop()
+    if (heap === undefined) return undefined
+    const skipped: CooldownAddress[] = []
+    while (heap.first !== undefined) {
+      const oldest = heap.first
+      if (this.#isCurrent(oldest)) {
+        if (accepts(oldest.claim.address)) break
+        skipped.push(oldest)
       }
+      heap.pop()
     }
-    for (const inCooldown of passed) heap?.push(inCooldown)
+    const found = heap.first?.claim.address
+    for (const entry of skipped) heap.push(entry)
     return found
   }
 

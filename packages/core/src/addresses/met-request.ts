@@ -28,9 +28,8 @@ export function recordFor(
   const met = findMetRequest(service, claim)
   const reservation = isMet ? service.request.reservation : met.reservation
   const renamed = met.pool === pool ? undefined : met.pool
-  return (renamed ?? reservation) === undefined
-    ? undefined
-    : { ...(renamed && { pool: renamed }), ...(reservation && { reservation }) }
+  if (renamed === undefined && reservation === undefined) return undefined
+  return { ...(renamed && { pool: renamed }), ...(reservation && { reservation }) }
 }
 
 export function isSameRecord(a: MetRequest | undefined, b: MetRequest | undefined): boolean {

@@ -38,8 +38,8 @@ export class Namespaces {
     if (known !== undefined) return known
     const labels = this.labelsOf(name)
     const answers = (this.#pools?.pinned ?? []).map((pool) => ({ pool, why: whyNotForNamespace(pool.view, name, labels) }))
-    const its = answers.flatMap(({ pool, why }) => (why === undefined ? pool : []))
-    const pinned = { its, unclear: answers.find(({ why }) => why === 'NamespaceUnknown')?.pool }
+    const admitting = answers.flatMap(({ pool, why }) => (why === undefined ? pool : []))
+    const pinned = { its: admitting, unclear: answers.find(({ why }) => why === 'NamespaceUnknown')?.pool }
     this.#pinned.set(name, pinned)
     return pinned
   }

@@ -50,20 +50,28 @@ export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFa
   if (hasAddress(ip, service, facts)) return { row: 'InUse' }
   const { claim } = facts.records.at(ip)
   const move = openMoveOf(claim, now)
-  if (awaitsUntil(claim, service, now) === undefined) {
-    // The ordinary rules obey every user and every reservation, so only row 3 can come before them.
-    const by = move?.to.keys().find((key) => mayMoveTo(ip, facts.serviceOf(key), facts))
-    return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
-  }
+  const isRestoredForService = awaitsUntil(claim, service, now) !== undefined
+  if (isRestoredForService) return precedenceOfRestored(ip, service, move?.overrides ?? claim?.overrides, facts)
+  // The ordinary rules already respect every user and every reservation, so only row 3 can come before them.
+  const by = move?.to.keys().find((key) => mayMoveTo(ip, facts.serviceOf(key), facts))
+  return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
+}
+
+/** Checks whether anything outranks the restored claim that awaits this Service. */
+function precedenceOfRestored(
+  ip: Ip,
+  service: ServiceView,
+  overrides: readonly string[] | undefined,
+  facts: PrecedenceFacts,
+): Precedence {
   const listing = [...facts.constraints.reserved.all()].filter((reservation) => reservationHas(reservation, ip))
-  const overrides = move?.overrides ?? claim?.overrides
   const ofNode = overrides?.includes(OF_NODE) ? undefined : whyOfNode(ip, service, facts.records.pools)
-  const used = ofNode ?? whyInUse(ip, listing, facts)
-  if (used !== undefined) return { row: 'InUse', refusal: used }
-  const later = listing.find(
+  const inUse = ofNode ?? whyInUse(ip, listing, facts)
+  if (inUse !== undefined) return { row: 'InUse', refusal: inUse }
+  const newer = listing.find(
     (reservation) => isNewerThanBackup(reservation, ip, overrides) && !facts.constraints.isFor(reservation, service),
   )
-  if (later !== undefined) return { row: 'Reserved', refusal: refusalBy(later, ip) }
+  if (newer !== undefined) return { row: 'Reserved', refusal: refusalBy(newer, ip) }
   const unsynced = whyUnsynced(ip, listing, facts)
   return unsynced === undefined ? { row: 'Restored' } : { row: 'Restored', refusal: unsynced }
 }

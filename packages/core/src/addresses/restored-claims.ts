@@ -74,7 +74,9 @@ export function awaitsUntil(claim: ClaimView | undefined, { key, uid }: ServiceV
   const { cooldown, holders } = claim
   const move = openMoveOf(claim, now)
   if (move?.to.has(key)) return cooldownOfMove(move).until
-  if (cooldown !== undefined)
-    return cooldown.isRestored && cooldown.for === key && now < cooldown.until ? cooldown.until : undefined
+  if (cooldown !== undefined) {
+    const isKeptForService = cooldown.isRestored && cooldown.for === key && now < cooldown.until
+    return isKeptForService ? cooldown.until : undefined
+  }
   return holders.some((holder) => holder.uid === uid) ? undefined : restoredCooldownEnd(claim, key, now)
 }

@@ -64,28 +64,34 @@ export function occupancyOf(
   { claim: current, plannedFor, shownBy }: AddressRecord,
   serviceOf: (key: ServiceKey) => ServiceView | undefined,
 ): Occupancy {
-  const claim = current?.phase === 'Resting' ? undefined : current // it has no holder, and the next one brings its own group
+  // A claim in cooldown has no holder, and the next holder brings its own group.
+  const claim = current?.phase === 'Resting' ? undefined : current
   const services = new Set<ServiceKey>()
   const ports = new Map<PortText, ServiceKey>()
   const add = (key: ServiceKey, taken: readonly PortText[]) => {
     services.add(key)
     for (const port of taken) if (!ports.has(port)) ports.set(port, key)
   }
-  let group = groupOfClaim(claim?.sharing)
-  for (const { service, ports } of claim?.holders ?? []) add(service, ports)
-  const holders = (claim?.holders ?? []).flatMap(({ service, uid }) => {
-    const view = serviceOf(service)
-    return view?.uid === uid ? view : []
+
+  // A holder takes both the ports that the claim records and those that its Service has now.
+  for (const holder of claim?.holders ?? []) add(holder.service, holder.ports)
+  const existingHolders = (claim?.holders ?? []).flatMap((holder) => {
+    const service = serviceOf(holder.service)
+    return service?.uid === holder.uid ? service : []
   })
-  const [first] = holders
-  if (first !== undefined && claim?.holders.length === 1 && sharingGroup(first) !== group) group = undefined // others may join after it changed the claim
-  for (const { key, ports } of holders) add(key, ports)
+  for (const service of existingHolders) add(service.key, service.ports)
+
+  // If the only holder has changed its group, nobody may join until the claim records that.
+  let group = groupOfClaim(claim?.sharing)
+  const [first] = existingHolders
+  if (first !== undefined && claim?.holders.length === 1 && sharingGroup(first) !== group) group = undefined
+
   for (const key of [...plannedFor, ...shownBy]) {
-    const view = serviceOf(key)
+    const service = serviceOf(key)
     if (services.has(key)) continue
-    if (services.size === 0) group = view && sharingGroup(view)
-    else if (view === undefined || !fits(view, { group, services, ports })) continue
-    add(key, view?.ports ?? [])
+    if (services.size === 0) group = service && sharingGroup(service)
+    else if (service === undefined || !fits(service, { group, services, ports })) continue
+    add(key, service?.ports ?? [])
   }
   return { group, services, ports }
 }
@@ -112,8 +118,10 @@ export function whyNotShared(
   if (sameName?.uid === service.uid && sameName.releasing !== undefined) return { why: 'AddressReleasing', ip, by: service.key }
   const users = [...(claim?.holders.map((holder) => holder.service) ?? []), ...plannedFor, ...shownBy]
   if (users.every((key) => key === service.key)) return undefined
+  return whyCannotJoin(ip, service, occupancy())
+}
 
-  const { group, services, ports } = occupancy()
+function whyCannotJoin(ip: Ip, service: ServiceView, { group, services, ports }: Occupancy): Refusal | undefined {
   const others = [...services].filter((key) => key !== service.key)
   const [by] = others
   if (by === undefined) return undefined

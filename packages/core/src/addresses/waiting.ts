@@ -10,18 +10,18 @@ export type WaitsFor = 'Nothing' | 'Address' | 'Pools'
 export class WaitingServices {
   readonly #reported = new Map<ServiceKey, string>()
   /** The sharing group of each Service that waits for an address. */
-  readonly #forAddress = new Map<ServiceKey, string | undefined>()
-  readonly #keys = new Set<ServiceKey>()
-  readonly #groups = new Map<string, number>()
+  readonly #groupOf = new Map<ServiceKey, string | undefined>()
+  readonly #forAddress = new Set<ServiceKey>()
+  readonly #countByGroup = new Map<string, number>()
   /** The Services that wait for an address or for pools. */
   readonly all = new Set<ServiceKey>()
 
   get forAddress(): ReadonlySet<ServiceKey> {
-    return this.#keys
+    return this.#forAddress
   }
 
   hasGroup(sharingGroup: string): boolean {
-    return this.#groups.has(sharingGroup)
+    return this.#countByGroup.has(sharingGroup)
   }
 
   /** Records a decision. Returns true if the refusal differs from the last one, and so must be reported. */
@@ -31,12 +31,12 @@ export class WaitingServices {
     else this.#reported.set(key, refusal)
     if (waitsFor === 'Nothing') this.all.delete(key)
     else this.all.add(key)
-    this.#count(this.#forAddress.get(key), -1)
-    this.#keys.delete(key)
+    this.#count(this.#groupOf.get(key), -1)
     this.#forAddress.delete(key)
+    this.#groupOf.delete(key)
     if (waitsFor === 'Address') {
-      this.#keys.add(key)
-      this.#forAddress.set(key, sharingGroup)
+      this.#forAddress.add(key)
+      this.#groupOf.set(key, sharingGroup)
       this.#count(sharingGroup, 1)
     }
     return before !== refusal
@@ -48,8 +48,8 @@ export class WaitingServices {
 
   #count(group: string | undefined, by: number): void {
     if (group === undefined) return
-    const count = (this.#groups.get(group) ?? 0) + by
-    if (count > 0) this.#groups.set(group, count)
-    else this.#groups.delete(group)
+    const count = (this.#countByGroup.get(group) ?? 0) + by
+    if (count > 0) this.#countByGroup.set(group, count)
+    else this.#countByGroup.delete(group)
   }
 }

@@ -20,19 +20,30 @@ import { compareIps } from '../sorted.ts'
 export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index: AddressIndex, now: number): Refusal {
   if (refusal.why !== 'QuotaExceeded' || service.request.ips.some((ip) => index.whyNotHold(ip, service) !== undefined))
     return refusal
-  const { namespace } = service
-  const awaited = index.awaitingClaims().flatMap((claim): readonly AwaitedAddress[] => {
-    const ip = claim.address
-    const pool = index.poolAt(ip)?.name
-    const missing = listMissing(claim, index, now).filter((key) => namespaceOf(key) === namespace)
-    if (missing[0] === undefined || pool === undefined || familyOf(ip) !== refusal.family) return []
-    const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
-    if (!index.constraints.counts.makesRoom({ ip, pool, keptBy }, refusal.quota, namespace)) return []
-    const since = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
-    return [{ ip, for: missing[0], until: endOfWait(since, CLAIM_WAITS_MS, now) }]
-  })
+  const awaited = index
+    .awaitingClaims()
+    .flatMap((claim) => findAwaitedInQuota(claim, refusal, service.namespace, index, now) ?? [])
   const [first] = awaited.toSorted(compareAwaited)
-  return first !== undefined && refusal.used - awaited.length < refusal.limit ? { ...refusal, awaited: first } : refusal
+  const makesEnoughRoom = refusal.used - awaited.length < refusal.limit
+  return first !== undefined && makesEnoughRoom ? { ...refusal, awaited: first } : refusal
+}
+
+/** Returns the claim's address if it is kept for a missing Service of the namespace, and its release would make room in the quota. */
+function findAwaitedInQuota(
+  claim: ClaimView,
+  { family, quota }: Extract<Refusal, { why: 'QuotaExceeded' }>,
+  namespace: string,
+  index: AddressIndex,
+  now: number,
+): AwaitedAddress | undefined {
+  const ip = claim.address
+  const pool = index.poolAt(ip)?.name
+  const missing = listMissing(claim, index, now).filter((key) => namespaceOf(key) === namespace)
+  if (missing[0] === undefined || pool === undefined || familyOf(ip) !== family) return undefined
+  const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
+  if (!index.constraints.counts.makesRoom({ ip, pool, keptBy }, quota, namespace)) return undefined
+  const restoredAt = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
+  return { ip, for: missing[0], until: endOfWait(restoredAt, CLAIM_WAITS_MS, now) }
 }
 
 /**

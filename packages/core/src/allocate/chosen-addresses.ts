@@ -6,25 +6,25 @@
  * are free again.
  */
 
-import { familyOf, type Ip } from '@clarion/inet'
+import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { assignedTo } from '../addresses/own-addresses.ts'
 import type { ServiceView } from '../facts.ts'
-import type { PoolPosition } from '../pools/pools.ts'
+import type { PoolPosition, Pools } from '../pools/pools.ts'
 import type { ReservationView } from '../reserve/objects.ts'
 import type { Reservation } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
 
 export class ChosenAddresses {
   /** The addresses that this controller has chosen, by the uid of the reservation. */
-  readonly #made = new Map<string, readonly Ip[]>()
+  readonly #choices = new Map<string, readonly Ip[]>()
 
   /** Passes the current reservations to the index, together with the addresses that this controller has chosen for them. */
   useReservations(index: AddressIndex, objects: Iterable<ReservationView>): void {
     const all = [...objects]
     const uids = new Set(all.map(({ uid }) => uid))
-    for (const uid of this.#made.keys()) if (!uids.has(uid)) this.#made.delete(uid)
-    index.useReservations(all.map((object) => this.#with(object)))
+    for (const uid of this.#choices.keys()) if (!uids.has(uid)) this.#choices.delete(uid)
+    index.useReservations(all.map((object) => this.#withProposed(object)))
   }
 
   /** Chooses addresses for the reservations that have too few. If it returns true, call `useReservations` to reserve them in the index. */
@@ -32,7 +32,7 @@ export class ChosenAddresses {
     let hasChosen = false
     for (const [{ object, chosen: before }, { chosen: after }] of chooseAddresses(index)) {
       if (after.length === before.length) continue
-      this.#made.set(object.uid, after)
+      this.#choices.set(object.uid, after)
       hasChosen = true
     }
     return hasChosen
@@ -40,14 +40,14 @@ export class ChosenAddresses {
 
   /** Drops all choices, because another controller may have assigned those addresses meanwhile. */
   forget(): void {
-    this.#made.clear()
+    this.#choices.clear()
   }
 
   /**
    * Adds the chosen addresses that the status does not show yet. If the status shows different ones, another controller's choice has won.
    */
-  #with(object: ReservationView): ReservationView {
-    const ours = this.#made.get(object.uid)
+  #withProposed(object: ReservationView): ReservationView {
+    const ours = this.#choices.get(object.uid)
     const agrees = ours !== undefined && object.chosen.every((ip, i) => ip === ours[i])
     return agrees ? { ...object, proposed: ours.slice(object.chosen.length) } : object
   }
@@ -67,41 +67,60 @@ export interface Choice {
  */
 export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, Choice> {
   const { pools, constraints } = index
-  const taken: PoolPosition[] = []
-  const adopted = new Set<Ip>()
   const choices = new Map<Reservation, Choice>()
   if (pools === undefined) return choices
+  const round: Round = { index, pools, adopted: new Set(), taken: [] }
   for (const reservation of constraints.reserved.all()) {
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
-    const pool = pools.get(fromPool.pool)
-    const isAwaited = constraints.unseenIn(fromPool.pool).length > 0
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {
       const wanted = (fromPool[family] ?? 0) - chosen.filter((ip) => familyOf(ip) === family).length
       if (wanted <= 0) continue
-      const isOpen = (ip: Ip) => familyOf(ip) === family && !adopted.has(ip)
-      const held = findHeldFor(reservation, index).filter(isOpen).slice(0, wanted)
-      for (const ip of held) adopted.add(ip)
-      added.push(...held)
-      for (let i = held.length; i < wanted; i++) {
-        const ip = pool?.lowestFree(family) ?? pool?.lowestUsedByCluster(family)
-        const home = ip && pools.find(ip)
-        if (ip === undefined || home === undefined || isAwaited) {
-          if (isAwaited) missing = 'NetBoxAwaited'
-          else missing = pool === undefined ? 'PoolUnknown' : 'PoolExhausted'
-          break
-        }
-        home.pool.take(home.block, home.offset)
-        taken.push(home)
-        added.push(ip)
-      }
+      const held = adoptHeld(reservation, family, wanted, round)
+      const free = takeFree(fromPool.pool, family, wanted - held.length, round)
+      added.push(...held, ...free.chosen)
+      missing = free.missing ?? missing
     }
     if (added.length > 0 || missing !== undefined) choices.set(reservation, { chosen: [...chosen, ...added], missing })
   }
-  for (const { pool, block, offset } of taken) pool.give(block, offset)
+  for (const { pool, block, offset } of round.taken) pool.give(block, offset)
   return choices
+}
+
+/** The state of one call of `chooseAddresses`. */
+interface Round {
+  readonly index: AddressIndex
+  readonly pools: Pools
+  /** The chosen addresses that Services already have. */
+  readonly adopted: Set<Ip>
+  /** The chosen addresses that were free. They are marked as taken in their pools until the call ends. */
+  readonly taken: PoolPosition[]
+}
+
+function adoptHeld(reservation: Reservation, family: Family, count: number, { index, adopted }: Round): readonly Ip[] {
+  const isOpen = (ip: Ip) => familyOf(ip) === family && !adopted.has(ip)
+  const held = findHeldFor(reservation, index).filter(isOpen).slice(0, count)
+  for (const ip of held) adopted.add(ip)
+  return held
+}
+
+function takeFree(poolName: string, family: Family, count: number, { index, pools, taken }: Round): Choice {
+  const pool = pools.get(poolName)
+  const awaitsNetBox = index.constraints.unseenIn(poolName).length > 0
+  const chosen: Ip[] = []
+  while (chosen.length < count) {
+    if (awaitsNetBox) return { chosen, missing: 'NetBoxAwaited' }
+    if (pool === undefined) return { chosen, missing: 'PoolUnknown' }
+    const ip = pool.lowestFree(family) ?? pool.lowestUsedByCluster(family)
+    const position = ip && pools.find(ip)
+    if (ip === undefined || position === undefined) return { chosen, missing: 'PoolExhausted' }
+    position.pool.take(position.block, position.offset)
+    taken.push(position)
+    chosen.push(ip)
+  }
+  return { chosen, missing: undefined }
 }
 
 /**

@@ -20,6 +20,7 @@ import {
 import { whyOfNode } from '../addresses/precedence.ts'
 import type { WaitsFor } from '../addresses/waiting.ts'
 import type { ServiceView } from '../facts.ts'
+import type { Pool } from '../pools/pool.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { nameAwaitedAddress } from './awaited-in-quota.ts'
 import { type Found, findAddress, findSecondAddress } from './find-address.ts'
@@ -30,28 +31,38 @@ import { findFormerIps, serviceWaitsUntil } from './restore.ts'
 export function decide(service: ServiceView, index: AddressIndex, now: number): Kept | Granted | Refused {
   const request = readRequest(service, index, now)
   if (isRefusal(request)) return refused(request)
-  const { ips, pool: home, lost } = addressesToKeep(request, index)
+  const { ips, pool, lost } = addressesToKeep(request, index)
   const moved = decideMove(request, ips === service.ips, index)
   if (moved !== undefined) return moved
-  const unsynced = whyRestoredMustWait(request, index)
-  if (unsynced !== undefined) return refused(unsynced)
-  const pool = home?.name
-  if (request.invalid !== undefined) return { ...refused(request.invalid, lost), ips, pool }
-  if (home !== undefined && pool !== undefined) {
-    const second = findSecondAddress(ips, home, request, index)
-    const additional = isRefusal(second) ? second : undefined
-    const isShown = ips === service.ips
-    if (isShown && typeof second !== 'string') return { decision: 'Kept', ips, pool, additional }
-    const all = typeof second === 'string' ? [...ips, second] : ips
-    const source = request.ips.length > 0 && index.plannedOf(service.key).length > 0 ? 'Requested' : 'Claimed'
-    return { decision: 'Granted', ips: all, pool, how: isShown ? 'Additional' : source, lost, additional }
-  }
+  const awaitsNetBox = whyRestoredMustWait(request, index)
+  if (awaitsNetBox !== undefined) return refused(awaitsNetBox)
+  if (request.invalid !== undefined) return { ...refused(request.invalid, lost), ips, pool: pool?.name }
+  if (pool !== undefined) return keepOwnAddresses(ips, pool, lost, request, index)
+
   const found = findRestored(request, index) ?? findAddress(request, index)
   if (!isRefusal(found)) return { decision: 'Granted', ...found, lost }
   const refusal = nameAwaitedAddress(found, service, index, now)
   if (lost?.why !== 'RequestChanged' || request.reservation === undefined) return refused(refusal, lost)
-  // The reservation that it names has no address for it: it keeps what it has.
+  // The Service requests a reservation that has no address for it, so it keeps its current addresses.
   return { ...refused(refusal), ips: service.ips, pool: lost.pool }
+}
+
+/** Lets a Service keep `ips`, which are its own already. A PreferDualStack Service also gets a second address, if there is one. */
+function keepOwnAddresses(
+  ips: readonly Ip[],
+  pool: Pool,
+  lost: Refusal | undefined,
+  request: AllocationRequest,
+  index: AddressIndex,
+): Kept | Granted {
+  const { service } = request
+  const second = findSecondAddress(ips, pool, request, index)
+  const additional = isRefusal(second) ? second : undefined
+  const isInStatus = ips === service.ips
+  if (isInStatus && typeof second !== 'string') return { decision: 'Kept', ips, pool: pool.name, additional }
+  const allIps = typeof second === 'string' ? [...ips, second] : ips
+  const source = request.ips.length > 0 && index.plannedOf(service.key).length > 0 ? 'Requested' : 'Claimed'
+  return { decision: 'Granted', ips: allIps, pool: pool.name, how: isInStatus ? 'Additional' : source, lost, additional }
 }
 
 /** Returns a refusal while the Service's restored address waits for a sync with NetBox. The Service takes no other address meanwhile. */

@@ -73,60 +73,93 @@ export const INITIAL_GUARD_STATE: GuardState = {
  * Decides which of the current losses are held, delayed or allowed. Call it at startup, after each change of the configuration, after an
  * operator's confirmation, and when a delay ends.
  */
-export function evaluateLosses(
-  before: GuardState,
-  { assigned, lost: all, ranges }: Losses,
-  { noPools, isStart, confirmed, now, hash, delayMs = DELIBERATE_MS }: LossContext,
-): GuardState {
-  const recent = new Map([...before.allowed].filter(([, at]) => now - at < RELEASE_WINDOW_MS))
-  const leaving = new Set(all.map(fingerprintOf).filter((text) => before.confirmed.has(text)))
-  const state: GuardState = { releaseHold: undefined, allowed: recent, delayed: new Map(), confirmed: leaving }
-  const lost = all.filter((loss) => !leaving.has(fingerprintOf(loss)))
-  if (lost.length === 0) return state
-  const ids = new Set(lost.map(serviceIdOf))
-  const gone = [...recent.keys()].filter((id) => !ids.has(id)).length
-  const count = lost.length + gone
-  const joinedAt = (id: string) => before.releaseHold?.since.get(id) ?? now
-  const isLasting = (loss: Loss) =>
-    isStart ? !noPools && isSaidToBeHeld(loss.view) : now - joinedAt(serviceIdOf(loss)) >= HOLD_STICKS_AFTER_MS
-  const isLarge =
-    (count >= MASS_RELEASE_MIN_SERVICES && count > MASS_RELEASE_FRACTION * (assigned + gone)) || lost.some(isLasting)
-  if (noPools || isLarge) {
-    const token = hash([...lost.map(fingerprintOf), ...ranges].sort().join('\n')).slice(0, 8)
-    if (token === confirmed) return { ...state, confirmed: new Set([...leaving, ...lost.map(fingerprintOf)]) }
-    const held = new Map(lost.map(({ view }) => [view.key, view]))
-    const since = new Map(isLarge ? ids.values().map((id) => [id, isStart ? Number.NEGATIVE_INFINITY : joinedAt(id)]) : [])
-    const because = [...new Set(lost.map(({ because }) => because))].sort().join(', or ')
-    return { ...state, releaseHold: { token, why: noPools ? 'NoPools' : 'OutsidePools', because, lost: held, assigned, since } }
+export function evaluateLosses(previous: GuardState, losses: Losses, context: LossContext): GuardState {
+  const { noPools, now } = context
+
+  // Carry over what earlier calls have let through.
+  const allowed = new Map([...previous.allowed].filter(([, allowedAt]) => now - allowedAt < RELEASE_WINDOW_MS))
+  const confirmed = new Set(losses.lost.map(fingerprintOf).filter((fingerprint) => previous.confirmed.has(fingerprint)))
+  const carriedOver: GuardState = { releaseHold: undefined, allowed, delayed: new Map(), confirmed }
+
+  const pending = losses.lost.filter((loss) => !confirmed.has(fingerprintOf(loss)))
+  if (pending.length === 0) return carriedOver
+
+  const isMassRelease =
+    exceedsThresholds(pending, allowed, losses.assigned) ||
+    pending.some((loss) => mustStayHeld(loss, previous.releaseHold, context))
+  if (!isMassRelease && !noPools) return { ...carriedOver, ...delayOrAllow(pending, previous.delayed, allowed, context) }
+
+  const token = confirmationToken(pending, losses.ranges, context)
+  if (token === context.confirmed) return { ...carriedOver, confirmed: new Set([...confirmed, ...pending.map(fingerprintOf)]) }
+
+  const releaseHold: ReleaseHold = {
+    token,
+    why: noPools ? 'NoPools' : 'OutsidePools',
+    because: [...new Set(pending.map((loss) => loss.because))].sort().join(', or '),
+    lost: new Map(pending.map(({ view }) => [view.key, view])),
+    assigned: losses.assigned,
+    since: isMassRelease ? holdStartTimes(pending, previous.releaseHold, context) : new Map(),
   }
-  const delayed = findDelays({ ...before, allowed: recent }, lost, now, delayMs)
-  for (const loss of lost) if (!delayed.has(loss.view.key)) recent.set(serviceIdOf(loss), now)
-  return { ...state, delayed }
+  return { ...carriedOver, releaseHold }
 }
 
+/** Services that have just lost their addresses count too. Otherwise a large edit could pass as a series of small ones. */
+function exceedsThresholds(pending: readonly Loss[], allowed: GuardState['allowed'], assigned: number): boolean {
+  const pendingIds = new Set(pending.map(serviceIdOf))
+  const justReleased = [...allowed.keys()].filter((id) => !pendingIds.has(id)).length
+  const affected = pending.length + justReleased
+  return affected >= MASS_RELEASE_MIN_SERVICES && affected > MASS_RELEASE_FRACTION * (assigned + justReleased)
+}
+
+/** Whether an earlier release hold of this Service continues, however few Services remain in it. */
+function mustStayHeld(loss: Loss, earlier: ReleaseHold | undefined, { isStart, noPools, now }: LossContext): boolean {
+  // After a restart, only the condition of the Service shows that its release was held.
+  if (isStart) return !noPools && isSaidToBeHeld(loss.view)
+  const heldSince = earlier?.since.get(serviceIdOf(loss)) ?? now
+  return now - heldSince >= HOLD_STICKS_AFTER_MS
+}
+
+function holdStartTimes(pending: readonly Loss[], earlier: ReleaseHold | undefined, { isStart, now }: LossContext) {
+  const since = new Map<string, number>()
+  for (const id of pending.map(serviceIdOf)) {
+    // A release hold that is found at startup may be of any age, so it sticks at once.
+    since.set(id, isStart ? Number.NEGATIVE_INFINITY : (earlier?.since.get(id) ?? now))
+  }
+  return since
+}
+
+/** Hashes the losses and the address ranges. The lines are sorted, so that every controller computes the same token. */
+function confirmationToken(pending: readonly Loss[], ranges: readonly string[], { hash }: LossContext): string {
+  const lines = [...pending.map(fingerprintOf), ...ranges].sort()
+  return hash(lines.join('\n')).slice(0, 8)
+}
+
+/** Delays each small loss once, from the moment when it is first seen, and allows it when that delay has ended. */
+function delayOrAllow(
+  pending: readonly Loss[],
+  runningDelays: GuardState['delayed'],
+  allowedBefore: GuardState['allowed'],
+  { now, delayMs = DELIBERATE_MS }: LossContext,
+): Pick<GuardState, 'allowed' | 'delayed'> {
+  const allowed = new Map(allowedBefore)
+  const delayed = new Map<ServiceKey, Delay>()
+  for (const loss of pending) {
+    const { view } = loss
+    const running = runningDelays.get(view.key)
+    const until = running?.view.uid === view.uid ? running.until : now + delayMs
+    if (now < until && !allowedBefore.has(serviceIdOf(loss))) delayed.set(view.key, { view, until })
+    else allowed.set(serviceIdOf(loss), now)
+  }
+  return { allowed, delayed }
+}
+
+/** The ID includes the uid, so a Service that is deleted and created again counts as a new one. */
 function serviceIdOf({ view }: Loss): string {
   return `${view.key} ${view.uid}`
 }
 
 function fingerprintOf(loss: Loss): string {
   return [serviceIdOf(loss), ...loss.ips, ...loss.claims].join(' ')
-}
-
-/** Each Service waits once: from the moment when its loss was first seen. */
-function findDelays(
-  { delayed, allowed }: GuardState,
-  lost: readonly Loss[],
-  now: number,
-  delayMs: number,
-): ReadonlyMap<ServiceKey, Delay> {
-  const open = lost.flatMap((loss) => {
-    const { view } = loss
-    if (allowed.has(serviceIdOf(loss))) return []
-    const running = delayed.get(view.key)
-    const until = running?.view.uid === view.uid ? running.until : now + delayMs
-    return now < until ? [[view.key, { view, until }] as const] : []
-  })
-  return new Map(open)
 }
 
 export interface LossContext {
@@ -153,9 +186,8 @@ export function isAllowed({ allowed, confirmed }: GuardState, loss: Loss, now: n
 export function whyKept({ releaseHold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
   const protectedService = releaseHold?.lost.get(view.key) ?? delayed.get(view.key)?.view
   if (protectedService?.uid !== view.uid) return undefined
-  return releaseHold === undefined
-    ? { why: 'PoolJustGone', because }
-    : { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
+  if (releaseHold === undefined) return { why: 'PoolJustGone', because }
+  return { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
 }
 
 /**

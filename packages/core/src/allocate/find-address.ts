@@ -300,21 +300,39 @@ export function addressIn(
   if (reservation !== undefined) return findLowestReserved(index, pool, family, reservation, request)
   const limit = index.whyNoMore(pool.name, family, service)
   if (limit !== undefined) return limit
+  return findUnusedAddress(pool, family, service, index, supply, mayHold)
+}
 
-  // A pool whose spares are used up is not full: the next pass brings more.
-  const isPromised = (ip: Ip) => pool.view.isShared === true && index.inCooldown.get(ip)?.cooldown.isRestored === true
-  const mayWake = (ip: Ip) => !reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
+/** Finds an unreserved address that no Service has: a free one, or as far as `supply` permits, one in cooldown or in use by the cluster. */
+function findUnusedAddress(
+  pool: Pool,
+  family: Family,
+  service: ServiceView,
+  index: AddressIndex,
+  supply: Supply,
+  mayHold: (ip: Ip) => boolean,
+): Ip | Refusal | undefined {
+  const { constraints, inCooldown } = index
+  // A pool that is shared through NetBox is not full when its spares are used up, because the next sync brings more.
+  // So an address that waits for a restored Service is never needed there.
+  const isPromised = (ip: Ip) => pool.view.isShared === true && inCooldown.get(ip)?.cooldown.isRestored === true
+  const mayEndCooldown = (ip: Ip) => !constraints.reserved.isKept(ip) && !isPromised(ip) && mayHold(ip)
+
   const group = sharingGroup(service)
-  const kept = group === undefined ? [] : index.inCooldown.keptFor(group)
-  const free = kept.find((ip) => isInPool(ip) && mayWake(ip)) ?? findNextFree(index, pool, family)
+  const keptForGroup = group === undefined ? [] : inCooldown.keptFor(group)
+  const free =
+    keptForGroup.find((ip) => familyOf(ip) === family && index.poolAt(ip) === pool && mayEndCooldown(ip)) ??
+    findNextFree(index, pool, family)
   if (free !== undefined) return free
+
   const lastResort =
-    index.constraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
+    constraints.whyAwaited(pool.name, family) ?? (supply === 'all' ? pool.lowestUsedByCluster(family) : undefined)
   if (pool.inCooldown(family) === 0) return lastResort
   const isStrict = pool.view.cooldown?.strict === true
-  const tryAll = (ip: Ip) => isStrict || mayWake(ip) // in strict mode the first decides: those behind it rest longer
-  const longest = supply === 'free' ? undefined : index.inCooldown.longest(pool.name, family, tryAll)
-  if (longest !== undefined && mayWake(longest)) return longest
+  // In a strict pool only the address that was released first is tried, because the cooldowns of the others end later.
+  const isCandidate = (ip: Ip) => isStrict || mayEndCooldown(ip)
+  const oldest = supply === 'free' ? undefined : inCooldown.longest(pool.name, family, isCandidate)
+  if (oldest !== undefined && mayEndCooldown(oldest)) return oldest
   return lastResort ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }
 

@@ -122,7 +122,8 @@ export function poolToKeep(
     if (refusal !== undefined) return refusal
   }
   const notFor = whyNotFor(pool.view, service, index)
-  if (notFor !== undefined && notFor !== 'NamespaceUnknown') return { why: notFor, pool: pool.name } // in doubt no address is taken away
+  // While the labels of the namespace are unknown, no address is taken away.
+  if (notFor !== undefined && notFor !== 'NamespaceUnknown') return { why: notFor, pool: pool.name }
   const wanted = service.request.pool
   const wantsAnother = wanted !== undefined && wanted !== pool.name && index.pools?.get(wanted) !== undefined
   if (wantsAnother) return { why: 'PoolChanged', from: pool.name, to: wanted }

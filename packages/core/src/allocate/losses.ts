@@ -129,9 +129,9 @@ function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], 
   return following
 }
 
-function lossOf(view: ServiceView, ips: readonly Ip[], cause: Cause, index: AddressIndex): Loss {
+function lossOf(service: ServiceView, ips: readonly Ip[], cause: Cause, index: AddressIndex): Loss {
   const because = CAUSES[cause] ?? 'no pool offers the address any more'
-  return { view, ips, because, claims: ips.flatMap((ip) => claimOf(view, ip, index)?.uid ?? []) }
+  return { view: service, ips, because, claims: ips.flatMap((ip) => claimOf(service, ip, index)?.uid ?? []) }
 }
 
 function claimOf(service: ServiceView, ip: Ip, index: AddressIndex): ClaimView | undefined {

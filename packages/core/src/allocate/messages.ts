@@ -3,7 +3,7 @@
  * use MetalLB's reasons and messages, because people search for them.
  */
 
-import type { Decision, Refusal } from '../addresses/decision.ts'
+import type { Decision, Refusal, Refused } from '../addresses/decision.ts'
 import { ADDRESS_ASSIGNED, isSaid } from '../conditions.ts'
 import type { RecordEvent, RemoveCondition, WriteCondition } from '../effects.ts'
 import type { ConditionView, ServiceKey, ServiceView } from '../facts.ts'
@@ -141,19 +141,8 @@ function assignedCondition(service: Pick<ServiceView, 'namespace' | 'ips' | 'for
       const missing = additional === undefined ? '' : `; no second address: ${refusalMessageFor(service, additional)}`
       return assignedBecause(`${decision.ips.join(', ')} of pool ${decision.pool}${missing}`)
     }
-    case 'Refused': {
-      const { refusal, ips, pool } = decision
-      const { why } = refusal
-      if (why === 'PoolsUnknown' && service.ips.length > 0) return 'as-it-is'
-      if (why === 'FactsIncomplete' || why === 'PoolJustGone' || (why === 'MassReleaseHeld' && ips.length === 0))
-        return 'as-it-is'
-      // Count and token change with every Service of the hold, and would have all their conditions written again.
-      const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(service, refusal)
-      if (ips.length === 0) return unassignedBecause(service, why, reason)
-      return why === 'OtherAllocatorActive'
-        ? 'as-it-is'
-        : assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${reason}`)
-    }
+    case 'Refused':
+      return refusedCondition(service, decision)
     case 'Cleared':
       return undefined
     case 'NotOurs':
@@ -161,24 +150,39 @@ function assignedCondition(service: Pick<ServiceView, 'namespace' | 'ips' | 'for
   }
 }
 
+function refusedCondition(
+  service: Pick<ServiceView, 'namespace' | 'ips' | 'formerIps'>,
+  { refusal, ips, pool }: Refused,
+): AssignedCondition {
+  const { why } = refusal
+  if (why === 'PoolsUnknown' && service.ips.length > 0) return 'as-it-is'
+  if (why === 'FactsIncomplete' || why === 'PoolJustGone') return 'as-it-is'
+  if (why === 'MassReleaseHeld' && ips.length === 0) return 'as-it-is'
+  // The count and the token of a release hold are left out. They change with each of its Services, which would rewrite all conditions.
+  const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(service, refusal)
+  if (ips.length === 0) return unassignedBecause(service, why, reason)
+  if (why === 'OtherAllocatorActive') return 'as-it-is'
+  return assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${reason}`)
+}
+
 /**
  * Returns the write that brings the condition clarion.dev/AddressAssigned up to date, or undefined if none is needed. `decision` is
  * undefined while the Service was not planned yet. With `mayBackUp`, a missing or outdated backup annotation is reason enough to write.
  */
 export function assignedStep(
-  view: ServiceView,
+  service: ServiceView,
   decision: Decision | undefined,
   lbClass: string | undefined,
   mayBackUp = false,
 ): WriteCondition | RemoveCondition | undefined {
-  const { key: service, uid, assignedCondition: shown } = view
-  if (view.isLoadBalancer && (view.loadBalancerClass !== lbClass || decision === undefined)) return undefined
-  const wanted = view.isLoadBalancer && decision !== undefined ? assignedCondition(view, decision) : undefined
+  const { key, uid, assignedCondition: shown } = service
+  if (service.isLoadBalancer && (service.loadBalancerClass !== lbClass || decision === undefined)) return undefined
+  const wanted = service.isLoadBalancer && decision !== undefined ? assignedCondition(service, decision) : undefined
   if (wanted === 'as-it-is') return undefined
-  if (wanted === undefined) return shown && { do: 'remove-condition', service, uid, type: ADDRESS_ASSIGNED }
-  if (wanted.status === 'True' && view.ips.length === 0) return undefined // the coming status write includes the condition
-  const step: WriteCondition = { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
-  if (mayBackUp && view.lacksBackup) return { ...step, backsUp: true }
+  if (wanted === undefined) return shown && { do: 'remove-condition', service: key, uid, type: ADDRESS_ASSIGNED }
+  if (wanted.status === 'True' && service.ips.length === 0) return undefined // the coming status write includes the condition
+  const step: WriteCondition = { do: 'write-condition', service: key, uid, type: ADDRESS_ASSIGNED, ...wanted }
+  if (mayBackUp && service.lacksBackup) return { ...step, backsUp: true }
   return isSaid(shown, wanted) ? undefined : step
 }
 
@@ -187,10 +191,10 @@ export function refusedWriteMessage(reason: string): string {
 }
 
 /** Returns the write of a condition which says that the cluster refuses the controller's writes, or undefined if it says so already. */
-export function refusedWriteStep(view: ServiceView, reason: string): WriteCondition | undefined {
-  const { key: service, uid, assignedCondition: shown } = view
-  const wanted = unassignedBecause(view, 'WriteRefused', refusedWriteMessage(reason))
-  return isSaid(shown, wanted) ? undefined : { do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...wanted }
+export function refusedWriteStep(service: ServiceView, reason: string): WriteCondition | undefined {
+  const { key, uid, assignedCondition: shown } = service
+  const wanted = unassignedBecause(service, 'WriteRefused', refusedWriteMessage(reason))
+  return isSaid(shown, wanted) ? undefined : { do: 'write-condition', service: key, uid, type: ADDRESS_ASSIGNED, ...wanted }
 }
 
 function unassignedBecause({ formerIps }: Pick<ServiceView, 'formerIps'>, reason: string, message: string): ConditionView {

@@ -178,10 +178,11 @@ interface Planned {
 function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const { index, lbClass, now } = facts
   const { key, uid, isLoadBalancer, allocatedFromPool: pool } = service
-  if (!isOurs(service, lbClass) && (isLoadBalancer || (pool === undefined && index.claimsOf(key).length === 0))) {
-    // A claim of a Service of another class may be another installation's: it is never changed, and no Service of ours gets its address.
-    const former = planGone(key, facts, uid)
-    if (former.effects.length > 0) return former
+  const needsCleanup = !isLoadBalancer && (pool !== undefined || index.claimsOf(key).length > 0)
+  if (!isOurs(service, lbClass) && !needsCleanup) {
+    // The claims of a Service of another class may be another installation's, so they stay. Only those of a deleted predecessor go.
+    const predecessor = planGone(key, facts, uid)
+    if (predecessor.effects.length > 0) return predecessor
     return doNothing(key, { decision: 'NotOurs', why: isLoadBalancer ? 'OtherClass' : 'NotLoadBalancer' }, index, 'Nothing')
   }
   // The API server empties the status when the type changes; claim and annotation stay until the allocator removes them.

@@ -75,11 +75,14 @@ export function announce(
   const isEligible = (node: NodeView | undefined): boolean => node !== undefined && whyOut(node) === undefined
   const hasSameCandidates = former.length === eligible.length && former.every((name) => isEligible(facts.nodes.get(name)))
   const hashed = hasSameCandidates ? former : updateElectionOrder(first, eligible, rank, former)
+
+  // Nodes without a network move to the end. Preferences then reorder each of the two parts.
   const available = without(hashed, withoutNetwork)
   const unavailable = available === hashed ? [] : hashed.filter((name) => withoutNetwork.has(name))
   const byHash = unavailable.length === 0 ? hashed : available.concat(unavailable)
   const hasPreferences = advertisements.some(({ preferences }) => preferences !== undefined)
   const inOrder = hasPreferences ? [available, unavailable].flatMap((names) => byScore(names, advertisements, facts)) : byHash
+
   const lasting = findLasting(available, cordoned, inOrder.length)
   const terminating = findTerminating(service, inOrder, facts)
   return {
@@ -117,9 +120,12 @@ export function listWanted(
 ): readonly string[] {
   const { candidates, lasting = candidates, unavailable, terminating } = lists
   if (terminating === undefined) return lasting
-  const ending = new Set(terminating)
-  const ready = without(candidates, ending)
-  return [without(lasting, ending), without(ready, new Set(unavailable))].find(({ length }) => length > 0) ?? ready
+  const terminatingNodes = new Set(terminating)
+  const lastingAndReady = without(lasting, terminatingNodes)
+  if (lastingAndReady.length > 0) return lastingAndReady
+  const ready = without(candidates, terminatingNodes)
+  const availableAndReady = without(ready, new Set(unavailable))
+  return availableAndReady.length > 0 ? availableAndReady : ready
 }
 
 const without = (names: readonly string[], others: ReadonlySet<string>): readonly string[] =>

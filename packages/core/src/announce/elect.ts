@@ -21,8 +21,10 @@ export function updateElectionOrder(
   former: readonly string[],
 ): readonly string[] {
   const added = new Set(nodes)
+  // This keeps the former nodes that are still candidates, and leaves only the new nodes in `added`.
   const order = former.filter((node) => added.delete(node))
-  if (added.size * Math.log2(nodes.length) >= nodes.length) return inElectionOrder(address, nodes, rank)
+  const isSortingCheaper = added.size * Math.log2(nodes.length) >= nodes.length
+  if (isSortingCheaper) return inElectionOrder(address, nodes, rank)
   for (const node of added) {
     const own = rank(node, address)
     let [low, high] = [0, order.length]

@@ -27,15 +27,18 @@ export function expectedOwner(announcement: Announcement, alive: ReadonlySet<str
   const { candidates, terminating, unavailable } = announcement
   const wanted = new Set(listWanted(announcement))
   const isUnhealthy = (node: string): boolean => ranksLast(health?.get(node))
-  const worstFirst: readonly ((node: string) => boolean | undefined)[] = [
+  const drawbacksWorstFirst: readonly ((node: string) => boolean | undefined)[] = [
     (node) => isUnhealthy(node) && !FAILED_CHECKS.includes(health?.get(node)?.reason),
     (node) => !wanted.has(node) && terminating?.includes(node),
     (node) => !wanted.has(node) && unavailable?.includes(node),
     isUnhealthy,
     (node) => !wanted.has(node),
   ]
+  // Each drawback rules out the nodes that have it, unless that would leave none.
   let best = candidates.filter((node) => alive.has(node))
-  for (const hasFault of worstFirst) if (!best.every(hasFault)) best = best.filter((node) => !hasFault(node))
+  for (const hasDrawback of drawbacksWorstFirst) {
+    if (!best.every(hasDrawback)) best = best.filter((node) => !hasDrawback(node))
+  }
   return best[0]
 }
 

@@ -35,7 +35,7 @@ export class LiveTable {
   change({ decided, decisions, self, isAllOther }: TableChange): readonly TableDelta[] {
     const servicesByDirtyIp = new Map<Ip, Set<ServiceKey>>()
     const markDirty = (ip: Ip) => {
-      const services = servicesByDirtyIp.get(ip) ?? new Set(this.#showing(ip))
+      const services = servicesByDirtyIp.get(ip) ?? new Set(this.#servicesOf(ip))
       servicesByDirtyIp.set(ip, services)
       return services
     }
@@ -49,19 +49,19 @@ export class LiveTable {
       else this.#sharers.delete(ip)
     }
     const update = (ip: Ip, decider: ServiceKey | undefined) =>
-      this.#settle(ip, decider === undefined ? undefined : decisions.get(decider), self) ?? []
+      this.#updateEntry(ip, decider === undefined ? undefined : decisions.get(decider), self) ?? []
     return [
       ...[...servicesByDirtyIp].flatMap(([ip, services]) => update(ip, [...services].sort()[0])),
       ...otherEntries.flatMap(({ address, service }) => update(address, service)),
     ]
   }
 
-  #showing(ip: Ip): Iterable<ServiceKey> {
+  #servicesOf(ip: Ip): Iterable<ServiceKey> {
     const only = this.#table.get(ip)?.service
     return this.#sharers.get(ip) ?? (only === undefined ? [] : [only])
   }
 
-  #settle(address: Ip, decision: Decision | undefined, self: NodeView): TableDelta | undefined {
+  #updateEntry(address: Ip, decision: Decision | undefined, self: NodeView): TableDelta | undefined {
     if (decision === undefined || 'why' in decision) return this.#table.delete(address) ? { do: 'delete', address } : undefined
     const known = this.#table.get(address)
     const entry = tableEntry(decision, address, self)

@@ -54,20 +54,24 @@ export const keepsObjects = ({ kept, openUntil, graceUntil, bgpDeletions }: Kept
  */
 export function keepConfig(before: KeptConfig, read: ConfigObjects, signs: Signs): KeptConfig {
   const { keptL2, keptBgp } = before
-  const last = withAdvertisements(before, keptL2?.asWritten, keptBgp?.asWritten)
-  const whole = keepDeleted(last, read, signs)
-  if (!keepsObjects(whole)) return whole
+  const asWritten = withAdvertisements(before, keptL2?.asWritten, keptBgp?.asWritten)
+  const withDeleted = keepDeleted(asWritten, read, signs)
+  if (!keepsObjects(withDeleted)) return withDeleted
 
-  const { pools } = readPools(whole.objects.pools)
+  // Deleted objects stay only for the addresses that depend on them.
+  const { pools } = readPools(withDeleted.objects.pools)
   const inUse = findAddressesInUse(signs.services, pools)
   if (inUse.length === 0) return keepDeleted(NOTHING_KEPT, read, signs)
-  const { l2Advertisements, bgp: bgpObjects } = whole.objects
+  const { l2Advertisements, bgp: bgpObjects } = withDeleted.objects
   const isL2Deleted = read.l2Advertisements.length === 0 && l2Advertisements.length > 0
   const isBgpDeleted = bgpObjects !== undefined && read.bgp?.advertisements.length === 0 && bgpObjects.advertisements.length > 0
   const l2 = isL2Deleted ? narrowAdvertisements(l2Advertisements, keptL2?.protects, inUse, pools) : undefined
   const bgp = isBgpDeleted ? narrowAdvertisements(bgpObjects.advertisements, keptBgp?.protects, inUse, pools) : undefined
+
   // A kind that no address depends on is evaluated again, as if it had never had objects.
-  const needed = withAdvertisements(last, isL2Deleted && !l2 ? [] : undefined, isBgpDeleted && !bgp ? [] : undefined)
+  const isL2Unneeded = isL2Deleted && l2 === undefined
+  const isBgpUnneeded = isBgpDeleted && bgp === undefined
+  const needed = withAdvertisements(asWritten, isL2Unneeded ? [] : undefined, isBgpUnneeded ? [] : undefined)
   const next = withAdvertisements(keepDeleted(needed, read, signs), l2?.inForce, bgp?.inForce)
   return { ...next, ...(l2 && { keptL2: l2.kept }), ...(bgp && { keptBgp: bgp.kept }) }
 }
@@ -108,15 +112,19 @@ function keepLayer2(before: KeptConfig, read: ConfigObjects, { gone, stale, now 
   const deleted = old.filter(({ name }) => !names.has(name))
   const asRead = { objects: { ...read, pools }, kept, openUntil: undefined }
   if (deleted.length === 0) return asRead
+
   const graceUntil = before.graceUntil ?? now + FOLLOW_MS
-  const l2Advertisements = names.size === 0 ? old : [...read.l2Advertisements, ...deleted]
+  const areSomeLeft = names.size > 0
+  const l2Advertisements = areSomeLeft ? [...read.l2Advertisements, ...deleted] : old
   const withDeleted = { ...asRead, objects: { ...read, pools, l2Advertisements }, graceUntil }
-  if (names.size > 0) return poolsGone || now < graceUntil ? withDeleted : asRead
-  if (poolsGone || gone.has('L2Advertisement') || before.kept.includes('L2Advertisement')) {
-    return { ...withDeleted, kept: [...kept, 'L2Advertisement'] }
-  }
+  if (areSomeLeft) return poolsGone || now < graceUntil ? withDeleted : asRead
+
+  const isKindLost = poolsGone || gone.has('L2Advertisement') || before.kept.includes('L2Advertisement')
+  if (isKindLost) return { ...withDeleted, kept: [...kept, 'L2Advertisement'] }
+
   const openUntil = before.openUntil ?? now + DELIBERATE_MS
-  return now < openUntil || stale.has('L2Advertisement') ? { ...withDeleted, openUntil } : asRead
+  const isUndecided = now < openUntil || stale.has('L2Advertisement')
+  return isUndecided ? { ...withDeleted, openUntil } : asRead
 }
 
 /** Tells the operator which kinds have vanished, and how many of their objects stay in force. */

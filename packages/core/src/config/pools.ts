@@ -76,23 +76,18 @@ function doubtsAbout({ place, index, written, cidrs }: AddressEntry): readonly C
   const at = itemOf(place, index)
   const [cidr] = cidrs
   const typed = parseIp(written.slice(0, Math.max(0, written.indexOf('/'))).trim())
-  const isOff = cidr !== undefined && typed !== undefined && ipToInt(typed) !== cidr.first
+  const warnings: ConfigFault[] = []
+  const hasHostBits = cidr !== undefined && typed !== undefined && ipToInt(typed) !== cidr.first
+  if (hasHostBits) {
+    const what = `${written} begins at ${ipFromInt(cidr.first, cidr.family)}: ${spanOf(cidr)}`
+    warnings.push(faultAt(at, 'HostBitsSet', written, what))
+  }
   const unusable = UNUSABLE.find((network) => cidrs.some((cidr) => cidrsOverlap(network, cidr)))
-  return [
-    ...(isOff
-      ? [faultAt(at, 'HostBitsSet', written, `${written} begins at ${ipFromInt(cidr.first, cidr.family)}: ${spanOf(cidr)}`)]
-      : []),
-    ...(unusable === undefined
-      ? []
-      : [
-          faultAt(
-            at,
-            'AddressesUnusable',
-            written,
-            `no client can reach those addresses of ${written} that are in ${cidrText(unusable)}`,
-          ),
-        ]),
-  ]
+  if (unusable !== undefined) {
+    const what = `no client can reach those addresses of ${written} that are in ${cidrText(unusable)}`
+    warnings.push(faultAt(at, 'AddressesUnusable', written, what))
+  }
+  return warnings
 }
 
 const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${ipFromInt(cidrLast(cidr), cidr.family)}`

@@ -115,28 +115,29 @@ const SUPPRESSED_WARNINGS: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdver
  * deny the request.
  */
 function validateChange(before: Existing, after: Existing, incoming: string): Verdict {
-  const kind = incoming.slice(0, incoming.indexOf('/') + 1)
-  const known = new Set(everythingWrong(before).map(({ message }) => message))
-  const why = everythingWrong(after).filter(({ object, message }) => object === incoming || !known.has(message))
-  const refuses = ({ fault, object, isWarning }: Found) => !isWarning && !WARN_ONLY.has(fault) && object.startsWith(kind)
-  const plain = (found: readonly Found[]) => sortFaults(found.map(({ isWarning: _, ...fault }) => nameNodes(fault)))
+  const kindPrefix = incoming.slice(0, incoming.indexOf('/') + 1)
+  const old = findProblems(before)
+  const knownMessages = new Set([...old.errors, ...old.warnings].map(({ message }) => message))
+  const isRelevant = ({ object, message }: ConfigFault) => object === incoming || !knownMessages.has(message)
+  const denies = ({ fault, object }: ConfigFault) => !WARN_ONLY.has(fault) && object.startsWith(kindPrefix)
+
+  const proposed = findProblems(after)
+  const errors = proposed.errors.filter(isRelevant)
+  const warnings = [...errors.filter((error) => !denies(error)), ...proposed.warnings.filter(isRelevant)]
   return {
-    faults: plain(why.filter(refuses)),
-    warnings: plain(why.filter((found) => !refuses(found) && !SUPPRESSED_WARNINGS.has(found.fault))),
+    faults: sortFaults(errors.filter(denies).map(nameNodes)),
+    warnings: sortFaults(warnings.filter(({ fault }) => !SUPPRESSED_WARNINGS.has(fault)).map(nameNodes)),
   }
 }
 
-interface Found extends ConfigFault {
-  readonly isWarning: boolean
-}
-
-function everythingWrong(existing: Existing): readonly Found[] {
+function findProblems(existing: Existing): {
+  readonly errors: readonly ConfigFault[]
+  readonly warnings: readonly ConfigFault[]
+} {
+  // `existing` serves as both arguments, because it also has the nodes and networks of the cluster.
   const read = readConfig(existing, existing)
-  const faults = [...('faults' in read ? read.faults : []), ...read.bgpFaults]
-  return [
-    ...faults.map((fault) => ({ ...fault, isWarning: false })),
-    ...read.warnings.map((fault) => ({ ...fault, isWarning: true })),
-  ]
+  const poolAndL2Errors = 'faults' in read ? read.faults : []
+  return { errors: [...poolAndL2Errors, ...read.bgpFaults], warnings: read.warnings }
 }
 
 function upsertByName<T extends { readonly name: string }>(list: readonly T[], incoming: T): readonly T[] {

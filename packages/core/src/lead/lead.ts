@@ -156,21 +156,25 @@ function handleAnswer(lead: Lead, answer: LeaseAnswer, now: number, dice: number
   const { asking } = lead
   if (asking === undefined) return lead
   const { request, sent } = asking
-  const waiting = { ...lead, asking: undefined }
+  const answered = { ...lead, asking: undefined }
   if ('failure' in answer) {
-    const slow = answer.failure === 'lost' && now - sent > lead.seconds * 1_000 * RENEW
-    return { ...(slow ? stretched(waiting, now) : waiting), doubt: true, due: now + retryAfter(lead, dice) }
+    const timedOut = answer.failure === 'lost' && now - sent > lead.seconds * 1_000 * RENEW
+    return { ...(timedOut ? stretched(answered, now) : answered), doubt: true, due: now + retryAfter(lead, dice) }
   }
+
   const { lease } = answer
-  // The precondition of our objection proves that the holder has not renewed.
-  const same = request.do === 'object' || sameLease(lead.lease, lease)
-  const seen = { ...waiting, lease, since: same ? lead.since : now, doubt: false }
+  // Our own objection changes the version too, but its precondition proves that the holder has not renewed.
+  const isUnchanged = request.do === 'object' || sameLease(lead.lease, lease)
+  const seen = { ...answered, lease, since: isUnchanged ? lead.since : now, doubt: false }
   if (lease === 'absent') return schedulePoll({ ...stopHolding(seen), coveredUntil: endOfDeleted(lead, now) }, now, dice)
   if (lease.holder !== lead.me) {
-    const objectsNow = lease.alone && lead.joins && request.do === 'read'
-    return objectsNow ? { ...stopHolding(seen), due: now } : schedulePoll(stopHolding(seen), now, dice)
+    const mustObject = lease.alone && lead.joins && request.do === 'read'
+    return mustObject ? { ...stopHolding(seen), due: now } : schedulePoll(stopHolding(seen), now, dice)
   }
-  return noteAlone('seconds' in request ? afterOwnWrite(seen, request, sent, now, dice) : { ...seen, due: now }, lease, now)
+
+  // The Lease names us. Only a write extends our time as leader, so after a mere read we renew at once.
+  const wasWrite = 'seconds' in request
+  return noteAlone(wasWrite ? afterOwnWrite(seen, request, sent, now, dice) : { ...seen, due: now }, lease, now)
 }
 
 /** Returns until when the holder of a deleted Lease may still write. It may have renewed the Lease just before the deletion. */
@@ -212,20 +216,24 @@ function afterOwnWrite(
   dice: number,
 ): Lead {
   const { seconds } = request
-  const span = wantedSeconds(lead, sent) * 1_000
-  const renewAfter = span * (isAlone(lead, sent) ? RENEW_ALONE : RENEW)
-  const first = lead.holds ? {} : { holds: true, from: request.do === 'take' ? now : now + seconds * 1_000 }
+  const durationMs = wantedSeconds(lead, sent) * 1_000
+  const renewAfter = durationMs * (isAlone(lead, sent) ? RENEW_ALONE : RENEW)
+  // Only a takeover proves that the previous leader's time is over. Otherwise a new leader first waits for a whole duration.
+  const firstWriteAt = request.do === 'take' ? now : now + seconds * 1_000
   const held = {
     ...lead,
-    ...first,
-    until: sent + span * MAY_WRITE,
-    ends: sent + span * (MAY_WRITE + REQUEST),
-    coveredUntil: Math.max(lead.coveredUntil, sent + span),
+    ...(!lead.holds && { holds: true, from: firstWriteAt }),
+    until: sent + durationMs * MAY_WRITE,
+    ends: sent + durationMs * (MAY_WRITE + REQUEST),
+    coveredUntil: Math.max(lead.coveredUntil, sent + durationMs),
     due: Math.max(now, sent + renewAfter * (0.9 + dice * 0.2)),
   }
-  const [took, slowFrom] = [now - sent, lead.seconds * 1_000 * RENEW]
-  if (took > slowFrom) return stretched(held, now)
-  return took >= slowFrom / 4 || now < lead.calmAt ? held : shortened(held)
+
+  const latency = now - sent
+  const slowLatency = lead.seconds * 1_000 * RENEW
+  if (latency > slowLatency) return stretched(held, now)
+  const mayShorten = latency < slowLatency / 4 && now >= lead.calmAt
+  return mayShorten ? shortened(held) : held
 }
 
 /** Doubles the Lease's duration, up to the longest, because the API server is slow and renewals could otherwise come too late. */

@@ -85,15 +85,9 @@ export class Losses {
     const begun: Loss[] = []
     for (const [node, reporters] of lost) {
       const isConfirmed = confirmed.has(node)
-      const loss = this.#losses.get(node) ?? {
-        node,
-        isConfirmed,
-        reporters,
-        unready: undefined,
-        marked: new Set(),
-        isUndone: false,
-      }
-      if (!this.stands(loss)) begun.push(loss)
+      const known = this.#losses.get(node)
+      const loss = known ?? { node, isConfirmed, reporters, unready: undefined, marked: new Set(), isUndone: false }
+      if (known === undefined) begun.push(loss)
       this.#losses.set(node, loss)
       loss.reporters = reporters
       this.#noteReadiness(loss, facts, now)
@@ -121,7 +115,8 @@ export class Losses {
     if (facts.isStale) return 'FactsStale'
     if (!loss.isConfirmed) return 'TooFewReports'
     const unexplained = [...reported.keys()].filter((node) => node === loss.node || !isLeaving(node, facts))
-    if (3 * unexplained.length > speakers.size) return 'TooManyLost'
+    const isOverOneThird = 3 * unexplained.length > speakers.size
+    if (isOverOneThird) return 'TooManyLost'
     return loss.isUndone || this.#sparedUntil.has(loss.node) ? 'MarkUndone' : undefined
   }
 

@@ -19,12 +19,12 @@ const FULL = -1 // 32 ones; masks are signed, so that they stay small integers i
 
 export class BitTrie {
   readonly #size: number
-  readonly #born: Born
+  readonly #initialMask: Born
   readonly #root: Node
 
   constructor(size: number, initial: Born = () => 0) {
     this.#size = size
-    this.#born = initial
+    this.#initialMask = initial
     let unit = 32
     while (unit * 32 < size) unit *= 32
     this.#root = emptyNode(unit, 0)
@@ -40,7 +40,7 @@ export class BitTrie {
       at += slot * node.unit
       const child = childAt(node, slot)
       if (typeof child === 'object') node = child
-      else return this.#within(at + lowestZero(child ?? this.#born(at / 32)))
+      else return this.#within(at + lowestZero(child ?? this.#initialMask(at / 32)))
     }
   }
 
@@ -67,7 +67,7 @@ export class BitTrie {
     const below = offset - slot * node.unit
     const wasFull = (node.full & (1 << slot)) !== 0
     if (node.unit === 32) {
-      const initial = this.#born((value - below) / 32)
+      const initial = this.#initialMask((value - below) / 32)
       const child = wasFull ? FULL : childAt(node, slot)
       const before = typeof child === 'number' ? child : initial
       const after = present ? before | (1 << below) : before & (~(1 << below) | initial)
@@ -93,7 +93,7 @@ export class BitTrie {
       const child = childAt(node, slot)
       if (from === 0 && to === unit - 1) setSlot(node, slot, FULL, true, false)
       else if (unit === 32) {
-        const initial = this.#born((base + slot * unit) / 32)
+        const initial = this.#initialMask((base + slot * unit) / 32)
         const after = (typeof child === 'number' ? child : initial) | onesBetween(from, to)
         setSlot(node, slot, after, after === FULL, after === initial)
       } else {

@@ -41,7 +41,7 @@ export class FreeAddresses {
     this.#tries = blocks.map(({ cidr }) => new BitTrie(reachOf(cidr), born?.(cidr)))
     for (const { reserved, usedByCluster, place } of blocks) {
       for (const { first, last } of [...reserved, ...usedByCluster]) this.#tries[place]?.addRun(first, last)
-      this.#note(place)
+      this.#updateFull(place)
     }
   }
 
@@ -56,16 +56,16 @@ export class FreeAddresses {
   take({ place }: Block, offset: number): void {
     if (offset >= REACH) return
     this.#tries[place]?.add(offset)
-    this.#note(place)
+    this.#updateFull(place)
   }
 
   give({ place }: Block, offset: number): void {
     if (offset >= REACH) return
     this.#tries[place]?.delete(offset)
-    this.#note(place)
+    this.#updateFull(place)
   }
 
-  #note(place: number): void {
+  #updateFull(place: number): void {
     if (this.#tries[place]?.lowestMissing() === undefined) this.#full.add(place)
     else this.#full.delete(place)
   }

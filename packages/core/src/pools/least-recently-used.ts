@@ -16,18 +16,18 @@ interface Link extends Spot {
 
 export class LeastRecentlyUsed {
   /** The addresses that were never assigned, or whose release is forgotten. */
-  readonly #fresh: FreeAddresses
+  readonly #neverAssigned: FreeAddresses
   readonly #max: number
   /**
    * The released addresses. Their order is a linked list, because finding the first entry of a Map skips all entries that were deleted
    * before it.
    */
-  readonly #back = new Map<string, Link>()
+  readonly #released = new Map<string, Link>()
   #first: Link | undefined
   #last: Link | undefined
 
   constructor(fresh: FreeAddresses, max = MAX_REMEMBERED) {
-    this.#fresh = fresh
+    this.#neverAssigned = fresh
     this.#max = max
   }
 
@@ -37,25 +37,25 @@ export class LeastRecentlyUsed {
   }
 
   next(): Spot | undefined {
-    return this.#fresh.lowest() ?? this.#first
+    return this.#neverAssigned.lowest() ?? this.#first
   }
 
   take(block: Block, offset: number): void {
-    this.#fresh.take(block, offset)
-    const link = this.#back.get(nameOf(block, offset))
+    this.#neverAssigned.take(block, offset)
+    const link = this.#released.get(nameOf(block, offset))
     if (link !== undefined) this.#forget(link)
   }
 
   giveBack(block: Block, offset: number): void {
     if (isInRuns(block.reserved, offset) || isInRuns(block.usedByCluster, offset)) return
-    this.#fresh.take(block, offset)
+    this.#neverAssigned.take(block, offset)
     const link: Link = { block, offset, before: this.#last, after: undefined }
     if (this.#last === undefined) this.#first = link
     else this.#last.after = link
     this.#last = link
-    this.#back.set(nameOf(block, offset), link)
-    if (this.#back.size <= this.#max || this.#first === undefined) return
-    this.#fresh.give(this.#first.block, this.#first.offset)
+    this.#released.set(nameOf(block, offset), link)
+    if (this.#released.size <= this.#max || this.#first === undefined) return
+    this.#neverAssigned.give(this.#first.block, this.#first.offset)
     this.#forget(this.#first)
   }
 
@@ -64,7 +64,7 @@ export class LeastRecentlyUsed {
     else before.after = after
     if (after === undefined) this.#last = before
     else after.before = before
-    this.#back.delete(nameOf(block, offset))
+    this.#released.delete(nameOf(block, offset))
   }
 }
 

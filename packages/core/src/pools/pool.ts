@@ -20,11 +20,11 @@ import { LeastRecentlyUsed } from './least-recently-used.ts'
 export class Pool {
   /** The pool's settings. An edit that keeps the addresses replaces this view, and keeps the Pool. */
   view: PoolView
-  readonly #side: Readonly<Record<Family, FamilyState>>
+  readonly #byFamily: Readonly<Record<Family, FamilyState>>
 
   constructor(view: PoolView, reserved: Reserved) {
     this.view = view
-    this.#side = { ipv4: new FamilyState(view, 'ipv4', reserved), ipv6: new FamilyState(view, 'ipv6', reserved) }
+    this.#byFamily = { ipv4: new FamilyState(view, 'ipv4', reserved), ipv6: new FamilyState(view, 'ipv6', reserved) }
   }
 
   get name(): string {
@@ -32,11 +32,11 @@ export class Pool {
   }
 
   blocks(family: Family): readonly Block[] {
-    return this.#side[family].blocks
+    return this.#byFamily[family].blocks
   }
 
   has(family: Family): boolean {
-    return this.#side[family].blocks.length > 0
+    return this.#byFamily[family].blocks.length > 0
   }
 
   /** Whether the pool has any address of the span. */
@@ -61,7 +61,7 @@ export class Pool {
    * n) for n addresses in use.
    */
   lowestFree(family: Family): Ip | undefined {
-    return ipAt(this.#side[family].free.lowest())
+    return ipAt(this.#byFamily[family].free.lowest())
   }
 
   /** Returns the free address that is assigned next, by the pool's annotation clarion.dev/order. */
@@ -72,42 +72,42 @@ export class Pool {
 
   /** Returns the lowest unassigned address among those that the cluster itself uses. They are assigned only if no other address is free. */
   lowestUsedByCluster(family: Family): Ip | undefined {
-    return ipAt(this.#side[family].ofCluster?.lowest())
+    return ipAt(this.#byFamily[family].ofCluster?.lowest())
   }
 
   /** Returns the pool's order of released addresses, or undefined if it simply assigns the lowest free one. */
   leastRecentlyUsed(family: Family): LeastRecentlyUsed | undefined {
-    return this.#side[family].leastRecentlyUsed
+    return this.#byFamily[family].leastRecentlyUsed
   }
 
   /** Counts the addresses in use, without those in cooldown. */
   inUse(family: Family): number {
-    return this.#side[family].taken - this.#side[family].inCooldown
+    return this.#byFamily[family].taken - this.#byFamily[family].inCooldown
   }
 
   /** Counts the addresses that are taken only because they are in cooldown. */
   inCooldown(family: Family): number {
-    return this.#side[family].inCooldown
+    return this.#byFamily[family].inCooldown
   }
 
   /** Records that one more, or one fewer, of the taken addresses is in cooldown. */
   countInCooldown(family: Family, more: 1 | -1): void {
-    this.#side[family].inCooldown += more
+    this.#byFamily[family].inCooldown += more
   }
 
   /** Counts the addresses that are reserved and not in use. */
   reservedUnused(family: Family): bigint {
-    return this.#side[family].reservedUnused
+    return this.#byFamily[family].reservedUnused
   }
 
   /** Marks an address as taken. It must have been free. */
   take(block: Block, offset: number): void {
-    this.#side[block.cidr.family].take(block, offset)
+    this.#byFamily[block.cidr.family].take(block, offset)
   }
 
   /** Marks an address as free again. It must have been taken. */
   give(block: Block, offset: number): void {
-    this.#side[block.cidr.family].give(block, offset)
+    this.#byFamily[block.cidr.family].give(block, offset)
   }
 }
 
@@ -139,16 +139,16 @@ class FamilyState {
   take(block: Block, offset: number): void {
     this.taken++
     if (isInRuns(block.reserved, offset)) this.reservedUnused--
-    else this.#homeOf(block, offset).take(block, offset)
+    else this.#setOf(block, offset).take(block, offset)
   }
 
   give(block: Block, offset: number): void {
     this.taken--
     if (isInRuns(block.reserved, offset)) this.reservedUnused++
-    else this.#homeOf(block, offset).give(block, offset)
+    else this.#setOf(block, offset).give(block, offset)
   }
 
-  #homeOf(block: Block, offset: number): FreeAddresses {
+  #setOf(block: Block, offset: number): FreeAddresses {
     return this.ofCluster !== undefined && isInRuns(block.usedByCluster, offset) ? this.ofCluster : this.free
   }
 }

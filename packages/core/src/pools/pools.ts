@@ -25,7 +25,7 @@ export class Pools {
    */
   readonly pinned: readonly Pool[]
   readonly #reserved: Reserved
-  readonly #pinnedAgain = new Set<Pool>()
+  readonly #withChangedAllocation = new Set<Pool>()
   readonly #ipv4: BlockSearch<number>
   readonly #ipv6: BlockSearch<bigint>
 
@@ -40,7 +40,7 @@ export class Pools {
     const pools = sorted.map((view) => {
       const old = known?.get(view.name)
       if (old === undefined || !hasSameAddresses(old.view, view)) return new Pool(view, reserved)
-      if (!isForSame(old.view.allocation, view.allocation)) this.#pinnedAgain.add(old)
+      if (!isForSame(old.view.allocation, view.allocation)) this.#withChangedAllocation.add(old)
       old.view = view
       return old
     })
@@ -48,9 +48,9 @@ export class Pools {
     const auto = [...this.all()].filter(({ view }) => view.autoAssign)
     this.open = auto.filter(({ view }) => view.allocation === undefined)
     this.pinned = auto.filter(({ view }) => view.allocation !== undefined).sort((a, b) => priorityOf(a) - priorityOf(b)) // the sort is stable, so equal priorities stay in order of name
-    this.#ipv4 = new BlockSearch(this.#edges('ipv4', Number))
-    this.#ipv6 = new BlockSearch(this.#edges('ipv6', (n) => n))
-    for (const pool of pools) this.#keepTurns(pool, before?.get(pool.name))
+    this.#ipv4 = new BlockSearch(this.#blockRanges('ipv4', Number))
+    this.#ipv6 = new BlockSearch(this.#blockRanges('ipv6', (n) => n))
+    for (const pool of pools) this.#copyReleaseOrder(pool, before?.get(pool.name))
   }
 
   /** Whether any pool has addresses that the cluster itself uses. */
@@ -60,7 +60,7 @@ export class Pools {
 
   /** Whether a reused pool admits other namespaces or Services than before the edit. */
   isForOthersNow(pool: Pool): boolean {
-    return this.#pinnedAgain.has(pool)
+    return this.#withChangedAllocation.has(pool)
   }
 
   get size(): number {
@@ -89,7 +89,7 @@ export class Pools {
     return { pool: range.pool, block: range.block, offset: at - range.first }
   }
 
-  #keepTurns(pool: Pool, before: Pool | undefined): void {
+  #copyReleaseOrder(pool: Pool, before: Pool | undefined): void {
     if (pool === before) return
     for (const family of ['ipv4', 'ipv6'] as const) {
       for (const { block, offset } of before?.leastRecentlyUsed(family)?.back() ?? []) {
@@ -99,7 +99,7 @@ export class Pools {
     }
   }
 
-  #edges<N>(family: Family, toNumber: (n: bigint) => N): BlockRange<N>[] {
+  #blockRanges<N>(family: Family, toNumber: (n: bigint) => N): BlockRange<N>[] {
     return [...this.all()].flatMap((pool) =>
       pool.blocks(family).map((block) => {
         const { cidr } = block
@@ -146,14 +146,14 @@ interface BlockRange<N> {
 
 /** Finds the block of an address by binary search. IPv4 uses numbers, which are faster, and IPv6 needs bigints. */
 class BlockSearch<N extends number | bigint> {
-  readonly #edges: readonly BlockRange<N>[]
+  readonly #blockRanges: readonly BlockRange<N>[]
 
   constructor(ranges: readonly BlockRange<N>[]) {
-    this.#edges = ranges.toSorted((a, b) => (a.first < b.first ? -1 : 1))
+    this.#blockRanges = ranges.toSorted((a, b) => (a.first < b.first ? -1 : 1))
   }
 
   find(at: N): BlockRange<N> | undefined {
-    const range = this.#edges[firstPlace(this.#edges, ({ last }) => last < at)]
+    const range = this.#blockRanges[firstPlace(this.#blockRanges, ({ last }) => last < at)]
     return range !== undefined && range.first <= at ? range : undefined
   }
 }

@@ -126,7 +126,7 @@ const TOGETHER = ''
 
 export class QuotaCounts {
   readonly #facts: QuotaFacts
-  readonly #about = new Map<string, readonly Quota[] | 'unknown'>()
+  readonly #quotasByNamespace = new Map<string, readonly Quota[] | 'unknown'>()
   readonly #used = new Map<Quota, Map<string, Used>>()
 
   constructor(facts: QuotaFacts) {
@@ -159,17 +159,19 @@ export class QuotaCounts {
     replaced: readonly Replaced[] = [],
   ): QuotaRefusal | undefined {
     const { quotas, boundAt } = this.#facts
-    return quotas.length === 0 ? undefined : this.#against(pool, familyOf(ip), namespace, union(held, boundAt(ip)), replaced)
+    return quotas.length === 0 ? undefined : this.#whyExceeded(pool, familyOf(ip), namespace, union(held, boundAt(ip)), replaced)
   }
 
   /** Returns why a namespace may not gain any unused address of this pool and family, or undefined if its quotas allow one. */
   againstAny(pool: string, family: Family, namespace: string, replaced: readonly Replaced[] = []): QuotaRefusal | undefined {
-    return this.#facts.quotas.length === 0 ? undefined : this.#against(pool, family, namespace, new Set(), replaced)
+    return this.#facts.quotas.length === 0 ? undefined : this.#whyExceeded(pool, family, namespace, new Set(), replaced)
   }
 
   /** Whether the quota with this name has more room for the namespace once the address is given up. */
   makesRoom(replaced: Replaced, name: string, namespace: string): boolean {
-    return this.quotas.some((quota) => quota.name === name && this.#makesRoom(replaced, quota, this.#under(quota, namespace)))
+    return this.quotas.some(
+      (quota) => quota.name === name && this.#makesRoom(replaced, quota, this.#counterKey(quota, namespace)),
+    )
   }
 
   /** Returns the quota's counters by namespace. A quota with the scope Together has one counter, whose key is empty. */
@@ -177,7 +179,7 @@ export class QuotaCounts {
     return this.#used.get(quota) ?? new Map()
   }
 
-  #against(
+  #whyExceeded(
     pool: string,
     family: Family,
     namespace: string,
@@ -189,9 +191,9 @@ export class QuotaCounts {
     for (const quota of quotas) {
       const limit = quota.limit[family]
       if (limit === undefined || !countsPool(quota, pool)) continue
-      const counterKey = this.#under(quota, namespace)
+      const counterKey = this.#counterKey(quota, namespace)
       // The use does not grow if the address counts here already, or if it replaces one that counts.
-      if (this.#underAll(quota, counted).has(counterKey)) continue
+      if (this.#counterKeys(quota, counted).has(counterKey)) continue
       if (replaced.some((old) => this.#makesRoom(old, quota, counterKey))) continue
       const used = (this.#used.get(quota)?.get(counterKey) ?? NOTHING)[family]
       if (used >= BigInt(limit)) return { why: 'QuotaExceeded', quota: quota.name, family, used: Number(used), limit }
@@ -200,16 +202,16 @@ export class QuotaCounts {
   }
 
   #makesRoom({ ip, pool, keptBy }: Replaced, quota: Quota, counterKey: string): boolean {
-    return countsPool(quota, pool) && !this.#underAll(quota, union(keptBy, this.#facts.boundAt(ip))).has(counterKey)
+    return countsPool(quota, pool) && !this.#counterKeys(quota, union(keptBy, this.#facts.boundAt(ip))).has(counterKey)
   }
 
   /** Adds `by` to the counters of these namespaces, except to those that also cover a namespace in `counted`. */
   #add(pool: string, family: Family, namespaces: ReadonlySet<string>, counted: ReadonlySet<string>, by: bigint): void {
-    const quotas = new Set([...namespaces].flatMap((namespace) => this.#known(namespace)))
+    const quotas = new Set([...namespaces].flatMap((namespace) => this.#knownQuotasOf(namespace)))
     for (const quota of quotas) {
       if (!countsPool(quota, pool)) continue
-      const already = this.#underAll(quota, counted)
-      for (const counterKey of this.#underAll(quota, namespaces))
+      const already = this.#counterKeys(quota, counted)
+      for (const counterKey of this.#counterKeys(quota, namespaces))
         if (!already.has(counterKey)) this.#count(quota, counterKey, family, by)
     }
   }
@@ -223,25 +225,26 @@ export class QuotaCounts {
     this.#used.set(quota, all)
   }
 
-  #under({ scope }: Quota, namespace: string): string {
+  #counterKey({ scope }: Quota, namespace: string): string {
     return scope === 'Together' ? TOGETHER : namespace
   }
 
   /** Returns the keys of the quota's counters in which an address of these namespaces counts. */
-  #underAll(quota: Quota, namespaces: ReadonlySet<string>): ReadonlySet<string> {
+  #counterKeys(quota: Quota, namespaces: ReadonlySet<string>): ReadonlySet<string> {
     const all = new Set<string>()
-    for (const namespace of namespaces) if (this.#known(namespace).includes(quota)) all.add(this.#under(quota, namespace))
+    for (const namespace of namespaces)
+      if (this.#knownQuotasOf(namespace).includes(quota)) all.add(this.#counterKey(quota, namespace))
     return all
   }
 
-  #known(namespace: string): readonly Quota[] {
+  #knownQuotasOf(namespace: string): readonly Quota[] {
     const quotas = this.#quotasOf(namespace)
     return quotas === 'unknown' ? [] : quotas
   }
 
   /** Returns the quotas that apply to a namespace. The result is cached, because a change of labels replaces the whole QuotaCounts. */
   #quotasOf(namespace: string): readonly Quota[] | 'unknown' {
-    const cached = this.#about.get(namespace)
+    const cached = this.#quotasByNamespace.get(namespace)
     if (cached !== undefined) return cached
     const { quotas, labelsOf } = this.#facts
     const labels = labelsOf(namespace)
@@ -249,7 +252,7 @@ export class QuotaCounts {
     const applying = answers.some(([, applies]) => applies === 'unknown')
       ? ('unknown' as const)
       : answers.flatMap(([quota, applies]) => (applies === true ? quota : []))
-    this.#about.set(namespace, applying)
+    this.#quotasByNamespace.set(namespace, applying)
     return applying
   }
 }

@@ -85,7 +85,8 @@ export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: 
   if (onlyLocalEndpoints && readyCount === undefined) return { service, why: 'NoLocalEndpoints' }
 
   // With policy Cluster, a cordon announces a drain. With policy Local, the node serves until all its pods terminate.
-  const lowered = Number(node.mayNotForward === true) + Number(onlyLocalEndpoints ? readyCount === 0 : node.unschedulable)
+  const isDraining = onlyLocalEndpoints ? readyCount === 0 : node.unschedulable
+  const lowered = Number(node.mayNotForward === true) + Number(isDraining)
   const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready: readyCount, lowered }
   const offers = selecting.flatMap((advertisement) => ips.flatMap((ip) => offerAddress(ip, advertisement, here)))
   if (offers.length === 0) return { service, why: 'NoPeer' }

@@ -114,14 +114,10 @@ function layer2Condition(
   isDown: IsDown,
 ): ConditionView {
   const sorted = reports.filter(answers).sort((a, b) => (a.node < b.node ? -1 : 1))
-  if (sorted.length === 0)
-    return {
-      status: 'False',
-      ...explainSilence(
-        covered,
-        reports.filter(({ node }) => !isDown(node)),
-      ),
-    }
+  if (sorted.length === 0) {
+    const currentReports = reports.filter(({ node }) => !isDown(node))
+    return { status: 'False', ...explainSilence(covered, currentReports) }
+  }
   const heard = sorted.filter(({ node }) => !isDown(node)).map(describeReport)
   if (heard.length > 0)
     return { status: 'True', reason: 'Announced', message: `announced${protocol(ips)} from ${few(heard, '; from ')}` }
@@ -134,7 +130,7 @@ function layer2Condition(
  * controller. A Service that is no longer a LoadBalancer loses the condition.
  */
 export function conditionStep(
-  view: ServiceView,
+  service: ServiceView,
   reports: readonly AnnouncingNode[],
   lbClass: string | undefined,
   covered: Coverage | undefined,
@@ -142,12 +138,13 @@ export function conditionStep(
   reach?: Reach,
   slices?: readonly EndpointView[],
 ): WriteCondition | RemoveCondition | undefined {
-  if (view.isLoadBalancer && !isOurs(view, lbClass)) return undefined
-  const { key: service, uid, announcedCondition: shown } = view
-  const wanted = view.isLoadBalancer ? announcedCondition(view, reports, covered, isDown, reach, slices) : undefined
-  if (wanted === undefined) return shown === undefined ? undefined : { do: 'remove-condition', service, uid, type: ANNOUNCED }
+  if (service.isLoadBalancer && !isOurs(service, lbClass)) return undefined
+  const { key, uid, announcedCondition: shown } = service
+  const wanted = service.isLoadBalancer ? announcedCondition(service, reports, covered, isDown, reach, slices) : undefined
+  if (wanted === undefined)
+    return shown === undefined ? undefined : { do: 'remove-condition', service: key, uid, type: ANNOUNCED }
   if (isSaid(shown, wanted)) return undefined
-  return { do: 'write-condition', service, uid, type: ANNOUNCED, ...wanted }
+  return { do: 'write-condition', service: key, uid, type: ANNOUNCED, ...wanted }
 }
 
 /** Explains why no node answers. If no L2Advertisement covers the Service, that is the reason. Otherwise the speakers' reports give it. */

@@ -72,8 +72,10 @@ export interface BgpPeerView {
 }
 
 /** Returns the family of the peer's address. It is undefined for an unnumbered peer, which may have either. */
-export const familyOfPeer = ({ at }: Pick<BgpPeerView, 'at'>): Family | undefined =>
-  'address' in at ? familyOf(at.address) : 'gateway' in at ? at.gateway : undefined
+export function familyOfPeer({ at }: Pick<BgpPeerView, 'at'>): Family | undefined {
+  if ('address' in at) return familyOf(at.address)
+  return 'gateway' in at ? at.gateway : undefined
+}
 
 /** The timers of a session, in milliseconds. The speaker chooses those that are undefined. */
 export interface PeerTimers {

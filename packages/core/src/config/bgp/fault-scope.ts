@@ -20,7 +20,7 @@ export class FaultScope {
   readonly #faults: readonly ConfigFault[]
   readonly #peers: ReadonlyMap<string, readonly BgpPeerView[]>
   /** The users with an invalid node selector. It may have been meant for any node, so they count as applying to all. */
-  readonly #unplaced: ReadonlySet<User>
+  readonly #withInvalidSelector: ReadonlySet<User>
 
   constructor(objects: BgpObjects, bgp: BgpConfig, faults: readonly ConfigFault[], placement: Placement) {
     this.#objects = objects
@@ -29,7 +29,7 @@ export class FaultScope {
     this.#faults = faults
     this.#peers = Map.groupBy(bgp.peers, ({ name }) => name)
     const ofSelectors = faults.filter(({ fault, field }) => fault !== 'SelectorTwice' && field.startsWith('spec.nodeSelectors'))
-    this.#unplaced = new Set(ofSelectors.flatMap((fault) => this.#findUsers(fault)))
+    this.#withInvalidSelector = new Set(ofSelectors.flatMap((fault) => this.#findUsers(fault)))
   }
 
   /**
@@ -80,7 +80,7 @@ export class FaultScope {
    * unless one is unknown, because that one may later select any node.
    */
   #nodesOf(user: User): readonly string[] {
-    const selected = [...this.#placement.nodesOf(this.#unplaced.has(user) ? [] : user.nodeSelectors)]
+    const selected = [...this.#placement.nodesOf(this.#withInvalidSelector.has(user) ? [] : user.nodeSelectors)]
     if (!('peers' in user) || user.peers.length === 0 || !user.peers.every((name) => this.#peers.has(name))) return selected
     const peered = new Set(user.peers.flatMap((name) => this.#peers.get(name) ?? []).flatMap((peer) => this.#nodesOf(peer)))
     return selected.filter((node) => peered.has(node))

@@ -47,7 +47,9 @@ export function keepBgp(
     if (before.deletions === undefined) return present
     const since = before.deletions.get(kind) ?? now
     const until = since + (isEmpty ? DELIBERATE_MS : FOLLOW_MS)
-    if (now >= until && !(isEmpty && stale.has(kind))) return present
+    // While the watch of an emptied kind is interrupted, its objects may be back without our knowledge.
+    const isUncertain = isEmpty && stale.has(kind)
+    if (now >= until && !isUncertain) return present
     deletions.set(kind, since)
     dueAt.push(until)
     return [...present, ...deleted]

@@ -55,19 +55,22 @@ interface Competition {
  * listed.
  */
 function competitions(evaluated: readonly BgpAdvertisementView[], pools: readonly PoolView[]): readonly Competition[] {
-  const bySet = [...Map.groupBy(evaluated, (advertisement) => advertisement.pools)]
-  const setsOf = new Map<string, number[]>(pools.map(({ name }) => [name, []]))
-  for (const [i, [set]] of bySet.entries()) for (const pool of set) setsOf.get(pool)?.push(i)
-  const alike = new Map<string, Competition>()
+  // Advertisements for all pools share one set of pool names, so grouping by that set saves most of the work.
+  const groups = [...Map.groupBy(evaluated, (advertisement) => advertisement.pools)]
+  const groupIndexesOf = new Map<string, number[]>(pools.map(({ name }) => [name, []]))
+  for (const [i, [poolNames]] of groups.entries()) {
+    for (const pool of poolNames) groupIndexesOf.get(pool)?.push(i)
+  }
+  const distinct = new Map<string, Competition>()
   for (const { name: pool, cidrs } of pools) {
     const families = { ipv4: cidrs.some((c) => c.family === 'ipv4'), ipv6: cidrs.some((c) => c.family === 'ipv6') }
-    const sets = setsOf.get(pool) ?? []
-    const key = JSON.stringify([families, sets])
-    if (alike.has(key)) continue
-    const competing = sets.flatMap((i) => bySet[i]?.[1] ?? []).sort((a, b) => byText(a.name, b.name))
-    alike.set(key, { pool, families, competing })
+    const groupIndexes = groupIndexesOf.get(pool) ?? []
+    const key = JSON.stringify([families, groupIndexes])
+    if (distinct.has(key)) continue
+    const competing = groupIndexes.flatMap((i) => groups[i]?.[1] ?? []).sort((a, b) => byText(a.name, b.name))
+    distinct.set(key, { pool, families, competing })
   }
-  return [...alike.values()]
+  return [...distinct.values()]
 }
 
 function* conflictsAmong(competing: readonly BgpAdvertisementView[], families: Families, placement: Placement) {
