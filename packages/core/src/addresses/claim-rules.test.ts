@@ -110,11 +110,11 @@ describe('leaving', () => {
   })
 })
 
-describe('a resting claim', () => {
+describe('a claim in cooldown', () => {
   const inCooldown: ClaimView = { ...held(), phase: 'Resting', cooldown: { for: 'shop/a', since: 0, until: 1 } }
   const wake = { ...join('b', ['TCP/80'], { key: 'l', backend: '' }), pool: 'p' }
 
-  test('a caller that knows of the rest wakes it: it has one holder then, and shares under the key of that one', () => {
+  test('a caller that knows of the cooldown ends it: it has one holder then, and shares under the key of that one', () => {
     expect(editClaim(inCooldown, { ...wake, do: 'join-claim', wakes: true } as ClaimEdit)).toEqual({
       pool: 'p',
       sharing: { key: 'l', backend: '' },
@@ -122,11 +122,11 @@ describe('a resting claim', () => {
       wakes: true,
     })
   })
-  test('a caller that does not know of the rest neither joins nor leaves it', () => {
+  test('a caller that does not know of the cooldown neither joins nor leaves it', () => {
     expect(editClaim(inCooldown, wake)).toMatchObject({ why: 'Conflict', message: expect.stringContaining('is Resting') })
     expect(editClaim(inCooldown, { ...of, do: 'leave-claim', serviceUid: 'uid-a', since: '1' })).toHaveProperty('why')
   })
-  test('is not woken if it does not rest any more', () => {
+  test('is not taken over if its cooldown has ended', () => {
     expect(editClaim({ ...held(A), sharing: undefined }, { ...wake, do: 'join-claim', wakes: true } as ClaimEdit)).toHaveProperty(
       'why',
     )
@@ -146,7 +146,7 @@ describe('a claim is freed', () => {
   test.each<readonly [string, ClaimView, Partial<Freeing>, RegExp]>([
     ['another claim', leaving, { claimUid: 'another' }, /another one/],
     ['assigned', { ...leaving, phase: 'Assigned' }, {}, /Assigned, not Releasing/],
-    ['a resting one', { ...leaving, phase: 'Resting', holders: [] }, {}, /Resting, not Releasing/],
+    ['one in cooldown', { ...leaving, phase: 'Resting', holders: [] }, {}, /Resting, not Releasing/],
     ['one of another holder by now', leaving, { serviceUid: 'uid-b' }, /another Service/],
     ['a mark made later', leaving, { since: '6' }, /leaves 198.51.100.0 again/],
     ['an unknown mark', leaving, { since: undefined }, /leaves 198.51.100.0 again/],

@@ -37,7 +37,7 @@ function claimOf({ n, since, whose, key }: Note): ClaimView {
 
 const bySince = (a: Note, b: Note) => a.since - b.since || compareIps(address(a.n), address(b.n))
 
-describe('resting addresses', () => {
+describe('addresses in cooldown', () => {
   test('are found as in a plain list', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 40 }), (notes) => {

@@ -1,4 +1,4 @@
-/** Addresses that rest under one controller that sees everything: which Service gets which, and which waits. */
+/** Addresses in cooldown under one controller that sees everything: which Service gets which, and which waits. */
 
 import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
@@ -36,7 +36,7 @@ class Play {
     return this
   }
 
-  /** Ends rests that are over, as the leader does. */
+  /** Ends cooldowns that are over, as the leader does. */
   after(ms: number): this {
     this.controller.now += ms
     this.store.now = this.controller.now
@@ -108,14 +108,14 @@ describe('others', () => {
     const play = new Play([gold, pool('p', ['198.51.100.0/32'])]).put({ name: 'x' }).gone('x').put({ name: 'y' }, { name: 'z' })
     expect(all(play, 'y', 'z')).toEqual(['198.51.100.0', '198.51.100.8'])
   })
-  test('get a resting address as their second one, rather than none', () => {
+  test('get an address in cooldown as their second one, rather than none', () => {
     const play = new Play([pool('p', [FOUR, '2001:db8::/128'], { cooldown: REST })])
       .put({ name: 'six', families: ['ipv6'] })
       .gone('six')
     play.put({ name: 'x', families: ['ipv4', 'ipv6'], policy: 'PreferDualStack' })
     expect(play.of('x')).toBe('198.51.100.0 2001:db8::')
   })
-  test('never get it in strict mode, not even by request, until the rest is over; the former Service gets it by request', () => {
+  test('never get it in strict mode, not even by request, until the cooldown is over; the former Service gets it by request', () => {
     const play = new Play([pool('p', ['198.51.100.0/32'], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.put({ name: 'y', ask: ['198.51.100.0'] }, { name: 'z', created: 1 })
     expect(all(play, 'y', 'z')).toEqual(['AddressResting', 'AddressResting'])
@@ -150,7 +150,7 @@ describe('others', () => {
   })
 })
 
-test('with too many in one pool, the rests of those released first end early', () => {
+test('with too many in one pool, the cooldowns of those released first end early', () => {
   const play = new Play([pool('p', [FOUR], { cooldown: STRICT }), pool('q', ['198.51.100.8/32'], { cooldown: REST })])
   play.put({ name: 'x', askPool: 'q' }).gone('x')
   for (const name of ['a', 'b', 'c']) play.put({ name }).gone(name)
@@ -160,13 +160,13 @@ test('with too many in one pool, the rests of those released first end early', (
 
 describe('a reserved address', () => {
   const vip = reservation('vip', { addresses: ['198.51.100.0'], allow: [{ namespaces: ['shop'] }] })
-  test('does not rest', () => {
+  test('gets no cooldown', () => {
     const play = new Play([pool('p', [FOUR], { cooldown: STRICT })])
     play.controller.useReservations([vip])
     play.put({ name: 'x', askReservation: 'vip' }).gone('x')
     expect(play.inCooldown).toEqual([])
   })
-  test('reserved during its rest, ends the rest, and its former Service does not get it without a request', () => {
+  test('reserved during its cooldown, ends the cooldown, and its former Service does not get it without a request', () => {
     const play = new Play([pool('p', [FOUR], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.controller.useReservations([vip])
     play.put({ name: 'x' }, { name: 'y', askReservation: 'vip' })
@@ -243,7 +243,7 @@ class Plain {
   }
 }
 
-test('the allocator gives what a plain list of resting addresses would give', () => {
+test('the allocator gives what a plain list of addresses in cooldown would give', () => {
   let woken = 0
   fc.assert(
     fc.property(setting, ({ rules, acts }) => {

@@ -197,7 +197,7 @@ describe('held back', () => {
     expect(evaluateLosses(INITIAL_GUARD_STATE, losses(many(3), [other]), at(0, { delayMs: 0 })).delayed.size).toBe(0)
   })
 
-  test('a controller that starts judges assigned addresses and pools: the same release is held, with the same token', () => {
+  test('a controller that starts evaluates assigned addresses and pools: the same release is held, with the same token', () => {
     const few = [pool('web', ['198.51.100.11-198.51.100.254'])]
     const before = evaluateLosses(
       evaluateLosses(INITIAL_GUARD_STATE, losses(many(20), [web]), at(0)),
@@ -209,7 +209,7 @@ describe('held back', () => {
     expect([after?.token, after?.lost.size]).toEqual([before?.token, 10])
   })
 
-  test('small steps count anew after a start: each run releases four, or a tenth', () => {
+  test('small steps are counted from zero after a start: each run releases four, or a tenth', () => {
     const once = released(losses(many(40), [pool('web', ['198.51.100.5-198.51.100.254'])]))
     expect(once.allowed.size).toBe(4)
     const cooldown = losses(many(40).slice(4), [pool('web', ['198.51.100.9-198.51.100.254'])])
@@ -227,7 +227,7 @@ describe('held back', () => {
     expect(held(11, 20, INITIAL_GUARD_STATE, { confirmed: token })?.token).not.toBe(token)
   })
 
-  test('a confirmed release goes on when it is judged again before it is done; more Services are held', () => {
+  test('a confirmed release goes on when it is evaluated again before it is done; more Services are held', () => {
     const lost = losses(many(20), [other])
     const { token } = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0)).releaseHold ?? {}
     const confirmed = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0, { confirmed: token }))
@@ -296,11 +296,11 @@ describe('a Service in a hold', () => {
     const [changed] = many(1, more)
     expect(changed && whyKept(guard, lossOf(changed))).toBeUndefined()
   })
-  test('a lasting sentence names the cause, and no total', () => {
+  test('a lasting message names the cause, and no total', () => {
     const message = guard.releaseHold && releaseHoldMessage(guard.releaseHold, { isLasting: true })
     expect(message).toContain('9 of the Services would lose their addresses at once, because there is no address pool')
   })
-  test('the sentence has the count and the token', () => {
+  test('the message has the count and the token', () => {
     expect(guard.releaseHold && releaseHoldMessage(guard.releaseHold)).toContain(
       `9 of 9 Services would lose their addresses at once`,
     )

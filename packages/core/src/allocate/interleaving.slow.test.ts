@@ -307,13 +307,13 @@ describe('a shared address', () => {
     for (const _ of ['mark', 'status']) one.step('shop/b')
     expect(one.next('shop/b')?.do).toBe('leave-claim')
     store.edit('shop/b', { sharingKey: 'k' })
-    const two = new Controller(store, ONE) // finishes that, and b joins anew
+    const two = new Controller(store, ONE) // finishes that, and b joins again
     two.settle()
     expect(shown(store)).toContain('b 198.51.100.0')
     store.edit('shop/b', { ports: ['TCP/80'] })
     const three = new Controller(store, ONE)
     three.plan()
-    three.step('shop/b') // marked anew: its status still shows the address
+    three.step('shop/b') // marked again: its status still shows the address
     expect(store.claims.get(ADDRESS)?.holders[1]?.releasing).toBe(store.services.get('shop/b')?.resourceVersion)
     while (one.busy.includes('shop/b')) one.step('shop/b')
     expect([shown(store), holders(store)]).toEqual([
@@ -330,7 +330,7 @@ describe('a shared address', () => {
   })
 })
 
-describe('a resting address', () => {
+describe('an address in cooldown', () => {
   const RESTING = [pool('p', ['198.51.100.0/32'], { cooldown: { ms: 1_000, strict: false } })]
   const gone = (store: Store) => store.edit('shop/a', { isLoadBalancer: false })
 
@@ -345,19 +345,19 @@ describe('a resting address', () => {
       one.plan()
       for (const _ of ['mark', 'status']) one.step('shop/a')
       expect(one.next('shop/a')?.do).toBe(last)
-      new Controller(store, RESTING).settle() // lays it to rest
+      new Controller(store, RESTING).settle() // starts its cooldown
       expect(store.claims.get(ADDRESS)).toMatchObject({
         phase: 'Resting',
         holders: [],
         cooldown: { for: 'shop/a', until: 1_000 },
       })
       store.edit('shop/a', { isLoadBalancer: true })
-      new Controller(store, RESTING).settle() // and wakes it
+      new Controller(store, RESTING).settle() // and ends the cooldown
       expect(shown(store)).toEqual(['a 198.51.100.0'])
       gone(store)
       const two = new Controller(store, RESTING)
       two.plan()
-      two.step('shop/a') // marked anew: its status still shows the address
+      two.step('shop/a') // marked again: its status still shows the address
       one.step('shop/a')
       store.put(service({ name: 'b' }))
       const three = new Controller(store, RESTING)

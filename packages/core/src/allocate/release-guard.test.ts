@@ -94,7 +94,7 @@ describe('a held release', () => {
     expect([one, one]).toEqual([expect.stringMatching(/^[0-9a-f]{8}$/), other])
   })
 
-  test('has another token if an address was claimed anew', () => {
+  test('has another token if an address was claimed again', () => {
     const { guard, index } = startGuard(six(), { pools: [dmz] })
     const before = guard.state.releaseHold?.token
     const anew = claim('192.0.2.1', at(1), { pool: 'lan', uid: 'anew' })
@@ -137,7 +137,7 @@ describe('a held release', () => {
     expect(countHeld()).toBe(4)
   })
 
-  test('is not judged again for each Service, neither before nor after its confirmation', () => {
+  test('is not evaluated again for each Service, neither before nor after its confirmation', () => {
     const { guard, state, whyKept } = startGuard(six(), { pools: [dmz] })
     expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
     state.confirmed = guard.state.releaseHold?.token
@@ -216,8 +216,8 @@ describe('a hold names its cause', () => {
   })
 })
 
-describe('a loss that no judgement has seen', () => {
-  test('waits, and then passes for a minute without another judgement', () => {
+describe('a loss that no evaluation has seen', () => {
+  test('waits, and then passes for a minute without another evaluation', () => {
     const { guard, index, state, whyKept } = startGuard(six())
     index.usePools(configOf([lanFrom(2)]))
     expect(whyKept(at(1))).toBe('PoolJustGone')

@@ -80,14 +80,14 @@ describe('a restored claim', () => {
     cooldown: { ...REST, since: AT },
   }
 
-  test('waits for its Service, and then rests for it until the day is over', () => {
+  test('waits for its Service, and then is in cooldown for it until the day is over', () => {
     const planned = planAt(AT, [service({ name: 'b' })], claims)
     expect(planned).toMatchObject({ a: { frees: false, again: AT + CLAIM_WAITS_MS }, b: { gets: '192.0.2.1' } })
     expect(planAt(AT + CLAIM_WAITS_MS, [], claims).a).toMatchObject({ frees: false, rests: REST, again: undefined })
     expect(planAt(AT + RESTORED_COOLDOWN_MS, [], claims).a).toMatchObject({ frees: true })
   })
 
-  test('that rests goes to its Service, and to another only if there is no other address', () => {
+  test('in cooldown goes to its Service, and to another only if there is no other address', () => {
     const later = AT + 3_600_000
     const [b, c, d, e] = [service({ name: 'b' }), service({ name: 'c' }), service({ name: 'd' }), service({ name: 'e' })]
     expect(planAt(later, [b, service({ name: 'a', created: later })], [inCooldown])).toMatchObject({
@@ -97,7 +97,7 @@ describe('a restored claim', () => {
     expect(planAt(later, [b, c, d, e], [inCooldown]).e.gets).toBe('192.0.2.0')
   })
 
-  test('rests in a pool without a cool-down', () => {
+  test('gets a cooldown in a pool that asks for none', () => {
     const config = { pools: [LAN], l2Advertisements: [], bgp: undefined }
     const index = rebuildAddressIndex({
       services: new Map(),

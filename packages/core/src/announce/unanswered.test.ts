@@ -107,7 +107,7 @@ test('if a node answers, no reason is said, in either family', () => {
   expect(judged({ services: [service({ ips: [ip('192.0.2.40'), SIX] })] })).toBeUndefined()
 })
 
-test('alone, it is a sentence with its reason; a reason of a later version has one as well', () => {
+test('alone, it is a message with its reason; a reason of a later version has one as well', () => {
   const { message, remedy } = unansweredBecause('NoEndpoints')
   expect(unansweredText({ why: 'NoEndpoints', message, remedy })).toBe(
     'NoEndpoints: no endpoint of the Service is ready. Check the selector of the Service and the readiness of its pods.',

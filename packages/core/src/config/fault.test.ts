@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { faultAt, quote, sortFaults } from './fault.ts'
 
-test('faults are sorted by object, by field in numeric order, then by sentence', () => {
+test('faults are sorted by object, by field in numeric order, then by message', () => {
   const at = (object: string, field: string, what: string) => faultAt({ object, field }, 'AddressInvalid', '', what)
   const sorted = [at('a', 'x[2]', 'b'), at('a', 'x[9]', 'a'), at('a', 'x[10]', 'a'), at('a', 'x[10]', 'b'), at('b', 'x[1]', 'a')]
   expect(sortFaults(sorted.toReversed())).toEqual(sorted)

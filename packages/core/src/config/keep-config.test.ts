@@ -100,7 +100,7 @@ describe('advertisements', () => {
     const late = after([WHOLE, signs(0)], [last, signs(0)], [last, signs(DELIBERATE_MS)], [last, signs(1e5, MISSING)])
     expect(late).toMatchObject({ objects: last, kept: [] })
   })
-  test('both kinds gone: both stay, and the sentence names both', () => {
+  test('both kinds gone: both stay, and the message names both', () => {
     const kept = after([WHOLE, signs(0)], [EMPTY, signs(1)])
     expect(kept).toMatchObject({ objects: WHOLE, kept: ['IPAddressPool', 'L2Advertisement'], openUntil: undefined })
     expect(keptMessage(kept)).toMatch(/no IPAddressPool and no L2Advertisement any more/)

@@ -14,7 +14,7 @@ import {
   racks,
 } from './testing/objects.ts'
 
-/** Few names and few addresses, so that overlaps, twins and unknown names are common; some cases have no faults. */
+/** Few names and few addresses, so that overlaps, duplicates and unknown names are common; some cases have no faults. */
 const selector = fc.constantFrom({}, { matchLabels: { tier: 'a' } }, { matchExpressions: [{ key: 'tier', operator: 'Exists' }] })
 const selectors = fc.array(selector, { maxLength: 2 })
 const poolName = fc.constantFrom('a', 'b', 'c', 'd', 'e')

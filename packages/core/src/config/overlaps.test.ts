@@ -16,7 +16,7 @@ const entries: fc.Arbitrary<readonly AddressEntry[]> = fc
     list.map(([pool, cidrs], index) => ({ place: { object: pool, field: 'addresses' }, index, written: String(index), cidrs })),
   )
 
-/** The plain twin: every two entries with common addresses. */
+/** The plain reference implementation: every two entries with common addresses. */
 function plainPairs(list: readonly AddressEntry[]): readonly (readonly [AddressEntry, AddressEntry])[] {
   return list.flatMap((a, i) =>
     list.slice(0, i).flatMap((b) => (a.cidrs.some((x) => b.cidrs.some((y) => cidrsOverlap(x, y))) ? [[a, b] as const] : [])),
@@ -24,7 +24,7 @@ function plainPairs(list: readonly AddressEntry[]): readonly (readonly [AddressE
 }
 
 describe('overlaps', () => {
-  test('are found exactly where the plain twin finds one', () => {
+  test('are found exactly where the plain reference implementation finds one', () => {
     let met = 0
     fc.assert(
       fc.property(entries, (list) => {

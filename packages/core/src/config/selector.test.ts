@@ -81,7 +81,7 @@ describe('a selector is refused', () => {
     expect(parseSelector(limits)).not.toHaveProperty('fault')
   })
 
-  test('with a sentence', () => {
+  test('with a message', () => {
     expect(parseSelector(expression('Gt', '1'))).toMatchObject({
       message: 'operator "Gt" is none of In, NotIn, Exists, DoesNotExist',
     })

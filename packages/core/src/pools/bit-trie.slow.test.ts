@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
 
-/** The plain twin: a set, and a scan from zero. */
+/** The plain reference implementation: a set, and a scan from zero. */
 class Twin {
   readonly #values = new Set<number>()
   readonly #size: number

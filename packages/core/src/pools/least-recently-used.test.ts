@@ -82,7 +82,7 @@ describe('turns', () => {
     expect([next(index), index.pools?.get('p')?.lowestFree('ipv4')]).toEqual(['198.51.100.1', '198.51.100.0'])
     expect(next(index, 'q')).toBe('198.51.100.4')
   })
-  test('begin anew where the order does', () => {
+  test('begin again where the order does', () => {
     const index = new AddressIndex(undefined)
     index.usePools(configOf(pool('p', ['198.51.100.0/30'])))
     const address = ip('198.51.100.0')

@@ -23,7 +23,7 @@ test.each<[string, Record<string, SessionReport[]>, SampleFacts, Reach]>([
   expect(createReach(routedFacts({}, over), new Map(Object.entries(sessions)))('web/shop')).toEqual(expected)
 })
 
-test('a Service of another family is judged by itself', () => {
+test('a Service of another family is evaluated by itself', () => {
   const services = [service(), service({ name: 'six', ips: [ip('2001:db8::1')] })]
   const reach = createReach(routedFacts({}, { services }), new Map([['a', [UP]]]))
   expect(services.map(({ key }) => reach(key))).toEqual([{ sentTo: ['tor'] }, { why: 'NoPeer' }])

@@ -41,7 +41,7 @@ test('an aggregate is lowered and withdrawn only with the last of its addresses'
   expect(table.change(new Set(lowered), [])).toEqual([{ prefix: '192.0.2.4/30', route: undefined }])
 })
 
-test('in any history the changes add up to a table built anew, and none is idle', () => {
+test('in any history the changes add up to a table built from scratch, and none is idle', () => {
   const steps = fc.array(fc.tuple(fc.nat(3), fc.option(fc.nat(11)), fc.boolean()))
   fc.assert(
     fc.property(steps, (history) => {

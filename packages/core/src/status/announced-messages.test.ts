@@ -1,4 +1,4 @@
-/** Never change a sentence here: controllers of released versions write them, and each later command line must read them. */
+/** Never change a message here: controllers of released versions write them, and each later command line must read them. */
 import { expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import type { ConditionView } from '../facts.ts'
@@ -45,7 +45,7 @@ test.each([
     'NoMatchingAdvertisement',
     undefined,
   ],
-  ['NotAdvertised', 'a sentence without a reason', 'NotAdvertised', undefined],
+  ['NotAdvertised', 'a message without a reason', 'NotAdvertised', undefined],
 ])('a false condition: %s, %s', (reason, message, why, unsent) => {
   expect(read({ status: 'False', reason, message })).toEqual({ nodes: [], why, unsent })
 })

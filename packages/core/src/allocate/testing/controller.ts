@@ -91,7 +91,7 @@ export class Controller extends IndexKeeper {
     return plan({ services, lbClass, index: this.index, now: this.now, withhold }, keys)
   }
 
-  /** Work that is done once for many changes: addresses are chosen for reservations, and written into their statuses; rests are ended. */
+  /** Work that is done once for many changes: addresses are chosen for reservations, and written into their statuses; cooldowns are ended. */
   batch(): void {
     this.choose()
     const { index, facts, now } = this

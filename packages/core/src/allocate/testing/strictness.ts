@@ -8,7 +8,7 @@ export interface Strictness {
   readonly markVersion: boolean
   readonly deleteUid: boolean
   readonly deletePhase: boolean
-  /** A claim is deleted, or laid to rest, only for the holder that leaves it, with its mark. */
+  /** A claim is deleted, or put into cooldown, only for the holder that leaves it, with its mark. */
   readonly deleteMark: boolean
   readonly onlyIfGone: boolean
   readonly onlyIfAt: boolean

@@ -3,7 +3,7 @@ import type { NodeView } from '../../facts.ts'
 import type { Announcement } from '../announce.ts'
 import { type TableEntry, tableEntry } from '../table-entry.ts'
 
-/** The plain twin of LiveTable: the table of one node, made at once. */
+/** The plain reference implementation of LiveTable: the table of one node, made at once. */
 export function compileTable(announcements: Iterable<Announcement>, self: NodeView): ReadonlyMap<Ip, TableEntry> {
   const table = new Map<Ip, TableEntry>()
   for (const announcement of announcements) {

@@ -10,7 +10,7 @@ export interface FaultRow extends ClusterNetworks {
   readonly written: Partial<Omit<ConfigObjects, 'bgp'>> & Partial<BgpObjects>
   /** `Word Kind/name field entry`; the entry is left out where there is none. */
   readonly found: readonly string[]
-  /** The part of the first sentence that tools match on. */
+  /** The part of the first message that tools match on. */
   readonly fragment?: string
 }
 

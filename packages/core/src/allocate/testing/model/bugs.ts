@@ -76,13 +76,13 @@ export const RESTING_BUGS: readonly Bug[] = [
   { name: 'an old mark frees a claim', where: 'a Service that keeps moving', breaks: /I1/, strict: { deleteMark: false } },
   { name: 'a claim rests before the status is cleared', where: 'one address that rests', breaks: /I1/, rework: deleteFirst },
   {
-    name: 'a resting claim is used without a change',
+    name: 'a claim in cooldown is used without a change',
     where: 'one address that rests',
     breaks: /I[123]|rest/,
     rework: (steps) => steps.filter((step) => step.do !== 'join-claim'),
   },
   {
-    name: 'a resting claim is assigned without compare-and-swap',
+    name: 'a claim in cooldown is assigned without compare-and-swap',
     where: 'one address that rests',
     breaks: /I1|rest/,
     strict: { editVersion: false },

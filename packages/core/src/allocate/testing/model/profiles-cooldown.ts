@@ -1,4 +1,4 @@
-/** The worlds of histories with resting addresses. */
+/** The worlds of histories with addresses in cooldown. */
 import { ip } from '../../../../../inet/src/testing/addresses.ts'
 import type { CooldownRule } from '../../../facts.ts'
 import { EVENT_KINDS } from '../events.ts'

@@ -33,7 +33,7 @@ export function checkRest(all: IdleCluster): void {
     const [kept, made] = [index, rebuildAddressIndex(facts)].map(written)
     if (kept !== made) throw new Error(`rest: the index kept by events says ${kept}, the facts ${made}`)
   }
-  // The guard counts anew at a start, and a hold may have become small.
+  // The guard counts from zero at a start, and a hold may have become small.
   const isHolding = all.controllers.some(({ judged }) => judged.releaseHold !== undefined)
   for (const controller of isHolding ? all.controllers : [...all.controllers, all.fresh()]) {
     const again = [...controller.planFor(allKeys(controller.facts)).effects.values()].flat()
@@ -89,7 +89,7 @@ function checkEveryone(all: IdleCluster): void {
 }
 
 /**
- * A resting address is in a pool that permits it, and not for longer than it may; without any pool one waits until it is over. If a Service
+ * An address in cooldown is in a pool that permits it, and not for longer than it may; without any pool one waits until it is over. If a Service
  * shows it that may not get it for now, it waits for that Service.
  */
 function checkRests(all: IdleCluster): void {
